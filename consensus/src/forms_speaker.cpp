@@ -20,7 +20,7 @@ namespace {
 constexpr duration look_for_leader = 20ms;
 constexpr duration first_pause = 300ms;
 constexpr duration last_pause = 60s;
-constexpr duration answer_time = 500ms;  ///< for all to answer
+constexpr duration answer_time = 500ms;  ///< for nodes that are no members yet
 constexpr duration answer_delay = 5ms;
 constexpr duration question_age_max = 60s;  ///< clocks may differ by less
 constexpr std::size_t part_bytes = 1u << 20;
@@ -61,8 +61,9 @@ void forms_speaker::look_later(duration delay) {
 void forms_speaker::take(forms_turn turn) {
   if (turn.what == forms_turn::kind::answer) return answer();
   if (turn.what == forms_turn::kind::conclude) {
-    if (turn.question == question_) conclude();
-    return;
+    if (turn.question != question_) return;
+    is_due_ = true;
+    return conclude();
   }
   looks_ = false;
   const auto now = board_->now();
@@ -82,22 +83,29 @@ void forms_speaker::ask() {
             if (self_.clock().now() - heard_question_ < 2 * answer_time) return look_later(answer_time);
             look_later(answer_time + pause_);
             pause_ = std::min(2 * pause_, last_pause);
-            ask(is.voters.size() + is.learners.size());
+            ask(is);
           },
           [this](const caf::error&) { look_later(first_pause); });
 }
 
-void forms_speaker::ask(std::size_t members) {
+void forms_speaker::ask(const replica_report& group) {
   question_ = draw();
-  members_ = members;
+  members_ = group.voters;
+  members_.insert(members_.end(), group.learners.begin(), group.learners.end());
+  is_due_ = false;
   answers_.clear();
   say(forms_question{question_});
   self_.delayed_send(&self_, answer_time, forms_turn{forms_turn::kind::conclude, question_});
 }
 
+/// Members may take until the next question: nobody knows how slow the log is.
 void forms_speaker::conclude() {
+  const auto has_answered = [this](std::uint32_t node) {
+    return std::ranges::find(answers_, node, &forms_answer::node) != answers_.end();
+  };
+  if (!std::ranges::all_of(members_, has_answered)) return;
   question_ = 0;
-  auto next = consensus::conclude(answers_, board_->now().agreed, members_);
+  auto next = consensus::conclude(answers_, board_->now().agreed, members_.size());
   if (!next) return;
   next->number = draw();
   say(*std::move(next));
@@ -113,9 +121,24 @@ void forms_speaker::hear(const forms_question& question, std::uint64_t said_ms) 
     self_.delayed_send(&self_, answer_delay, forms_turn{forms_turn::kind::answer});
 }
 
+/// A node that is restarted answers once more, as it reads its log, and perhaps with another program.
+void forms_speaker::hear(const forms_answer& answer) {
+  if (answer.to != question_) return;
+  std::erase_if(answers_, [&](const forms_answer& before) { return before.node == answer.node; });
+  answers_.push_back(answer);
+  // The first agreement is waited for. A later one may take the time to hear of nodes that are no members
+  // yet.
+  if (is_due_ || !board_->now().agreed) conclude();
+}
+
 void forms_speaker::answer() {
-  const auto question = std::exchange(to_be_answered_, 0);
-  say(forms_answer{question, token_, board_->now().understands, own_.text()});
+  self_.request(self_.replica_, caf::duration{5s}, get_replica_status{})
+      .then(
+          [this, question = std::exchange(to_be_answered_, 0)](const replica_report& is) {
+            if (is.node != 0)
+              say(forms_answer{question, token_, board_->now().understands, own_.text(), is.node});
+          },
+          [](const caf::error&) {});  // it is asked again
 }
 
 void forms_speaker::take(forms_board::news what) {
@@ -124,19 +147,14 @@ void forms_speaker::take(forms_board::news what) {
     return give(what.agreement, std::move(what.state), 0);
   }
   if (!what.word) {
+    if (is_due_) question_ = 0;  // its answers tell how things were before
     const auto now = board_->now();
     warn(now);
     if (!is_content(now)) look_later(pause_);
     return;
   }
   if (const auto* question = std::get_if<forms_question>(&*what.word)) return hear(*question, what.said_ms);
-  const auto* answer = std::get_if<forms_answer>(&*what.word);
-  if (!answer || answer->to != question_) return;
-  const auto known = std::ranges::find(answers_, answer->from, &forms_answer::from);
-  if (known == answers_.end()) answers_.push_back(*answer);
-  // The first agreement is waited for. A later one may take the time to hear of nodes that are no members
-  // yet.
-  if (!board_->now().agreed && answers_.size() == members_) conclude();
+  if (const auto* answer = std::get_if<forms_answer>(&*what.word)) hear(*answer);
 }
 
 /// Part by part, each once the one before is in the log.

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/consensus/messages.hpp"
 #include "bulwark/consensus/replicated_front.hpp"
 
 namespace bulwark::consensus {
@@ -42,9 +43,10 @@ class forms_speaker {
   [[nodiscard]] bool is_content(const forms_board::standing& now) const;
   void look_later(duration delay);
   void ask();
-  void ask(std::size_t members);
+  void ask(const replica_report& group);
   void conclude();
   void hear(const forms_question& question, std::uint64_t said_ms);
+  void hear(const forms_answer& answer);
   void answer();
   void give(std::uint64_t agreement, std::shared_ptr<const std::string> state, std::size_t offset);
   void warn(const forms_board::standing& now) const;
@@ -55,11 +57,12 @@ class forms_speaker {
   const std::shared_ptr<forms_board> board_;
   const state_forms own_;
   const std::uint64_t token_;
-  std::uint64_t question_ = 0;  ///< that was asked last, by this one
-  std::size_t members_ = 0;     ///< when it was asked
-  std::vector<forms_answer> answers_;
-  instant heard_question_{};          ///< of another one
-  std::uint64_t to_be_answered_ = 0;  ///< the last question; 0: none
+  std::uint64_t question_ = 0;          ///< that was asked last, by this one
+  std::vector<std::uint32_t> members_;  ///< when it was asked
+  std::vector<forms_answer> answers_;   ///< the latest of each node
+  bool is_due_ = false;                 ///< only members are still waited for
+  instant heard_question_{};            ///< of another one
+  std::uint64_t to_be_answered_ = 0;    ///< the last question; 0: none
   duration pause_{};
   bool looks_ = false;        ///< a forms_turn is on its way
   std::uint64_t giving_ = 0;  ///< agreement whose state is being handed over

@@ -105,7 +105,7 @@ class replica_actor final : public actor_base {
            [this](timer_fired timer) { wake_up(timer.generation); }, [this](turn_ended) { end_turn(); },
            [this](gather_more) { askers_.go_on(); },
            [this](save_more what) { snapshots_.go_on_saving(what.at); },
-           [this](get_replica_status) { return report_of(*core_, writable_); },
+           [this](get_replica_status) { return report_of(*core_, options_.core.self, writable_); },
            [this](transfer_leadership what) { return take(what); },
            [this](change_group& what) { return take(what); },
            [this](const get_state& what) { return take(what); });

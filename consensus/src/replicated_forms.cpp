@@ -40,6 +40,7 @@ bool read_word(wire_reader& in, forms_word& word) {
   } else if constexpr (Kind == 1) {
     std::uint8_t understands = 0;
     if (!in.get(what.to) || !in.get(what.from) || !in.get(understands) || !in.get_bytes(text)) return false;
+    if (!in.get(what.node)) return false;
     what.understands = understands != 0;
     what.forms = text;
   } else if constexpr (Kind == 2) {
@@ -70,6 +71,7 @@ std::string encode(const forms_word& word) {
           out.put(what.from);
           out.put(static_cast<std::uint8_t>(what.understands ? 1 : 0));
           out.put_bytes(what.forms);
+          out.put(what.node);
         } else if constexpr (std::is_same_v<type, forms_agreement>) {
           out.put(what.number);
           out.put(what.giver);

@@ -16,7 +16,7 @@ const char* role_name(replica_role role) {
 
 }  // namespace
 
-replica_report report_of(const replica& core, bool storage_writable) {
+replica_report report_of(const replica& core, node_id self, bool storage_writable) {
   const auto status = core.status();
   replica_report told{role_name(status.role),
                       number(status.leader.node),
@@ -34,6 +34,7 @@ replica_report report_of(const replica& core, bool storage_writable) {
                       {},
                       {},
                       false};
+  told.node = number(self);
   told.quiet = status.quiet;
   told.accept_votes = static_cast<std::uint32_t>(core.group().accept_votes());
   told.prepare_votes = static_cast<std::uint32_t>(core.group().prepare_votes());

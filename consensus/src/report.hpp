@@ -7,7 +7,7 @@
 namespace bulwark::consensus {
 
 /// How the replica is, for people.
-replica_report report_of(const replica& core, bool storage_writable);
+replica_report report_of(const replica& core, node_id self, bool storage_writable);
 /// Of one that still recovers its log.
 replica_report report_of_recovery();
 

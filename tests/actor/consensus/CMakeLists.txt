@@ -23,6 +23,7 @@ bulwark_test(replicated_test LABELS fast
   DEPENDS bulwark::checked_load bulwark::consensus bulwark::testkit
   SOURCES
     earlier_release_test.cpp
+    forms_speaker_test.cpp
     message_fields_test.cpp
     replicated_front_test.cpp
     replicated_machine_test.cpp

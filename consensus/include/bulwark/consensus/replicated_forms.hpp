@@ -61,6 +61,7 @@ struct forms_answer {
   std::uint64_t from = 0;   ///< drawn by who answers, in each life
   bool understands = true;  ///< has the state
   std::string forms;
+  std::uint32_t node = 0;  ///< that answers
 };
 /// From here on, this is how it is done.
 struct forms_agreement {
