@@ -37,12 +37,15 @@ bulwark_library(actors
     include/bulwark/actors/reply_promise.hpp
     include/bulwark/actors/router.hpp
     include/bulwark/actors/router_messages.hpp
+    include/bulwark/actors/scheduler_stats.hpp
     include/bulwark/actors/service_actor.hpp
     include/bulwark/actors/service_fence.hpp
     include/bulwark/actors/short_turn.hpp
     include/bulwark/actors/stable_ref.hpp
+    include/bulwark/actors/system_actor.hpp
     include/bulwark/actors/tls.hpp
     include/bulwark/actors/unhandled_request.hpp
+    include/bulwark/actors/watched_handler.hpp
   SOURCES
     src/answer_way.cpp
     src/compat.cpp
@@ -57,11 +60,9 @@ bulwark_library(actors
     src/link_troubles.cpp
     src/messages.cpp
     src/node_config.cpp
-    src/node_scheduler.cpp
     src/node_warnings.cpp
     src/own_turn.cpp
     src/packet_lane.cpp
-    src/quiet_clock.cpp
     src/remote_gate.cpp
     src/router.cpp
     src/router_control.cpp
@@ -89,6 +90,11 @@ bulwark_library(actors
     src/turnstile.cpp
     src/worker_slot.cpp
     src/worker_news.cpp
+    src/watched_handler.cpp
+    src/runtime/node_clock.cpp
+    src/runtime/node_scheduler.cpp
+    src/runtime/worker_pool.cpp
+    src/runtime/worker_pool_monitor.cpp
   PCH <caf/all.hpp>)
 set_source_files_properties(src/service_actor_mail.cpp
   PROPERTIES COMPILE_OPTIONS -fno-sanitize=vptr SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)

@@ -20,6 +20,7 @@ bulwark_library(actors_core
     include/bulwark/actors/core/routing_policy.hpp
     include/bulwark/actors/core/routing_rules.hpp
     include/bulwark/actors/core/routing_table.hpp
+    include/bulwark/actors/core/thread_budget.hpp
     include/bulwark/actors/core/time.hpp
     include/bulwark/actors/core/vain_attempts.hpp
     include/bulwark/actors/core/waiting_line.hpp

@@ -194,6 +194,8 @@ void refuse(caf::mailbox_element& request, caf::error problem, const caf::strong
     request.sender->enqueue(by, request.mid.response_id(), caf::make_message(std::move(problem)), nullptr);
 }
 
+bool has_virtual_time(caf::actor_system& system) { return !system.scheduler().detaches_utility_actors(); }
+
 void ask_to_stop(const caf::actor& whom) {
   if (whom) caf::anon_send_exit(whom, caf::exit_reason::user_shutdown);
 }

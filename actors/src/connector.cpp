@@ -11,7 +11,7 @@
 #include "basp.hpp"
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/link.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "hello_check.hpp"
 #include "link_messages.hpp"
 #include "link_troubles.hpp"
@@ -79,10 +79,10 @@ constexpr duration end_timeout = std::chrono::seconds{1};
 /// connections by their descriptors, and the end of an old one may take away the route of the one that got
 /// the same descriptor. So each session gets a new connection, and a second descriptor of it is kept here to
 /// end it for sure.
-class connector final : public service_actor {
+class connector final : public system_actor {
  public:
   connector(caf::actor_config& config, connector_options options)
-      : service_actor{config},
+      : system_actor{config},
         options_{std::move(options)},
         random_{std::random_device{}()},
         dialler_{{.connect_timeout = options_.connect_timeout}} {

@@ -13,7 +13,7 @@
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/own_turn.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "link_messages.hpp"
 #include "link_traffic.hpp"
 #include "packet_lane.hpp"
@@ -82,10 +82,10 @@ void run_with_the_network(caf::actor_system& system) {
 ///     idle --dial--> dialling --door_found--> greeting --welcome--> up        the side with the higher
 ///     number idle --hello--> up                                                      the other side up
 ///     --down_msg, reset, new hello, silence--> idle
-class link final : public service_actor {
+class link final : public system_actor {
  public:
   link(caf::actor_config& config, link_options options)
-      : service_actor{config}, options_{std::move(options)}, traffic_{options_}, random_{random_seed()} {
+      : system_actor{config}, options_{std::move(options)}, traffic_{options_}, random_{random_seed()} {
     report_.peer = options_.peer;
   }
 

@@ -42,13 +42,16 @@ std::string builtin_text(std::uint16_t number) {
 
 }  // namespace
 
+std::string part_type_text(caf::rtti_pair type) {
+  return type.second ? type_text(*type.second) : builtin_text(type.first);
+}
+
 std::string types_text(const caf::type_erased_tuple& content) {
   if (content.empty()) return "a message without content, or of a type that is not registered here";
   std::string text;
   for (std::size_t at = 0; at < content.size(); ++at) {
-    const auto [number, type] = content.type(at);
     if (at > 0) text += ", ";
-    text += type ? type_text(*type) : builtin_text(number);
+    text += part_type_text(content.type(at));
   }
   return text;
 }

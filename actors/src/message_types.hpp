@@ -3,10 +3,14 @@
 
 #include <caf/error.hpp>
 #include <caf/fwd.hpp>
+#include <caf/rtti_pair.hpp>
 #include <string>
 #include <typeinfo>
 
 namespace bulwark {
+
+/// The type of one part of a message as it is written in C++.
+[[nodiscard]] std::string part_type_text(caf::rtti_pair type);
 
 /// The types of a message as they are written in C++: "shop::order, int".
 [[nodiscard]] std::string types_text(const caf::type_erased_tuple& content);

@@ -18,6 +18,7 @@ std::string to_string(service_error error) {
     case service_error::poisoned: return "poisoned";
     case service_error::not_handled: return "not_handled";
     case service_error::fenced: return "fenced";
+    case service_error::hung: return "hung";
   }
   return "unknown";
 }
@@ -35,6 +36,8 @@ std::string service_meaning(std::uint8_t code) {
       return "whoever was to handle it ended before it began; asking again is safe";
     case service_error::fenced:
       return "its node may not serve it any more, and did not handle it; asking again is safe";
+    case service_error::hung:
+      return "its handler did not return in time, and was given up; it may have been done, or may be yet";
   }
   return {};
 }

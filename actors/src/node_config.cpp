@@ -8,7 +8,7 @@
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "node_scheduler.hpp"
+#include "runtime/node_scheduler.hpp"
 
 namespace bulwark {
 
@@ -19,6 +19,7 @@ node_config::node_config(const node_config_options& options) {
                            : std::clamp<std::size_t>(std::thread::hardware_concurrency(), 2, 8);
   use_node_scheduler(*this);
   set("scheduler.max-threads", threads);
+  caf::put(content, spare_threads_setting, options.spare_threads);
   // Without a limit one actor that feeds itself starves all others.
   set("scheduler.max-throughput", options.throughput);
   set("middleman.heartbeat-interval", caf::timespan{options.connection_interval});

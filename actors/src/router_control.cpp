@@ -4,7 +4,7 @@
 #include <caf/all.hpp>
 
 #include "bulwark/actors/router_messages.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "router_hub.hpp"
 
 namespace bulwark {
@@ -58,7 +58,7 @@ caf::error apply(router_hub& hub, const set_router_policy& order) {
   return {};
 }
 
-caf::behavior router_control(service_actor*, std::weak_ptr<router_hub> weak) {
+caf::behavior router_control(system_actor*, std::weak_ptr<router_hub> weak) {
   const auto down = [] { return caf::make_error(caf::sec::request_receiver_down); };
   const auto change = [weak, down](const auto& order) -> caf::result<std::uint64_t> {
     const auto hub = weak.lock();

@@ -13,6 +13,7 @@
 #include "heard_answer.hpp"
 #include "message_types.hpp"
 #include "packets_taken.hpp"
+#include "runtime/actor_flags.hpp"
 #include "tallied_message.hpp"
 #include "tracked_element.hpp"
 #include "worker_slot.hpp"
@@ -43,10 +44,17 @@ const mailbox_gauge* gauge_of(const caf::actor& whom) noexcept {
 }
 
 service_actor::service_actor(caf::actor_config& config)
-    : caf::event_based_actor{config}, child_{child_being_started} {
+    : caf::event_based_actor{config},
+      child_{child_being_started},
+      is_timed_{!has_virtual_time(home_system())} {
   set_default_handler(refuse_unknown);
   set_error_handler([](caf::scheduled_actor*, caf::error&) {});
   set_exception_handler(text_of_exception);
+}
+
+void service_actor::run_as_system_work() {
+  setf(is_system_actor_flag);
+  is_timed_ = false;
 }
 
 void service_actor::enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) {
@@ -78,15 +86,18 @@ caf::invoke_message_result service_actor::handle(caf::mailbox_element& element, 
   struct count_down {
     std::atomic<std::int64_t>& depth;
     std::atomic<std::uint64_t>& progress;
+    watched_handler& watch;
     bool counts;
     ~count_down() {
+      watch.leave();
       if (counts) depth.fetch_sub(1, std::memory_order_relaxed);
       step(progress);
     }
     static void step(std::atomic<std::uint64_t>& count) {  // one writer: no need for an atomic increment
       count.store(count.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
     }
-  } handled{depth_, progress_, counts};
+  } handled{depth_, progress_, handler_watch_, counts};
+  handler_watch_.enter(element, is_timed_);
   count_down::step(progress_);
   try {
     const auto result = takes(element)              ? caf::invoke_message_result::consumed
@@ -110,6 +121,8 @@ caf::invoke_message_result service_actor::handle(caf::mailbox_element& element, 
 
 /// An answer to a request of its own.
 caf::invoke_message_result service_actor::hear(caf::mailbox_element& answer) {
+  // CAF would keep the timeout until it is due, and then wake the actor for nothing.
+  if (getf(has_set_timeouts_flag)) clock().cancel_request_timeout(this, answer.mid);
   heard_answer heard{answer};
   const auto result = caf::event_based_actor::consume(heard);
   if (!heard.unexpected().empty()) {

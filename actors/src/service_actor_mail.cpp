@@ -4,6 +4,7 @@
 #include <caf/all.hpp>
 #include <utility>
 
+#include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "named_delivery.hpp"
 #include "tallied_message.hpp"
@@ -44,13 +45,29 @@ void service_actor::keep_poison(caf::mailbox_element& element) {
 }
 
 service_actor::last_mail service_actor::close_mailbox() {
-  last_mail left{std::move(failed_on_)};
-  mailbox().close();
+  last_mail left;
+  if (is_given_up_) {
+    mailbox().fetch_more();  // it stays open, as CAF reads on in it if the handler ever returns
+  } else {
+    left.failed_on = std::move(failed_on_);
+    mailbox().close();
+  }
   empty_into(left.waiting, get_urgent_queue(), is_mail);
   empty_into(left.waiting, get_normal_queue(), is_mail);
   for (auto& element : left.waiting)  // whoever handles it, it is not this actor
     if (is_tallied(element->mid)) element = tally_for_->tracked(std::move(element));
   return left;
+}
+
+void service_actor::give_up_as_hung() {
+  const caf::error hung{service_error::hung};
+  handler_watch_.fail_askers(hung, [&] {
+    if (ending_) return;
+    is_given_up_ = true;
+    if (const auto last_will = will_.exchange(nullptr)) last_will->heir(*this, hung);
+    for (const auto& element : close_mailbox().waiting) refuse(*element, service_error::not_handled);
+    is_given_up_ = false;
+  });
 }
 
 }  // namespace bulwark

@@ -10,7 +10,9 @@ namespace bulwark::consensus {
 /// What the actors of this library have in common.
 class actor_base : public prompt_actor {
  public:
-  using prompt_actor::prompt_actor;
+  explicit actor_base(caf::actor_config& config, bool prompt = true) : prompt_actor{config, prompt} {
+    run_as_system_work();
+  }
 
  protected:
   /// Leaves messages that the behavior does not know in the mailbox, for a later behavior.

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "bulwark/actors/reply_promise.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
@@ -19,10 +19,10 @@ namespace {
 
 const caf::duration speech_limit{std::chrono::seconds{2}};
 
-class group_speaker final : public service_actor {
+class group_speaker final : public system_actor {
  public:
   group_speaker(caf::actor_config& config, caf::actor replica)
-      : service_actor{config}, replica_{std::move(replica)} {}
+      : system_actor{config}, replica_{std::move(replica)} {}
 
   const char* name() const override { return "bulwark.group_speaker"; }
 

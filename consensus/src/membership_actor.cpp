@@ -12,7 +12,7 @@
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/supervision/core/suspicion.hpp"
@@ -51,10 +51,10 @@ using namespace std::chrono_literals;
 constexpr duration say_again = 500ms;
 const caf::duration submit_limit{std::chrono::seconds{2}};
 
-class membership_actor final : public service_actor {
+class membership_actor final : public system_actor {
  public:
   membership_actor(caf::actor_config& config, membership_options options)
-      : service_actor{config}, options_{std::move(options)} {
+      : system_actor{config}, options_{std::move(options)} {
     begin_life();
   }
 

@@ -80,10 +80,7 @@ replicated_front::when_replied without_form(replicated_front::when_answered then
 
 replicated_front::replicated_front(caf::actor_config& config, caf::actor replica, std::string state,
                                    std::shared_ptr<forms_board> board)
-    : service_actor{config},
-      replica_{std::move(replica)},
-      state_{std::move(state)},
-      board_{std::move(board)} {
+    : system_actor{config}, replica_{std::move(replica)}, state_{std::move(state)}, board_{std::move(board)} {
   std::random_device source;
   seed_ = std::uint64_t{source()} << 32 | source();
 }

@@ -8,7 +8,7 @@
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/supervision/core/suspicion_codec.hpp"
 
@@ -32,10 +32,10 @@ namespace bulwark::consensus {
 namespace {
 
 /// Turns what the board and the replica show into events of a leader_vantage, and performs what it decides.
-class vantage_actor final : public service_actor {
+class vantage_actor final : public system_actor {
  public:
   vantage_actor(caf::actor_config& config, membership_options options)
-      : service_actor{config}, options_{std::move(options)} {}
+      : system_actor{config}, options_{std::move(options)} {}
 
   const char* name() const override { return "bulwark.vantage"; }
 

@@ -6,7 +6,7 @@
 #include <caf/all.hpp>
 #include <utility>
 
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/core/configuration.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/messages.hpp"
@@ -37,10 +37,10 @@ voter_keeper::node_health health_by(member_state state) {
   return voter_keeper::node_health::doubtful;
 }
 
-class voter_keeper_actor final : public service_actor {
+class voter_keeper_actor final : public system_actor {
  public:
   voter_keeper_actor(caf::actor_config& config, voter_keeper_options options)
-      : service_actor{config}, options_{std::move(options)}, keeper_{options_.patience} {}
+      : system_actor{config}, options_{std::move(options)}, keeper_{options_.patience} {}
 
   const char* name() const override { return "bulwark.voters"; }
 

@@ -13,8 +13,8 @@
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/node_warnings.hpp"
-#include "bulwark/actors/service_actor.hpp"
 #include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/supervision/core/placement_word.hpp"
 #include "services_messages.hpp"
 #include "services_state.hpp"
@@ -41,11 +41,11 @@ namespace bulwark {
 namespace {
 
 /// Turns messages into events of the placement_runner, and performs what it decides.
-class child_keeper final : public service_actor {
+class child_keeper final : public system_actor {
  public:
   child_keeper(caf::actor_config& config, std::shared_ptr<services_state> state,
                std::shared_ptr<const distributed_child_options> options)
-      : service_actor{config},
+      : system_actor{config},
         state_{std::move(state)},
         options_{std::move(options)},
         name_{placement::child_name(options_->name)},

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 
 namespace bulwark {
 
@@ -32,11 +32,11 @@ namespace {
 
 /// Carries events to one subscriber, a batch at a time, at the pace of the subscriber: each batch is a
 /// request, and its answer lets the next one go.
-class event_courier final : public service_actor {
+class event_courier final : public system_actor {
  public:
   event_courier(caf::actor_config& config, std::shared_ptr<event_feed> feed,
                 std::shared_ptr<event_outlet> outlet, const subscribe_events& order)
-      : service_actor{config},
+      : system_actor{config},
         feed_{std::move(feed)},
         outlet_{std::move(outlet)},
         subscriber_{caf::actor_cast<caf::actor_addr>(order.subscriber)} {

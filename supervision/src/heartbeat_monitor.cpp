@@ -13,7 +13,7 @@
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "peer_opinions.hpp"
 
 namespace bulwark {
@@ -67,10 +67,10 @@ heartbeat_options with_safe_calls(heartbeat_options given) {
   return given;
 }
 
-class heartbeat_monitor final : public service_actor {
+class heartbeat_monitor final : public system_actor {
  public:
   heartbeat_monitor(caf::actor_config& config, heartbeat_options options)
-      : service_actor{config},
+      : system_actor{config},
         options_{with_safe_calls(std::move(options))},
         detector_{options_.detector, numbers_of(options_.links), clock().now()},
         opinions_{options_.detector.interval} {}

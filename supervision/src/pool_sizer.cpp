@@ -35,7 +35,7 @@ pool_worker::condition condition_of(const std::string& state) {
 
 pool_sizer::pool_sizer(caf::actor_config& config, caf::actor router, const caf::actor& supervisor,
                        const pool_rules& rules)
-    : service_actor{config},
+    : system_actor{config},
       router_{std::move(router)},
       supervisor_{supervisor.address()},
       period_{rules.size.period},

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/supervision/core/pool_plan.hpp"
 #include "bulwark/supervision/messages.hpp"
 
@@ -14,7 +14,7 @@ namespace bulwark {
 
 /// Performs what a pool_plan decides about the workers of a supervisor and their router. Its own end puts
 /// back in use who was on the way out, so that nobody is left drained.
-class pool_sizer final : public service_actor {
+class pool_sizer final : public system_actor {
  public:
   /// `supervisor`: the one whose child "workers" is the supervisor of the workers.
   pool_sizer(caf::actor_config& config, caf::actor router, const caf::actor& supervisor,

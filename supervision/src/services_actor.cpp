@@ -8,8 +8,8 @@
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/actors/service_actor.hpp"
 #include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/actors/unhandled_request.hpp"
 #include "bulwark/supervision/core/registry_watch.hpp"
 #include "services_loads.hpp"
@@ -28,10 +28,10 @@ constexpr duration look_every = std::chrono::milliseconds{50};
 const caf::duration order_limit{std::chrono::seconds{2}};
 
 /// Turns messages into events of the cores, and performs what they decide.
-class services_actor final : public service_actor {
+class services_actor final : public system_actor {
  public:
   services_actor(caf::actor_config& config, std::shared_ptr<services_state> state)
-      : service_actor{config},
+      : system_actor{config},
         state_{std::move(state)},
         claims_{state_->options().claims},
         lookup_{state_->options().lookup},

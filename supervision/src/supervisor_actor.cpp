@@ -84,7 +84,7 @@ std::string supervisor_path(const caf::actor& supervisor) {
 
 supervisor_actor::supervisor_actor(caf::actor_config& config, supervisor_options options,
                                    std::shared_ptr<mandate> sole)
-    : service_actor{config},
+    : system_actor{config},
       name_{options.name},
       path_{path_below(options.parent, options.name)},
       sink_{sink_of(options)},
@@ -123,6 +123,7 @@ caf::behavior supervisor_actor::make_behavior() {
         timer_.reset();
         take(plan::tick{});
       },
+      [this](const handler_blocked& news) { on_blocked(news); },
       [this](const orphans_left& left) { on_orphans(left); },
       [this](const orphans_go_to& order) { heir_ = order.heir.address(); },
       [this](const get_tree& question) { return answer_tree(question); },
@@ -218,7 +219,7 @@ void supervisor_actor::on_down(const caf::down_msg& down) {
   if (const auto at = members_.find(id); at != members_.end() && at->second.generation == generation) {
     report_quarantine(at->second, id, reason);
     hold_reference(at->second);
-    at->second.current = nullptr;
+    at->second.take_current();
   }
   take(plan::child_exited{id, generation, describe_exit(reason)});
 }
@@ -290,6 +291,8 @@ void supervisor_actor::perform(const plan::start_child& effect) {
     return;
   }
   one.current = std::move(result.handle);
+  one.service = dynamic_cast<service_actor*>(caf::actor_cast<caf::abstract_actor*>(one.current));
+  if (one.service) one.service->handler_watch().report_to(address());
   one.info = std::move(result.info);
   one.generation = effect.generation;
   if (one.what->spec.restart == restart_type::temporary) forget_start(one);
@@ -318,9 +321,8 @@ void supervisor_actor::forget_start(member& of) {
 void supervisor_actor::pass_over_failures(const member& of, const std::string& id) {
   const auto& spec = *plan_.find_spec(id);
   const auto resumes = [](const failure_rule& rule) { return rule.then == directive::resume; };
-  auto* target = dynamic_cast<service_actor*>(caf::actor_cast<caf::abstract_actor*>(of.current));
-  if (!target || std::ranges::none_of(spec.rules, resumes)) return;
-  target->pass_over_failures(
+  if (!of.service || std::ranges::none_of(spec.rules, resumes)) return;
+  of.service->pass_over_failures(
       [spec, id, generation = of.generation, self = address()](const exit_status& failure) {
         if (spec.decide(failure) != directive::resume) return false;
         if (const auto supervisor = caf::actor_cast<caf::actor>(self))
@@ -352,10 +354,9 @@ void supervisor_actor::perform(const plan::kill_child& effect) {
 }
 
 void supervisor_actor::perform(const plan::check_progress& effect) {
-  const auto& handle = members_.at(effect.id).current;
-  const auto* seen =
-      handle ? dynamic_cast<const service_actor*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
-  if (seen) events_.emplace_back(plan::progress_seen{effect.id, effect.generation, seen->progress()});
+  if (auto* seen = members_.at(effect.id).service)
+    events_.emplace_back(plan::progress_seen{effect.id, effect.generation, seen->progress(),
+                                             seen->handler_watch().busy_for()});
 }
 
 void supervisor_actor::perform(const plan::child_gone& effect) {

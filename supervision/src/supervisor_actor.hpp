@@ -13,7 +13,7 @@
 
 #include "bulwark/actors/mandate.hpp"
 #include "bulwark/actors/reply_promise.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/supervision/core/restart_plan.hpp"
 #include "bulwark/supervision/events.hpp"
 #include "bulwark/supervision/messages.hpp"
@@ -49,7 +49,7 @@ struct orphans_go_to {
 
 /// Performs what a restart_plan decides about actors: turns messages into events of the plan and its effects
 /// into spawns, exit messages and bindings of references. Never blocks.
-class supervisor_actor final : public service_actor {
+class supervisor_actor final : public system_actor {
  public:
   supervisor_actor(caf::actor_config& config, supervisor_options options, std::shared_ptr<mandate> sole = {});
 
@@ -98,6 +98,14 @@ class supervisor_actor final : public service_actor {
     std::vector<open_order> orders{};  ///< not yet answered
     std::string warning{};             ///< what the warning of this process about it is called; empty: none
     bool given_up = false;             ///< that warning holds until somebody starts it
+    service_actor* service = nullptr;  ///< `current`, if it is one
+    blocking_stats blocked{};          ///< of the incarnations before
+
+    /// It has no incarnation any more; gives the one that it had.
+    caf::actor take_current() {
+      if (service) blocked.add(std::exchange(service, nullptr)->handler_watch().blocking());
+      return std::exchange(current, {});
+    }
   };
 
   /// Who an address belongs to.
@@ -121,6 +129,7 @@ class supervisor_actor final : public service_actor {
   void abandon_current(member& of, const std::string& id);
   void report_abandoned();
   void on_ready();
+  void on_blocked(const handler_blocked& news);
 
   void perform(const plan::start_child& effect);
   void perform(const plan::stop_child& effect);

@@ -30,6 +30,19 @@ void supervisor_actor::call_hook(const std::string& id, const char* which,
   tell(event);
 }
 
+void supervisor_actor::on_blocked(const handler_blocked& news) {
+  const auto found = incarnations_.find(news.who);
+  const auto view = found == incarnations_.end() ? std::nullopt : plan_.find_child(found->second.id);
+  if (!view) return;
+  tell({.kind = news.is_over ? event_kind::unblocked : event_kind::blocked,
+        .path = path_of(view->id),
+        .reason = {exit_kind::normal, news.message},
+        .generation = found->second.generation,
+        .restarts = view->restarts,
+        .at = now(),
+        .blocked_for = news.length});
+}
+
 /// A child that does not serve, and not just for the moment, is something that whoever looks after the
 /// process should know.
 void supervisor_actor::judge(member& of, const supervision_event& event) {

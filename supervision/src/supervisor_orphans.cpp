@@ -14,7 +14,10 @@ void supervisor_actor::perform(const plan::abandoned& effect) {
     const auto* below = dynamic_cast<supervisor_actor*>(caf::actor_cast<caf::abstract_actor*>(one.current));
     if (below) below->own_mandate()->revoke();
     if (one.current) incarnations_[one.current.address()] = {};
-    abandon_current(one, effect.id);
+    const auto kept = one.current;
+    auto* const hung = one.service;
+    abandon_current(one, effect.id);  // first: its router must not give it again what it did not handle
+    if (hung) hung->give_up_as_hung();
   } else {
     std::erase_if(orphans_, [&](const auto& orphan) { return orphan.second == effect.id; });
   }
@@ -22,7 +25,7 @@ void supervisor_actor::perform(const plan::abandoned& effect) {
 }
 
 void supervisor_actor::abandon_current(member& of, const std::string& id) {
-  const auto left = std::exchange(of.current, {});
+  const auto left = of.take_current();
   if (left && of.what->abandoned) call_hook(id, "abandoned", [&] { of.what->abandoned(left); });
 }
 

@@ -43,8 +43,10 @@ tree_node supervisor_actor::describe() const {
     one.restarts = view.restarts;
     one.last_reason = view.last_reason;
     if (view.state == child_state::up) one.uptime_ms = milliseconds_between(view.since, now());
-    const auto& handle = members_.at(view.id).current;
-    if (const auto* gauge = gauge_of(handle)) one.mailbox = gauge->depth();
+    const auto& known = members_.at(view.id);
+    if (const auto* gauge = gauge_of(known.current)) one.mailbox = gauge->depth();
+    if (known.service) one.blocked = known.service->handler_watch().blocking();
+    one.blocked.add(known.blocked);
     node.children.push_back(std::move(one));
   }
   return node;

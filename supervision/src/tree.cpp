@@ -14,6 +14,15 @@ namespace bulwark {
 
 namespace {
 
+void append_blocking_json(const blocking_stats& blocked, std::string& out) {
+  out += ",\"blocked\":{\"times\":" + std::to_string(blocked.times) +
+         ",\"total_ms\":" + std::to_string(blocked.total_ms) +
+         ",\"longest_ms\":" + std::to_string(blocked.longest_ms) +
+         ",\"now_ms\":" + std::to_string(blocked.now_ms) + ",\"message\":";
+  append_json_string(out, blocked.message);
+  out += '}';
+}
+
 void append_node_json(const tree_node& node, std::string& out) {
   out += "{\"id\":";
   append_json_string(out, node.id);
@@ -34,6 +43,7 @@ void append_node_json(const tree_node& node, std::string& out) {
     append_json_string(out, node.last_reason);
   }
   if (node.mailbox >= 0) out += ",\"mailbox\":" + std::to_string(node.mailbox);
+  if (node.blocked.times > 0) append_blocking_json(node.blocked, out);
   if (node.kind == to_string(child_type::supervisor)) {
     out += ",\"children\":[";
     for (const auto& below : node.children) {
@@ -56,6 +66,12 @@ std::string describe_node(const tree_node& node) {
     text += seconds;
   }
   if (node.mailbox > 0) text += "  mailbox " + std::to_string(node.mailbox);
+  if (const auto& blocked = node.blocked; blocked.times > 0) {
+    text += blocked.now_ms > 0 ? "  blocked for " + std::to_string(blocked.now_ms)
+                               : "  blocked " + std::to_string(blocked.times) + "x, up to " +
+                                     std::to_string(blocked.longest_ms);
+    text += " ms at " + one_line(blocked.message);
+  }
   if (node.restarts > 0) text += "  restarts " + std::to_string(node.restarts);
   if (!node.last_reason.empty()) text += "  ← " + one_line(node.last_reason);
   return text + '\n';

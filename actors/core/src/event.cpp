@@ -80,6 +80,11 @@ void add_more(event_line& line, const supervision_event& event) {
            << " ends within " << event.within << ", the last: ";
       line.quote(event.reason.text);
       break;
+    case event_kind::blocked:
+    case event_kind::unblocked:
+      line << "generation " << event.generation << "; " << event.blocked_for << " at ";
+      line.quote(event.reason.text);
+      break;
     case event_kind::resized:
       line << "from " << event.from << " to " << event.to << "; ";
       line.quote(event.reason.text);
@@ -111,6 +116,8 @@ const char* to_string(event_kind kind) noexcept {
     case event_kind::crash_storm: return "crash_storm";
     case event_kind::resized: return "resized";
     case event_kind::hook_failed: return "hook_failed";
+    case event_kind::blocked: return "blocked";
+    case event_kind::unblocked: return "unblocked";
   }
   return "unknown";
 }

@@ -139,8 +139,10 @@ exit_code run_services(const common_options& common) {
 }
 
 exit_code run_metrics(const common_options& common) {
-  const auto told = told_by_all(common, resolve_directory(common.directory), R"({"do":"status"})");
-  std::cout << metrics_text(told) << std::flush;
+  const auto directory = resolve_directory(common.directory);
+  const auto told = told_by_all(common, directory, R"({"do":"status"})");
+  const auto trees = told_by_all(common, directory, R"({"do":"tree"})");
+  std::cout << metrics_text(told) << handler_metrics_text(trees) << std::flush;
   const bool any = std::ranges::any_of(told, [](const auto& one) { return !one.second.empty(); });
   return any ? exit_code::ok : exit_code::unreachable;
 }

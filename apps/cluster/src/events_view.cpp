@@ -13,7 +13,8 @@ namespace {
 
 /// Those that a reader looks for.
 bool is_trouble(const std::string& kind) {
-  return kind != "started" && kind != "ready" && kind != "stopped" && kind != "restarted";
+  return kind != "started" && kind != "ready" && kind != "stopped" && kind != "restarted" &&
+         kind != "unblocked";
 }
 
 std::string with_unit(double number, const char* unit) {
@@ -44,6 +45,7 @@ std::string event_line(std::string_view told, const std::string& node, bool colo
   if (const auto generation = field<std::uint64_t>(event, "generation"); generation.value_or(0) > 0)
     line += "  generation " + std::to_string(*generation);
   if (const auto took = field<double>(event, "t_restart_ms")) line += "  T_restart " + with_unit(*took, "ms");
+  if (const auto held = field<double>(event, "blocked_ms")) line += "  after " + with_unit(*held, "ms");
   if (const auto ends = field<std::uint64_t>(event, "ends")) line += "  " + std::to_string(*ends) + " ends";
   if (const auto reason = event.find("reason"); reason != event.end())
     if (const auto text = field<std::string>(*reason, "text"); text && !text->empty())

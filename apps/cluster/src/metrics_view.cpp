@@ -29,6 +29,10 @@ reader number_in(const char* key, double scale = 1) {
   };
 }
 
+reader of_scheduler(const char* key) {
+  return [key](const json& of) { return field<double>(of.value("scheduler", json::object()), key); };
+}
+
 reader truth_of(const char* key) {
   return [key](const json& of) -> std::optional<double> {
     const auto found = field<bool>(of, key);
@@ -68,6 +72,27 @@ const std::vector<metric>& of_nodes() {
       {"bulwark_storage_writable", "gauge", "Whether its log takes records.", truth_of("storage_writable")},
       {"bulwark_membership_view", "gauge", "The latest view of the membership that it has applied.",
        number_in("view")},
+      {"bulwark_scheduler_threads", "gauge", "Threads that run actors, spare ones included.",
+       of_scheduler("threads")},
+      {"bulwark_scheduler_blocked_threads", "gauge", "Threads that were replaced and are still blocked.",
+       of_scheduler("blocked")},
+      {"bulwark_scheduler_waiting_actors", "gauge", "Actors that wait for a thread.",
+       of_scheduler("waiting")},
+      {"bulwark_scheduler_replaced_total", "counter", "Blocked threads that were replaced.",
+       of_scheduler("replaced")},
+      {"bulwark_scheduler_wakeups_total", "counter", "Calls of an idle thread.", of_scheduler("wakeups")},
+  };
+  return all;
+}
+
+const std::vector<metric>& of_handlers() {
+  static const std::vector<metric> all{
+      {"bulwark_handler_blocking_seconds", "gauge", "How long its present message has blocked the child.",
+       number_in("now_ms", 1e-3)},
+      {"bulwark_handler_blocked_total", "counter", "Messages that took the child 20 ms or more.",
+       number_in("times")},
+      {"bulwark_handler_blocked_seconds_total", "counter", "What those messages took in all.",
+       number_in("total_ms", 1e-3)},
   };
   return all;
 }
@@ -117,7 +142,42 @@ std::string with_heading(const metric& of, const std::string& samples) {
          samples;
 }
 
+/// Labels and `blocked` of all below a supervisor that have one.
+void gather_blocked(const json& supervisor, const std::string& node, const std::string& above,
+                    std::vector<std::pair<std::string, json>>& into) {
+  const auto children = supervisor.find("children");
+  if (children == supervisor.end() || !children->is_array()) return;
+  for (const auto& one : *children) {
+    const auto path = above + field<std::string>(one, "id").value_or("?");
+    if (const auto blocked = one.find("blocked"); blocked != one.end())
+      into.emplace_back("node=" + quoted(node) + ",child=" + quoted(path), *blocked);
+    gather_blocked(one, node, path + '/', into);
+  }
+}
+
+/// Each metric of each subject, which is its labels and what it said.
+std::string all_samples(const std::vector<metric>& metrics,
+                        const std::vector<std::pair<std::string, json>>& subjects) {
+  std::string text;
+  for (const auto& one : metrics) {
+    std::string samples;
+    for (const auto& [labels, said] : subjects)
+      if (const auto value = one.read(said)) samples += sample(one.name, labels, *value);
+    text += with_heading(one, samples);
+  }
+  return text;
+}
+
 }  // namespace
+
+std::string handler_metrics_text(const std::vector<std::pair<std::string, std::string>>& trees) {
+  std::vector<std::pair<std::string, json>> children;
+  for (const auto& [id, line] : trees) {
+    const auto answer = line.empty() ? json{} : parse_object(line);
+    if (const auto tree = answer.find("tree"); tree != answer.end()) gather_blocked(*tree, id, {}, children);
+  }
+  return all_samples(of_handlers(), children);
+}
 
 std::string metrics_text(const std::vector<std::pair<std::string, std::string>>& told) {
   std::vector<std::pair<std::string, json>> nodes;  // labels and answer of those that answered
@@ -135,12 +195,7 @@ std::string metrics_text(const std::vector<std::pair<std::string, std::string>>&
   }
   auto text = with_heading({"bulwark_up", "gauge", "Whether the node answers.", {}}, up) +
               with_heading({"bulwark_build_info", "gauge", "The version that runs; always 1.", {}}, versions);
-  for (const auto& one : of_nodes()) {
-    std::string samples;
-    for (const auto& [label, answer] : nodes)
-      if (const auto value = one.read(answer)) samples += sample(one.name, label, *value);
-    text += with_heading(one, samples);
-  }
+  text += all_samples(of_nodes(), nodes);
   std::string warnings;
   for (const auto& [label, answer] : nodes)
     for (const auto& one : warnings_in(answer))

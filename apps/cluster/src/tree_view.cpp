@@ -14,6 +14,14 @@ using json = nlohmann::json;
 
 constexpr int depth_max = 64;  // no real tree is that deep; a broken answer might be
 
+std::string describe_blocking(const json& blocked, bool colour) {
+  const auto count = [&](const char* name) { return field<std::uint64_t>(blocked, name).value_or(0); };
+  const auto at = " ms at " + one_line(field<std::string>(blocked, "message").value_or("?"));
+  if (count("now_ms") > 0)
+    return tinted("blocked for " + std::to_string(count("now_ms")) + at, tint::warn, colour);
+  return "blocked " + std::to_string(count("times")) + "x, up to " + std::to_string(count("longest_ms")) + at;
+}
+
 /// One actor on one line, without its place in the tree.
 std::string describe(const json& node, bool colour) {
   std::string text = one_line(field<std::string>(node, "id").value_or("?"));
@@ -28,6 +36,8 @@ std::string describe(const json& node, bool colour) {
     text += "  up " + spoken_time(*uptime_ms / 1000);
   if (const auto mailbox = field<std::uint64_t>(node, "mailbox"); mailbox.value_or(0) > 0)
     text += "  mbox " + std::to_string(*mailbox);
+  if (const auto blocked = node.find("blocked"); blocked != node.end())
+    text += "  " + describe_blocking(*blocked, colour);
   if (const auto restarts = field<std::uint64_t>(node, "restarts"); restarts.value_or(0) > 0)
     text += "  " + tinted("restarts " + std::to_string(*restarts), tint::warn, colour);
   if (const auto reason = field<std::string>(node, "last_reason"); reason && !reason->empty())

@@ -7,7 +7,7 @@
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/own_turn.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/kv/core/machine.hpp"
 #include "service_shared.hpp"
@@ -26,10 +26,10 @@ constexpr std::size_t read_bytes_max = 128u << 10;
 constexpr std::size_t replicated_bytes_max = consensus::payload_bytes_max - (1u << 20);
 
 /// Gives the client port a place in the supervision tree: the port is open as long as this actor lives.
-class front : public service_actor {
+class front : public system_actor {
  public:
   front(caf::actor_config& config, std::shared_ptr<tcp_server> server)
-      : service_actor{config}, server_{std::move(server)} {}
+      : system_actor{config}, server_{std::move(server)} {}
 
   // An actor without any handler would end at once; this one only waits for its end.
   caf::behavior make_behavior() override {

@@ -54,6 +54,7 @@ std::optional<supervision_event> event_from(const json& told, const std::string&
   event.within = milliseconds_in(told, "within_ms");
   event.from = told.value("from", std::uint64_t{0});
   event.to = told.value("to", std::uint64_t{0});
+  event.blocked_for = milliseconds_in(told, "blocked_ms");
   return event;
 }
 

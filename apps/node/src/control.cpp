@@ -8,7 +8,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/node_config.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/log_store.hpp"
@@ -55,10 +56,10 @@ const caf::duration transfer_limit{std::chrono::seconds{10}};  ///< the replica 
 constexpr std::chrono::milliseconds answer_head_start{20};
 constexpr const char* own_path = "control";  ///< in the tree of the node, see node_tree.hpp
 
-class control_actor final : public service_actor {
+class control_actor final : public system_actor {
  public:
   control_actor(caf::actor_config& config, control_options options)
-      : service_actor{config}, options_{std::move(options)} {}
+      : system_actor{config}, options_{std::move(options)} {}
 
   const char* name() const override { return "bulwark.control"; }
 
@@ -106,6 +107,7 @@ class control_actor final : public service_actor {
 
   void status(reply_function reply) {
     auto out = std::make_shared<json>(status_json(options_));
+    (*out)["scheduler"] = to_json(scheduler_stats_of(system()));
     request(options_.replica, answer_limit, consensus::get_replica_status{})
         .then(
             [this, out, reply](const consensus::replica_report& report) {

@@ -14,6 +14,7 @@
 
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/node_config.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/actors/tls.hpp"
 #include "bulwark/cluster/ignored_signal.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
@@ -75,7 +76,7 @@ int await_signal(const sigset_t& set, clock::time_point until) {
 bool is_stop(int signal) { return signal == SIGTERM || signal == SIGINT || signal == SIGHUP; }
 
 /// Passes "ready" on to the main thread; stands in for the parent of the root supervisor.
-caf::behavior ready_listener(caf::event_based_actor* self, pthread_t main_thread) {
+caf::behavior ready_listener(system_actor* self, pthread_t main_thread) {
   self->set_default_handler(caf::skip);
   return {[main_thread](child_ready) { pthread_kill(main_thread, signal_ready); }};
 }

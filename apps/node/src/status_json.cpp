@@ -97,6 +97,11 @@ void add_replica(json& out, const consensus::replica_report& report) {
   out["storage_writable"] = report.storage_writable;
 }
 
+json to_json(const scheduler_stats& threads) {
+  return {{"threads", threads.threads}, {"spare", threads.spare},       {"blocked", threads.blocked},
+          {"waiting", threads.waiting}, {"replaced", threads.replaced}, {"wakeups", threads.wakeups}};
+}
+
 json to_json(const peer_entry& peer) {
   json one{{"id", "n" + std::to_string(peer.peer)},
            {"state", peer.state},

@@ -3,6 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "bulwark/actors/scheduler_stats.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "control.hpp"
@@ -12,6 +13,7 @@ namespace bulwark::node {
 /// What a node says of itself when it is asked for its status: all fields, those of the replica still null.
 nlohmann::json status_json(const control_options& of);
 void add_replica(nlohmann::json& to, const consensus::replica_report& report);
+nlohmann::json to_json(const scheduler_stats& threads);
 /// A peer as this node sees it.
 nlohmann::json to_json(const peer_entry& peer);
 

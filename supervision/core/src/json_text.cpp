@@ -86,6 +86,8 @@ std::string to_json(const supervision_event& event, instant now) {
   }
   if (event.kind == event_kind::resized)
     out += ",\"from\":" + std::to_string(event.from) + ",\"to\":" + std::to_string(event.to);
+  if (event.kind == event_kind::blocked || event.kind == event_kind::unblocked)
+    append_milliseconds(out, "blocked_ms", event.blocked_for);
   append_milliseconds(out, "ago_ms", now - event.at);
   out += '}';
   return out;

@@ -88,16 +88,19 @@ void restart_plan::on(const plan::message_quarantined& event, turn& now) {
 void restart_plan::on(const plan::progress_seen& event, turn& now) {
   auto* child = incarnation(event.id, event.generation);
   if (!child || child->state != child_state::up) return;
+  const auto limit = child->spec->progress_limit;
   const bool within_a_message = event.count % 2 == 1;
   if (event.count != child->progress || !within_a_message) {
     child->progress = event.count;
-    child->progress_at = now.now;
+    child->head_start = std::min(event.busy_for, limit / looks_per_limit);
+    child->progress_at = now.now - child->head_start;
     child->looks_in_vain = 0;
     return;
   }
-  const auto limit = child->spec->progress_limit;
   // By the clock alone, a process that stood still would find its children stuck where they were.
   const bool looked_enough = ++child->looks_in_vain >= looks_per_limit;
+  // The last look comes just when its time is over.
+  if (child->looks_in_vain == looks_per_limit - 1) watch_progress(*child, now.now - child->head_start);
   if (limit == duration::zero() || !looked_enough || now.now - child->progress_at < limit) return;
   const exit_status reason{exit_kind::failure, "it did not finish a message within " + in_milliseconds(limit),
                            "hung"};

@@ -47,6 +47,15 @@ TEST(node_scheduler, actors_that_answer_one_another_all_come_to_an_end) {
   }
 }
 
+TEST(node_scheduler, two_actors_that_answer_one_another_hardly_wake_a_thread) {
+  scheduler_world world{4};
+  const auto finished = std::make_shared<std::latch>(1);
+  const auto first = world.system.spawn(returner, false, finished);
+  caf::anon_send(world.system.spawn(returner, false, finished), 100'000, first);
+  finished->wait();
+  EXPECT_LT(scheduler_stats_of(world.system).wakeups, 10'000U);
+}
+
 /// Blocks the thread that runs it until all of `others` have been run.
 caf::behavior blocker(service_actor* self, bool brief, const std::vector<caf::actor>& others,
                       const std::shared_ptr<std::latch>& met, const std::shared_ptr<std::latch>& finished) {

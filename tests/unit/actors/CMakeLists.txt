@@ -13,8 +13,16 @@ bulwark_test(actors_unit_test LABELS fast
     routing_table_test.cpp
     pool_size_test.cpp
     pool_size_queue_test.cpp
+    thread_budget_test.cpp
     vain_attempts_test.cpp
     outage_log_test.cpp)
+
+# From its sources, which need no CAF: so it is built for the thread sanitizer, too.
+set(runtime "${PROJECT_SOURCE_DIR}/actors/src/runtime")
+bulwark_test(worker_pool_test LABELS fast
+  DEPENDS bulwark::actors_core Threads::Threads
+  SOURCES worker_pool_test.cpp "${runtime}/worker_pool.cpp" "${runtime}/worker_pool_monitor.cpp")
+target_include_directories(worker_pool_test PRIVATE "${runtime}" "${PROJECT_SOURCE_DIR}/actors/include")
 
 if(NOT BULWARK_CORES_ONLY)
   find_package(OpenSSL 3.0 REQUIRED)

@@ -71,6 +71,23 @@ TEST(progress_limit, abandons_and_replaces_a_child_that_stays_within_one_message
   EXPECT_THAT(run.orders(), IsEmpty());
 }
 
+TEST(progress_limit, is_kept_exactly_whenever_the_message_began) {
+  for (const auto idle : {0ms, 1ms, 100ms, 249ms, 620ms}) {
+    auto spec = named("a");
+    spec.progress_limit = 1s;
+    plan_run run{flags_of(one_for_one), {spec}};
+    run.begin();
+    run.orders();
+    run.advance(idle);
+    run.progress["a"] = 7;
+    run.busy_since = run.now;
+    run.advance(999ms);
+    EXPECT_THAT(run.orders(), IsEmpty()) << idle.count();
+    run.advance(1ms);
+    EXPECT_THAT(run.orders(), ElementsAre("kill a#1", "abandon a#1", "start a#2")) << idle.count();
+  }
+}
+
 TEST(progress_limit, does_not_mind_an_idle_child_nor_one_that_goes_on) {
   auto spec = named("a");
   spec.progress_limit = 1s;

@@ -99,6 +99,7 @@ class plan_run {
   std::vector<supervision_event> published;
   std::set<std::string> slow_to_start, broken, ignored, deaf, immortal;
   std::map<std::string, std::uint64_t> progress;
+  std::optional<instant> busy_since;  ///< when children took their message, if they tell
   std::string why_gave_up, why_stopped;
   std::string doubled;  ///< a child that was started while its last incarnation was alive; empty if none was
 
@@ -139,7 +140,8 @@ class plan_run {
   void perform(const plan::publish& order) { published.push_back(order.what); }
   void perform(const plan::all_ready&) { log.emplace_back("all_ready"); }
   void perform(const plan::check_progress& order) {
-    happenings_.emplace_back(plan::progress_seen{order.id, order.generation, progress[order.id]});
+    happenings_.emplace_back(plan::progress_seen{order.id, order.generation, progress[order.id],
+                                                 busy_since ? now - *busy_since : duration{}});
   }
   void perform(const plan::stopped& order) {
     log.emplace_back("stopped");

@@ -106,6 +106,9 @@ void refuse(caf::mailbox_element& request, caf::error problem);
 /// The same in the name of `by`.
 void refuse(caf::mailbox_element& request, caf::error problem, const caf::strong_actor_ptr& by);
 
+/// Whether a test runs the actors of this system and moves its clock.
+[[nodiscard]] bool has_virtual_time(caf::actor_system& system);
+
 /// Asks an actor to end, after the messages it already has.
 void ask_to_stop(const caf::actor& whom);
 

@@ -26,6 +26,8 @@ enum class service_error : std::uint8_t {
   /// Its node is not entitled to serve it any more: its life is over, or its name was given up or belongs to
   /// another. It was not handled, so asking again is safe.
   fenced = 6,
+  /// Its actor did not return from a handler, and was abandoned. It may have been handled, or may be yet.
+  hung = 7,
 };
 
 [[nodiscard]] std::string to_string(service_error error);

@@ -5,12 +5,13 @@
 #include <cstddef>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/actors/scheduler_stats.hpp"
 
 namespace bulwark {
 
 struct node_config_options {
-  /// Threads that run actors, apart from those with a thread of their own; 0: as many as there are
-  /// processors, but at least 2 and at most 8.
+  /// Actors of users that run side by side, apart from those that block or have a thread of their own; as
+  /// many of bulwark's own run beside them. 0: as many as there are processors, but at least 2 and at most 8.
   std::size_t threads = 0;
   /// Messages that one actor handles before another one gets the thread.
   std::size_t throughput = 300;
@@ -18,6 +19,8 @@ struct node_config_options {
   /// would hang for ever. Must be about the same at both ends.
   duration connection_interval = std::chrono::milliseconds{2500};
   duration connection_timeout = std::chrono::seconds{10};
+  /// Threads that may be added in the place of those that users' handlers block.
+  std::size_t spare_threads = 256;
 };
 
 /// How the actor system of a node is set up: networking, links and their messages. Whoever uses more
@@ -26,5 +29,8 @@ class node_config : public caf::actor_system_config {
  public:
   explicit node_config(const node_config_options& options = {});
 };
+
+/// All zero for a system that was not made with a node_config. Thread-safe.
+[[nodiscard]] scheduler_stats scheduler_stats_of(caf::actor_system& system);
 
 }  // namespace bulwark

@@ -38,12 +38,14 @@ class own_turn {
 };
 
 /// An actor whose turns take microseconds and never wait for another thread, so that any thread may run it:
-/// it takes part in own_turn.
+/// it takes part in own_turn, and is scheduled like a system_actor.
 class prompt_actor : public service_actor {
  public:
   /// `prompt`: false for an actor of such a class that is not that quick after all.
   explicit prompt_actor(caf::actor_config& config, bool prompt = true)
-      : service_actor{config}, prompt_{prompt} {}
+      : service_actor{config}, prompt_{prompt} {
+    if (prompt) run_as_system_work();
+  }
 
   using service_actor::enqueue;
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override;

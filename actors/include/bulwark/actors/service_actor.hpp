@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "bulwark/actors/core/exit_status.hpp"
+#include "bulwark/actors/watched_handler.hpp"
 
 namespace bulwark {
 
@@ -74,7 +75,8 @@ class service_actor : public caf::event_based_actor, public mailbox_gauge {
     std::vector<caf::mailbox_element_ptr> waiting{};  ///< requests and messages, the oldest first
   };
 
-  /// Takes what an actor leaves; called once, in its thread, when it ends. `reason` may be an empty error.
+  /// Takes what an actor leaves; called once, in its thread, when it ends, or by give_up_as_hung().
+  /// `reason` may be an empty error.
   using mail_heir = std::function<void(service_actor& ending, const caf::error& reason)>;
 
   /// From now on `heir` gets the mail. `with_poison`: also the message that a handler threw on; a request of
@@ -85,6 +87,14 @@ class service_actor : public caf::event_based_actor, public mailbox_gauge {
   /// Takes no more messages and gives up those that wait. For the heir, when it is called.
   [[nodiscard]] last_mail close_mailbox();
 
+  /// For an actor that was killed and does not return from a handler; no effect if it is in none. Whoever
+  /// waits for that message, or for a reply_promise, gets `service_error::hung`. What waits in the mailbox
+  /// goes to the heir; without one, requests get `service_error::not_handled`. Any other thread.
+  void give_up_as_hung();
+
+  /// What its handler is at, and for how long. Any thread.
+  [[nodiscard]] watched_handler& handler_watch() noexcept { return handler_watch_; }
+
   bool cleanup(caf::error&& reason, caf::execution_unit* host) override;
   caf::resumable::resume_result resume(caf::execution_unit* host, std::size_t throughput) override;
 
@@ -93,6 +103,9 @@ class service_actor : public caf::event_based_actor, public mailbox_gauge {
   [[nodiscard]] std::string label() const;
 
  protected:
+  /// For constructors; see system_actor.
+  void run_as_system_work();
+
   /// For classes that build on this one and have messages of their own. True: it was theirs, and is done
   /// with.
   virtual bool takes(caf::mailbox_element&) { return false; }
@@ -135,7 +148,10 @@ class service_actor : public caf::event_based_actor, public mailbox_gauge {
   std::atomic<std::shared_ptr<const failure_filter>> filter_{};
   std::atomic<std::shared_ptr<const will>> will_{};
   std::atomic<bool> ending_{false};
-  caf::mailbox_element_ptr failed_on_;  ///< used by the actor's own thread only
+  caf::mailbox_element_ptr failed_on_;    ///< used by the actor's own thread only
+  std::atomic<bool> is_given_up_{false};  ///< while another thread takes its mail
+  bool is_timed_;                         ///< its handlers are
+  watched_handler handler_watch_{*this};
 };
 
 }  // namespace bulwark

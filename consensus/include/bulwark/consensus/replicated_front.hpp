@@ -18,7 +18,7 @@
 #include <utility>
 
 #include "bulwark/actors/core/time.hpp"
-#include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/replicated_error.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 
@@ -35,7 +35,7 @@ struct written_message {
 class forms_speaker;
 
 /// What stands before a replica and speaks the messages of a T; see replicated<T>.
-class replicated_front : public service_actor {
+class replicated_front : public system_actor {
  public:
   /// Gets what the machine replied, and how old that is if that was asked; or the error that is to be
   /// answered instead.

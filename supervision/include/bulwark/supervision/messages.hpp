@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "bulwark/actors/compat.hpp"
+#include "bulwark/actors/watched_handler.hpp"
 #include "bulwark/supervision/core/restart_plan.hpp"
 
 namespace bulwark {
@@ -32,6 +33,7 @@ struct tree_node {
   std::string strategy;         ///< of a supervisor; empty for a worker
   std::int64_t mailbox = -1;    ///< messages waiting; -1 if unknown
   std::vector<tree_node> children;
+  blocking_stats blocked{};  ///< of all its incarnations under this one of its supervisor
 };
 
 /// Asks a supervisor to kill a child, or a child of a child: "clients/session2". Answered by one
@@ -145,7 +147,8 @@ struct supervisor_tick {
 BULWARK_OBJECT(get_tree, BULWARK_FIELD(deadline_ms))
 BULWARK_OBJECT(tree_node, BULWARK_FIELD(id), BULWARK_FIELD(kind), BULWARK_FIELD(state),
                BULWARK_FIELD(restarts), BULWARK_FIELD(last_reason), BULWARK_FIELD(uptime_ms),
-               BULWARK_FIELD(strategy), BULWARK_FIELD(mailbox), BULWARK_FIELD(children))
+               BULWARK_FIELD(strategy), BULWARK_FIELD(mailbox), BULWARK_FIELD(children),
+               BULWARK_FIELD(blocked))
 BULWARK_OBJECT(kill_child, BULWARK_FIELD(path), BULWARK_FIELD(base))
 BULWARK_OBJECT(kill_result, BULWARK_FIELD(killed), BULWARK_FIELD(error))
 BULWARK_OBJECT(supervisor_tick, BULWARK_FIELD(number))

@@ -13,4 +13,7 @@ namespace bulwark::cluster {
 /// not know is left out.
 [[nodiscard]] std::string metrics_text(const std::vector<std::pair<std::string, std::string>>& told);
 
+/// The same of the children whose handlers have blocked; `trees` has the answers to `tree`.
+[[nodiscard]] std::string handler_metrics_text(const std::vector<std::pair<std::string, std::string>>& trees);
+
 }  // namespace bulwark::cluster

@@ -33,6 +33,8 @@ enum class event_kind : std::uint8_t {
   crash_storm,     ///< it ended so often that its events are left out; `reason` is the last. See storm_filter
   resized,         ///< a pool is given more workers, or fewer; `reason` tells why
   hook_failed,     ///< a function of its child, which is told what became of it, threw; `reason` tells what
+  blocked,         ///< a handler holds a thread of the scheduler; `reason` names the type of its message
+  unblocked,       ///< that handler has returned
 };
 
 /// One fact of supervision, in the one schema that log, test kit, command line and dashboard share.
@@ -57,6 +59,9 @@ struct supervision_event {
   // Meaningful for `resized` only.
   std::uint64_t from = 0;  ///< workers that the pool had
   std::uint64_t to = 0;    ///< and is to have
+
+  // Meaningful for `blocked` and `unblocked` only.
+  duration blocked_for{};  ///< since the handler began
 
   friend bool operator==(const supervision_event&, const supervision_event&) = default;
 };

@@ -124,7 +124,7 @@ struct child_spec {
   /// When either limit is passed by a restart of this child.
   exceeded_policy exceeded{};
   /// A message must be done with within this long, or the child counts as hung: it is abandoned and replaced.
-  /// It is noticed at most a quarter later. Zero: no limit.
+  /// Whoever waits for it gets `service_error::hung`. Zero: no limit.
   duration progress_limit = duration::zero();
   /// What becomes of messages when an incarnation ends; for a child with a stable reference.
   mail_policy mail{};

@@ -56,6 +56,7 @@ struct progress_seen {
   std::string id;
   std::uint64_t generation = 0;
   std::uint64_t count = 0;
+  duration busy_for{};  ///< at that message, at least
 };
 
 /// The incarnation ended, asked to or not.

@@ -174,6 +174,7 @@ class restart_plan {
     std::uint64_t progress = 0;           ///< up: as last seen; 0 if nobody has looked
     instant progress_at{};                ///< when that was seen for the first time
     int looks_in_vain = 0;                ///< that found it in the same message since
+    duration head_start{};                ///< that its message had when it was first seen
     std::optional<instant> failed_at;     ///< when the exit was seen from which it is recovering
     std::optional<instant> token;         ///< of the restart rate, for its next restart: valid from then on
     std::optional<instant> timer;         ///< its place in timers_

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdint>
+#include <system_error>
+
+#include "bulwark/actors/core/time.hpp"
+
+namespace bulwark {
+
+/// Wakes one thread at a time that others may change. Unlike a condition variable it does not wake the thread
+/// to tell it the new time. Thread-safe.
+class alarm_timer {
+ public:
+  /// Throws std::system_error.
+  alarm_timer() : descriptor_{::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC)} {
+    if (descriptor_ < 0) throw std::system_error{errno, std::generic_category(), "cannot make a timer"};
+  }
+  ~alarm_timer() { ::close(descriptor_); }
+  alarm_timer(const alarm_timer&) = delete;
+  alarm_timer& operator=(const alarm_timer&) = delete;
+
+  /// Replaces the time that was set, even if that has come and nobody has noticed yet.
+  void ring_in(duration delay) const {
+    delay = std::max(delay, duration{1});  // zero means never
+    constexpr std::chrono::seconds second{1};
+    itimerspec when{};
+    when.it_value.tv_sec = delay / second;
+    when.it_value.tv_nsec = std::chrono::nanoseconds{delay % second}.count();
+    ::timerfd_settime(descriptor_, 0, &when, nullptr);
+  }
+
+  void ring_at(instant when) const {
+    const auto now = std::chrono::steady_clock::now();
+    ring_in(std::max(when, now) - now);
+  }
+
+  void wait() const {
+    std::uint64_t rings = 0;
+    while (::read(descriptor_, &rings, sizeof rings) < 0 && errno == EINTR) {
+    }
+  }
+
+ private:
+  const int descriptor_;
+};
+
+}  // namespace bulwark
