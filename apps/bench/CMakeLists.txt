@@ -10,7 +10,10 @@ bulwark_program(bulwark-bench
     src/failover.cpp
     src/main.cpp
     src/report.cpp
+    src/scheduling.cpp
     src/snapshot_pauses.cpp)
+
+bulwark_program(bulwark-sleepers DEPENDS bulwark::program SOURCES src/sleepers_main.cpp PCH <caf/all.hpp>)
 
 bulwark_program(bench_detector
   DEPENDS bulwark::supervision_core CLI11::CLI11

@@ -19,6 +19,7 @@ bulwark_test(cluster_test LABELS cluster TIMEOUT 90 SERIAL
     abuse_test.cpp
     actor_faults_test.cpp
     application_test.cpp
+    blocking_handlers_test.cpp
     checked_load_test.cpp
     faulty_network.cpp
     late_services_test.cpp
@@ -37,8 +38,9 @@ bulwark_test(cluster_test LABELS cluster TIMEOUT 90 SERIAL
     transactions_test.cpp)
 target_compile_definitions(cluster_test PRIVATE
   "BULWARK_PROGRAM=\"$<TARGET_FILE:bulwark>\"" "EXAMPLE_SHOP=\"$<TARGET_FILE:example_shop>\""
-  "SLOW_OFFICE=\"$<TARGET_FILE:slow_office>\"" "LATE_OFFICE=\"$<TARGET_FILE:late_office>\"")
-add_dependencies(cluster_test bulwark example_shop slow_office late_office)
+  "SLOW_OFFICE=\"$<TARGET_FILE:slow_office>\"" "LATE_OFFICE=\"$<TARGET_FILE:late_office>\""
+  "SLEEPERS=\"$<TARGET_FILE:bulwark-sleepers>\"")
+add_dependencies(cluster_test bulwark example_shop slow_office late_office bulwark-sleepers)
 
 # Moves the wall clock of a process that it is preloaded into.
 add_library(bulwark_clock_shim MODULE clock_shim.cpp)

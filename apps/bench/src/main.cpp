@@ -6,6 +6,7 @@
 #include "detection.hpp"
 #include "failover.hpp"
 #include "report.hpp"
+#include "scheduling.hpp"
 #include "snapshot_pauses.hpp"
 
 #include <CLI/CLI.hpp>
@@ -138,7 +139,17 @@ bench::report measure_cluster(const bench_options& options) {
                            (options.spread ? "all nodes" : "the leader") +
                            (options.lease_ms > 0 ? ", with leases" : "") + (options.tls ? ", by TLS" : "")};
   const auto targets = options.spread ? cluster.endpoints() : std::vector{cluster.endpoint_of(leader)};
+  if (options.wants("idle"))
+    result.figures.push_back(bench::measure_idle(cluster, options.length(5), options.rounds));
   measure_points(options, targets, result);
+  if (options.wants("blocked")) {
+    const bench::loop_options puts{.targets = targets,
+                                   .clients = options.clients.front(),
+                                   .value_bytes = options.value_bytes,
+                                   .length = options.length(5)};
+    for (auto& one : bench::measure_blocked(cluster, puts, options.rounds))
+      result.figures.push_back(std::move(one));
+  }
   if (options.wants("failover")) measure_failovers(options, cluster, SIGKILL, result.killed);
   if (options.wants("pause")) measure_failovers(options, cluster, SIGSTOP, result.paused);
   if (options.wants("detect")) measure_detection(options, cluster, result);
@@ -188,10 +199,12 @@ int main(int argc, char** argv) {
          "put, get, stale (a get that may be old), failover (kill -9 of the leader), pause (SIGSTOP of it), "
          "snapshot, detect (until the other nodes say of a killed, then of a stopped one that it is not up), "
          "quiet-load (how often nodes suspect each other while the machine has far too much to do), "
+         "idle (processor time at rest), blocked (puts while handlers sleep; needs --program "
+         "bulwark-sleepers), "
          "separated by commas")
       ->delimiter(',')
-      ->check(
-          CLI::IsMember({"put", "get", "stale", "failover", "pause", "snapshot", "detect", "quiet-load"}));
+      ->check(CLI::IsMember({"put", "get", "stale", "failover", "pause", "snapshot", "detect", "quiet-load",
+                             "idle", "blocked"}));
   app.add_option("--value-bytes", options.value_bytes, "size of a value")->capture_default_str();
   app.add_option("--seconds", options.seconds,
                  "per point and round (default 5), or of the load of quiet-load (default 60)")

@@ -44,6 +44,13 @@ std::string line_of(const char* strike, const detections& what) {
   return text + "\n";
 }
 
+std::string line_of(const figure& what) {
+  char line[160];
+  std::snprintf(line, sizeof line, "%s: %.2f (%.2f..%.2f), %zu values\n", what.name.c_str(),
+                median(what.values), least(what.values), greatest(what.values), what.values.size());
+  return line;
+}
+
 std::string table_of(const quiet_load& seen) {
   char line[200];
   std::snprintf(line, sizeof line,
@@ -128,6 +135,7 @@ std::string to_table(const report& result) {
   table += line_of("kill -9", result.crashes) + line_of("SIGSTOP", result.stops);
   if (result.quiet) table += table_of(*result.quiet);
   if (result.snapshots) table += table_of(*result.snapshots);
+  for (const auto& one : result.figures) table += line_of(one);
   return table;
 }
 
@@ -160,6 +168,7 @@ std::string to_json(const report& result) {
                          {"errors", seen->errors},
                          {"without", quantiles(seen->without, seen->seconds)},
                          {"during", quantiles(seen->during, seen->seconds_apart)}};
+  for (const auto& one : result.figures) json[one.name] = spread(one.values);
   return json.dump(2) + "\n";
 }
 

@@ -28,6 +28,12 @@ struct failovers {
   std::size_t missed = 0;    ///< rounds in which no write was acknowledged in time
 };
 
+/// A measurement that needs no table of its own.
+struct figure {
+  std::string name;  ///< with its unit
+  std::vector<double> values{};
+};
+
 struct report {
   std::string target;  ///< what was measured, for people
   std::vector<point> points{};
@@ -37,6 +43,7 @@ struct report {
   detections stops{};    ///< told by others after SIGSTOP
   std::optional<quiet_load> quiet{};
   std::optional<snapshot_pauses> snapshots{};
+  std::vector<figure> figures{};
 };
 
 /// The middle value; 0 if there are none.

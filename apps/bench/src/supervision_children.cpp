@@ -84,11 +84,12 @@ void run(caf::actor_system& system, kept_as how, std::size_t size, std::size_t c
 }
 
 /// Asks `whom` so many times, one after the other; nanoseconds per call.
-double call_in_turn(caf::actor_system& system, const caf::actor& whom, int calls) {
+double call_in_turn(caf::actor_system& system, const caf::actor& whom, int calls,
+                    caf::duration limit = caf::infinite) {
   std::promise<double> done;
   auto result = done.get_future();
   system.spawn(
-      [whom, calls](service_actor* self, std::promise<double>* into) -> caf::behavior {
+      [whom, calls, limit](service_actor* self, std::promise<double>* into) -> caf::behavior {
         const auto begin = clock_now();
         auto ask = std::make_shared<std::function<void(int)>>();
         *ask = [=](int left) {
@@ -97,7 +98,7 @@ double call_in_turn(caf::actor_system& system, const caf::actor& whom, int calls
             *ask = {};
             return self->quit();
           }
-          self->request(whom, caf::infinite, left).then([ask, left](int) {
+          self->request(whom, limit, left).then([ask, left](int) {
             const auto next = *ask;
             if (next) next(left - 1);
           });
@@ -137,15 +138,17 @@ void measure_reference(caf::actor_system& system, const effort& how_much) {
       [](service_actor*, bool) -> caf::behavior { return {[](int number) { return number; }}; }, true);
   const auto ref = make_stable_ref(system, {.name = "echo"});
   bind(ref, echo);
-  std::vector<double> direct, through;
+  std::vector<double> direct, through, limited;
   call_in_turn(system, echo, calls);
   call_in_turn(system, ref, calls);
   for (std::size_t i = 0; i < 4 * how_much.repetitions; ++i) {
     direct.push_back(call_in_turn(system, echo, calls));
     through.push_back(call_in_turn(system, ref, calls));
+    limited.push_back(call_in_turn(system, echo, calls, caf::duration{10s}));
   }
   print_samples("r.call.direct", "ns", std::move(direct));
   print_samples("r.call.stable_ref", "ns", std::move(through));
+  print_samples("r.call.with_timeout", "ns", std::move(limited));
   close(ref, shutdown_reason());
   kill_now(echo);
 }
