@@ -48,12 +48,15 @@ void router_hub::answered(caf::mailbox_element_ptr response, caf::execution_unit
       lose(number, problem, when, after, lost == loss::refused);
     } else {
       one = pending_.take(number);
+      // Before its caller hears of the crash, and asks again.
+      if (problem && one->slot->has_ended()) leave(std::ranges::find(slots_, one->slot), after);
     }
   }
   if (!one) {
     settle(std::move(after));
     return pump();
   }
+  if (!after.left.empty()) settle(std::move(after));
   if (signals_->takes_time && well) one->slot->observe(when - one->sent_at, when);
   one->slot->finish(well);
   if (one->group) return settle_group(*one, std::move(response), problem ? &problem : nullptr, host);

@@ -33,7 +33,8 @@ caf::result<caf::message> refuse_unknown(caf::scheduled_actor* self, caf::messag
                                           // kill it
 }
 
-caf::error text_of_exception(caf::scheduled_actor*, std::exception_ptr& thrown) {
+caf::error text_of_exception(caf::scheduled_actor* self, std::exception_ptr& thrown) {
+  self->setf(has_thrown_flag);
   return error_of_exception(thrown);
 }
 

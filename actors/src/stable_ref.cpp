@@ -19,14 +19,14 @@
 #include "bulwark/actors/service_actor.hpp"
 #include "locked_pass.hpp"
 #include "message_types.hpp"
+#include "runtime/actor_flags.hpp"
 
 namespace bulwark {
 
 namespace {
 
 bool has_ended(const caf::actor& incarnation) {
-  return caf::actor_cast<caf::abstract_actor*>(incarnation)
-      ->getf(caf::abstract_actor::is_terminated_flag | caf::abstract_actor::is_cleaned_up_flag);
+  return caf::actor_cast<caf::abstract_actor*>(incarnation)->getf(has_ended_flags);
 }
 
 class stable_ref final : public caf::monitorable_actor, public mailbox_gauge {

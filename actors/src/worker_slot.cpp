@@ -3,6 +3,7 @@
 
 #include "locked_pass.hpp"
 #include "router_hub.hpp"
+#include "runtime/actor_flags.hpp"
 #include "tallied_message.hpp"
 #include "tracked_element.hpp"
 
@@ -39,8 +40,7 @@ void worker_slot::observe(duration taken, instant now) noexcept {
 bool worker_slot::has_ended() const {
   if (!worker) return false;
   auto* actor = caf::actor_cast<caf::abstract_actor*>(worker);
-  if (actor->getf(caf::abstract_actor::is_terminated_flag | caf::abstract_actor::is_cleaned_up_flag))
-    return true;
+  if (actor->getf(has_ended_flags)) return true;
   // The flags come last; while an actor ends, it answers what it has left behind a closed mailbox.
   auto* scheduled = dynamic_cast<caf::scheduled_actor*>(actor);
   return scheduled && scheduled->mailbox().closed();

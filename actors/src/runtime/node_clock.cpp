@@ -49,8 +49,8 @@ void node_clock::deliver(timer& what) {
   if (what.receiver)
     what.receiver->enqueue(std::move(what.message), nullptr);
   else if (what.group)
-    what.group.get()->enqueue(what.message->sender, what.message->mid, what.message->move_content_to_message(),
-                        nullptr);
+    what.group.get()->enqueue(what.message->sender, what.message->mid,
+                              what.message->move_content_to_message(), nullptr);
 }
 
 void node_clock::add(time_point when, timer what) {

@@ -121,6 +121,40 @@ TEST_F(policies, a_child_that_a_change_sets_free_starts_at_once) {
   EXPECT_THAT(states(), ElementsAre("a parked null", "b up"));
 }
 
+/// It asks between the error and the end of the child, as one in another thread may.
+TEST_F(policies, a_caller_that_hears_of_a_crash_and_asks_again_reaches_the_next_incarnation) {
+  struct slow_to_end : service_actor {
+    slow_to_end(caf::actor_config& config, std::function<void()>* hook)
+        : service_actor{config}, meanwhile{hook} {}
+    caf::behavior make_behavior() override { return recorder_behavior(this, {}, {}); }
+    void on_exit() override {
+      std::exchange(*meanwhile, [] {})();
+    }
+    std::function<void()>* meanwhile;
+  };
+  static std::function<void()> meanwhile;
+  router_options waiting;
+  waiting.rules.bounds.rule = when_full::block;
+  const auto router = make_router(world.system(), waiting);
+  auto one = a.as_child();
+  one.start = [](auto& system, const auto&) -> caf::actor {
+    return system.template spawn<slow_to_end>(&meanwhile);
+  };
+  start(one_for_one, {routed_child(router, one)});
+  for (const auto& way : {router, a.ref}) {
+    std::shared_ptr<const testkit::reply<std::int64_t>> again;
+    meanwhile = [&] {
+      again = testkit::ask<std::int64_t>(world.system(), way, std::int64_t{1});
+      world.drain();
+    };
+    const auto first = testkit::ask<std::int64_t>(world.system(), way, std::string{"crash"});
+    world.advance(1s);
+    EXPECT_TRUE(first->error);
+    ASSERT_TRUE(again);
+    EXPECT_EQ(again->value, 2);
+  }
+}
+
 TEST_F(policies, a_child_that_hangs_is_replaced_at_its_router_as_well) {
   const auto router = make_router(world.system(), "test");
   stuck_child stuck{a};
