@@ -32,6 +32,7 @@ bulwark_library(cluster
     include/bulwark/cluster/output_relay.hpp
     include/bulwark/cluster/own_command.hpp
     include/bulwark/cluster/plain_text.hpp
+    include/bulwark/cluster/port_locker.hpp
     include/bulwark/cluster/ports.hpp
     include/bulwark/cluster/program_name.hpp
     include/bulwark/cluster/rebuild_plan.hpp
@@ -73,6 +74,7 @@ bulwark_library(cluster
     src/output_relay.cpp
     src/own_command.cpp
     src/plain_text.cpp
+    src/port_locker.cpp
     src/ports.cpp
     src/program_name.cpp
     src/rebuild_command.cpp

@@ -3,10 +3,12 @@
 // is about to stop answers what it was asked and closes, and the next one does what comes then. One can be
 // stopped so for good, and what all measure can be read. Method: real clusters under a checked load, and the
 // commands as an operator runs them.
+#include "bulwark/load/tcp_stream.hpp"
 #include "support.hpp"
 
 #include <gtest/gtest.h>
 
+#include <future>
 #include <map>
 #include <string>
 
@@ -44,6 +46,19 @@ TEST(rolling_restart, restarts_every_node_and_no_request_fails) {
   expect_no_failed_request(load);
   EXPECT_GT(load.totals().done, 100u);
   expect_nothing_lost(load);
+  EXPECT_TRUE(cluster.stop());
+}
+
+TEST(rolling_restart, refuses_no_client_that_connects_meanwhile) {
+  local_cluster cluster(patient_cluster(3));
+  auto restart = std::async(std::launch::async, [&] { return cluster.command({"restart", "n1"}); });
+  int refused = 0;
+  while (restart.wait_for(5ms) != std::future_status::ready)
+    refused += load::tcp_stream{}.connect(cluster.endpoint_of("n1"),
+                                          std::chrono::steady_clock::now() + 10s) != load::io_result::ok;
+  EXPECT_EQ(restart.get().exit_code, 0);
+  EXPECT_EQ(refused, 0);
+  EXPECT_EQ(cluster.process_of("n1")->restarts, 1u);
   EXPECT_TRUE(cluster.stop());
 }
 

@@ -47,7 +47,7 @@ struct beginning {
   char* const* environment;
   int output;
   int errors;
-  std::array<int, 2> link;  ///< stay open over exec
+  const std::vector<int>& link;  ///< stay open over exec
   pid_t parent;
 };
 
@@ -123,7 +123,10 @@ child_process::child_process(const child_command& command) {
   std::tie(life, life_) = make_pipe();
   make_non_blocking(output_);
   make_non_blocking(last_words_);
-  auto link = launcher_link::variable(words.get(), life.get());
+  std::vector inherited{words.get(), life.get()};
+  if (command.locker)
+    for (const int one : command.locker->descriptors()) inherited.push_back(one);
+  auto link = launcher_link::variable(inherited);
   std::vector<char*> environment;
   for (auto** one = ::environ; one && *one; ++one)
     if (!std::string_view{*one}.starts_with(launcher_link::name)) environment.push_back(*one);
@@ -134,7 +137,7 @@ child_process::child_process(const child_command& command) {
                       .environment = environment.data(),
                       .output = output.get(),
                       .errors = errors.get(),
-                      .link = {words.get(), life.get()},
+                      .link = inherited,
                       .parent = ::getpid()});
   if (pid_ < 0) throw_errno("cannot start a process");
   ::setpgid(pid_, pid_);  // here as well, since either may come first

@@ -17,9 +17,10 @@ namespace bulwark::cluster {
 
 namespace {
 
-bool is_pipe(int fd) {
+/// `type`: as in st_mode.
+bool is_inherited(int fd, mode_t type) {
   struct stat facts {};
-  return ::fstat(fd, &facts) == 0 && S_ISFIFO(facts.st_mode);
+  return fd > STDERR_FILENO && ::fstat(fd, &facts) == 0 && (facts.st_mode & S_IFMT) == type;
 }
 
 /// Has the kernel kill this process when nobody can write to the pipe any more. Not a thread that waits for
@@ -45,8 +46,11 @@ last_words parse_last_words(std::string_view text) {
           field<bool>(told, "lasting").value_or(false)};
 }
 
-std::string launcher_link::variable(int words, int life) {
-  return std::string{name} + std::to_string(words) + "," + std::to_string(life);
+std::string launcher_link::variable(const std::vector<int>& descriptors) {
+  std::string text{name};
+  for (const int one : descriptors) text += std::to_string(one) + ',';
+  text.pop_back();
+  return text;
 }
 
 launcher_link& launcher_link::of_process() {
@@ -58,10 +62,11 @@ launcher_link::launcher_link() {
   const std::string variable{name.substr(0, name.size() - 1)};
   const char* told = std::getenv(variable.c_str());
   int words = -1, life = -1;
-  const bool is_told = told && std::sscanf(told, "%d,%d", &words, &life) == 2;
+  std::array locker{-1, -1};
+  if (told) std::sscanf(told, "%d,%d,%d,%d", &words, &life, &locker[0], &locker[1]);
   ::unsetenv(variable.c_str());
-  if (!is_told || words <= STDERR_FILENO || life <= STDERR_FILENO || !is_pipe(words) || !is_pipe(life))
-    return;
+  if (!is_inherited(words, S_IFIFO) || !is_inherited(life, S_IFIFO)) return;
+  if (is_inherited(locker[0], S_IFSOCK) && is_inherited(locker[1], S_IFSOCK)) locker_.emplace(locker);
   live_as_long_as(life);
   ::fcntl(words, F_SETFD, FD_CLOEXEC);
   ::fcntl(words, F_SETFL, O_NONBLOCK);

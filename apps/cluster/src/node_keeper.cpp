@@ -45,7 +45,7 @@ exit_status status_of(const child_end& end, bool asked) {
 
 node_keeper::node_keeper(asio::io_context& io, const launcher_options& options, const node_entry& node,
                          listener tell)
-    : io_(io), options_(options), node_(node), tell_(std::move(tell)), timer_(io) {
+    : io_(io), options_(options), node_(node), tell_(std::move(tell)), timer_(io), port_(io) {
   first_starts_ = backoff({.initial = options.policy.delay_first, .max = options.policy.delay_max});
 }
 
@@ -116,6 +116,7 @@ void node_keeper::restart(answer done) {
   held_for_good_ = false;
   waiting_.push_back(std::move(done));
   if (parked_) return start();
+  if (state() == child_state::up) port_.keep();
   feed(plan::restart{node_.id});
 }
 
@@ -190,7 +191,7 @@ void node_keeper::launch(std::uint64_t generation) {
     note_lost_data(options_.directory, options_.config, node_);
     const auto program = options_.program.empty() ? own_program() : options_.program;
     const child_command command{program, node_command_line(options_, node_),
-                                options_.directory.node_log(node_.id)};
+                                options_.directory.node_log(node_.id), &port_.locker()};
     current_ = std::make_shared<incarnation>(io_, command, generation);
   } catch (const std::exception& e) {
     reason_ = one_line(e.what());
@@ -242,6 +243,11 @@ void node_keeper::on_end(const std::shared_ptr<incarnation>& process) {
   if (!end) return await_end(process);  // a second process beside one that lives would never get its data
   if (process != current_) return;
   const bool asked = state() == child_state::stopping;
+  // An earlier release knows nothing of a port that is kept for it, and finds it taken.
+  if (state() == child_state::starting && end->code != 0 && port_.let_go()) {
+    current_.reset();
+    return launch(process->generation);
+  }
   reason_ = end->reason;
   is_lasting_ = false;
   if (!asked && !end->clean) explain(process->process, *end);
@@ -310,7 +316,9 @@ void node_keeper::park(clock::duration pause) {
   });
 }
 
+/// A restart is over, in whatever way.
 void node_keeper::answer_waiting(const std::string& error) {
+  port_.let_go();
   for (const auto& done : std::exchange(waiting_, {})) done(error);
 }
 

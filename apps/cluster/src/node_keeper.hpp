@@ -16,6 +16,7 @@
 #include "bulwark/actors/core/backoff.hpp"
 #include "bulwark/cluster/launcher.hpp"
 #include "bulwark/supervision/core/restart_plan.hpp"
+#include "kept_port.hpp"
 
 namespace bulwark::cluster {
 
@@ -88,6 +89,7 @@ class node_keeper {
   node_entry node_;
   listener tell_;
   boost::asio::steady_timer timer_;
+  kept_port port_;
   std::unique_ptr<restart_plan> plan_;
   std::deque<plan::event> pending_;
   bool feeding_ = false;

@@ -91,6 +91,7 @@ service::child_start service::front_child() const {
               const own_turn turn{system};
               one_round();
             },
+        .sockets = options.take_port_over ? options.take_port_over() : std::vector<int>{},
     });
     shared->port = server->port();
     shared->opened(server);

@@ -109,7 +109,7 @@ void service::shared::drain() {
     server = server_.lock();
     workers = workers_;
   }
-  if (server) server->close_port();
+  if (server) server->close_port(options.hand_port_over);
   for (const auto& one : workers)
     if (const auto session = caf::actor_cast<caf::actor>(one.lock()))
       caf::anon_send(session, session_drain{});

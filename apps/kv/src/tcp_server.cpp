@@ -80,7 +80,8 @@ struct tcp_server::state {
 };
 
 void tcp_server::state::listen() try {
-  const auto opened = listen_at({options.host, options.port});
+  const auto opened = options.sockets.empty() ? listen_at({options.host, options.port})
+                                              : listening{options.sockets, options.port};
   port = opened.port;
   for (const int socket : opened.sockets) {
     find_vanished_clients(socket);
@@ -159,8 +160,11 @@ tcp_server::~tcp_server() {
   state_->thread.join();
 }
 
-void tcp_server::close_port() {
-  asio::post(state_->loop->context, [it = state_.get()] {
+void tcp_server::close_port(std::function<void(const std::vector<int>&)> heir) {
+  asio::post(state_->loop->context, [it = state_.get(), heir = std::move(heir)] {
+    std::vector<int> sockets;
+    for (auto& one : it->doors) sockets.push_back(one.acceptor.native_handle());
+    if (heir) heir(sockets);
     boost::system::error_code ignored;
     for (auto& one : it->doors) one.acceptor.close(ignored);
   });

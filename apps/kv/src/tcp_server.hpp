@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "channel.hpp"
 
@@ -27,6 +28,7 @@ struct tcp_server_options {
   std::function<void(const std::function<void()>& one_round)> around = [](const auto& one_round) {
     one_round();
   };
+  std::vector<int> sockets{};  ///< that listen at the port already; none: it opens them
 };
 
 /// Listening sockets and the connections that came in through them, with the one thread that serves them.
@@ -41,8 +43,9 @@ class tcp_server {
 
   [[nodiscard]] std::uint16_t port() const;
 
-  /// Closes the port: who wants to connect is refused at once. The connections go on. Thread-safe.
-  void close_port();
+  /// Closes the port: who wants to connect is refused at once, unless `heir`, which may be empty, keeps
+  /// the sockets open. The connections go on. Thread-safe.
+  void close_port(std::function<void(const std::vector<int>& sockets)> heir = {});
 
  private:
   struct state;

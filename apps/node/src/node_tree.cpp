@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/consensus/node_branches.hpp"
 #include "bulwark/consensus/own_status.hpp"
@@ -106,6 +107,10 @@ struct node_tree::impl {
     settings.cluster = parts.facts->cluster;
     settings.version = BULWARK_VERSION;
     settings.address_of = [serving = serving](std::uint32_t node) { return serving->of(node); };
+    if (const auto& locker = cluster::launcher_link::of_process().locker()) {
+      settings.hand_port_over = [&locker](const std::vector<int>& sockets) { locker->deposit(sockets); };
+      settings.take_port_over = [&locker] { return locker->take(); };
+    }
     return settings;
   }
 

@@ -9,6 +9,9 @@ of INCR, at the node that is restarted; afterwards the counters are compared wit
 needs redis-py (python3-redis); `npm install ioredis redis` in DIR adds two more clients, --python folders with other
 versions of redis-py, and --go what `go build` makes of go_redis.go. `kill` is for comparison: a crash leaves clients that resend in doubt, so it may double."""
 import argparse
+import collections
+import contextlib
+import dataclasses
 import os
 import signal
 import subprocess
@@ -71,20 +74,44 @@ def clients(options):
             print(f"left out: {package} of npm (npm install {package}, and --modules)")
 
 
-def judge(counter, cluster):
-    """One line of the table, and whether it is as it must be."""
-    told = list(counter.pipelines())
-    twice, wrong, failed, said = 0, 0, 0, {}
-    for (key, errors, first), value in zip(told, cluster.values(key for key, _, _ in told)):
-        failed += errors > 0
-        twice += errors == 0 and value > counter.size
-        wrong += value < counter.size - errors
-        if errors:
-            word = " ".join(first.split()[:3])
-            said[word] = said.get(word, 0) + 1
-    print(f"{counter.title:22} {len(told):9} {failed:7} {twice:8} {wrong:6}  "
-          + ", ".join(f"{count} {word}" for word, count in said.items()), flush=True)
-    return len(told) > 0 and twice == 0 and wrong == 0
+@dataclasses.dataclass
+class Tally:
+    """What became of the pipelines of one client."""
+    pipelines: int = 0
+    doubled: int = 0
+    lost: int = 0
+    errors: collections.Counter = dataclasses.field(default_factory=collections.Counter)
+
+    def add(self, counter, cluster):
+        told = list(counter.pipelines())
+        self.pipelines += len(told)
+        for (_, errors, first), value in zip(told, cluster.values(key for key, _, _ in told)):
+            self.doubled += errors == 0 and value > counter.size
+            self.lost += value < counter.size - errors
+            if errors:
+                self.errors[" ".join(first.split()[:3])] += 1
+
+    def __str__(self):
+        return (f"{self.pipelines:9} {self.errors.total():7} {self.doubled:8} {self.lost:5}   "
+                + ", ".join(f"{count} {word}" for word, count in self.errors.items()))
+
+
+def run_cluster(options, found, faults, tallies):
+    """All clients at one cluster, through these faults."""
+    with contextlib.ExitStack() as in_the_end:
+        cluster = Cluster(os.path.abspath(options.program), options.base_port)
+        in_the_end.callback(cluster.run, "down")
+        counters = []
+        for one in found:
+            counters.append(Counter(*one, cluster.client_port, options.size, not options.once))
+            in_the_end.callback(counters[-1].stop)
+        time.sleep(1)
+        for kind in faults:
+            cluster.fault(kind)
+        for one in counters:
+            one.stop()
+        for one in counters:
+            tallies[one.title].add(one, cluster)
 
 
 def main():
@@ -102,19 +129,14 @@ def main():
     found = list(clients(options))
     good = True
     for kind in options.faults.split(","):
-        cluster = Cluster(os.path.abspath(options.program), options.base_port)
-        try:
-            counters = [Counter(*one, cluster.client_port, options.size, not options.once) for one in found]
-            time.sleep(1)
-            for _ in range(options.rounds):
-                cluster.fault(kind)
-            for one in counters:
-                one.stop()
-            print(f"\n{options.rounds} x {kind}\n{'client':22} pipelines  failed  doubled  lost   errors")
-            as_it_must = [judge(one, cluster) for one in counters]
-            good = good and (kind == "kill" or all(as_it_must))
-        finally:
-            cluster.run("down")
+        tallies = collections.defaultdict(Tally)
+        # A launcher waits ever longer with a node that keeps crashing: only a first crash is fair to compare with.
+        for faults in [[kind]] * options.rounds if kind == "kill" else [[kind] * options.rounds]:
+            run_cluster(options, found, faults, tallies)
+        print(f"\n{options.rounds} x {kind}\n{'client':22} pipelines  failed  doubled  lost   errors")
+        for title, its in tallies.items():
+            print(f"{title:22} {its}", flush=True)
+            good = good and its.pipelines > 0 and its.lost == 0 and (its.doubled == 0 or kind == "kill")
     return 0 if good else 1
 
 

@@ -8,15 +8,17 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/cluster/port_locker.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
 
 namespace bulwark::cluster {
 
 /// What to run as a child.
 struct child_command {
-  std::filesystem::path program;       ///< executed as it is, without a search
-  std::vector<std::string> arguments;  ///< from argv[0] on
-  std::filesystem::path error_log;     ///< standard error is appended to this file
+  std::filesystem::path program;        ///< executed as it is, without a search
+  std::vector<std::string> arguments;   ///< from argv[0] on
+  std::filesystem::path error_log;      ///< standard error is appended to this file
+  const port_locker* locker = nullptr;  ///< passed on with its launcher_link
 };
 
 /// How a child ended.

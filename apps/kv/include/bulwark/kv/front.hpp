@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "bulwark/actors/core/routing_policy.hpp"
 #include "bulwark/actors/core/time.hpp"
@@ -62,6 +63,11 @@ struct front_options {
       on_listening{};  ///< called in the thread that starts the front, at each start
   std::function<std::optional<resp_address>(std::uint32_t node)>
       address_of{};  ///< thread-safe; where clients reach a node
+
+  /// For a port that stays open from one process to the next; both may be empty. The first is shown the
+  /// listening sockets before drain() closes them; the second gives those of the process before, if any.
+  std::function<void(const std::vector<int>& sockets)> hand_port_over{};
+  std::function<std::vector<int>()> take_port_over{};
 
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;
