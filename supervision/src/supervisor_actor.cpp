@@ -17,6 +17,8 @@ namespace bulwark {
 
 namespace {
 
+constexpr std::size_t effects_kept = 8;  ///< room for those of a restart
+
 const supervisor_actor* as_supervisor(const caf::actor& handle) {
   return handle ? dynamic_cast<const supervisor_actor*>(caf::actor_cast<caf::abstract_actor*>(handle))
                 : nullptr;
@@ -165,21 +167,22 @@ instant supervisor_actor::now() const { return home_system().clock().now(); }
 
 /// Steps the plan. What happens while its effects are performed waits for its turn.
 void supervisor_actor::take(plan::event event) {
-  events_.push_back(std::move(event));
-  if (!stepping_) settle_events();
+  if (stepping_) return events_.push_back(std::move(event));
+  step(event);
+  settle_events();
+}
+
+void supervisor_actor::step(const plan::event& event) {
+  const short_turn scope;
+  stepping_ = true;
+  plan_.step(event, now(), effects_);
+  for (const auto& effect : effects_) std::visit([this](const auto& what) { perform(what); }, effect);
+  effects_.clear();
+  if (effects_.capacity() > effects_kept) effects_.shrink_to_fit();
 }
 
 void supervisor_actor::settle_events() {
-  const short_turn scope;
-  stepping_ = true;
-  std::vector<plan::effect> effects;
-  while (!events_.empty()) {
-    const auto next = std::move(events_.front());
-    events_.pop_front();
-    effects.clear();
-    plan_.step(next, now(), effects);
-    for (const auto& effect : effects) std::visit([this](const auto& what) { perform(what); }, effect);
-  }
+  for (; !events_.empty(); events_.pop_front()) step(events_.front());
   stepping_ = false;
   set_timer();
 }

@@ -118,6 +118,7 @@ class supervisor_actor final : public system_actor {
   [[nodiscard]] std::string path_of(const std::string& id) const;
   [[nodiscard]] instant now() const;
   void take(plan::event event);
+  void step(const plan::event& event);
   void settle_events();
   void perform_all(const std::vector<plan::effect>& effects);
   void set_timer();
@@ -195,6 +196,7 @@ class supervisor_actor final : public system_actor {
   std::unordered_map<caf::actor_addr, std::string> orphans_;  ///< paths from here; while it ends
   caf::actor_addr heir_;                                      ///< of its own orphans; weak
   std::deque<plan::event> events_;                            ///< happened while effects are performed
+  std::vector<plan::effect> effects_;                         ///< of the present step
   bool stepping_ = false;
   std::optional<instant> timer_;
   std::uint64_t timer_number_ = 0;
