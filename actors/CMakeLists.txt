@@ -29,6 +29,7 @@ bulwark_library(actors
     include/bulwark/actors/listening.hpp
     include/bulwark/actors/mandate.hpp
     include/bulwark/actors/messages.hpp
+    include/bulwark/actors/next_tick.hpp
     include/bulwark/actors/node_config.hpp
     include/bulwark/actors/node_warnings.hpp
     include/bulwark/actors/object_bytes.hpp

@@ -12,6 +12,7 @@
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "link_messages.hpp"
@@ -217,7 +218,7 @@ class link final : public system_actor {
     ++report_.sessions;
     report_.refusal.clear();
     ticked_ = kept_alive_ = now();
-    delayed_send(this, tick_every, session_tick{session_});
+    scheduled_send(this, next_tick(system(), tick_every), session_tick{session_});
     traffic_.open(session_, remote_, granted, now(), [this] { tell_subscribers(); });
     find_lane(caf::actor{this}, remote_, session_);
     if (options_.envoy) send(remote_, wire::introduction{session_, options_.envoy});
@@ -267,13 +268,15 @@ class link final : public system_actor {
     if (late)
       traffic_.hear(now());  // it is this process that stood still: what the peer said meanwhile waits
     if (now() - traffic_.heard_at() > silence_max) return lost("it is silent");
-    for (std::size_t i = 0; i < link_channels; ++i) settle(i);
-    if (now() - kept_alive_ >= keepalive_every) {
+    const bool keeps_alive = now() - kept_alive_ >= keepalive_every;
+    for (std::size_t i = 0; i < link_channels; ++i)
+      if (keeps_alive || !traffic_.can_wait(i)) settle(i);
+    if (keeps_alive) {
       kept_alive_ = now();
       send(remote_, wire::credit{session_, 0, 0, 0});
     }
     complain();
-    delayed_send(this, tick_every, session_tick{session_});
+    scheduled_send(this, next_tick(system(), tick_every), session_tick{session_});
   }
 
   void complain() {

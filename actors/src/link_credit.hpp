@@ -50,6 +50,9 @@ class incoming_credit {
   /// It is worth settling: a quarter of the window, so that the sender never has to wait for a timer.
   [[nodiscard]] bool many() const { return messages_ >= window_.messages / 4 || bytes_ >= window_.bytes / 4; }
 
+  /// The sender does not miss it. Credit for each heartbeat would double the packets of a node at rest.
+  [[nodiscard]] bool few() const { return !many() && bytes_ < window_.bytes / 64; }
+
   /// All of it, to be settled now.
   credit_window take() {
     const credit_window all{messages_, bytes_};

@@ -157,6 +157,11 @@ credit_window link_traffic::settle(std::size_t channel) {
   return in_[channel].take();
 }
 
+bool link_traffic::can_wait(std::size_t channel) const {
+  std::lock_guard guard{mutex_};
+  return in_[channel].few();
+}
+
 instant link_traffic::heard_at() const {
   std::lock_guard guard{mutex_};
   return heard_at_;

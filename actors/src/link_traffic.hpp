@@ -64,6 +64,8 @@ class link_traffic {
 
   /// What came in on a channel since the last call, to be given back once the subscriber took it.
   [[nodiscard]] credit_window settle(std::size_t channel);
+  /// So little came in that it need not be settled soon.
+  [[nodiscard]] bool can_wait(std::size_t channel) const;
 
   [[nodiscard]] instant heard_at() const;
   void hear(instant now);

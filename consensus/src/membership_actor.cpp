@@ -12,6 +12,7 @@
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/messages.hpp"
@@ -189,7 +190,7 @@ class membership_actor final : public system_actor {
   // -- evidence
 
   void tick() {
-    delayed_send(this, suspicion_options{}.tick, membership_tick{});
+    scheduled_send(this, next_tick(system(), suspicion_options{}.tick), membership_tick{});
     if (leaving_) return tick_leaving();
     say_what_is_due();
     // Whoever it never heard, or has begun to watch while silent, gets as long as the detector gives at most.

@@ -8,6 +8,7 @@
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/supervision/core/suspicion_codec.hpp"
@@ -46,7 +47,7 @@ class vantage_actor final : public system_actor {
 
  private:
   void tick() {
-    delayed_send(this, look_around_every, vantage_tick{});
+    scheduled_send(this, next_tick(system(), look_around_every), vantage_tick{});
     auto missed = members_missed();
     // Who watches all and misses nobody need not know whether it leads, unless it watches all because it
     // does.

@@ -6,6 +6,7 @@
 #include <caf/all.hpp>
 #include <utility>
 
+#include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/core/configuration.hpp"
 #include "bulwark/consensus/group_machine.hpp"
@@ -50,7 +51,7 @@ class voter_keeper_actor final : public system_actor {
   }
 
  private:
-  void rest() { delayed_send(this, options_.look_every, voters_look{}); }
+  void rest() { scheduled_send(this, next_tick(system(), options_.look_every), voters_look{}); }
 
   void look() {
     request(options_.replica, report_patience, get_replica_status{})

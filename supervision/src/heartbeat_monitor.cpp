@@ -13,6 +13,7 @@
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "peer_opinions.hpp"
 
@@ -131,9 +132,8 @@ class heartbeat_monitor final : public system_actor {
     const bool is_news = has_news();
     for (const auto& [peer, link] : options_.links)
       if (is_news || detector_.watches(peer)) send_beat(peer, link);
-    const auto wait = options_.detector.interval - std::min(now() - started, options_.detector.interval);
-    beat_due_ = now() + wait;
-    delayed_send(this, wait, beat_due{});
+    beat_due_ = next_tick(system(), options_.detector.interval);
+    scheduled_send(this, beat_due_, beat_due{});
   }
 
   /// What all peers need to know, those too who do not watch this node. Those who are not connected get it

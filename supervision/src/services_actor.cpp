@@ -8,6 +8,7 @@
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/actors/unhandled_request.hpp"
@@ -117,7 +118,7 @@ class services_actor final : public system_actor {
   }
 
   void tick() {
-    delayed_send(this, look_every, services_tick{});
+    scheduled_send(this, next_tick(system(), look_every), services_tick{});
     look();
     loads_.ask(now());
     state_->ask_users();

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
 #include "bulwark/actors/router.hpp"
 #include "bulwark/consensus/messages.hpp"
@@ -59,7 +60,7 @@ class session : public prompt_actor {
       : prompt_actor{config}, service_{std::move(service)} {}
 
   caf::behavior make_behavior() override {
-    delayed_send(this, tick_interval, session_tick{});
+    scheduled_send(this, next_tick(system(), tick_interval), session_tick{});
     return {
         [this](client_opened& opened) {
           const auto id = opened.client.id;
@@ -193,7 +194,7 @@ class session : public prompt_actor {
   }
 
   void tick() {
-    delayed_send(this, tick_interval, session_tick{});
+    scheduled_send(this, next_tick(system(), tick_interval), session_tick{});
     if (service_->draining) drain();  // clients that were on their way here, too
     give_up_pauses();
     give_up_overdue();
