@@ -48,7 +48,7 @@ std::string code_text(const caf::error& reason) {
 
 /// CAF turns an exception into this; service_actor adds its type, its words, and the names of its bases.
 bool is_exception(const caf::error& reason) {
-  if (reason != caf::sec::runtime_error || reason.context().size() < 2) return false;
+  if (!reason || reason.context().size() < 2 || reason != caf::sec::runtime_error) return false;
   for (std::size_t at = 0; at < reason.context().size(); ++at)
     if (!reason.context().match_element<std::string>(at)) return false;
   return true;
@@ -140,7 +140,8 @@ std::string error_text(const caf::error& reason) {
 exit_status describe_exit(const caf::error& reason) {
   exit_status status{kind_of(reason), error_text(reason)};
   // Whoever lost the connection to it knows no more than that; but rules may ask for just that.
-  const bool is_lost = reason == caf::exit_reason::remote_link_unreachable;
+  const bool is_lost =
+      status.kind == exit_kind::killed && reason == caf::exit_reason::remote_link_unreachable;
   if (status.kind != exit_kind::failure && !is_lost) return status;
   if (!is_exception(reason)) {
     status.category = caf::to_string(reason.category());
