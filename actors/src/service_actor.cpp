@@ -14,6 +14,7 @@
 #include "message_types.hpp"
 #include "packets_taken.hpp"
 #include "runtime/actor_flags.hpp"
+#include "runtime/worker_pool.hpp"
 #include "tallied_message.hpp"
 #include "tracked_element.hpp"
 #include "worker_slot.hpp"
@@ -60,7 +61,11 @@ void service_actor::run_as_system_work() {
 
 void service_actor::enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) {
   if (!is_tallied(element->mid) || !admit_tallied(*element)) depth_.fetch_add(1, std::memory_order_relaxed);
+  // From a scoped_actor, perhaps within a handler: this thread will wait for the answer, not run this actor.
+  const bool is_awaited =
+      element->mid.is_request() && element->sender && element->sender->get()->getf(is_blocking_flag);
   caf::event_based_actor::enqueue(std::move(element), host);
+  if (is_awaited) worker_pool::expect_long_turn();
 }
 
 std::int64_t service_actor::depth() const noexcept {
