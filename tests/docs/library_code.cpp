@@ -37,6 +37,19 @@ int main(int argc, char** argv) { return run_program(argc, argv, {.name = "shop"
 
 }  // namespace readme
 
+namespace scheduling {
+
+caf::behavior booking(service_actor*, const std::string& file) {
+  return {[file](int) { return file; }};
+}
+child declared() {
+  auto ledger = actor_child("ledger", {.blocking = true}, booking, "ledger.db");
+  ledger.spec.progress_limit = 2s;
+  return ledger;
+}
+
+}  // namespace scheduling
+
 namespace states {
 
 using namespace bulwark::consensus;
