@@ -62,5 +62,6 @@ bulwark_library(supervision
     src/supervisor_orphans.cpp
     src/supervisor_questions.cpp
     src/supervisor_references.cpp
+    src/supervisor_starts.cpp
     src/tree.cpp
   PCH <caf/all.hpp>)
