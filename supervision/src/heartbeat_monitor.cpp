@@ -122,6 +122,7 @@ class heartbeat_monitor final : public system_actor {
 
   void beat() {
     const auto started = now();
+    const auto next = next_tick(system(), options_.detector.interval);
     ++sequence_;
     load_ = options_.load ? options_.load() : vitals{};
     const auto lag = count_as<std::chrono::microseconds>(started - beat_due_);
@@ -132,7 +133,7 @@ class heartbeat_monitor final : public system_actor {
     const bool is_news = has_news();
     for (const auto& [peer, link] : options_.links)
       if (is_news || detector_.watches(peer)) send_beat(peer, link);
-    beat_due_ = next_tick(system(), options_.detector.interval);
+    beat_due_ = std::max(next, now());
     scheduled_send(this, beat_due_, beat_due{});
   }
 
