@@ -4,6 +4,7 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 #include <list>
 #include <stdexcept>
@@ -72,6 +73,8 @@ struct tcp_server::state {
 
   tcp_server_options options;
   std::shared_ptr<io_loop> loop;
+  /// With the port closed, connections that wait for their replies are no work that Asio knows of.
+  asio::executor_work_guard<asio::io_context::executor_type> in_service{loop->context.get_executor()};
   std::list<door> doors;
   std::uint16_t port = 0;
   bool closing = false;
@@ -126,6 +129,7 @@ void tcp_server::state::serve(tcp::socket stream) {
 
 void tcp_server::state::close_all() {
   closing = true;
+  in_service.reset();
   boost::system::error_code ignored;
   for (auto& one : doors) {
     one.acceptor.close(ignored);
@@ -150,7 +154,7 @@ void tcp_server::state::run() {
 tcp_server::tcp_server(tcp_server_options options) : state_{std::make_unique<state>(std::move(options))} {
   state_->listen();
   for (auto& one : state_->doors) state_->accept(one);
-  // The thread ends by itself once the acceptor and all connections are closed: then no handler is left that
+  // The thread ends by itself after close_all(): then no handler is left that
   // would keep a connection alive.
   state_->thread = std::thread{[it = state_.get()] { it->run(); }};
 }

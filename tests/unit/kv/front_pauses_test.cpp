@@ -91,6 +91,20 @@ TEST(front_pauses, a_node_that_stops_answers_a_whole_pipeline_and_ends_with_the_
   EXPECT_EQ(idle.rest(), "");
 }
 
+TEST(front_pauses, a_node_that_stops_parts_with_a_last_client_that_only_waits_for_its_reply) {
+  front_rig rig{[](front_options& options) { options.answer_timeout = 300ms; }};
+  rig.replica().answers = false;
+  loopback_client client{rig.port()};
+  client.send("incr n\r\n");
+  client.end();
+  while (rig.replica().submits == 0) std::this_thread::yield();
+  rig.drain();
+  EXPECT_TRUE(client.rest().starts_with('-'));
+  const auto begun = clock::now();
+  while (rig.connections() > 0 && clock::now() - begun < 5s) std::this_thread::sleep_for(1ms);
+  EXPECT_EQ(rig.connections(), 0U);
+}
+
 TEST(front_pauses, a_node_that_stops_lets_a_transaction_end) {
   front_rig rig;
   loopback_client client{rig.port()};
