@@ -4,11 +4,11 @@
 #include <caf/actor_clock.hpp>
 #include <caf/group.hpp>
 #include <caf/mailbox_element.hpp>
-#include <compare>
 #include <cstdint>
 #include <map>
 #include <mutex>
 #include <optional>
+#include <tuple>
 
 #include "alarm_timer.hpp"
 
@@ -42,7 +42,9 @@ class node_clock final : public caf::actor_clock {
     caf::actor_id actor = 0;
     caf::atom_value type{};             ///< none: of a request
     std::optional<std::uint64_t> id{};  ///< none: an actor has only one of this type
-    friend auto operator<=>(const timeout_key&, const timeout_key&) = default;
+    friend bool operator<(const timeout_key& a, const timeout_key& b) {
+      return std::tie(a.actor, a.type, a.id) < std::tie(b.actor, b.type, b.id);
+    }
   };
 
   /// Never destroyed under the lock: it may hold the last handle of an actor, whose end comes here again.
