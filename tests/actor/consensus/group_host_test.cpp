@@ -253,7 +253,13 @@ TEST(group_host, a_log_that_was_killed_at_work_is_opened_again_only_when_it_is_d
     // It has every chance to open the log meanwhile.
     for (int i = 0; i < 100; ++i) station.call<tree_node>(station.host.supervisor(), get_tree{});
     gate.set_shut(false);
-    EXPECT_EQ(station.call<std::int64_t>(station.groups.at("g")->ref(), get{"n"}), 2);
+    // A read may fail with a replica that is being restarted. The first that is answered counts.
+    std::int64_t count = 0;
+    EVENTUALLY(30s, [&] {
+      count = station.call<std::int64_t>(station.groups.at("g")->ref(), get{"n"});
+      return !station.problem;
+    }());
+    EXPECT_EQ(count, 2);
   }
   std::filesystem::remove_all(directory);
 }
