@@ -139,6 +139,7 @@ bool connection::take(std::size_t size) {
     lingering = lingering_;
     if (!finishing) {
       unread_ += size;
+      heard_at_ = std::chrono::steady_clock::now();
       fits = budget_->take(size) || held() <= spared_bytes;
     }
   }

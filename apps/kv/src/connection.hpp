@@ -94,10 +94,11 @@ class connection final : public channel, public std::enable_shared_from_this<con
   bool writing_ = false;  // the I/O thread waits to write
   bool broken_ = false;   // the drop is posted
   bool drain_wanted_ = false;
-  bool takes_some_ = false;  // since the watch began
-  int queued_ = 0;           // on its way when the watch began
-  bool stalled_ = false;     // the client takes nothing before it has sent all
-  std::size_t unread_ = 0;   // delivered to the session and not consumed
+  bool takes_some_ = false;                         // since the watch began
+  int queued_ = 0;                                  // on its way when the watch began
+  bool stalled_ = false;                            // the client takes nothing before it has sent all
+  std::size_t unread_ = 0;                          // delivered to the session and not consumed
+  std::chrono::steady_clock::time_point heard_at_;  // when that last grew
   std::string unsent_;
   std::size_t sent_ = 0;  // of unsent_
 };

@@ -34,7 +34,10 @@ std::chrono::milliseconds connection::until_quiet(std::chrono::milliseconds paus
   if (unread_ > 0 || waiting > 0) return pause;
   const auto now = silence_of(socket_.native_handle());
   const auto arrives = std::chrono::duration_cast<std::chrono::milliseconds>(round_trips * now.round_trip);
-  return std::max(0ms, std::max(pause, arrives) - now.lasting);
+  // The kernel knows of bytes that are being read just now, but counts in ticks of up to 10 ms.
+  const auto exactly =
+      std::chrono::floor<std::chrono::milliseconds>(std::chrono::steady_clock::now() - heard_at_);
+  return std::max(0ms, std::max(pause, arrives) - std::min(now.lasting, exactly));
 }
 
 void connection::finish(std::string_view last) {

@@ -5,9 +5,10 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <optional>
 #include <string>
-#include <system_error>
 #include <thread>
+#include <utility>
 
 #include "front_rig.hpp"
 #include "loopback_client.hpp"
@@ -27,20 +28,66 @@ std::string times(std::size_t count, const std::string& what) {
   return all;
 }
 
+/// A client that means not to pause, and knows whether the machine made it.
+class steady_client : public loopback_client {
+ public:
+  using loopback_client::loopback_client;
+
+  /// False if the connection has ended.
+  bool send_piece(const std::string& piece) {
+    const auto now = clock::now();
+    const auto before = std::exchange(last_, now).value_or(now);
+    const bool is_sent = send_some(piece) == piece.size();
+    has_paused_ = has_paused_ || clock::now() - before >= pause_behind_pipeline;
+    std::this_thread::sleep_for(1ms);
+    return is_sent;
+  }
+
+  [[nodiscard]] bool has_paused() const { return has_paused_; }
+
+ private:
+  static constexpr auto pause_behind_pipeline = 50ms;
+
+  std::optional<clock::time_point> last_;
+  bool has_paused_ = false;
+};
+
+/// A client that has paused shows nothing about one that does not, so `send` begins anew then.
+template <class Send, class Check>
+void without_a_pause(Send send, Check check) {
+  for (const auto latest = clock::now() + 60s; clock::now() < latest;) {
+    front_rig rig;
+    steady_client client{rig.port()};
+    ASSERT_EQ(client.ask("ping"), "+PONG\r\n");
+    send(rig, client);
+    if (!client.has_paused()) return check(rig, client);
+  }
+  FAIL() << "this machine is too busy to send without a pause";
+}
+
 TEST(front_pauses, a_refused_pipeline_runs_in_none_of_its_pieces) {
+  without_a_pause(
+      [](front_rig& rig, steady_client& client) {
+        rig.replica().lacks_leader_once = true;
+        for (int piece = 0; piece < 20; ++piece) client.send_piece(times(10, "incr n\r\n"));
+      },
+      [](front_rig& rig, steady_client& client) {
+        EXPECT_EQ(client.replies(200), times(200, no_quorum));
+        EXPECT_EQ(rig.replica().submits, 1);
+        EXPECT_EQ(client.ask("incr n"), ":1\r\n") << "sent behind all replies: a new pipeline";
+      });
+}
+
+TEST(front_pauses, are_not_cut_short_by_the_coarse_clock_of_the_kernel) {
   front_rig rig;
   loopback_client client{rig.port()};
   rig.replica().outcome = outcome::no_leader;
-  client.send(times(2, "incr n\r\n"));
-  while (rig.replica().submits == 0) std::this_thread::yield();
-  rig.replica().outcome = outcome::done;
-  for (int piece = 0; piece < 20; ++piece) {
-    client.send(times(10, "incr n\r\n"));
-    std::this_thread::sleep_for(1ms);
+  for (int i = 0; i < 200; ++i) {
+    std::this_thread::sleep_for(i * 20us);  // to meet every phase of its ticks
+    const auto begun = clock::now();
+    ASSERT_EQ(client.ask("incr n"), no_quorum);
+    ASSERT_GE(clock::now() - begun, 5ms);
   }
-  EXPECT_EQ(client.replies(202), times(202, no_quorum));
-  EXPECT_EQ(rig.replica().submits, 1);
-  EXPECT_EQ(client.ask("incr n"), ":1\r\n") << "sent behind all replies: a new pipeline";
 }
 
 TEST(front_pauses, who_asks_one_after_the_other_is_served_as_soon_as_there_is_a_leader) {
@@ -54,40 +101,39 @@ TEST(front_pauses, who_asks_one_after_the_other_is_served_as_soon_as_there_is_a_
 }
 
 TEST(front_pauses, who_never_pauses_is_not_refused_for_ever) {
-  front_rig rig;
-  loopback_client client{rig.port()};
-  rig.replica().outcome = outcome::no_leader;
-  client.send("incr n\r\n");
-  while (rig.replica().submits == 0) std::this_thread::yield();
-  rig.replica().outcome = outcome::done;
-  const auto begun = clock::now();
-  const auto sends_on = [&] {
-    try {
-      client.send("incr n\r\n");
-      return rig.connections() > 0;
-    } catch (const std::system_error&) {
-      return false;
-    }
-  };
-  while (sends_on() && clock::now() - begun < 10s) std::this_thread::sleep_for(1ms);
-  EXPECT_LT(clock::now() - begun, 10s);
-  loopback_client next{rig.port()};
-  EXPECT_EQ(next.ask("incr n"), ":1\r\n") << "none of the others was executed";
+  without_a_pause(
+      [](front_rig& rig, steady_client& client) {
+        rig.replica().lacks_leader_once = true;
+        const auto latest = clock::now() + 10s;
+        while (client.send_piece(times(2, "incr n\r\n")) && !client.has_paused() && !client.has_input())
+          ASSERT_LT(clock::now(), latest);
+      },
+      [](front_rig& rig, steady_client& client) {
+        EXPECT_TRUE(client.rest().ends_with(no_quorum));
+        loopback_client next{rig.port()};
+        EXPECT_EQ(next.ask("incr n"), ":1\r\n") << "none of the others was executed";
+      });
 }
 
 TEST(front_pauses, a_node_that_stops_answers_a_whole_pipeline_and_ends_with_the_last_reply) {
+  without_a_pause(
+      [](front_rig& rig, steady_client& client) {
+        client.send_piece(times(3, "incr n\r\n"));
+        rig.drain();
+        for (int piece = 0; piece < 20; ++piece) client.send_piece(times(10, "incr m\r\n"));
+      },
+      [](front_rig&, steady_client& client) {
+        const auto all = client.rest();
+        EXPECT_EQ(std::count(all.begin(), all.end(), ':'), 203) << all;
+        EXPECT_TRUE(all.ends_with(":200\r\n")) << all;
+      });
+}
+
+TEST(front_pauses, a_node_that_stops_parts_with_an_idle_client_without_a_word) {
   front_rig rig;
-  loopback_client busy{rig.port()}, idle{rig.port()};
+  loopback_client idle{rig.port()};
   EXPECT_EQ(idle.ask("ping"), "+PONG\r\n");
-  busy.send(times(3, "incr n\r\n"));
   rig.drain();
-  for (int piece = 0; piece < 20; ++piece) {
-    busy.send(times(10, "incr m\r\n"));
-    std::this_thread::sleep_for(1ms);
-  }
-  const auto all = busy.rest();
-  EXPECT_EQ(std::count(all.begin(), all.end(), ':'), 203) << all.substr(0, 200);
-  EXPECT_TRUE(all.ends_with(":200\r\n")) << all.substr(all.size() - 50);
   EXPECT_EQ(idle.rest(), "");
 }
 

@@ -49,8 +49,10 @@ class direct_replica : public caf::event_based_actor {
       return kept_.back();
     }
     consensus::submit_result result;
-    result.outcome = static_cast<std::uint8_t>(script_->outcome.load());
-    if (script_->outcome != outcome::done) return result;
+    const auto end =
+        script_->lacks_leader_once.exchange(false) ? outcome::no_leader : script_->outcome.load();
+    result.outcome = static_cast<std::uint8_t>(end);
+    if (end != outcome::done) return result;
     if (what.kind == static_cast<std::uint8_t>(request_kind::stale_read)) result.age_ms = what.at_most_ms - 1;
     applied_ += write;
     if (!machine_) machine_ = script_->machine();

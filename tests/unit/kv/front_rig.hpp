@@ -15,7 +15,8 @@ namespace bulwark::kv {
 /// What the replica of a rig does. Thread-safe.
 struct replica_script {
   std::atomic<consensus::outcome> outcome{consensus::outcome::done};
-  std::atomic<bool> answers{true};  ///< false: keeps requests for ever
+  std::atomic<bool> lacks_leader_once{false};  ///< for the next submit, whatever `outcome` is
+  std::atomic<bool> answers{true};             ///< false: keeps requests for ever
   std::atomic<bool> leads{true};
   std::atomic<int> submits{0};                                         ///< seen so far
   std::atomic<int> writes{0};                                          ///< of them

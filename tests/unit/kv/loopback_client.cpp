@@ -64,6 +64,11 @@ std::size_t loopback_client::send_some(std::string_view data) {
 
 void loopback_client::end() { ::shutdown(socket_, SHUT_WR); }
 
+bool loopback_client::has_input() const {
+  char first = 0;
+  return at_ < buffer_.size() || ::recv(socket_, &first, 1, MSG_PEEK | MSG_DONTWAIT) >= 0;
+}
+
 bool loopback_client::fill() {
   char chunk[64 * 1024];
   const auto count = ::recv(socket_, chunk, sizeof(chunk), 0);

@@ -22,6 +22,9 @@ class loopback_client {
   /// Sends no more; the other direction stays open.
   void end();
 
+  /// Whether something has come that is not read yet, or the end.
+  [[nodiscard]] bool has_input() const;
+
   /// One whole reply, as it came.
   std::string reply();
   std::string replies(int count);
