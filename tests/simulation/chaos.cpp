@@ -291,9 +291,11 @@ class chaos {
     cluster_.sessions().stop();
     cluster_.run(100ms);  // a reset that was under way still arrives
     if (!cluster_.can_go_on()) return expect_no_new_beginning();
+    // Equal states are not enough: all may lack the last command until a new leader has chosen it again.
     const auto healthy = [this] {
       return cluster_.muteness().empty() && !cluster_.is_any_frozen() && !cluster_.is_catching_up() &&
-             cluster_.open_requests() == 0 && cluster_.sessions().idle() && cluster_.divergence().empty();
+             cluster_.open_requests() == 0 && cluster_.sessions().idle() && cluster_.divergence().empty() &&
+             cluster_.miscount().empty();
     };
     cluster_.run_until(healthy, 6s);
     if (cluster_.found().any()) return;
