@@ -15,11 +15,16 @@ thread_local own_turn* open_turn = nullptr;
 
 /// Takes the actors that prompt_actor::enqueue sends here.
 struct own_turn::host final : caf::scoped_execution_unit {
-  explicit host(own_turn& turn) : caf::scoped_execution_unit{&turn.system_}, turn_{turn} {}
-  void exec_later(caf::resumable* job) override { turn_.waiting_.push_back(job); }
+  host(own_turn& turn, bool first) : caf::scoped_execution_unit{&turn.system_}, turn_{turn}, first_{first} {}
+
+  void exec_later(caf::resumable* job) override {
+    auto& line = turn_.waiting_;
+    line.insert(first_ ? line.begin() + static_cast<std::ptrdiff_t>(turn_.next_) : line.end(), job);
+  }
 
  private:
   own_turn& turn_;
+  const bool first_;
 };
 
 own_turn::own_turn(caf::actor_system& system, std::size_t turns_max) noexcept
@@ -37,11 +42,10 @@ void own_turn::run() {
   if (waiting_.empty()) return;
   const auto throughput = system_.scheduler().max_throughput();
   caf::scoped_execution_unit unit{&system_};
-  std::size_t turns = 0;
-  // Each may append more, so by index.
-  for (std::size_t i = 0; i < waiting_.size(); ++i) {
-    auto* const job = waiting_[i];
-    if (++turns > turns_max_) {
+  // Each may add more, so by index.
+  while (next_ < waiting_.size()) {
+    auto* const job = waiting_[next_];
+    if (++next_ > turns_max_) {
       system_.scheduler().enqueue(job);
       continue;
     }
@@ -53,11 +57,12 @@ void own_turn::run() {
     }
   }
   waiting_.clear();
+  next_ = 0;
 }
 
 void prompt_actor::enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) {
   if (auto* const turn = open_turn; prompt_ && turn && &turn->system_ == &home_system()) {
-    own_turn::host mine{*turn};
+    own_turn::host mine{*turn, goes_first_};
     return service_actor::enqueue(std::move(element), &mine);
   }
   service_actor::enqueue(std::move(element), host);

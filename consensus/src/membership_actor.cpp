@@ -189,8 +189,15 @@ class membership_actor final : public system_actor {
 
   // -- evidence
 
+  /// While all is well, every other tick would be all that the process wakes for.
+  [[nodiscard]] duration tick_interval() const {
+    const auto* me = self();
+    const bool is_calm = me && me->state == member_state::up && !leaving_ && observer_->doubtful() == 0;
+    return (is_calm ? 2 : 1) * suspicion_options{}.tick;
+  }
+
   void tick() {
-    scheduled_send(this, next_tick(system(), suspicion_options{}.tick), membership_tick{});
+    scheduled_send(this, next_tick(system(), tick_interval()), membership_tick{});
     if (leaving_) return tick_leaving();
     say_what_is_due();
     // Whoever it never heard, or has begun to watch while silent, gets as long as the detector gives at most.

@@ -124,6 +124,7 @@ struct node_branches::impl {
                                .links = links};
     settings.started = options.started;
     settings.heard = heard;
+    settings.prompt = options.prompt && !options.on_verdict && !options.on_anomaly;
     settings.status = [told = status] { return told->now(); };
     settings.serves_at = options.serves_at;
     settings.on_serves_at = options.on_serves_at;

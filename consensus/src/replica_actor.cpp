@@ -342,7 +342,7 @@ class replica_actor final : public actor_base {
     if (append && writable_) due = std::min(due, *append + options_.stall_after);
     if (due == instant::max() || (timer_due_ && *timer_due_ <= due)) return;
     timer_due_ = due;
-    delayed_send(this, std::max(due - now(), duration{0}), timer_fired{++timer_generation_});
+    scheduled_send(this, std::max(due, now()), timer_fired{++timer_generation_});
   }
 
   void wake_up(std::uint64_t generation) {

@@ -14,7 +14,7 @@
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
-#include "bulwark/actors/system_actor.hpp"
+#include "bulwark/actors/own_turn.hpp"
 #include "peer_opinions.hpp"
 
 namespace bulwark {
@@ -68,13 +68,16 @@ heartbeat_options with_safe_calls(heartbeat_options given) {
   return given;
 }
 
-class heartbeat_monitor final : public system_actor {
+class heartbeat_monitor final : public prompt_actor {
  public:
   heartbeat_monitor(caf::actor_config& config, heartbeat_options options)
-      : system_actor{config},
+      : prompt_actor{config, options.prompt},
         options_{with_safe_calls(std::move(options))},
         detector_{options_.detector, numbers_of(options_.links), clock().now()},
-        opinions_{options_.detector.interval} {}
+        opinions_{options_.detector.interval} {
+    run_as_system_work();
+    go_first();  // the replica may meet a disk that stalls
+  }
 
   const char* name() const override { return "bulwark.heartbeats"; }
 
@@ -240,8 +243,10 @@ class heartbeat_monitor final : public system_actor {
 
   // -- judging
 
+  /// With the next beat, unless a deadline comes before: one that is early does no harm.
   void plan_judgement() {
-    delayed_send(this, std::max(detector_.next_judgement() - now(), duration::zero()), judgement_due{});
+    const auto due = std::min(detector_.next_judgement(), next_tick(system(), options_.detector.interval));
+    scheduled_send(this, std::max(due, now()), judgement_due{});
   }
 
   void judge() {

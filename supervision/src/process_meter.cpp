@@ -25,9 +25,7 @@ struct watched_actor {
   mailbox_age age;
 };
 
-std::int64_t cpu_used_us() {
-  rusage used{};
-  if (::getrusage(RUSAGE_SELF, &used) != 0) return 0;
+std::int64_t cpu_us_of(const rusage& used) {
   const auto us = [](const timeval& time) { return time.tv_sec * 1'000'000 + time.tv_usec; };
   return us(used.ru_utime) + us(used.ru_stime);
 }
@@ -42,13 +40,20 @@ std::uint64_t resident_kib() {
 
 vitals process_meter::measure(instant now) {
   vitals result;
-  const auto cpu = cpu_used_us();
+  rusage used{};
+  ::getrusage(RUSAGE_SELF, &used);
+  const auto cpu = cpu_us_of(used);
   const auto before = std::exchange(cpu_us_, cpu);
   const auto since = std::exchange(measured_, now);
   const auto passed = std::chrono::duration_cast<std::chrono::microseconds>(now - since).count();
   if (since != instant{} && passed > 0 && cpu > before)
     result.cpu_permille = static_cast<std::uint32_t>((cpu - before) * 1000 / passed);
-  result.memory_kib = resident_kib();
+  const auto faults = used.ru_minflt + used.ru_majflt;
+  if (std::exchange(page_faults_, faults) != faults || now >= memory_due_) {
+    memory_kib_ = resident_kib();
+    memory_due_ = now + std::chrono::seconds{1};
+  }
+  result.memory_kib = memory_kib_;
   return result;
 }
 

@@ -25,6 +25,8 @@ namespace bulwark {
 namespace {
 
 constexpr duration look_every = std::chrono::milliseconds{50};
+/// A node that neither serves nor seeks anything need not wake between its heartbeats.
+constexpr duration look_unused_every = 2 * look_every;
 /// After that a claim that was not answered may be said again.
 const caf::duration order_limit{std::chrono::seconds{2}};
 
@@ -118,7 +120,8 @@ class services_actor final : public system_actor {
   }
 
   void tick() {
-    scheduled_send(this, next_tick(system(), look_every), services_tick{});
+    const bool is_unused = state_->all_serving().empty() && state_->all_references().empty();
+    scheduled_send(this, next_tick(system(), is_unused ? look_unused_every : look_every), services_tick{});
     look();
     loads_.ask(now());
     state_->ask_users();

@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <caf/all.hpp>
+#include <optional>
 #include <utility>
 
 #include "actor_flags.hpp"
+#include "worker_pool.hpp"
 
 namespace bulwark {
 
@@ -20,7 +22,15 @@ caf::mailbox_element_ptr timeout_message(caf::abstract_actor& self, caf::atom_va
 void node_clock::run() {
   for (;;) {
     alarm_.wait();
-    while (const auto due = take_due()) deliver(due.mapped());
+    std::optional<worker_pool::gathering> ticks;
+    while (const auto due = take_due()) {
+      const auto& to = due.mapped().receiver;
+      if (!to || !to->get()->getf(is_system_actor_flag))
+        ticks.reset();  // others may run any code as they get a message
+      else if (!ticks)
+        ticks.emplace();
+      deliver(due.mapped());
+    }
     const std::lock_guard guard{mutex_};
     if (stops_) return;
     rings_at_ = timers_.empty() ? time_point::max() : timers_.begin()->first;

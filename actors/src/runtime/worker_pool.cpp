@@ -43,6 +43,10 @@ void worker_pool::push(job what, lane to, bool turn_ends) {
     // The monitor goes the other way round before it sleeps, so one of the two sees the other.
     self->handed_over[to].store(what);
     if (!looks_soon_.load()) dispatch(lock(), true);
+  } else if (this_gathering && (!this_gathering->pool_ || this_gathering->pool_ == this)) {
+    const auto held = lock();
+    line_up(what, to);
+    this_gathering->pool_ = this;
   } else {
     auto held = lock();
     if (self) line_up_handed_over(*self);
@@ -50,6 +54,11 @@ void worker_pool::push(job what, lane to, bool turn_ends) {
     dispatch(std::move(held), to == user_lane);
   }
   if (self && !self->pushed_at) self->pushed_at = std::chrono::steady_clock::now();
+}
+
+worker_pool::gathering::~gathering() {
+  this_gathering = nullptr;
+  if (pool_) pool_->dispatch(pool_->lock(), false);
 }
 
 bool worker_pool::may_hand_over(const worker& self, lane to, bool turn_ends) const {

@@ -39,6 +39,7 @@ struct worker_pool_options {
 ///
 /// Invariants: (1) if a job waits that may begin, a thread is on its way; one at a time, which calls the next
 ///             (2) if a job is handed over, or waits for a thread that could be added, the monitor looks soon
+///             Both hold for the jobs of a gathering once that has ended.
 /// Owner:      thread-safe
 class worker_pool {
  public:
@@ -61,6 +62,20 @@ class worker_pool {
 
    protected:
     ~client() = default;
+  };
+
+  /// While it lives, no thread is called for the jobs that its thread brings, which must not wait meanwhile.
+  /// One that is called for the first would be asleep again before the second comes.
+  class gathering {
+   public:
+    gathering() { this_gathering = this; }
+    ~gathering();
+    gathering(const gathering&) = delete;
+    gathering& operator=(const gathering&) = delete;
+
+   private:
+    friend worker_pool;
+    worker_pool* pool_ = nullptr;  ///< that got the jobs
   };
 
   worker_pool(client& jobs, const worker_pool_options& options);
@@ -146,6 +161,7 @@ class worker_pool {
   [[nodiscard]] bool plan_next_look(bool has_replaced);
 
   static inline constinit thread_local worker* this_worker = nullptr;
+  static inline constinit thread_local gathering* this_gathering = nullptr;
 
   client& client_;
   const worker_pool_options options_;

@@ -46,6 +46,8 @@ bool election::on_tick(instant now) {
   round_over_ = round_ > 0;
   changed_ = true;
   begin_round(now);
+  // Rounds drift to the multiples of the interval, at which the process wakes for other periodic work anyway.
+  round_ends_ -= std::clamp(now.time_since_epoch() % times_.interval, duration{0}, times_.interval / 8);
   return true;
 }
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: what a monitor makes of the monitoring data of its peers: what is unusual is told, and only that.
 // Method: as heartbeat_monitor_test; answers that the test makes up.
+#include <sys/mman.h>
 #include <chrono>
+#include <cstring>
 #include <functional>
 #include <thread>
 #include <utility>
@@ -152,6 +154,19 @@ TEST_F(heartbeat_vitals, beats_keep_their_interval_though_measuring_takes_its_ti
   sent->clear();
   world.advance(3s);
   EXPECT_NEAR(static_cast<double>(sent->size()), 30, 1);
+}
+
+TEST(process_meter, sees_memory_at_once_when_it_is_taken_and_within_a_second_when_it_is_given_back) {
+  constexpr std::size_t kib = 64 << 10;
+  process_meter meter;
+  const instant now{1h};
+  const auto before = meter.measure(now).memory_kib;
+  void* const taken = ::mmap(nullptr, kib << 10, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  ASSERT_NE(taken, MAP_FAILED);
+  std::memset(taken, 1, kib << 10);
+  EXPECT_GT(meter.measure(now).memory_kib, before + kib / 2);
+  ::munmap(taken, kib << 10);
+  EXPECT_LT(meter.measure(now + 1s).memory_kib, before + kib / 2);
 }
 
 TEST_F(heartbeat_vitals, the_measured_load_of_a_node_counts_what_waits_for_its_main_actors) {

@@ -81,6 +81,40 @@ TEST(own_turn, runs_in_this_thread_what_it_sets_in_motion) {
   EXPECT_EQ(seen->here, 3);
 }
 
+/// Writes down each number, and sends the next one to `next`.
+class clerk final : public prompt_actor {
+ public:
+  clerk(caf::actor_config& config, std::vector<int>* order, bool first, caf::actor next)
+      : prompt_actor{config}, order_{order}, next_{std::move(next)} {
+    if (first) go_first();
+  }
+
+  caf::behavior make_behavior() override {
+    return {[this](int number) {
+      order_->push_back(number);
+      if (next_) send(next_, number + 1);
+    }};
+  }
+
+ private:
+  std::vector<int>* const order_;
+  const caf::actor next_;
+};
+
+TEST(own_turn, who_goes_first_overtakes_all_that_have_not_begun) {
+  turn_world world;
+  std::vector<int> order;
+  const auto urgent = world.system.spawn<clerk, caf::lazy_init>(&order, true, caf::actor{});
+  const auto early = world.system.spawn<clerk, caf::lazy_init>(&order, false, urgent);
+  const auto late = world.system.spawn<clerk, caf::lazy_init>(&order, false, caf::actor{});
+  own_turn turn{world.system};
+  caf::anon_send(early, 2);
+  caf::anon_send(late, 4);
+  caf::anon_send(urgent, 1);
+  turn.run();
+  EXPECT_EQ(order, (std::vector{1, 2, 3, 4}));
+}
+
 TEST(own_turn, its_end_runs_what_waits) {
   turn_world world;
   const auto seen = std::make_shared<sightings>(1);

@@ -146,6 +146,18 @@ TEST(worker_pool, what_is_handed_over_goes_to_another_thread_if_the_turn_waits_f
   EXPECT_GT(jobs.pool.stats().replaced, 0U);
 }
 
+TEST(worker_pool, the_jobs_of_a_gathering_all_run_though_they_block) {
+  barrier gate;
+  function_pool jobs{{.width = 1}}, others{{.width = 1}};
+  {
+    const worker_pool::gathering together;
+    gate.hold(jobs, 5);
+    others.call(system_lane);  // it gathers for one pool only
+  }
+  await([&] { return gate.arrived == 5; });
+  gate.opens.set_value();
+}
+
 TEST(worker_pool, jobs_that_wait_when_it_stops_get_their_turn_in_order) {
   std::vector<int> order;
   {
@@ -180,7 +192,12 @@ TEST(worker_pool, no_wake_up_is_lost_however_threads_meet) {
     std::mt19937 random{width + static_cast<unsigned>(GTEST_FLAG_GET(random_seed))};
     for (int burst = 0; burst < 1500; ++burst) {
       ++open;
-      stir(jobs, random(), 5, open);
+      if (random() % 4 == 0) {
+        const worker_pool::gathering together;
+        jobs.post(system_lane, [&jobs, &open, its = random()] { stir(jobs, its, 5, open); });
+      } else {
+        stir(jobs, random(), 5, open);
+      }
       for (int spins = 0; open > 0 && spins < 20'000; ++spins) {  // to come back just as threads go idle
       }
       await([&] { return open == 0; });

@@ -35,6 +35,22 @@ bool leads_after(replica_bench& bench, const std::vector<peer_answer>& peers, du
   return bench.core().status().role != replica_role::follower;
 }
 
+TEST(election, rounds_drift_to_the_multiples_of_their_interval_and_none_is_much_shorter) {
+  for (duration late = 1us; late < 100ms; late += 7ms) {
+    replica_bench bench;
+    const auto interval = bench.core().options().interval;
+    bench.stand_still(interval + late);
+    for (int round = 0; round < 8; ++round) {
+      bench.step(tick{});
+      const auto length = bench.core().next_wakeup() - bench.now();
+      EXPECT_LE(length, interval);
+      EXPECT_GE(length, interval * 7 / 8);
+      bench.stand_still(length);
+    }
+    EXPECT_EQ(bench.now().time_since_epoch() % interval, duration{0});
+  }
+}
+
 TEST(election, takes_over_only_if_needed_and_able) {
   const peer_answer silent{false, {}, {}, false};
   const peer_answer lost{true, {0, node_id{3}}, of_two, false};

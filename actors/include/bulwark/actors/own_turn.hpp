@@ -35,6 +35,7 @@ class own_turn {
   const std::size_t turns_max_;
   own_turn* const outer_;
   std::vector<caf::resumable*> waiting_;
+  std::size_t next_ = 0;  ///< of waiting_: those before have run
 };
 
 /// An actor whose turns take microseconds and never wait for another thread, so that any thread may run it:
@@ -50,8 +51,14 @@ class prompt_actor : public service_actor {
   using service_actor::enqueue;
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override;
 
+ protected:
+  /// For a constructor: in an own_turn this actor runs before the others, in case one of them stalls after
+  /// all.
+  void go_first() { goes_first_ = true; }
+
  private:
   const bool prompt_;
+  bool goes_first_ = false;
 };
 
 }  // namespace bulwark

@@ -51,6 +51,9 @@ struct heartbeat_options {
   /// Hears where clients reach a peer, whenever that changes; called in the actor, must be quick. May be left
   /// empty.
   std::function<void(std::uint32_t peer, const std::string& address)> on_serves_at{};
+  /// None of these functions ever waits. The network's thread may then run the monitor, and wakes no other
+  /// for a heartbeat; see prompt_actor.
+  bool prompt = false;
 };
 
 /// Spawns the actor that sends a heartbeat to each peer that it watches every T_interval, and judges by the

@@ -15,7 +15,9 @@ namespace bulwark {
 ///
 /// Owner:  one caller; not thread-safe
 /// Errors: what the system does not tell counts as zero
-/// Cost:   two system calls and a read of /proc, some 10 us
+/// Cost:   a system call, and a read of /proc if the process has touched new pages; so memory that was given
+/// back
+///         shows up to a second late
 class process_meter {
  public:
   /// `lag_us`, `queue` and `mailbox_age_us` are left at zero. The first call has nothing to compare with: no
@@ -25,6 +27,9 @@ class process_meter {
  private:
   std::int64_t cpu_us_ = 0;
   instant measured_{};
+  std::int64_t page_faults_ = 0;
+  std::uint64_t memory_kib_ = 0;
+  instant memory_due_{};
 };
 
 /// What a node tells of its load with each heartbeat, see heartbeat_options::load: a process_meter, and as
