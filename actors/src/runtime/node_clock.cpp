@@ -17,6 +17,12 @@ caf::mailbox_element_ptr timeout_message(caf::abstract_actor& self, caf::atom_va
   return caf::make_mailbox_element(self.ctrl(), caf::make_message_id(), {}, caf::timeout_msg{type, id});
 }
 
+/// Other actors may run any code as they get a message, and so may one that has ended as it is let go.
+bool is_quickly_served(const caf::strong_actor_ptr& receiver) {
+  return receiver && receiver->get()->getf(is_system_actor_flag) &&
+         !receiver->get()->getf(caf::abstract_actor::is_terminated_flag);
+}
+
 }  // namespace
 
 void node_clock::run() {
@@ -24,9 +30,8 @@ void node_clock::run() {
     alarm_.wait();
     std::optional<worker_pool::gathering> ticks;
     while (const auto due = take_due()) {
-      const auto& to = due.mapped().receiver;
-      if (!to || !to->get()->getf(is_system_actor_flag))
-        ticks.reset();  // others may run any code as they get a message
+      if (!is_quickly_served(due.mapped().receiver))
+        ticks.reset();
       else if (!ticks)
         ticks.emplace();
       deliver(due.mapped());

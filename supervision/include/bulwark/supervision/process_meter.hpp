@@ -16,8 +16,7 @@ namespace bulwark {
 /// Owner:  one caller; not thread-safe
 /// Errors: what the system does not tell counts as zero
 /// Cost:   a system call, and a read of /proc if the process has touched new pages; so memory that was given
-/// back
-///         shows up to a second late
+///         back shows up to a second late
 class process_meter {
  public:
   /// `lag_us`, `queue` and `mailbox_age_us` are left at zero. The first call has nothing to compare with: no
