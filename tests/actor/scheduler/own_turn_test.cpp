@@ -82,9 +82,9 @@ TEST(own_turn, runs_in_this_thread_what_it_sets_in_motion) {
 }
 
 /// Writes down each number, and sends the next one to `next`.
-class clerk final : public prompt_actor {
+class noter final : public prompt_actor {
  public:
-  clerk(caf::actor_config& config, std::vector<int>* order, bool first, caf::actor next)
+  noter(caf::actor_config& config, std::vector<int>* order, bool first, caf::actor next)
       : prompt_actor{config}, order_{order}, next_{std::move(next)} {
     if (first) go_first();
   }
@@ -104,9 +104,9 @@ class clerk final : public prompt_actor {
 TEST(own_turn, who_goes_first_overtakes_all_that_have_not_begun) {
   turn_world world;
   std::vector<int> order;
-  const auto urgent = world.system.spawn<clerk, caf::lazy_init>(&order, true, caf::actor{});
-  const auto early = world.system.spawn<clerk, caf::lazy_init>(&order, false, urgent);
-  const auto late = world.system.spawn<clerk, caf::lazy_init>(&order, false, caf::actor{});
+  const auto urgent = world.system.spawn<noter, caf::lazy_init>(&order, true, caf::actor{});
+  const auto early = world.system.spawn<noter, caf::lazy_init>(&order, false, urgent);
+  const auto late = world.system.spawn<noter, caf::lazy_init>(&order, false, caf::actor{});
   own_turn turn{world.system};
   caf::anon_send(early, 2);
   caf::anon_send(late, 4);
