@@ -71,7 +71,7 @@ admission service::shared::admit(const std::shared_ptr<shared>& self, const std:
                                  const std::string& local) {
   ++self->accepted_;
   client_record client{.address = peer, .local_address = local};
-  auto to = self->draining ? std::nullopt : pick(self->sessions);
+  auto to = pick(self->sessions);
   if (!to) {  // no word: a closed connection has clients connect again, an error goes to whoever asks first
     ++self->refused_;
     return {};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "session.hpp"
 
+#include <algorithm>
 #include <caf/all.hpp>
 #include <chrono>
 #include <optional>
@@ -25,6 +26,9 @@ constexpr auto tick_interval = std::chrono::milliseconds{200};
 /// Who never pauses sends no pipeline but one command upon the other. After so long the connection ends all
 /// the same, for the client to open a new one: better than to refuse its commands for ever.
 constexpr auto pause_patience = std::chrono::seconds{1};
+
+/// What a client sends meanwhile can make the pause shorter that is waited for.
+constexpr auto pause_look_interval = std::chrono::milliseconds{50};
 
 replica_view to_view(const consensus::replica_report& report) {
   return {.role = report.role,
@@ -137,7 +141,8 @@ class session : public prompt_actor {
     if (!pause || it.pause_awaited) return;
     if (const auto left = it.connection.until_quiet(*pause); left.count() > 0) {
       it.pause_awaited = true;
-      delayed_send(this, left, client_changed{it.talk.client().id, client_change::paused});
+      delayed_send(this, std::min(left, pause_look_interval),
+                   client_changed{it.talk.client().id, client_change::paused});
       return;
     }
     it.talk.paused();

@@ -5,7 +5,9 @@
 #include <sys/socket.h>
 
 #include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/packaged_task.hpp>
 #include <boost/asio/post.hpp>
+#include <future>
 #include <list>
 #include <stdexcept>
 #include <string>
@@ -98,8 +100,9 @@ void tcp_server::state::listen() try {
 
 void tcp_server::state::accept(door& by) {
   by.acceptor.async_accept([this, &by](const boost::system::error_code& failed, tcp::socket stream) {
-    if (closing || !by.acceptor.is_open()) return;
+    if (closing) return;
     if (!failed) serve(std::move(stream));
+    if (!by.acceptor.is_open()) return;
     if (!out_of_resources(failed)) return accept(by);
     by.timer.expires_after(pause_without_descriptors);
     by.timer.async_wait([this, &by](const boost::system::error_code&) {
@@ -165,13 +168,17 @@ tcp_server::~tcp_server() {
 }
 
 void tcp_server::close_port(std::function<void(const std::vector<int>&)> heir) {
-  asio::post(state_->loop->context, [it = state_.get(), heir = std::move(heir)] {
+  const auto in_loop = [this](auto work) {
+    asio::post(state_->loop->context, std::packaged_task<void()>{work}).get();
+  };
+  in_loop([it = state_.get(), &heir] {
     std::vector<int> sockets;
     for (auto& one : it->doors) sockets.push_back(one.acceptor.native_handle());
     if (heir) heir(sockets);
     boost::system::error_code ignored;
     for (auto& one : it->doors) one.acceptor.close(ignored);
   });
+  in_loop([] {});  // behind a connection that was accepted and not yet admitted
 }
 
 std::uint16_t tcp_server::port() const { return state_->port; }

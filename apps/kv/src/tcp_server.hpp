@@ -44,7 +44,8 @@ class tcp_server {
   [[nodiscard]] std::uint16_t port() const;
 
   /// Closes the port: who wants to connect is refused at once, unless `heir`, which may be empty, keeps
-  /// the sockets open. The connections go on. Thread-safe.
+  /// the sockets open. The connections go on, and all are admitted when it returns. Any thread but the
+  /// server's.
   void close_port(std::function<void(const std::vector<int>& sockets)> heir = {});
 
  private:

@@ -156,6 +156,15 @@ TEST_F(pauses, of_a_client_that_asks_nothing_end_it_at_once) {
   EXPECT_TRUE(it.finished());
 }
 
+TEST_F(pauses, are_longer_while_the_client_lacks_no_reply) {
+  it.drain();
+  const auto idle = it.pause_needed();
+  it.received("ping\r\n");
+  EXPECT_EQ(talk_without_pause(), "");
+  ASSERT_TRUE(it.pause_needed());
+  EXPECT_LT(it.pause_needed(), idle);
+}
+
 TEST_F(pauses, do_not_split_a_large_last_reply) {
   limits.output_bytes_step = 10;
   const std::string value(100, 'v');

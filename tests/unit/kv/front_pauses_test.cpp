@@ -3,12 +3,16 @@
 // Method: real sockets whose client cuts its pipeline where no command is cut, as common clients do, and a
 // replica that refuses or answers as it is told.
 #include <gtest/gtest.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include <chrono>
+#include <future>
 #include <optional>
 #include <string>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include "front_rig.hpp"
 #include "loopback_client.hpp"
@@ -22,10 +26,18 @@ using clock = std::chrono::steady_clock;
 
 const std::string no_quorum = "-CLUSTERDOWN No leader with a quorum; nothing was done\r\n";
 
+constexpr auto pause_of_idle_client = 300ms;
+
 std::string times(std::size_t count, const std::string& what) {
   std::string all;
   for (std::size_t i = 0; i < count; ++i) all += what;
   return all;
+}
+
+bool loses_all_connections(const front_rig& rig) {
+  const auto begun = clock::now();
+  while (rig.connections() > 0 && clock::now() - begun < 5s) std::this_thread::sleep_for(1ms);
+  return rig.connections() == 0;
 }
 
 /// A client that means not to pause, and knows whether the machine made it.
@@ -110,6 +122,8 @@ TEST(front_pauses, who_never_pauses_is_not_refused_for_ever) {
       },
       [](front_rig& rig, steady_client& client) {
         EXPECT_TRUE(client.rest().ends_with(no_quorum));
+        client.end();
+        EXPECT_TRUE(loses_all_connections(rig));
         loopback_client next{rig.port()};
         EXPECT_EQ(next.ask("incr n"), ":1\r\n") << "none of the others was executed";
       });
@@ -137,6 +151,46 @@ TEST(front_pauses, a_node_that_stops_parts_with_an_idle_client_without_a_word) {
   EXPECT_EQ(idle.rest(), "");
 }
 
+TEST(front_pauses, a_node_that_stops_waits_for_a_client_that_is_between_two_commands) {
+  for (const auto latest = clock::now() + 60s; clock::now() < latest;) {
+    front_rig rig;
+    loopback_client client{rig.port()};
+    const auto begun = clock::now();
+    ASSERT_EQ(client.ask("incr n"), ":1\r\n");
+    rig.drain();
+    std::this_thread::sleep_for(100ms);
+    client.send("incr n\r\n");
+    if (clock::now() - begun >= pause_of_idle_client) continue;
+    EXPECT_EQ(client.rest(), ":2\r\n");
+    return;
+  }
+  FAIL() << "this machine is too busy for a short pause";
+}
+
+/// Answers those who wait at a listening socket, as the next process would, and closes it.
+std::vector<int> answer_waiting(int listening) {
+  std::vector<int> accepted;
+  for (int one = 0; (one = ::accept(listening, nullptr, nullptr)) >= 0; accepted.push_back(one))
+    EXPECT_EQ(::write(one, "+PONG\r\n", 7), 7);
+  ::close(listening);
+  return accepted;
+}
+
+TEST(front_pauses, who_connects_while_the_port_is_handed_over_is_served_by_one_of_the_two) {
+  for (int round = 0; round < 20; ++round) {
+    std::promise<int> kept;
+    front_rig rig{[&](front_options& options) {
+      options.hand_port_over = [&](const std::vector<int>& sockets) { kept.set_value(::dup(sockets.at(0))); };
+    }};
+    std::vector<loopback_client> clients;
+    while (clients.size() < 50) clients.emplace_back(rig.port()).send("ping\r\n");
+    rig.drain();
+    const auto accepted = answer_waiting(kept.get_future().get());
+    for (auto& client : clients) EXPECT_EQ(client.reply(), "+PONG\r\n");
+    for (const int one : accepted) ::close(one);
+  }
+}
+
 TEST(front_pauses, a_node_that_stops_parts_with_a_last_client_that_only_waits_for_its_reply) {
   front_rig rig{[](front_options& options) { options.answer_timeout = 300ms; }};
   rig.replica().answers = false;
@@ -146,9 +200,7 @@ TEST(front_pauses, a_node_that_stops_parts_with_a_last_client_that_only_waits_fo
   while (rig.replica().submits == 0) std::this_thread::yield();
   rig.drain();
   EXPECT_TRUE(client.rest().starts_with('-'));
-  const auto begun = clock::now();
-  while (rig.connections() > 0 && clock::now() - begun < 5s) std::this_thread::sleep_for(1ms);
-  EXPECT_EQ(rig.connections(), 0U);
+  EXPECT_TRUE(loses_all_connections(rig));
 }
 
 TEST(front_pauses, a_node_that_stops_lets_a_transaction_end) {

@@ -17,6 +17,10 @@ constexpr auto pause_behind_pipeline = 50ms;
 /// again.
 constexpr auto pause_behind_command = 5ms;
 
+/// A client that lacks no reply may send at any moment, also just as its connection closes. One that is at
+/// work gets time for its next command, and then learns of the end together with the reply.
+constexpr auto pause_of_idle_client = 300ms;
+
 }  // namespace
 
 /// What the client gets now could make it send more, which would look like a part of the same pipeline.
@@ -26,6 +30,7 @@ bool conversation::holds_back() const {
 
 std::optional<std::chrono::milliseconds> conversation::pause_needed() const {
   if (!holds_back() || batch_ || !resumed_.empty() || buffered() > 0) return std::nullopt;
+  if (ends_at_pause() && output_.empty()) return pause_of_idle_client;
   const bool one_command = refusal_ && refusal_->commands == 1 && !ends_at_pause();
   return one_command ? pause_behind_command : pause_behind_pipeline;
 }

@@ -93,8 +93,8 @@ class service {
   /// Makes key-value machines whose totals INFO shows.
   [[nodiscard]] std::function<std::unique_ptr<consensus::state_machine>()> machine_factory() const;
 
-  /// From now on new connections are closed at once, and each open one as soon as all that its client sent is
-  /// answered and the client pauses; if it never does, after a second.
+  /// Closes the port, and each connection as soon as all that its client sent is answered and the client
+  /// pauses; if it never does, after a second.
   void drain();
 
   /// Client connections that are open now.
