@@ -14,6 +14,7 @@
 #include "message_types.hpp"
 #include "packets_taken.hpp"
 #include "runtime/actor_flags.hpp"
+#include "runtime/quiet_logger.hpp"
 #include "runtime/worker_pool.hpp"
 #include "tallied_message.hpp"
 #include "tracked_element.hpp"
@@ -49,6 +50,7 @@ service_actor::service_actor(caf::actor_config& config)
     : caf::event_based_actor{config},
       child_{child_being_started},
       is_timed_{!has_virtual_time(home_system())} {
+  forget_quiet_logger(home_system());
   set_default_handler(refuse_unknown);
   set_error_handler([](caf::scheduled_actor*, caf::error&) {});
   set_exception_handler(text_of_exception);

@@ -15,6 +15,7 @@
 #include "bulwark/actors/service_actor.hpp"
 #include "bulwark/actors/short_turn.hpp"
 #include "node_clock.hpp"
+#include "quiet_logger.hpp"
 #include "worker_pool.hpp"
 
 namespace bulwark {
@@ -70,9 +71,7 @@ class node_scheduler final : public caf::scheduler::abstract_coordinator, worker
   static caf::resumable* actor_of(worker_pool::job what) { return static_cast<caf::resumable*>(what); }
 
   bool run(worker_pool::job what) override {
-    // A thread that has spawned an actor knows CAF's logger, and from then on tells it of each turn, under a
-    // lock that all threads share, even where logging is compiled out.
-    CAF_SET_LOGGER_SYS(CAF_LOG_LEVEL == CAF_LOG_LEVEL_QUIET ? nullptr : &system());
+    forget_quiet_logger(system());
     return actor_of(what)->resume(&unit_, max_throughput()) == caf::resumable::resume_later;
   }
 

@@ -53,7 +53,8 @@ void worker_pool::push(job what, lane to, bool turn_ends) {
     line_up(what, to);
     dispatch(std::move(held), to == user_lane);
   }
-  if (self && !self->pushed_at) self->pushed_at = std::chrono::steady_clock::now();
+  if (self && !std::exchange(self->has_pushed, true) && !turn_ends)
+    self->pushed_at = std::chrono::steady_clock::now();
 }
 
 worker_pool::gathering::~gathering() {
@@ -62,7 +63,7 @@ worker_pool::gathering::~gathering() {
 }
 
 bool worker_pool::may_hand_over(const worker& self, lane to, bool turn_ends) const {
-  if (self.pushed_at || lanes_[to].has_jobs.load(std::memory_order_relaxed)) return false;
+  if (self.has_pushed || lanes_[to].has_jobs.load(std::memory_order_relaxed)) return false;
   if (turn_ends) return true;
   if (self.serves == user_lane && to == system_lane) return false;  // never on a guess about a user's code
   return history_.ends_soon(self.current.load(std::memory_order_relaxed));
@@ -176,6 +177,7 @@ worker_pool::job worker_pool::run_turns(worker& self, job first) {
     self.turns.store(self.turns.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
     if (self.pushed_at) history_.note(what, std::chrono::steady_clock::now() - *self.pushed_at);
     self.pushed_at.reset();
+    self.has_pushed = false;
     if (wants_more) return what;
     if (self.is_blocked || lanes_[own].has_jobs || stops_) break;
   }

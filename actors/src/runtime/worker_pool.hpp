@@ -127,8 +127,9 @@ class worker_pool {
     std::atomic<job> current{nullptr};
     std::atomic<bool> is_visited{false};  ///< the monitor uses `current`
 
-    /// Of its thread: when this turn first set a job in motion.
-    std::optional<instant> pushed_at;
+    // Of its thread:
+    bool has_pushed = false;           ///< this turn has set a job in motion
+    std::optional<instant> pushed_at;  ///< when, unless it was known to end soon
 
     // Of the monitor:
     std::uint64_t seen_turn = 0;

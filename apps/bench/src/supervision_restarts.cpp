@@ -36,6 +36,18 @@ caf::behavior saboteur(caf::event_based_actor* self, const std::shared_ptr<roll_
   };
 }
 
+caf::behavior bare_child(caf::event_based_actor* self, const std::shared_ptr<roll_call>& roll) {
+  roll->report(0, caf::actor_cast<caf::actor>(self));
+  return {[](int) {}};
+}
+
+/// The least that a restart can be on CAF: no plan, no limits, no events, no service_actor.
+caf::behavior bare_restarter(caf::event_based_actor* self, const std::shared_ptr<roll_call>& roll) {
+  self->set_down_handler([self, roll](caf::down_msg&) { self->spawn<caf::monitored>(bare_child, roll); });
+  self->spawn<caf::monitored>(bare_child, roll);
+  return {[](int) {}};
+}
+
 /// Writes each event as a line, as a node does.
 event_sink line_sink() {
   const std::shared_ptr<std::FILE> nowhere{std::fopen("/dev/null", "w"), &std::fclose};
@@ -94,8 +106,12 @@ void measure_latency(caf::actor_system& system, const effort& how_much) {
     *ordered_at = clock_now();
     crash(victim);
   });
-  roll->forget();
   stop_and_wait(system, std::move(root));
+  auto bare = system.spawn(bare_restarter, roll);
+  roll->await(1);
+  sample("a.crash_to_ready.bare_caf", [&] { caf::anon_send(hand, 1); });
+  stop_and_wait(system, std::move(bare));
+  roll->forget();
 }
 
 void measure_storm(caf::actor_system& system, const effort& how_much) {
