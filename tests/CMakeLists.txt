@@ -21,4 +21,5 @@ add_test(NAME layers COMMAND ${CMAKE_COMMAND} -P "${PROJECT_SOURCE_DIR}/cmake/la
 add_test(NAME layers.check_finds_violations COMMAND ${CMAKE_COMMAND} -D "SCRATCH=${PROJECT_BINARY_DIR}/layer_check_test"
   -P "${PROJECT_SOURCE_DIR}/cmake/layer_check_test.cmake")
 add_test(NAME setup COMMAND "${PROJECT_SOURCE_DIR}/cmake/setup_test.sh")
-add_test(NAME mutants.every_patch_applies COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/mutants/run" --check)
+add_test(NAME mutants.plant COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/mutants/plant_test")
+add_test(NAME mutants.every_bug_has_its_place COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/mutants/run" --check)
