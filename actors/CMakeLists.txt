@@ -13,8 +13,8 @@ bulwark_library(certificates
   HEADERS
     include/bulwark/actors/certificates.hpp
   SOURCES
-    src/certificate_maker.cpp
-    src/certificates.cpp)
+    links/tls/certificate_maker.cpp
+    links/tls/certificates.cpp)
 
 bulwark_library(actors
   DEPENDS bulwark::actors_core bulwark::certificates CAF::core
@@ -48,54 +48,54 @@ bulwark_library(actors
     include/bulwark/actors/unhandled_request.hpp
     include/bulwark/actors/watched_handler.hpp
   SOURCES
-    src/answer_way.cpp
-    src/compat.cpp
-    src/complaints.cpp
-    src/connector.cpp
-    src/door.cpp
-    src/error_names.cpp
-    src/hello_check.cpp
-    src/link.cpp
-    src/link_traffic.cpp
-    src/message_types.cpp
-    src/link_troubles.cpp
-    src/messages.cpp
-    src/node_config.cpp
-    src/node_warnings.cpp
-    src/own_turn.cpp
-    src/packet_lane.cpp
-    src/remote_gate.cpp
-    src/router.cpp
-    src/router_control.cpp
-    src/router_fan_out.cpp
-    src/router_finish.cpp
-    src/router_hub.cpp
-    src/router_line.cpp
-    src/router_workers.cpp
-    src/service_actor.cpp
-    src/service_actor_mail.cpp
-    src/service_fence.cpp
-    src/shared_output.cpp
-    src/stable_ref.cpp
-    src/tcp_addresses.cpp
-    src/tcp_dial.cpp
-    src/tcp_dialler.cpp
-    src/tcp_listener.cpp
-    src/tcp_lookups.cpp
-    src/tcp_stream.cpp
-    src/tls_credentials.cpp
-    src/tls_endpoint.cpp
-    src/tls_handshakes.cpp
-    src/tls_session.cpp
-    src/tls_stream.cpp
-    src/turnstile.cpp
-    src/worker_slot.cpp
-    src/worker_news.cpp
-    src/watched_handler.cpp
-    src/runtime/node_clock.cpp
-    src/runtime/node_scheduler.cpp
-    src/runtime/worker_pool.cpp
-    src/runtime/worker_pool_monitor.cpp
+    diagnostics/complaints.cpp
+    diagnostics/error_names.cpp
+    diagnostics/node_warnings.cpp
+    links/connector.cpp
+    links/door.cpp
+    links/hello_check.cpp
+    links/link.cpp
+    links/link_traffic.cpp
+    links/link_troubles.cpp
+    links/packet_lane.cpp
+    links/tcp/shared_output.cpp
+    links/tcp/tcp_addresses.cpp
+    links/tcp/tcp_dial.cpp
+    links/tcp/tcp_dialler.cpp
+    links/tcp/tcp_listener.cpp
+    links/tcp/tcp_lookups.cpp
+    links/tcp/tcp_stream.cpp
+    links/tls/tls_credentials.cpp
+    links/tls/tls_endpoint.cpp
+    links/tls/tls_handshakes.cpp
+    links/tls/tls_session.cpp
+    links/tls/tls_stream.cpp
+    refs/answer_way.cpp
+    refs/remote_gate.cpp
+    refs/service_fence.cpp
+    refs/stable_ref.cpp
+    routing/router.cpp
+    routing/router_control.cpp
+    routing/router_fan_out.cpp
+    routing/router_finish.cpp
+    routing/router_hub.cpp
+    routing/router_line.cpp
+    routing/router_workers.cpp
+    routing/turnstile.cpp
+    routing/worker_news.cpp
+    routing/worker_slot.cpp
+    runtime/compat.cpp
+    runtime/message_types.cpp
+    runtime/messages.cpp
+    runtime/node_clock.cpp
+    runtime/node_config.cpp
+    runtime/node_scheduler.cpp
+    runtime/own_turn.cpp
+    runtime/service_actor.cpp
+    runtime/service_actor_mail.cpp
+    runtime/watched_handler.cpp
+    runtime/worker_pool.cpp
+    runtime/worker_pool_monitor.cpp
   PCH <caf/all.hpp>)
-set_source_files_properties(src/service_actor_mail.cpp
+set_source_files_properties(runtime/service_actor_mail.cpp
   PROPERTIES COMPILE_OPTIONS -fno-sanitize=vptr SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)

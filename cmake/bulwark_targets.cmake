@@ -15,6 +15,7 @@ function(bulwark_library name)
   set(target bulwark_${name})
   if(arg_SOURCES)
     add_library(${target} STATIC ${arg_SOURCES})
+    target_include_directories(${target} PRIVATE .) # a private header of another topic is "topic/name.hpp"
     set(scope PUBLIC)
   else()
     add_library(${target} INTERFACE)

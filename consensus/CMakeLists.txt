@@ -18,25 +18,25 @@ bulwark_library(consensus_store
     include/bulwark/consensus/saved_state.hpp
     include/bulwark/consensus/shared_log_store.hpp
   SOURCES
-    src/crc32c.cpp
-    src/checked_text.cpp
-    src/data_directory.cpp
-    src/disk_book.cpp
-    src/file_layer.cpp
-    src/file_log_store.cpp
-    src/log_files.cpp
-    src/log_inspector.cpp
-    src/memory_log_store.cpp
-    src/record_codec.cpp
-    src/saved_state.cpp
-    src/segment_cleaning.cpp
-    src/segment_format.cpp
-    src/segment_preparer.cpp
-    src/segment_writer.cpp
-    src/shared_log_store.cpp
-    src/snapshot_file_writer.cpp
-    src/snapshot_files.cpp
-    src/snapshot_format.cpp)
+    log/checked_text.cpp
+    log/crc32c.cpp
+    log/data_directory.cpp
+    log/disk_book.cpp
+    log/file_layer.cpp
+    log/file_log_store.cpp
+    log/log_files.cpp
+    log/log_inspector.cpp
+    log/memory_log_store.cpp
+    log/record_codec.cpp
+    log/segment_cleaning.cpp
+    log/segment_format.cpp
+    log/segment_preparer.cpp
+    log/segment_writer.cpp
+    log/shared_log_store.cpp
+    log/snapshots/saved_state.cpp
+    log/snapshots/snapshot_file_writer.cpp
+    log/snapshots/snapshot_files.cpp
+    log/snapshots/snapshot_format.cpp)
 
 if(BULWARK_CORES_ONLY)
   return()
@@ -71,38 +71,38 @@ bulwark_library(consensus
     include/bulwark/consensus/replicated_recovery_store.hpp
     include/bulwark/consensus/voter_keeper_actor.hpp
   SOURCES
-    src/cluster_node.cpp
-    src/disk_notes.cpp
-    src/disk_watch.cpp
-    src/forms_speaker.cpp
-    src/group_exchange.cpp
-    src/group_host.cpp
-    src/group_machine.cpp
-    src/group_member.cpp
-    src/group_speaker.cpp
-    src/log_store_actor.cpp
-    src/member_board.cpp
-    src/member_children.cpp
-    src/membership_actor.cpp
-    src/messages.cpp
-    src/node_branches.cpp
-    src/own_status.cpp
-    src/own_watch.cpp
-    src/packet_inbox.cpp
-    src/replica_actor.cpp
-    src/replicated.cpp
-    src/replicated_agreement.cpp
-    src/replicated_forms.cpp
-    src/replicated_front.cpp
-    src/replicated_machine.cpp
-    src/replicated_payloads.cpp
-    src/replicated_recovery_store.cpp
-    src/report.cpp
-    src/snapshot_desk.cpp
-    src/snapshot_work.cpp
-    src/snapshot_writer_actor.cpp
-    src/state_askers.cpp
-    src/vantage_actor.cpp
-    src/vote_warning.cpp
-    src/voter_keeper_actor.cpp
+    log/disk_watch.cpp
+    log/log_store_actor.cpp
+    log/snapshots/snapshot_desk.cpp
+    log/snapshots/snapshot_writer_actor.cpp
+    membership/group_machine.cpp
+    membership/group_speaker.cpp
+    membership/member_board.cpp
+    membership/membership_actor.cpp
+    membership/vantage_actor.cpp
+    membership/voter_keeper_actor.cpp
+    node/cluster_node.cpp
+    node/group_host.cpp
+    node/group_member.cpp
+    node/member_children.cpp
+    node/node_branches.cpp
+    node/own_status.cpp
+    node/own_watch.cpp
+    replica/disk_notes.cpp
+    replica/group_exchange.cpp
+    replica/messages.cpp
+    replica/packet_inbox.cpp
+    replica/replica_actor.cpp
+    replica/report.cpp
+    replica/snapshot_work.cpp
+    replica/state_askers.cpp
+    replica/vote_warning.cpp
+    replicated/forms_speaker.cpp
+    replicated/replicated.cpp
+    replicated/replicated_agreement.cpp
+    replicated/replicated_forms.cpp
+    replicated/replicated_front.cpp
+    replicated/replicated_machine.cpp
+    replicated/replicated_payloads.cpp
+    replicated/replicated_recovery_store.cpp
   PCH <caf/all.hpp>)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 add_library(bulwark_fuzz_targets STATIC targets.cpp)
-target_include_directories(bulwark_fuzz_targets PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}" PRIVATE "${PROJECT_SOURCE_DIR}/consensus/src")
+target_include_directories(bulwark_fuzz_targets PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}" PRIVATE "${PROJECT_SOURCE_DIR}/consensus")
 target_link_libraries(bulwark_fuzz_targets PUBLIC bulwark::consensus_store bulwark::kv_core bulwark::supervision_core)
 
 bulwark_test(fuzz_test LABELS fast DEPENDS bulwark_fuzz_targets SOURCES fuzz_test.cpp)

@@ -18,7 +18,7 @@
 #include "bulwark/kv/core/request_parser.hpp"
 #include "bulwark/supervision/core/heartbeat.hpp"
 #include "bulwark/supervision/core/membership_codec.hpp"
-#include "segment_format.hpp"
+#include "log/segment_format.hpp"
 
 namespace bulwark::fuzz {
 namespace {

@@ -24,4 +24,4 @@ bulwark_library(testkit
     src/witness.cpp
     src/group_matchers.cpp)
 # What looks at a supervisor without asking it is no public thing.
-target_include_directories(bulwark_testkit PRIVATE "${PROJECT_SOURCE_DIR}/supervision/src")
+target_include_directories(bulwark_testkit PRIVATE "${PROJECT_SOURCE_DIR}/supervision")

@@ -6,7 +6,7 @@
 
 #include <cerrno>
 
-#include "disk_watch.hpp"
+#include "log/disk_watch.hpp"
 #include "log_store_fixture.hpp"
 
 namespace bulwark::test {

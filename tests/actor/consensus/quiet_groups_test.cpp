@@ -7,7 +7,7 @@
 
 #include "bulwark/supervision/messages.hpp"
 #include "hosting_stations.hpp"
-#include "peer_pulses.hpp"
+#include "replica/peer_pulses.hpp"
 
 namespace bulwark::test {
 namespace {

@@ -9,13 +9,13 @@ bulwark_test(link_test LABELS fast
           connector_test.cpp shared_output_test.cpp lane_test.cpp tcp_dialler_test.cpp tcp_listener_test.cpp
           tcp_policy_test.cpp tcp_scribe_test.cpp unreached_peers_test.cpp)
 # The messages between links are no public header, but what a peer could send.
-target_include_directories(link_test PRIVATE "${PROJECT_SOURCE_DIR}/actors/src")
+target_include_directories(link_test PRIVATE "${PROJECT_SOURCE_DIR}/actors")
 
 bulwark_test(tls_test LABELS fast
   DEPENDS bulwark::actors CAF::io OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
   SOURCES link_node.cpp tls_credentials_test.cpp tls_session_test.cpp tls_test.cpp)
 # An endpoint whose files are not judged is no public thing.
-target_include_directories(tls_test PRIVATE "${PROJECT_SOURCE_DIR}/actors/src")
+target_include_directories(tls_test PRIVATE "${PROJECT_SOURCE_DIR}/actors")
 
 bulwark_test(heartbeat_monitor_test LABELS fast
   DEPENDS bulwark::testkit

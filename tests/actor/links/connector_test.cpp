@@ -16,11 +16,11 @@
 #include <vector>
 
 #include "bulwark/actors/node_config.hpp"
-#include "link_messages.hpp"
 #include "link_node.hpp"
+#include "links/link_messages.hpp"
+#include "links/tcp/tcp_dial.hpp"
+#include "links/tcp/tcp_listener.hpp"
 #include "log_watch.hpp"
-#include "tcp_dial.hpp"
-#include "tcp_listener.hpp"
 
 namespace bulwark::test {
 namespace {

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "tcp_dial.hpp"
+#include "links/tcp/tcp_dial.hpp"
 
 namespace bulwark::test {
 

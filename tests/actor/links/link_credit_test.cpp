@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: a sender never has more under way than its peer gave credit for, and a receiver gives it back in
 // time. Method: each rule at its edge; and the traffic of a link without its actor, element by element.
-#include "link_credit.hpp"
+#include "links/link_credit.hpp"
 
 #include <gtest/gtest.h>
 
 #include <caf/all.hpp>
 #include <string>
 
-#include "link_traffic.hpp"
+#include "links/link_traffic.hpp"
 
 namespace bulwark::test {
 namespace {

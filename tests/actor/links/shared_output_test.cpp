@@ -2,7 +2,7 @@
 // Goal: frames of several threads leave by one connection whole, each thread's in order, whatever the socket
 // takes at a time, and nothing is written to one that is over. Method: a pair of sockets with small buffers;
 // a thread of the test stands for that of the network and for CAF's stream, which writes what is left.
-#include "shared_output.hpp"
+#include "links/tcp/shared_output.hpp"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
@@ -20,8 +20,8 @@
 #include <thread>
 #include <vector>
 
+#include "links/tcp/tcp_dial.hpp"
 #include "read_bytes.hpp"
-#include "tcp_dial.hpp"
 
 namespace bulwark::test {
 namespace {

@@ -2,7 +2,7 @@
 // Goal: a name server that does not answer keeps no other dial waiting and costs a bounded number of threads;
 // names are looked up for each dial, and all of their addresses are tried. Method: a dialler that asks the
 // test instead of the system for addresses; the test answers when it likes, or not at all.
-#include "tcp_dialler.hpp"
+#include "links/tcp/tcp_dialler.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@
 #include <mutex>
 #include <string>
 
-#include "tcp_listener.hpp"
+#include "links/tcp/tcp_listener.hpp"
 
 namespace bulwark::test {
 namespace {

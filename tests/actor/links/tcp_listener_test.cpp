@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: "localhost" is this machine by IPv4 and by IPv6, for those who listen and for those who dial, with
 // one port. Method: real sockets on loopback; where there is no ::1 the tests say so.
-#include "tcp_listener.hpp"
+#include "links/tcp/tcp_listener.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

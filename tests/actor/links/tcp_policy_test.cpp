@@ -2,7 +2,7 @@
 // Goal: what CAF reads of a connection in small pieces is asked of the socket once, in order, and CAF neither
 // waits for bytes that are there nor asks a socket that has none. Method: a pair of sockets; the test is the
 // other end, and asks as CAF's stream does.
-#include "tcp_policy.hpp"
+#include "links/tcp/tcp_policy.hpp"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

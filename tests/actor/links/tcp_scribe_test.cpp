@@ -17,11 +17,11 @@
 #include <utility>
 
 #include "bulwark/actors/node_config.hpp"
+#include "links/tcp/shared_output.hpp"
+#include "links/tcp/stream_scribe.hpp"
+#include "links/tcp/tcp_dial.hpp"
+#include "links/tcp/tcp_stream.hpp"
 #include "read_bytes.hpp"
-#include "shared_output.hpp"
-#include "stream_scribe.hpp"
-#include "tcp_dial.hpp"
-#include "tcp_stream.hpp"
 
 namespace bulwark::test {
 namespace {

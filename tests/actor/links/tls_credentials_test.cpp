@@ -2,7 +2,7 @@
 // Goal: a running node takes up new certificates as soon as they are whole, keeps the old ones until then,
 // and says in time that one ends. Method: real files that change under credentials whose clocks the test
 // sets; what is in use is read from the context for the next handshake.
-#include "tls_credentials.hpp"
+#include "links/tls/tls_credentials.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -13,9 +13,9 @@
 #include <memory>
 #include <string>
 
+#include "links/tls/tls_endpoint.hpp"
 #include "log_watch.hpp"
 #include "scratch_directory.hpp"
-#include "tls_endpoint.hpp"
 
 namespace bulwark::test {
 namespace {

@@ -2,7 +2,7 @@
 // Goal: a key encrypts no more than it may, whichever cipher was agreed on, and its renewal loses nothing,
 // even while both ends write more than the other one reads. Method: two sessions over a pair of sockets with
 // little room, with keys for a few records; OpenSSL tells of the renewals.
-#include "tls_session.hpp"
+#include "links/tls/tls_session.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/socket.h>
@@ -14,8 +14,8 @@
 #include <string>
 
 #include "bulwark/actors/certificates.hpp"
+#include "links/tls/tls_credentials.hpp"
 #include "scratch_directory.hpp"
-#include "tls_credentials.hpp"
 
 namespace bulwark::test {
 namespace {

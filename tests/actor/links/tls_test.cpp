@@ -18,10 +18,10 @@
 
 #include "dial_and_wait.hpp"
 #include "link_node.hpp"
+#include "links/tcp/tcp_listener.hpp"
+#include "links/tls/tls_endpoint.hpp"
 #include "log_watch.hpp"
 #include "scratch_directory.hpp"
-#include "tcp_listener.hpp"
-#include "tls_endpoint.hpp"
 
 namespace bulwark::test {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "dial_and_wait.hpp"
 #include "link_node.hpp"
-#include "tcp_listener.hpp"
+#include "links/tcp/tcp_listener.hpp"
 
 namespace bulwark::test {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "link_node.hpp"
+#include "links/tcp/tcp_listener.hpp"
 #include "log_watch.hpp"
-#include "tcp_listener.hpp"
 
 namespace bulwark::test {
 namespace {

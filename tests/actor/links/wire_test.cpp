@@ -10,8 +10,8 @@
 #include <optional>
 
 #include "bulwark/actors/node_config.hpp"
-#include "link_messages.hpp"
 #include "link_node.hpp"
+#include "links/link_messages.hpp"
 
 namespace bulwark::test {
 namespace {

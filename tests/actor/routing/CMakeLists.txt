@@ -24,7 +24,7 @@ bulwark_test(routing_actor_test LABELS fast
     turnstile_test.cpp
   PCH <gmock/gmock.h> <caf/all.hpp>)
 # What senders pass by is no public header.
-target_include_directories(routing_actor_test PRIVATE "${PROJECT_SOURCE_DIR}/actors/src")
+target_include_directories(routing_actor_test PRIVATE "${PROJECT_SOURCE_DIR}/actors")
 
 find_package(CAF REQUIRED COMPONENTS core io)
 bulwark_test(routing_remote_test

@@ -2,8 +2,8 @@
 // Goal: a sender that comes to a turnstile by an old list goes in only to a worker that may get its message
 // without the router.
 // Method: slots of workers without a router, whose turnstile is entered as such a sender would.
+#include "routing/worker_slot.hpp"
 #include "routing_fixture.hpp"
-#include "worker_slot.hpp"
 
 namespace bulwark {
 namespace {

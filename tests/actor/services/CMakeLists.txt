@@ -35,5 +35,5 @@ bulwark_test(virtual_services_test LABELS fast
   PCH <caf/all.hpp>)
 # What outlives an actor of the services is no public thing.
 foreach(test IN ITEMS services_test virtual_services_test)
-  target_include_directories(${test} PRIVATE "${PROJECT_SOURCE_DIR}/supervision/src")
+  target_include_directories(${test} PRIVATE "${PROJECT_SOURCE_DIR}/supervision")
 endforeach()

@@ -19,7 +19,7 @@
 #include "bulwark/actors/router.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "bulwark/supervision/messages.hpp"
-#include "services_state.hpp"
+#include "services/services_state.hpp"
 #include "three_nodes.hpp"
 
 namespace bulwark::test {

@@ -9,7 +9,7 @@
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/supervision/distributed_child.hpp"
 #include "bulwark/supervision/messages.hpp"
-#include "services_state.hpp"
+#include "services/services_state.hpp"
 #include "services_test.hpp"
 
 namespace bulwark::test {

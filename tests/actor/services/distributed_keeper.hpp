@@ -10,7 +10,7 @@
 #include "bulwark/supervision/distributed_child.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/testkit/event_recorder.hpp"
-#include "services_state.hpp"
+#include "services/services_state.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test {

@@ -7,7 +7,7 @@
 
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/messages.hpp"
-#include "services_state.hpp"
+#include "services/services_state.hpp"
 #include "services_test.hpp"
 
 namespace bulwark::test {

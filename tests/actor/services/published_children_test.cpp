@@ -3,7 +3,7 @@
 // gone; one that cannot be published is no child.
 // Method: trees in virtual time beside the services of three nodes and a group in memory.
 #include "bulwark/supervision/messages.hpp"
-#include "services_state.hpp"
+#include "services/services_state.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test {

@@ -6,7 +6,7 @@
 // what the group decides until the test says so.
 #include "bulwark/actors/service_fence.hpp"
 #include "bulwark/actors/unhandled_request.hpp"
-#include "services_state.hpp"
+#include "services/services_state.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test {

@@ -3,8 +3,8 @@
 // looks for it anew is served by its next life. Method: services of three nodes in virtual time beside a
 // group in memory; node 1 keeps what it was shown.
 #include "bulwark/actors/service_fence.hpp"
-#include "services_messages.hpp"
-#include "services_state.hpp"
+#include "services/services_messages.hpp"
+#include "services/services_state.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test {

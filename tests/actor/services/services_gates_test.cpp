@@ -3,8 +3,8 @@
 // service, its name or the way to it may end.
 // Method: services of three nodes in virtual time beside a group in memory; a service that answers when the
 // test says so.
-#include "services_messages.hpp"
-#include "services_state.hpp"
+#include "services/services_messages.hpp"
+#include "services/services_state.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test {

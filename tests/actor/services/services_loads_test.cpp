@@ -12,8 +12,8 @@
 
 #include "bulwark/actors/router.hpp"
 #include "busy_service.hpp"
-#include "services_messages.hpp"
-#include "services_state.hpp"
+#include "services/services_messages.hpp"
+#include "services/services_state.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test {

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "bulwark/actors/router.hpp"
-#include "services_messages.hpp"
-#include "services_state.hpp"
+#include "services/services_messages.hpp"
+#include "services/services_state.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test {

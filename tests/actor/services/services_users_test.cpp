@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: a node that has given its names up knows when the others need it no more. Method: services of three
 // nodes in virtual time beside a group in memory; a service that takes three seconds for an answer.
-#include "services_state.hpp"
+#include "services/services_state.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test {

@@ -9,7 +9,7 @@ bulwark_test(outside_test LABELS cluster TIMEOUT 90 SERIAL
     names_test.cpp
     small_world.cpp)
 target_include_directories(outside_test PRIVATE
-  "${PROJECT_SOURCE_DIR}/tests/cluster" "${PROJECT_SOURCE_DIR}/apps/cluster/src")
+  "${PROJECT_SOURCE_DIR}/tests/cluster" "${PROJECT_SOURCE_DIR}/apps/cluster")
 target_link_libraries(outside_test PRIVATE bulwark::certificates)
 target_compile_definitions(outside_test PRIVATE "BULWARK_PROGRAM=\"$<TARGET_FILE:bulwark>\"")
 add_dependencies(outside_test bulwark)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: a local cluster that runs for years has certificates that are in force. Method: the renewal of the
 // launcher, with a date that the test sets and a pause of a millisecond.
-#include "certificate_renewal.hpp"
+#include "launcher/certificate_renewal.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -15,6 +15,6 @@ bulwark_test(serving_nodes_test LABELS cluster TIMEOUT 300 SERIAL
     stopped_owner_test.cpp
   PCH <caf/all.hpp>)
 target_include_directories(serving_nodes_test PRIVATE
-  "${PROJECT_SOURCE_DIR}/tests/actor/services" "${PROJECT_SOURCE_DIR}/supervision/src")
+  "${PROJECT_SOURCE_DIR}/tests/actor/services" "${PROJECT_SOURCE_DIR}/supervision")
 target_compile_definitions(serving_nodes_test PRIVATE "SERVING_NODE=\"$<TARGET_FILE:serving_node>\"")
 add_dependencies(serving_nodes_test serving_node)

@@ -16,7 +16,7 @@
 
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/supervision/core/placement.hpp"
-#include "services_state.hpp"
+#include "services/services_state.hpp"
 #include "serving_nodes.hpp"
 
 namespace bulwark::cluster_test {

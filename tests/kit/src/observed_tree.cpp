@@ -8,7 +8,7 @@
 
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/core/one_line.hpp"
-#include "supervisor_actor.hpp"
+#include "trees/supervisor_actor.hpp"
 
 namespace bulwark::testkit {
 

@@ -14,5 +14,5 @@ if(BULWARK_BUILD_APPS)
   bulwark_test(long_services_test LABELS fast DEPENDS bulwark::actors bulwark::kv_core SOURCES long_services_test.cpp)
   # What a link counts is nobody else's business.
   target_include_directories(long_services_test PRIVATE "${PROJECT_SOURCE_DIR}/tests/unit/kv"
-    "${PROJECT_SOURCE_DIR}/actors/src")
+    "${PROJECT_SOURCE_DIR}/actors")
 endif()

@@ -9,7 +9,7 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "conversation_rig.hpp"
-#include "link_credit.hpp"
+#include "links/link_credit.hpp"
 
 namespace bulwark::kv {
 namespace {

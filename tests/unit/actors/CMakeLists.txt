@@ -18,7 +18,7 @@ bulwark_test(actors_unit_test LABELS fast
     outage_log_test.cpp)
 
 # From its sources, which need no CAF: so it is built for the thread sanitizer, too.
-set(runtime "${PROJECT_SOURCE_DIR}/actors/src/runtime")
+set(runtime "${PROJECT_SOURCE_DIR}/actors/runtime")
 bulwark_test(worker_pool_test LABELS fast
   DEPENDS bulwark::actors_core Threads::Threads
   SOURCES worker_pool_test.cpp "${runtime}/worker_pool.cpp" "${runtime}/worker_pool_monitor.cpp")
@@ -29,5 +29,5 @@ if(NOT BULWARK_CORES_ONLY)
   bulwark_test(certificates_test LABELS fast
     DEPENDS bulwark::certificates OpenSSL::Crypto
     SOURCES certificates_test.cpp)
-  target_include_directories(certificates_test PRIVATE "${PROJECT_SOURCE_DIR}/actors/src")
+  target_include_directories(certificates_test PRIVATE "${PROJECT_SOURCE_DIR}/actors")
 endif()

@@ -16,8 +16,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "certificate_verdict.hpp"
-#include "openssl_ptr.hpp"
+#include "links/tls/certificate_verdict.hpp"
+#include "links/tls/openssl_ptr.hpp"
 
 namespace bulwark {
 namespace {

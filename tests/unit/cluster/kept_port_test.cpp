@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: a port stays open for a successor that was announced, and neither without one nor for long. Method: a
 // real socket that listens on loopback, and a client that knocks.
-#include "kept_port.hpp"
+#include "launcher/kept_port.hpp"
 
 #include <gtest/gtest.h>
 

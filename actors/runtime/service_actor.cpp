@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/actors/service_actor.hpp"
+
+#include <caf/all.hpp>
+#include <optional>
+#include <typeinfo>
+#include <utility>
+
+#include "actor_flags.hpp"
+#include "bulwark/actors/child_name.hpp"
+#include "bulwark/actors/compat.hpp"
+#include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/short_turn.hpp"
+#include "heard_answer.hpp"
+#include "links/packets_taken.hpp"
+#include "message_types.hpp"
+#include "quiet_logger.hpp"
+#include "routing/tallied_message.hpp"
+#include "routing/tracked_element.hpp"
+#include "routing/worker_slot.hpp"
+#include "worker_pool.hpp"
+
+namespace bulwark {
+
+namespace {
+
+caf::result<caf::message> refuse_unknown(caf::scheduled_actor* self, caf::message_view& message) {
+  const auto& content = std::as_const(message).content();
+  if (content.size() == 1 && content.match_element<packets_taken>(0)) return caf::message{};
+  const auto what =
+      static_cast<service_actor*>(self)->label() + " does not understand " + types_text(content);
+  complain(what, what + ": none of its handlers takes that");
+  if (self->current_message_id().is_request()) return caf::make_error(caf::sec::unexpected_message, what);
+  return caf::delegated<caf::message>{};  // no answer; caf::drop would send an error to the sender and may
+                                          // kill it
+}
+
+caf::error text_of_exception(caf::scheduled_actor* self, std::exception_ptr& thrown) {
+  self->setf(has_thrown_flag);
+  return error_of_exception(thrown);
+}
+
+}  // namespace
+
+const mailbox_gauge* gauge_of(const caf::actor& whom) noexcept {
+  return whom ? dynamic_cast<const mailbox_gauge*>(caf::actor_cast<caf::abstract_actor*>(whom)) : nullptr;
+}
+
+service_actor::service_actor(caf::actor_config& config)
+    : caf::event_based_actor{config},
+      child_{child_being_started},
+      is_timed_{!has_virtual_time(home_system())} {
+  forget_quiet_logger(home_system());
+  set_default_handler(refuse_unknown);
+  set_error_handler([](caf::scheduled_actor*, caf::error&) {});
+  set_exception_handler(text_of_exception);
+}
+
+void service_actor::run_as_system_work() {
+  setf(is_system_actor_flag);
+  is_timed_ = false;
+}
+
+void service_actor::enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) {
+  if (!is_tallied(element->mid) || !admit_tallied(*element)) depth_.fetch_add(1, std::memory_order_relaxed);
+  // From a scoped_actor, perhaps within a handler: this thread will wait for the answer, not run this actor.
+  const bool is_awaited =
+      element->mid.is_request() && element->sender && element->sender->get()->getf(is_blocking_flag);
+  caf::event_based_actor::enqueue(std::move(element), host);
+  if (is_awaited) worker_pool::expect_long_turn();
+}
+
+std::int64_t service_actor::depth() const noexcept {
+  const auto* tallying = tallying_.load(std::memory_order_acquire);
+  return depth_.load(std::memory_order_relaxed) + (tallying ? tallying->tallied_inside() : 0);
+}
+
+caf::invoke_message_result service_actor::consume(caf::mailbox_element& element) {
+  bool well = false;
+  if (!is_tallied(element.mid)) return handle(element, true, well);
+  const auto mid = std::exchange(element.mid, not_tallied(element.mid));  // handlers may pass it on
+  const auto result =
+      handle(element, false, well);  // what it throws on fails with the rest, as the actor ends
+  if (result == caf::invoke_message_result::skipped)
+    element.mid = mid;
+  else if (well)
+    tally_for_->finish_tallied();
+  else
+    tally_for_->fail_tallied();
+  return result;
+}
+
+caf::invoke_message_result service_actor::handle(caf::mailbox_element& element, bool counts, bool& well) {
+  struct count_down {
+    std::atomic<std::int64_t>& depth;
+    std::atomic<std::uint64_t>& progress;
+    watched_handler& watch;
+    bool counts;
+    ~count_down() {
+      watch.leave();
+      if (counts) depth.fetch_sub(1, std::memory_order_relaxed);
+      step(progress);
+    }
+    static void step(std::atomic<std::uint64_t>& count) {  // one writer: no need for an atomic increment
+      count.store(count.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    }
+  } handled{depth_, progress_, handler_watch_, counts};
+  handler_watch_.enter(element, is_timed_);
+  count_down::step(progress_);
+  try {
+    const auto result = takes(element)              ? caf::invoke_message_result::consumed
+                        : element.mid.is_response() ? hear(element)
+                                                    : caf::event_based_actor::consume(element);
+    well = result != caf::invoke_message_result::skipped;
+    if (!well) handled.counts = false;  // it waits on
+    if (well && typeid(element) == typeid(tracked_element)) {
+      auto& tracked = static_cast<tracked_element&>(element);
+      tracked.handled(tracked.timed() ? clock().now() : instant{});
+    }
+    return result;
+  } catch (...) {
+    if (!passes_over(element, std::current_exception())) {
+      keep_poison(element);
+      throw;
+    }
+    return caf::invoke_message_result::consumed;
+  }
+}
+
+/// An answer to a request of its own.
+caf::invoke_message_result service_actor::hear(caf::mailbox_element& answer) {
+  // CAF would keep the timeout until it is due, and then wake the actor for nothing.
+  if (getf(has_set_timeouts_flag)) clock().cancel_request_timeout(this, answer.mid);
+  heard_answer heard{answer};
+  const auto result = caf::event_based_actor::consume(heard);
+  if (!heard.unexpected().empty()) {
+    const auto what = label() + " asked, and the answer was " + heard.unexpected();
+    complain(what,
+             what + ": its handler takes another type, so the request has failed (unexpected_response)");
+  }
+  return result;
+}
+
+std::string service_actor::label() const {
+  return child_.empty() ? std::string{name()} + " " + std::to_string(id()) : '"' + child_ + '"';
+}
+
+void service_actor::pass_over_failures(failure_filter filter) {
+  filter_.store(std::make_shared<const failure_filter>(std::move(filter)));
+}
+
+bool service_actor::passes_over(caf::mailbox_element& element, const std::exception_ptr& thrown) {
+  const auto filter = filter_.load();
+  if (!filter) return false;
+  auto problem = error_of_exception(thrown);
+  if (!(*filter)(describe_exit(problem))) return false;
+  refuse(element, std::move(problem));
+  return true;
+}
+
+// -- what it tells a router -----------------------------------------------------------------------
+
+namespace {
+
+/// The message that this thread brings to an actor as a tallied one.
+struct tallied_pass {
+  const service_actor* to;
+  const caf::mailbox_element* element;  ///< null once it has come
+  tallied_pass* outer;
+};
+
+constinit thread_local tallied_pass* open_pass = nullptr;
+
+}  // namespace
+
+bool service_actor::keep_tally(std::shared_ptr<worker_slot> slot) {
+  if (keeps_tally_.exchange(true)) return false;
+  tally_for_ = std::move(slot);  // read when a message of the slot comes, which is later
+  tallying_.store(tally_for_.get(), std::memory_order_release);
+  return true;
+}
+
+bool service_actor::enqueue_tallied(caf::mailbox_element_ptr element, caf::execution_unit* host) {
+  tallied_pass pass{this, element.get(), open_pass};
+  struct close_pass {
+    tallied_pass* outer;
+    ~close_pass() { open_pass = outer; }
+  } at_last{std::exchange(open_pass, &pass)};
+  element->mid = as_tallied(element->mid);
+  enqueue(std::move(element), host);
+  return pass.element == nullptr;
+}
+
+bool service_actor::admit_tallied(caf::mailbox_element& element) {
+  if (open_pass && open_pass->to == this && open_pass->element == &element) {
+    open_pass->element = nullptr;
+    return true;
+  }
+  element.mid = not_tallied(element.mid);
+  return false;
+}
+
+// -- what it leaves (see service_actor_mail.cpp) --------------------------------------------------
+
+bool service_actor::leave_mail_to(mail_heir heir, bool with_poison) {
+  will_.store(std::make_shared<const will>(will{std::move(heir), with_poison}));
+  return !ending_.load();  // cleanup() looks in the other order, so that one of the two notices the other
+}
+
+/// CAF calls on_exit() outside of what it catches exceptions from, at the latest when it was thrown from
+/// once.
+caf::resumable::resume_result service_actor::resume(caf::execution_unit* host, std::size_t throughput) {
+  try {
+    return caf::event_based_actor::resume(host, throughput);
+  } catch (...) {
+    complain_of_throw("the end of " + label(), std::current_exception());
+    if (!getf(is_shutting_down_flag)) fail_state_ = error_of_exception(std::current_exception());
+    bhvr_stack_.clear();
+    bhvr_stack_.cleanup();
+    cleanup(std::move(fail_state_), context());
+    return caf::resumable::done;
+  }
+}
+
+bool service_actor::cleanup(caf::error&& reason, caf::execution_unit* host) {
+  if (!ending_.exchange(true)) {
+    if (const auto last_will = will_.exchange(nullptr)) last_will->heir(*this, reason);
+    if (const auto poison = std::exchange(failed_on_, nullptr)) refuse(*poison, reason);  // nobody took it
+  }
+  // Who hears of this end is best run by this thread, at once. Without a host, somebody let go of the last
+  // handle and may go on for long.
+  std::optional<short_turn> last_one;
+  if (host) last_one.emplace();
+  return caf::event_based_actor::cleanup(std::move(reason), host);
+}
+
+}  // namespace bulwark
