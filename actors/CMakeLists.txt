@@ -20,6 +20,7 @@ bulwark_library(actors
   DEPENDS bulwark::actors_core bulwark::certificates CAF::core
   PRIVATE_DEPENDS CAF::io OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
   HEADERS
+    include/bulwark/actors/actor_as.hpp
     include/bulwark/actors/child_name.hpp
     include/bulwark/actors/compat.hpp
     include/bulwark/actors/complaints.hpp
@@ -34,6 +35,7 @@ bulwark_library(actors
     include/bulwark/actors/node_warnings.hpp
     include/bulwark/actors/object_bytes.hpp
     include/bulwark/actors/own_turn.hpp
+    include/bulwark/actors/proxy_actor.hpp
     include/bulwark/actors/remote_gate.hpp
     include/bulwark/actors/reply_promise.hpp
     include/bulwark/actors/router.hpp

@@ -8,6 +8,7 @@
 
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/proxy_actor.hpp"
 #include "runtime/message_types.hpp"
 
 namespace bulwark {
@@ -15,12 +16,12 @@ namespace bulwark {
 namespace {
 
 /// Stands in for who asked, for one answer. Whoever watches it watches that one.
-class answer_way final : public caf::monitorable_actor {
+class answer_way final : public proxy_actor {
  public:
   answer_way(caf::actor_config& config, caf::strong_actor_ptr asker)
-      : caf::monitorable_actor{config}, asker_{std::move(asker)} {}
+      : proxy_actor{config}, asker_{std::move(asker)} {}
 
-  using caf::monitorable_actor::enqueue;
+  using proxy_actor::enqueue;
 
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
     const bool is_answer = element->mid.is_response();
@@ -40,18 +41,15 @@ class answer_way final : public caf::monitorable_actor {
     if (is_watch)
       asker_->get()->attach(std::move(what));
     else
-      caf::monitorable_actor::attach(std::move(what));
+      proxy_actor::attach(std::move(what));
   }
   std::size_t detach(const caf::attachable::token& what) override {
-    return asker_->get()->detach(what) + caf::monitorable_actor::detach(what);
+    return asker_->get()->detach(what) + proxy_actor::detach(what);
   }
 
   const char* name() const override { return "bulwark.answer_way"; }
 
-  void on_destroy() override {
-    cleanup({}, nullptr);
-    caf::monitorable_actor::on_destroy();
-  }
+  void on_unreachable() override { end({}); }
 
  private:
   const caf::strong_actor_ptr asker_;
@@ -61,9 +59,8 @@ class answer_way final : public caf::monitorable_actor {
 
 void watch_answer(caf::actor_system& system, caf::mailbox_element& request) {
   if (!request.mid.is_request() || !request.sender || request.sender->node() == system.node()) return;
-  caf::actor_config config;
-  request.sender = caf::make_actor<answer_way, caf::strong_actor_ptr>(
-      system.next_actor_id(), system.node(), &system, config, std::move(request.sender));
+  request.sender =
+      caf::actor_cast<caf::strong_actor_ptr>(make_proxy<answer_way>(system, std::move(request.sender)));
 }
 
 }  // namespace bulwark

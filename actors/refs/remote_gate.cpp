@@ -9,9 +9,9 @@
 
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
-#include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/core/pending_table.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router_messages.hpp"
 #include "bulwark/actors/unhandled_request.hpp"
 #include "routing/named_delivery.hpp"
@@ -22,16 +22,13 @@ namespace bulwark {
 
 namespace {
 
-class remote_gate final : public caf::monitorable_actor {
+class remote_gate final : public proxy_actor {
  public:
   remote_gate(caf::actor_config& config, caf::actor remote, remote_gate_options options,
               unhandled_request_sink fenced)
-      : caf::monitorable_actor{config},
-        options_{options},
-        fenced_{std::move(fenced)},
-        remote_{std::move(remote)} {}
+      : proxy_actor{config}, options_{options}, fenced_{std::move(fenced)}, remote_{std::move(remote)} {}
 
-  using caf::monitorable_actor::enqueue;
+  using proxy_actor::enqueue;
 
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
     if (element->mid.is_response()) return answered(std::move(element), host);
@@ -67,12 +64,11 @@ class remote_gate final : public caf::monitorable_actor {
 
   const char* name() const override { return "bulwark.remote_gate"; }
 
-  void on_destroy() override {
-    end();
-    caf::monitorable_actor::on_destroy();
-  }
+  void target_ended(const caf::error&) { shut(); }
+  void on_unreachable() override { shut(); }
+  void shut() { end(caf::make_error(caf::exit_reason::remote_link_unreachable)); }
 
-  void end() {
+  void let_go() override {
     caf::actor last;  // released after the lock
     pending_table<open_request> unanswered;
     {
@@ -80,9 +76,7 @@ class remote_gate final : public caf::monitorable_actor {
       last = std::exchange(remote_, {});
       std::swap(unanswered, waiting_);
     }
-    fail(
-        unanswered, [](const open_request&) { return true; }, caf::sec::request_receiver_down);
-    cleanup(caf::make_error(caf::exit_reason::remote_link_unreachable), nullptr);
+    fail_all(unanswered, caf::sec::request_receiver_down);
   }
 
   void expire(instant now) {
@@ -92,8 +86,7 @@ class remote_gate final : public caf::monitorable_actor {
       for (const auto number : waiting_.numbers_if([&](const auto& one) { return one.deadline <= now; }))
         late.put(*waiting_.take(number));
     }
-    fail(
-        late, [](const open_request&) { return true; }, caf::sec::request_timeout);
+    fail_all(late, caf::sec::request_timeout);
   }
 
   [[nodiscard]] std::size_t in_flight() const {
@@ -148,9 +141,9 @@ class remote_gate final : public caf::monitorable_actor {
     return content.match_elements<caf::error>() && content.get_as<caf::error>(0) == service_error::fenced;
   }
 
-  template <class Condition>
-  static void fail(pending_table<open_request>& some, Condition condition, caf::sec why) {
-    for (const auto number : some.numbers_if(condition)) some.take(number)->whom.fail(caf::make_error(why));
+  static void fail_all(pending_table<open_request>& some, caf::sec why) {
+    for (const auto number : some.numbers_if([](const open_request&) { return true; }))
+      some.take(number)->whom.fail(caf::make_error(why));
   }
 
   static constexpr std::uint64_t number_mask =
@@ -163,36 +156,20 @@ class remote_gate final : public caf::monitorable_actor {
   pending_table<open_request> waiting_;
 };
 
-remote_gate* gate_behind(const caf::actor& handle) {
-  return handle ? dynamic_cast<remote_gate*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
-}
-
-remote_gate& gate_of(const caf::actor& handle) {
-  auto* found = gate_behind(handle);
-  BULWARK_INVARIANT(found != nullptr);
-  return *found;
-}
+remote_gate& gate_of(const caf::actor& handle) { return proxy_behind<remote_gate>(handle); }
 
 }  // namespace
 
 caf::actor make_remote_gate(caf::actor_system& system, const caf::actor& remote, remote_gate_options options,
                             unhandled_request_sink fenced) {
-  BULWARK_INVARIANT(remote);
-  caf::actor_config config;
-  auto gate = caf::make_actor<remote_gate, caf::actor>(system.next_actor_id(), system.node(), &system, config,
-                                                       remote, options, std::move(fenced));
-  // Called at once if it has ended already.
-  caf::actor_cast<caf::abstract_actor*>(remote)->attach_functor([weak = gate.address()](const caf::error&) {
-    if (auto* const found = gate_behind(caf::actor_cast<caf::actor>(weak))) found->end();
-  });
-  return gate;
+  return make_proxy_for<remote_gate>(system, remote, options, std::move(fenced));
 }
 
 void ask_again(const caf::actor& gate, unhandled_request what) {
   gate_of(gate).pass(std::move(what.element), what.deadline, false, nullptr);
 }
 
-void shut(const caf::actor& gate) { gate_of(gate).end(); }
+void shut(const caf::actor& gate) { gate_of(gate).shut(); }
 
 void expire_requests(const caf::actor& gate, instant now) { gate_of(gate).expire(now); }
 

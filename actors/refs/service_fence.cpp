@@ -7,8 +7,8 @@
 
 #include "answer_way.hpp"
 #include "bulwark/actors/compat.hpp"
-#include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router_messages.hpp"
 #include "routing/named_delivery.hpp"
 
@@ -30,12 +30,12 @@ caf::mailbox_element_ptr with_name_apart(caf::mailbox_element& element) {
                          {name.router, name.number}}};
 }
 
-class service_fence final : public caf::monitorable_actor {
+class service_fence final : public proxy_actor {
  public:
   service_fence(caf::actor_config& config, caf::actor service)
-      : caf::monitorable_actor{config}, service_{std::move(service)} {}
+      : proxy_actor{config}, service_{std::move(service)} {}
 
-  using caf::monitorable_actor::enqueue;
+  using proxy_actor::enqueue;
 
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
     caf::actor to;
@@ -60,20 +60,12 @@ class service_fence final : public caf::monitorable_actor {
 
   const char* name() const override { return "bulwark.service_fence"; }
 
-  void on_destroy() override {
-    end(caf::make_error(caf::exit_reason::unreachable));
-    caf::monitorable_actor::on_destroy();
-  }
-
   void rise() { leave(false); }
 
-  void end(caf::error reason) {
-    leave(true);
-    cleanup(std::move(reason), nullptr);  // tells whoever monitors; does nothing the second time
-  }
+  void let_go() override { leave(true); }
 
   /// What it stands before has ended. Fenced off it has let go of that, and goes on refusing.
-  void follow(caf::error reason) {
+  void target_ended(caf::error reason) {
     {
       const std::lock_guard guard{mutex_};
       if (!service_) return;
@@ -100,29 +92,12 @@ class service_fence final : public caf::monitorable_actor {
   std::uint64_t refused_ = 0;
 };
 
-service_fence* as_fence(const caf::actor& handle) {
-  return handle ? dynamic_cast<service_fence*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
-}
-
-service_fence& fence_behind(const caf::actor& handle) {
-  auto* found = as_fence(handle);
-  BULWARK_INVARIANT(found != nullptr);
-  return *found;
-}
+service_fence& fence_behind(const caf::actor& handle) { return proxy_behind<service_fence>(handle); }
 
 }  // namespace
 
 caf::actor make_service_fence(caf::actor_system& system, const caf::actor& service) {
-  BULWARK_INVARIANT(service);
-  caf::actor_config config;
-  auto fence = caf::make_actor<service_fence, caf::actor>(system.next_actor_id(), system.node(), &system,
-                                                          config, service);
-  // Called at once if it has ended already.
-  caf::actor_cast<caf::abstract_actor*>(service)->attach_functor(
-      [weak = fence.address()](const caf::error& reason) {
-        if (const auto found = caf::actor_cast<caf::actor>(weak)) as_fence(found)->follow(reason);
-      });
-  return fence;
+  return make_proxy_for<service_fence>(system, service);
 }
 
 void fence_off(const caf::actor& fence) { fence_behind(fence).rise(); }

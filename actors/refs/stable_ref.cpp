@@ -16,6 +16,7 @@
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/mandate.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "locked_pass.hpp"
 #include "runtime/actor_flags.hpp"
@@ -29,12 +30,12 @@ bool has_ended(const caf::actor& incarnation) {
   return caf::actor_cast<caf::abstract_actor*>(incarnation)->getf(has_ended_flags);
 }
 
-class stable_ref final : public caf::monitorable_actor, public mailbox_gauge {
+class stable_ref final : public proxy_actor, public mailbox_gauge {
  public:
   stable_ref(caf::actor_config& config, stable_ref_options options)
-      : caf::monitorable_actor{config}, options_{std::move(options)} {}
+      : proxy_actor{config}, options_{std::move(options)} {}
 
-  using caf::monitorable_actor::enqueue;
+  using proxy_actor::enqueue;
 
   /// Passes on under the lock, so that an incarnation that ends can first have the reference hold what comes
   /// and then close its mailbox: nobody sends into a closed one.
@@ -110,9 +111,8 @@ class stable_ref final : public caf::monitorable_actor, public mailbox_gauge {
         leave(ref_state::vacant, [&] { return state_ != ref_state::bound || incarnation_ == incarnation; }));
   }
 
-  void end(caf::error reason) {
+  void let_go() override {
     bounce_all(leave(ref_state::closed, [] { return true; }));
-    cleanup(std::move(reason), nullptr);  // tells whoever monitors or is linked; does nothing the second time
   }
 
   [[nodiscard]] stable_ref_stats stats() const {
@@ -147,11 +147,6 @@ class stable_ref final : public caf::monitorable_actor, public mailbox_gauge {
   }
 
   const char* name() const override { return "bulwark.stable_ref"; }
-
-  void on_destroy() override {
-    end(caf::make_error(caf::exit_reason::unreachable));
-    caf::monitorable_actor::on_destroy();
-  }
 
  private:
   void look_at_types(const caf::mailbox_element& element) const {
@@ -235,32 +230,22 @@ class stable_ref final : public caf::monitorable_actor, public mailbox_gauge {
   std::list<dead_letter> letters_;
 };
 
-stable_ref* as_ref(const caf::actor& handle) noexcept {
-  return handle ? dynamic_cast<stable_ref*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
-}
+stable_ref& ref_behind(const caf::actor& handle) { return proxy_behind<stable_ref>(handle); }
 
 bool stable_ref::inherit_from(const caf::actor& incarnation) {
-  auto* service = dynamic_cast<service_actor*>(caf::actor_cast<caf::abstract_actor*>(incarnation));
+  auto* service = actor_as<service_actor>(incarnation);
   if (!service) return true;
   const auto heir = [self = address(), binding = bindings_](service_actor& ending, const caf::error& reason) {
     // Held while it works; nobody left who holds the reference: the mail is CAF's to bounce.
-    if (const auto ref = caf::actor_cast<caf::actor>(self)) as_ref(ref)->inherit(binding, ending, reason);
+    if (const auto ref = caf::actor_cast<caf::actor>(self)) ref_behind(ref).inherit(binding, ending, reason);
   };
   return service->leave_mail_to(heir, mail_.crashes_max > 0);
-}
-
-stable_ref& ref_behind(const caf::actor& handle) {
-  auto* ref = as_ref(handle);
-  BULWARK_INVARIANT(ref != nullptr);
-  return *ref;
 }
 
 }  // namespace
 
 caf::actor make_stable_ref(caf::actor_system& system, stable_ref_options options) {
-  caf::actor_config config;
-  return caf::make_actor<stable_ref, caf::actor>(system.next_actor_id(), system.node(), &system, config,
-                                                 std::move(options));
+  return make_proxy<stable_ref>(system, std::move(options));
 }
 
 void bind(const caf::actor& ref, const caf::actor& incarnation, const mail_policy& mail, const mandate* by) {
@@ -294,6 +279,6 @@ bool discard_dead_letter(const caf::actor& ref, std::uint64_t number) {
   return ref_behind(ref).take_letter(number).has_value();
 }
 
-bool is_stable_ref(const caf::actor& handle) noexcept { return as_ref(handle) != nullptr; }
+bool is_stable_ref(const caf::actor& handle) noexcept { return actor_as<stable_ref>(handle) != nullptr; }
 
 }  // namespace bulwark

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "bulwark/actors/core/invariant.hpp"
+#include "bulwark/actors/proxy_actor.hpp"
 #include "named_delivery.hpp"
 #include "refs/locked_pass.hpp"
 #include "router_hub.hpp"
@@ -23,12 +24,12 @@ bool is_exit(const caf::type_erased_tuple& content) {
 }
 
 /// The handle: an actor without a mailbox. Its state is the hub.
-class router final : public caf::monitorable_actor {
+class router final : public proxy_actor {
  public:
   router(caf::actor_config& config, std::shared_ptr<router_hub> shared)
-      : caf::monitorable_actor{config}, hub{std::move(shared)} {}
+      : proxy_actor{config}, hub{std::move(shared)} {}
 
-  using caf::monitorable_actor::enqueue;
+  using proxy_actor::enqueue;
 
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
     if (element->mid.is_response()) {
@@ -36,16 +37,13 @@ class router final : public caf::monitorable_actor {
       return hub->answered(std::move(element), host);
     }
     if (!element->mid.is_request() && is_exit(std::as_const(*element).content()))
-      return end(element->content().get_as<caf::exit_msg>(0).reason, false);
+      return close(element->content().get_as<caf::exit_msg>(0).reason, false);
     hub->submit(std::move(element), host);
   }
 
   const char* name() const override { return "bulwark.router"; }
 
-  void on_destroy() override {
-    end(caf::make_error(caf::exit_reason::unreachable), true);
-    caf::monitorable_actor::on_destroy();
-  }
+  void on_unreachable() override { close(caf::make_error(caf::exit_reason::unreachable), true); }
 
   const std::shared_ptr<router_hub> hub;
 
@@ -57,19 +55,13 @@ class router final : public caf::monitorable_actor {
         [self = caf::strong_actor_ptr{ctrl()}, answer] { self->enqueue(std::move(*answer), nullptr); });
   }
 
-  void end(caf::error reason, bool lost) {
+  void close(caf::error reason, bool lost) {
     hub->close(lost);
-    cleanup(std::move(reason), nullptr);
+    end(std::move(reason));
   }
 };
 
-router& router_behind(const caf::actor& handle) {
-  auto* found = handle ? dynamic_cast<router*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
-  BULWARK_INVARIANT(found != nullptr);
-  return *found;
-}
-
-router_hub& hub_of(const caf::actor& handle) { return *router_behind(handle).hub; }
+router_hub& hub_of(const caf::actor& handle) { return *proxy_behind<router>(handle).hub; }
 
 /// The attempt is left out.
 delivery_id id_of_request(const caf::strong_actor_ptr& sender, caf::message_id mid) {
@@ -97,10 +89,8 @@ std::string validate(const router_options& options) {
 caf::actor make_router(caf::actor_system& system, router_options options) {
   if (const auto problem = validate(options); !problem.empty())
     throw std::invalid_argument{"router " + options.name + ": " + problem};
-  caf::actor_config config;
   const auto hub = std::make_shared<router_hub>(system, std::move(options));
-  auto handle =
-      caf::make_actor<router, caf::actor>(system.next_actor_id(), system.node(), &system, config, hub);
+  auto handle = make_proxy<router>(system, hub);
   hub->attach(handle.address());
   return handle;
 }

@@ -2,6 +2,7 @@
 // The workers of a router: who comes, goes, and is asked about.
 #include <algorithm>
 
+#include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/compat.hpp"
 #include "router_hub.hpp"
 
@@ -9,7 +10,7 @@ namespace bulwark {
 
 /// Whoever comes and goes all the time, as a reference to a service elsewhere does, is attached to once.
 void router_hub::add(const caf::actor& worker, double weight, std::string_view name) {
-  auto* const tells = dynamic_cast<service_actor*>(caf::actor_cast<caf::abstract_actor*>(worker));
+  auto* const tells = actor_as<service_actor>(worker);
   const auto slot = std::make_shared<worker_slot>(worker, weak_from_this(), signals_, turnstiles_, tells);
   bool is_new = false;
   {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actor_flags.hpp"
+#include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/child_name.hpp"
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
@@ -42,9 +43,7 @@ caf::error text_of_exception(caf::scheduled_actor* self, std::exception_ptr& thr
 
 }  // namespace
 
-const mailbox_gauge* gauge_of(const caf::actor& whom) noexcept {
-  return whom ? dynamic_cast<const mailbox_gauge*>(caf::actor_cast<caf::abstract_actor*>(whom)) : nullptr;
-}
+const mailbox_gauge* gauge_of(const caf::actor& whom) noexcept { return actor_as<const mailbox_gauge>(whom); }
 
 service_actor::service_actor(caf::actor_config& config)
     : caf::event_based_actor{config},

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/router.hpp"
 #include "trees/supervisor_actor.hpp"
@@ -151,8 +152,7 @@ void pool_sizer::perform(const pool_plan::ready&) {
 
 void pool_sizer::perform(const pool_plan::resized& effect) {
   const auto supervisor = caf::actor_cast<caf::actor>(supervisor_);
-  const auto* above =
-      dynamic_cast<const supervisor_actor*>(caf::actor_cast<caf::abstract_actor*>(supervisor));
+  const auto* above = actor_as<const supervisor_actor>(supervisor);
   if (!above) return;
   supervision_event event;
   event.kind = event_kind::resized;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router.hpp"
 #include "trees/start_scope.hpp"
 
@@ -23,12 +24,12 @@ struct joining_worker {
 };
 
 /// Stands in for the supervisor of a child that reports readiness: hears it, and passes everything on.
-class readiness_listener final : public caf::monitorable_actor {
+class readiness_listener final : public proxy_actor {
  public:
   readiness_listener(caf::actor_config& config, const caf::actor& supervisor, joining_worker joins)
-      : caf::monitorable_actor{config}, supervisor_{supervisor.address()}, joins_{std::move(joins)} {}
+      : proxy_actor{config}, supervisor_{supervisor.address()}, joins_{std::move(joins)} {}
 
-  using caf::monitorable_actor::enqueue;
+  using proxy_actor::enqueue;
 
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
     const auto supervisor = caf::actor_cast<caf::actor>(supervisor_);
@@ -39,11 +40,6 @@ class readiness_listener final : public caf::monitorable_actor {
   }
 
   const char* name() const override { return "bulwark.readiness_listener"; }
-
-  void on_destroy() override {
-    cleanup(caf::make_error(caf::exit_reason::unreachable), nullptr);
-    caf::monitorable_actor::on_destroy();
-  }
 
  private:
   const caf::actor_addr supervisor_;  ///< weak: the child may outlive it
@@ -64,9 +60,7 @@ struct joining_start {
       if (made.handle) joins.join(made.handle);
       return made;
     }
-    caf::actor_config config;
-    return start(caf::make_actor<readiness_listener, caf::actor>(
-        system.next_actor_id(), system.node(), &system, config, supervisor, std::move(joins)));
+    return start(make_proxy<readiness_listener>(system, supervisor, std::move(joins)));
   }
 };
 

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/short_turn.hpp"
 #include "bulwark/actors/stable_ref.hpp"
@@ -18,8 +19,7 @@ namespace {
 constexpr std::size_t effects_kept = 8;  ///< room for those of a restart
 
 const supervisor_actor* as_supervisor(const caf::actor& handle) {
-  return handle ? dynamic_cast<const supervisor_actor*>(caf::actor_cast<caf::abstract_actor*>(handle))
-                : nullptr;
+  return actor_as<const supervisor_actor>(handle);
 }
 
 std::string path_below(const caf::actor& parent, const std::string& name) {

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "bulwark/actors/actor_as.hpp"
 #include "supervisor_actor.hpp"
 
 namespace bulwark {
@@ -11,7 +12,7 @@ void supervisor_actor::perform(const plan::abandoned& effect) {
   if (sole_) sole_->revoke();
   if (const auto at = members_.find(effect.id); at != members_.end()) {
     auto& one = at->second;
-    const auto* below = dynamic_cast<supervisor_actor*>(caf::actor_cast<caf::abstract_actor*>(one.current));
+    const auto* below = actor_as<supervisor_actor>(one.current);
     if (below) below->own_mandate()->revoke();
     if (one.current) incarnations_[one.current.address()] = {};
     const auto kept = one.current;

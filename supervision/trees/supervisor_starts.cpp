@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/short_turn.hpp"
 #include "start_scope.hpp"
@@ -52,7 +53,7 @@ void supervisor_actor::perform(const plan::start_child& effect) {
     return;
   }
   one.current = std::move(result.handle);
-  one.service = dynamic_cast<service_actor*>(caf::actor_cast<caf::abstract_actor*>(one.current));
+  one.service = actor_as<service_actor>(one.current);
   if (one.service) one.service->handler_watch().report_to(address());
   one.info = std::move(result.info);
   one.generation = effect.generation;

@@ -49,6 +49,19 @@ TEST_F(remote_gate_test, other_messages_pass_as_they_are) {
   EXPECT_EQ(requests_in_flight(gate), 0u);
 }
 
+TEST_F(remote_gate_test, outlives_its_last_handle_while_it_ends_with_the_actor) {
+  stand_before_worker();
+  auto last = make_remote_gate(world.system(), workers.back(), {});
+  bool was_alive = false;
+  last->attach_functor([&, weak = last.address()](const caf::error&) {
+    last = nullptr;
+    was_alive = caf::actor_cast<caf::actor>(weak) != nullptr;
+  });
+  kill_now(workers.back());
+  world.drain();
+  EXPECT_TRUE(was_alive);
+}
+
 TEST_F(remote_gate_test, its_end_is_told_to_those_who_watch) {
   stand_before_worker();
   testkit::probe watcher{world};

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <ostream>
 
+#include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/core/one_line.hpp"
 #include "trees/supervisor_actor.hpp"
@@ -17,8 +18,7 @@ namespace {
 /// To be looked at as it is, which lets nobody run: between two turns all is at rest. Null: it is no
 /// supervisor, or has ended.
 const supervisor_actor* look_at(const caf::actor& whom) {
-  const auto* found =
-      whom ? dynamic_cast<const supervisor_actor*>(caf::actor_cast<caf::abstract_actor*>(whom)) : nullptr;
+  const auto* found = actor_as<const supervisor_actor>(whom);
   constexpr auto ended = caf::abstract_actor::is_terminated_flag | caf::abstract_actor::is_cleaned_up_flag;
   return found && !found->getf(ended) ? found : nullptr;
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <thread>
 
+#include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "open_loop.hpp"
@@ -96,17 +97,13 @@ const std::vector<std::string> balance_subjects = {caf_pool, caf_direct, "round_
 
 /// A worker that its routers know by its reports only, as one on another node: it shows no mailbox, and what
 /// it is sent passes through.
-class distant_worker final : public caf::monitorable_actor {
+class distant_worker final : public proxy_actor {
  public:
   distant_worker(caf::actor_config& config, caf::actor target)
-      : caf::monitorable_actor{config}, target_{std::move(target)} {}
-  using caf::monitorable_actor::enqueue;
+      : proxy_actor{config}, target_{std::move(target)} {}
+  using proxy_actor::enqueue;
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
     target_->enqueue(std::move(element), host);
-  }
-  void on_destroy() override {
-    cleanup(caf::make_error(caf::exit_reason::unreachable), nullptr);
-    caf::monitorable_actor::on_destroy();
   }
 
  private:
@@ -120,9 +117,7 @@ class distant_service {
                   const std::vector<caf::actor>& workers, duration report_each)
       : workers_{workers} {
     for (const auto& one : workers) {
-      caf::actor_config config;
-      stand_ins_.push_back(caf::make_actor<distant_worker, caf::actor>(system.next_actor_id(), system.node(),
-                                                                       &system, config, one));
+      stand_ins_.push_back(make_proxy<distant_worker>(system, one));
     }
     for (int i = 0; i < 4; ++i) {
       routers_.push_back(make_router(system, policy, *parse_policy(policy)));

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <caf/abstract_actor.hpp>
+#include <caf/actor.hpp>
+#include <caf/actor_cast.hpp>
+
+namespace bulwark {
+
+/// What stands behind a handle, as long as that is held. Null if it is of another type or process, or none.
+template <class Type>
+[[nodiscard]] Type* actor_as(const caf::actor& handle) noexcept {
+  return handle ? dynamic_cast<Type*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
+}
+
+/// A handle that is about to go may be the last.
+template <class Type>
+Type* actor_as(caf::actor&&) = delete;
+
+}  // namespace bulwark
