@@ -24,6 +24,7 @@ bulwark_library(actors_core
     include/bulwark/actors/core/time.hpp
     include/bulwark/actors/core/vain_attempts.hpp
     include/bulwark/actors/core/waiting_line.hpp
+    include/bulwark/actors/core/wire.hpp
     include/bulwark/actors/core/worker_chooser.hpp
   SOURCES
     src/backoff.cpp

@@ -91,10 +91,6 @@ bool get_accepted(wire_reader& in, accepted_entry& entry, bool with_commands) {
   return true;
 }
 
-void store_u32(std::uint32_t number, std::string& out, std::size_t at) {
-  for (std::size_t i = 0; i < 4; ++i) out[at + i] = static_cast<char>(number >> (8 * i) & 0xff);
-}
-
 std::optional<group_record> decode(std::string_view encoded, bool with_commands) {
   wire_reader in{encoded};
   std::uint32_t size = 0;
@@ -126,8 +122,8 @@ void encode_record(const group_record& what, std::string& out) {
   std::visit(body_writer{writer, number(what.group)}, what.what);
   const auto body = std::string_view{out}.substr(start + record_prefix_bytes);
   BULWARK_INVARIANT(body.size() <= UINT32_MAX);
-  store_u32(static_cast<std::uint32_t>(body.size()), out, start);
-  store_u32(crc32c(body), out, start + 4);
+  wire_writer{out}.put_at(start, static_cast<std::uint32_t>(body.size()));
+  wire_writer{out}.put_at(start + 4, crc32c(body));
 }
 
 std::optional<group_record> decode_record(std::string_view encoded) { return decode(encoded, true); }

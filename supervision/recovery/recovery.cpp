@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bulwark/actors/core/wire.hpp"
 #include "trees/start_scope.hpp"
 
 namespace bulwark {
@@ -16,20 +17,6 @@ constexpr std::string_view point_magic{"bwrp"};
 constexpr std::uint8_t plain_point = 1;
 constexpr std::uint8_t formed_point = 2;             ///< the form of its state stands before it
 constexpr std::size_t point_header = 4 + 1 + 4 + 8;  ///< before the checksum
-
-template <class Integer>
-void put(std::string& out, Integer value) {
-  for (std::size_t byte = 0; byte < sizeof(Integer); ++byte)
-    out.push_back(static_cast<char>(value >> (8 * byte) & 0xff));
-}
-
-template <class Integer>
-Integer get(std::string_view bytes, std::size_t at) {
-  Integer value = 0;
-  for (std::size_t byte = sizeof(Integer); byte > 0; --byte)
-    value = static_cast<Integer>(value << 8 | static_cast<unsigned char>(bytes[at + byte - 1]));
-  return value;
-}
 
 std::uint32_t checksum(std::string_view header, std::string_view state) {
   boost::crc_optimal<32, 0x1edc6f41, 0xffffffff, 0xffffffff, true, true> crc;
@@ -51,16 +38,12 @@ recovery_options checked(recovery_options options) {
 std::string encode_recovery_point(std::string_view state, std::uint32_t state_version,
                                   std::string_view form) {
   std::string body;
-  if (!form.empty()) {
-    put(body, static_cast<std::uint32_t>(form.size()));
-    body += form;
-  }
+  if (!form.empty()) wire_writer{body}.put_bytes(form);
   body += state;
   std::string point{point_magic};
-  put(point, form.empty() ? plain_point : formed_point);
-  put(point, state_version);
-  put(point, static_cast<std::uint64_t>(body.size()));
-  put(point, checksum(point, body));
+  wire_writer out{point};
+  out.write(form.empty() ? plain_point : formed_point, state_version, std::uint64_t{body.size()});
+  out.put(checksum(point, body));
   return point += body;
 }
 
@@ -68,25 +51,22 @@ std::string decode_recovery_point(std::string_view point, std::uint32_t state_ve
                                   std::string* form) {
   if (point.size() < point_header + 4 || !point.starts_with(point_magic))
     return "it is no recovery point, or cut short";
-  const auto format = get<std::uint8_t>(point, 4);
+  wire_reader in{point.substr(point_magic.size())};
+  const auto format = in.take<std::uint8_t>();
+  const auto version = in.take<std::uint32_t>();
   if (format != plain_point && format != formed_point)
     return "its format has version " + std::to_string(format) + "; expected " + std::to_string(formed_point) +
            " or less";
-  auto body = point.substr(point_header + 4);
-  if (get<std::uint64_t>(point, 9) != body.size()) return "it is cut short";
-  if (get<std::uint32_t>(point, point_header) != checksum(point.substr(0, point_header), body))
+  const auto body = point.substr(point_header + 4);
+  if (in.take<std::uint64_t>() != body.size()) return "it is cut short";
+  if (in.take<std::uint32_t>() != checksum(point.substr(0, point_header), body))
     return "its checksum is wrong";
-  if (const auto version = get<std::uint32_t>(point, 5); version != state_version)
+  if (version != state_version)
     return "its state has version " + std::to_string(version) + "; expected " + std::to_string(state_version);
   std::string_view written_form;
-  if (format == formed_point) {
-    const auto size = body.size() < 4 ? body.size() : get<std::uint32_t>(body, 0);
-    if (body.size() < 4 || size > body.size() - 4) return "the form of its state is cut short";
-    written_form = body.substr(4, size);
-    body.remove_prefix(4 + size);
-  }
+  if (format == formed_point && !in.get_bytes(written_form)) return "the form of its state is cut short";
   if (form) *form = written_form;
-  state = body;
+  state = point.substr(point.size() - in.left());
   return {};
 }
 

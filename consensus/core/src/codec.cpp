@@ -257,9 +257,7 @@ std::string decode_frame(std::string_view frame, std::vector<std::pair<group_id,
 }
 
 void patch_size(std::string& out, std::size_t at) {
-  const auto size = out.size() - at - sizeof(std::uint32_t);
-  for (std::size_t i = 0; i < sizeof(std::uint32_t); ++i)
-    out[at + i] = static_cast<char>(size >> (8 * i) & 0xff);
+  wire_writer{out}.put_at(at, static_cast<std::uint32_t>(out.size() - at - sizeof(std::uint32_t)));
 }
 
 }  // namespace

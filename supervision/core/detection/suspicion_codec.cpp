@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/supervision/core/suspicion_codec.hpp"
 
-#include "membership/membership_bytes.hpp"
+#include "bulwark/actors/core/wire.hpp"
 
 namespace bulwark {
 
@@ -13,17 +13,13 @@ constexpr std::uint8_t observer_message_version = 1;
 
 std::string encode(const observer_message& what) {
   std::string out;
-  byte_writer{out}
-      .put(observer_message_version)
-      .put(static_cast<std::uint8_t>(what.what))
-      .put(what.subject)
-      .put(what.number)
-      .put(static_cast<std::uint8_t>(what.reached));
+  wire_writer{out}.write(observer_message_version, static_cast<std::uint8_t>(what.what), what.subject,
+                         what.number, static_cast<std::uint8_t>(what.reached));
   return out;
 }
 
 std::optional<observer_message> decode_observer_message(std::string_view bytes) {
-  byte_reader in{bytes};
+  wire_reader in{bytes};
   if (in.take<std::uint8_t>() != observer_message_version) return std::nullopt;
   observer_message what;
   what.what = in.take_enum(observer_message_kind::echo);

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "bulwark/supervision/core/membership_codec.hpp"
-#include "membership_bytes.hpp"
+#include "life_codec.hpp"
 
 namespace bulwark {
 
@@ -26,13 +26,13 @@ struct name_command_writer {
   std::string& out;
 
   void operator()(const names::claim& what) const {
-    byte_writer{out}.put(group_version).put(claim_number).put(what.name).put(what.owner).put(what.start);
+    wire_writer{out}.write(group_version, claim_number, what.name, what.owner, what.start);
   }
   void operator()(const names::release& what) const {
-    byte_writer{out}.put(group_version).put(release_number).put(what.name).put(what.token);
+    wire_writer{out}.write(group_version, release_number, what.name, what.token);
   }
   void operator()(const names::settled& what) const {
-    byte_writer{out}.put(group_version).put(settled_number).put(what.name).put(what.token);
+    wire_writer{out}.write(group_version, settled_number, what.name, what.token);
   }
 };
 
@@ -40,27 +40,27 @@ struct placing_command_writer {
   std::string& out;
 
   void operator()(const placing::place& what) const {
-    byte_writer{out}.put(group_version).put(place_number).put(what.child).put(what.role).put(what.node);
+    wire_writer{out}.write(group_version, place_number, what.child, what.role, what.node);
   }
   void operator()(const placing::forget& what) const {
-    byte_writer{out}.put(group_version).put(forget_number).put(what.child);
+    wire_writer{out}.write(group_version, forget_number, what.child);
   }
   void operator()(const placing::report_load& what) const {
-    byte_writer{out}.put(group_version).put(report_load_number).put(what.life).put(what.permille);
+    wire_writer{out}.write(group_version, report_load_number, what.life, what.permille);
   }
   void operator()(const placing::decline& what) const {
-    byte_writer{out}.put(group_version).put(decline_number).put(what.child).put(what.life);
+    wire_writer{out}.write(group_version, decline_number, what.child, what.life);
   }
   void operator()(const placing::offer& what) const {
-    byte_writer{out}.put(group_version).put(offer_number).put(what.child).put(what.life);
+    wire_writer{out}.write(group_version, offer_number, what.child, what.life);
   }
 };
 
-std::optional<names::command> take_name_command(std::uint8_t kind, byte_reader& in) {
-  auto name = in.take_text();
+std::optional<names::command> take_name_command(std::uint8_t kind, wire_reader& in) {
+  auto name = in.take<std::string>();
   switch (kind) {
     case claim_number: {
-      const auto owner = in.take_life();
+      const auto owner = take_life(in);
       return names::claim{std::move(name), owner, in.take<std::uint64_t>()};
     }
     case release_number: return names::release{std::move(name), in.take<std::uint64_t>()};
@@ -69,25 +69,25 @@ std::optional<names::command> take_name_command(std::uint8_t kind, byte_reader& 
   }
 }
 
-std::optional<placing::command> take_placing_command(std::uint8_t kind, byte_reader& in) {
+std::optional<placing::command> take_placing_command(std::uint8_t kind, wire_reader& in) {
   switch (kind) {
     case place_number: {
-      auto child = in.take_text();
-      auto role = in.take_text();
+      auto child = in.take<std::string>();
+      auto role = in.take<std::string>();
       return placing::place{std::move(child), std::move(role), in.take<std::uint32_t>()};
     }
-    case forget_number: return placing::forget{in.take_text()};
+    case forget_number: return placing::forget{in.take<std::string>()};
     case report_load_number: {
-      const auto life = in.take_life();
+      const auto life = take_life(in);
       return placing::report_load{life, in.take<std::uint32_t>()};
     }
     case decline_number: {
-      auto child = in.take_text();
-      return placing::decline{std::move(child), in.take_life()};
+      auto child = in.take<std::string>();
+      return placing::decline{std::move(child), take_life(in)};
     }
     case offer_number: {
-      auto child = in.take_text();
-      return placing::offer{std::move(child), in.take_life()};
+      auto child = in.take<std::string>();
+      return placing::offer{std::move(child), take_life(in)};
     }
     default: return std::nullopt;
   }
@@ -97,25 +97,16 @@ struct result_writer {
   std::string& out;
 
   void operator()(const membership_result& what) const {
-    byte_writer{out}
-        .put(group_version)
-        .put(std::uint8_t{0})
-        .put(static_cast<std::uint8_t>(what.error))
-        .put(what.view)
-        .put(what.incarnation);
+    wire_writer{out}.write(group_version, std::uint8_t{0}, static_cast<std::uint8_t>(what.error), what.view,
+                           what.incarnation);
   }
   void operator()(const registry_result& what) const {
-    byte_writer{out}
-        .put(group_version)
-        .put(std::uint8_t{1})
-        .put(static_cast<std::uint8_t>(what.error))
-        .put(what.entry.owner)
-        .put(what.entry.start)
-        .put(what.entry.token)
-        .put(static_cast<std::uint8_t>(what.entry.must_wait));
+    wire_writer{out}.write(group_version, std::uint8_t{1}, static_cast<std::uint8_t>(what.error),
+                           what.entry.owner, what.entry.start, what.entry.token,
+                           static_cast<std::uint8_t>(what.entry.must_wait));
   }
   void operator()(placement_error error) const {
-    byte_writer{out}.put(group_version).put(std::uint8_t{2}).put(static_cast<std::uint8_t>(error));
+    wire_writer{out}.write(group_version, std::uint8_t{2}, static_cast<std::uint8_t>(error));
   }
 };
 
@@ -138,7 +129,7 @@ std::string encode(const group_command& what) {
 }
 
 std::optional<group_command> decode_group_command(std::string_view bytes) {
-  byte_reader in{bytes};
+  wire_reader in{bytes};
   if (in.take<std::uint8_t>() != group_version) return std::nullopt;
   const auto kind = in.take<std::uint8_t>();
   if (kind < claim_number) {
@@ -162,7 +153,7 @@ std::string encode(const group_result& what) {
 }
 
 std::optional<group_result> decode_group_result(std::string_view bytes) {
-  byte_reader in{bytes};
+  wire_reader in{bytes};
   if (in.take<std::uint8_t>() != group_version) return std::nullopt;
   std::optional<group_result> what;
   switch (in.take<std::uint8_t>()) {
@@ -177,7 +168,7 @@ std::optional<group_result> decode_group_result(std::string_view bytes) {
     case 1: {
       registry_result result;
       result.error = in.take_enum(registry_error::full);
-      result.entry.owner = in.take_life();
+      result.entry.owner = take_life(in);
       result.entry.start = in.take<std::uint64_t>();
       result.entry.token = in.take<std::uint64_t>();
       result.entry.must_wait = in.take_flag();
@@ -210,16 +201,16 @@ std::string membership_group::apply(std::string_view bytes, group_changes& chang
 
 std::string membership_group::save() const {
   std::string saved;
-  byte_writer{saved}.put(group_version).put(nodes_.save()).put(names_.save()).put(children_.save());
+  wire_writer{saved}.write(group_version, nodes_.save(), names_.save(), children_.save());
   return saved;
 }
 
 bool membership_group::restore(std::string_view saved) {
-  byte_reader in{saved};
+  wire_reader in{saved};
   if (in.take<std::uint8_t>() != group_version) return false;
-  const auto nodes = in.take_text();
-  const auto names = in.take_text();
-  const auto children = in.take_text();
+  const auto nodes = in.take<std::string>();
+  const auto names = in.take<std::string>();
+  const auto children = in.take<std::string>();
   membership_group other;
   if (!in.complete() || !other.nodes_.restore(nodes) || !other.names_.restore(names) ||
       !other.children_.restore(children))

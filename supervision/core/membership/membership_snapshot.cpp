@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "bulwark/supervision/core/membership.hpp"
-#include "membership_bytes.hpp"
+#include "life_codec.hpp"
 
 namespace bulwark {
 
@@ -12,26 +12,26 @@ namespace {
 
 constexpr std::uint8_t membership_saved_version = 1;
 
-void put_member(byte_writer& out, const member& of) {
-  out.put(of.life).put(static_cast<std::uint8_t>(of.state)).put(static_cast<std::uint8_t>(of.cause));
-  out.put(static_cast<std::uint8_t>(of.ready)).put(static_cast<std::uint8_t>(of.draining));
-  out.put(of.address).put(static_cast<std::uint32_t>(of.roles.size()));
-  for (const auto& role : of.roles) out.put(role);
-  out.put(of.since).put(of.round).put(of.refutations);
-  out.put(static_cast<std::uint32_t>(of.accusers.size()));
-  for (const auto& [observer, round] : of.accusers) out.put(observer).put(round);
+void put_member(wire_writer& out, const member& of) {
+  out.write(of.life, static_cast<std::uint8_t>(of.state), static_cast<std::uint8_t>(of.cause));
+  out.write(static_cast<std::uint8_t>(of.ready), static_cast<std::uint8_t>(of.draining));
+  out.write(of.address, static_cast<std::uint32_t>(of.roles.size()));
+  for (const auto& role : of.roles) out.write(role);
+  out.write(of.since, of.round, of.refutations);
+  out.write(static_cast<std::uint32_t>(of.accusers.size()));
+  for (const auto& [observer, round] : of.accusers) out.write(observer, round);
 }
 
-member take_member(byte_reader& in) {
+member take_member(wire_reader& in) {
   member of;
-  of.life = in.take_life();
+  of.life = take_life(in);
   of.state = in.take_enum(member_state::removed);
   of.cause = in.take_enum(down_cause::replaced);
   of.ready = in.take_flag();
   of.draining = in.take_flag();
-  of.address = in.take_text();
+  of.address = in.take<std::string>();
   for (auto count = in.take_count(sizeof(std::uint32_t)); count > 0; --count)
-    of.roles.push_back(in.take_text());
+    of.roles.push_back(in.take<std::string>());
   in.require(std::is_sorted(of.roles.begin(), of.roles.end()));
   of.since = in.take<std::uint64_t>();
   of.round = in.take<std::uint32_t>();
@@ -44,17 +44,17 @@ member take_member(byte_reader& in) {
   return of;
 }
 
-void put_change(byte_writer& out, const membership_change& change) {
-  out.put(change.view).put(change.life);
-  out.put(static_cast<std::uint8_t>(change.from)).put(static_cast<std::uint8_t>(change.to));
-  out.put(static_cast<std::uint8_t>(change.cause)).put(static_cast<std::uint32_t>(change.accusers.size()));
-  for (const auto accuser : change.accusers) out.put(accuser);
+void put_change(wire_writer& out, const membership_change& change) {
+  out.write(change.view, change.life);
+  out.write(static_cast<std::uint8_t>(change.from), static_cast<std::uint8_t>(change.to));
+  out.write(static_cast<std::uint8_t>(change.cause), static_cast<std::uint32_t>(change.accusers.size()));
+  for (const auto accuser : change.accusers) out.write(accuser);
 }
 
-membership_change take_change(byte_reader& in) {
+membership_change take_change(wire_reader& in) {
   membership_change change;
   change.view = in.take<std::uint64_t>();
-  change.life = in.take_life();
+  change.life = take_life(in);
   change.from = in.take_enum(member_state::removed);
   change.to = in.take_enum(member_state::removed);
   change.cause = in.take_enum(down_cause::replaced);
@@ -71,18 +71,18 @@ constexpr std::size_t change_bytes_min = 27;
 
 std::string membership::save() const {
   std::string saved;
-  byte_writer out{saved};
-  out.put(membership_saved_version);
-  out.put(rules_.observers).put(rules_.threshold).put(rules_.refutations_max).put(rules_.members_max);
-  out.put(view_).put(forgotten_up_to_).put(static_cast<std::uint32_t>(members_.size()));
+  wire_writer out{saved};
+  out.write(membership_saved_version);
+  out.write(rules_.observers, rules_.threshold, rules_.refutations_max, rules_.members_max);
+  out.write(view_, forgotten_up_to_, static_cast<std::uint32_t>(members_.size()));
   for (const auto& [node, one] : members_) put_member(out, one);
-  out.put(static_cast<std::uint32_t>(history_.size()));
+  out.write(static_cast<std::uint32_t>(history_.size()));
   for (const auto& change : history_) put_change(out, change);
   return saved;
 }
 
 bool membership::restore(std::string_view saved) {
-  byte_reader in{saved};
+  wire_reader in{saved};
   if (in.take<std::uint8_t>() != membership_saved_version) return false;
   membership other;
   auto& rules = other.rules_;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "bulwark/supervision/core/registry.hpp"
-#include "membership/membership_bytes.hpp"
+#include "membership/life_codec.hpp"
 
 namespace bulwark {
 
@@ -21,30 +21,30 @@ constexpr std::size_t ended_bytes_min = 9;
 
 std::string registry::save() const {
   std::string saved;
-  byte_writer out{saved};
-  out.put(registry_saved_version).put(revision_).put(last_token_);
-  out.put(static_cast<std::uint8_t>(forgot_lost_)).put(static_cast<std::uint32_t>(held_.size()));
+  wire_writer out{saved};
+  out.write(registry_saved_version, revision_, last_token_);
+  out.write(static_cast<std::uint8_t>(forgot_lost_), static_cast<std::uint32_t>(held_.size()));
   for (const auto& [name, entry] : held_) {
-    out.put(name).put(entry.owner).put(entry.start).put(entry.token);
-    out.put(static_cast<std::uint8_t>(entry.must_wait));
+    out.write(name, entry.owner, entry.start, entry.token);
+    out.write(static_cast<std::uint8_t>(entry.must_wait));
   }
-  out.put(static_cast<std::uint32_t>(lost_.size()));
-  for (const auto& [name, token] : lost_) out.put(name).put(token);
-  out.put(static_cast<std::uint32_t>(ended_.size()));
-  for (const auto& one : ended_) out.put(one.token).put(static_cast<std::uint8_t>(one.how));
+  out.write(static_cast<std::uint32_t>(lost_.size()));
+  for (const auto& [name, token] : lost_) out.write(name, token);
+  out.write(static_cast<std::uint32_t>(ended_.size()));
+  for (const auto& one : ended_) out.write(one.token, static_cast<std::uint8_t>(one.how));
   return saved;
 }
 
 bool registry::restore(std::string_view saved) {
-  byte_reader in{saved};
+  wire_reader in{saved};
   if (in.take<std::uint8_t>() != registry_saved_version) return false;
   registry other;
   other.revision_ = in.take<std::uint64_t>();
   other.last_token_ = in.take<std::uint64_t>();
   other.forgot_lost_ = in.take_flag();
   for (auto count = in.take_count(held_bytes_min); count > 0 && in.good(); --count) {
-    auto name = in.take_text();
-    const auto owner = in.take_life();
+    auto name = in.take<std::string>();
+    const auto owner = take_life(in);
     const auto start = in.take<std::uint64_t>();
     const auto token = in.take<std::uint64_t>();
     const name_entry entry{owner, start, token, in.take_flag() && is_leased(name)};
@@ -53,7 +53,7 @@ bool registry::restore(std::string_view saved) {
     other.held_.emplace(std::move(name), entry);
   }
   for (auto count = in.take_count(lost_bytes_min); count > 0 && in.good(); --count) {
-    auto name = in.take_text();
+    auto name = in.take<std::string>();
     in.require(other.lost_.empty() || other.lost_.rbegin()->first < name);
     other.lost_.emplace(std::move(name), in.take<std::uint64_t>());
   }

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "bulwark/actors/core/random.hpp"
-#include "membership/membership_bytes.hpp"
+#include "membership/life_codec.hpp"
 
 namespace bulwark {
 
@@ -47,9 +47,9 @@ placement_error to_placement_error(membership_error error) {
   return error == membership_error::fenced ? placement_error::fenced : placement_error::unknown_node;
 }
 
-void take_declined(byte_reader& in, placed_child& child) {
+void take_declined(wire_reader& in, placed_child& child) {
   for (auto count = in.take_count(declined_bytes); count > 0 && in.good(); --count) {
-    const auto life = in.take_life();
+    const auto life = take_life(in);
     in.require(child.declined.empty() || child.declined.rbegin()->first < life.node);
     child.declined.emplace(life.node, life.incarnation);
   }
@@ -176,41 +176,41 @@ void placement::move(const std::string& name, placed_child& child, node_life to,
 
 std::string placement::save() const {
   std::string saved;
-  byte_writer out{saved};
+  wire_writer out{saved};
   // Nodes of before there were declines take the states that have none.
   const bool has_declined =
       std::ranges::any_of(children_, [](const auto& one) { return !one.second.declined.empty(); });
-  out.put(has_declined ? declined_version : placement_saved_version).put(revision_);
-  out.put(static_cast<std::uint32_t>(children_.size()));
+  out.write(has_declined ? declined_version : placement_saved_version, revision_);
+  out.write(static_cast<std::uint32_t>(children_.size()));
   for (const auto& [name, child] : children_) {
-    out.put(name).put(child.role).put(child.node).put(child.at);
+    out.write(name, child.role, child.node, child.at);
     if (!has_declined) continue;
-    out.put(static_cast<std::uint32_t>(child.declined.size()));
-    for (const auto& [node, incarnation] : child.declined) out.put(node_life{node, incarnation});
+    out.write(static_cast<std::uint32_t>(child.declined.size()));
+    for (const auto& [node, incarnation] : child.declined) out.write(node_life{node, incarnation});
   }
-  out.put(static_cast<std::uint32_t>(reported_.size()));
-  for (const auto& [node, one] : reported_) out.put(one.life).put(one.permille);
+  out.write(static_cast<std::uint32_t>(reported_.size()));
+  for (const auto& [node, one] : reported_) out.write(one.life, one.permille);
   return saved;
 }
 
 bool placement::restore(std::string_view saved) {
-  byte_reader in{saved};
+  wire_reader in{saved};
   const auto version = in.take<std::uint8_t>();
   if (version < placement_saved_version || version > declined_version) return false;
   placement other;
   other.revision_ = in.take<std::uint64_t>();
   for (auto count = in.take_count(child_bytes_min); count > 0 && in.good(); --count) {
-    auto name = in.take_text();
+    auto name = in.take<std::string>();
     placed_child child;
-    child.role = in.take_text();
+    child.role = in.take<std::string>();
     child.node = in.take<std::uint32_t>();
-    child.at = in.take_life();
+    child.at = take_life(in);
     if (version == declined_version) take_declined(in, child);
     in.require(other.children_.empty() || other.children_.rbegin()->first < name);
     other.children_.emplace(std::move(name), std::move(child));
   }
   for (auto count = in.take_count(load_bytes_min); count > 0 && in.good(); --count) {
-    const auto life = in.take_life();
+    const auto life = take_life(in);
     const auto permille = in.take<std::uint32_t>();
     in.require(other.reported_.empty() || other.reported_.rbegin()->first < life.node);
     other.reported_.emplace(life.node, placing::report_load{life, permille});

@@ -33,9 +33,7 @@ consensus::bytes run(batch_reader& batch, Execute execute) {
     }
     ++executed;
   }
-  std::string count;
-  consensus::wire_writer{count}.put(executed);
-  answer.replace(0, count_bytes, count);
+  wire_writer{answer}.put_at(0, executed);
   return answer;
 }
 
