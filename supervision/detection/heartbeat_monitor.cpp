@@ -291,6 +291,7 @@ class heartbeat_monitor final : public prompt_actor {
         one.incarnation = last.incarnation;
         one.uptime_ms = last.uptime_ms;
         one.rtt_us = rtt_us;
+        for (std::size_t i = 0; i < vital_fields.size(); ++i) one.load[i] = vital_fields[i].of(last.load);
         one.lag_us = last.load.lag_us;
         one.cpu_permille = last.load.cpu_permille;
         one.memory_kib = last.load.memory_kib;

@@ -8,11 +8,7 @@ namespace bulwark {
 namespace {
 
 void observe_load(anomaly_tracker& tracker, const vitals& load) {
-  tracker.observe(vital::lag, load.lag_us);
-  tracker.observe(vital::cpu, load.cpu_permille);
-  tracker.observe(vital::memory, static_cast<double>(load.memory_kib));
-  tracker.observe(vital::queue, load.queue);
-  tracker.observe(vital::mailbox_age, load.mailbox_age_us);
+  for (const auto& one : vital_fields) tracker.observe(one.which, static_cast<double>(one.of(load)));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/table.hpp"
+#include "bulwark/supervision/core/vitals.hpp"
 #include "control/json_fields.hpp"
 #include "view_json.hpp"
 
@@ -23,17 +24,24 @@ void add_launcher_fields(node_view& node, const json& told) {
   node.reason = field<std::string>(told, "reason").value_or("");
 }
 
+std::map<std::string, double> load_in(const json& peer) {
+  std::map<std::string, double> load;
+  for (const auto& one : vital_fields)
+    if (const auto told = field<double>(peer, one.json_name)) load.emplace(one.json_name, *told);
+  return load;
+}
+
 void add_peers(node_view& node, const json& told) {
   const auto peers = told.find("peers");
   if (peers == told.end() || !peers->is_array()) return;
   for (const auto& peer : *peers)
-    node.peers.push_back({field<std::string>(peer, "id").value_or("?"),
-                          field<std::string>(peer, "state").value_or("?"), field<double>(peer, "rtt_ms"),
-                          field<double>(peer, "silent_ms"), field<double>(peer, "anomaly").value_or(0),
-                          field<std::string>(peer, "anomaly_of").value_or(""),
-                          field<std::string>(peer, "status"), field<double>(peer, "lag_ms"),
-                          field<double>(peer, "cpu"), field<double>(peer, "memory_mib"),
-                          field<std::uint64_t>(peer, "queue"), field<double>(peer, "mailbox_age_ms")});
+    node.peers.push_back(
+        {field<std::string>(peer, "id").value_or("?"), field<std::string>(peer, "state").value_or("?"),
+         field<double>(peer, "rtt_ms"), field<double>(peer, "silent_ms"),
+         field<double>(peer, "anomaly").value_or(0), field<std::string>(peer, "anomaly_of").value_or(""),
+         field<std::string>(peer, "status"), field<double>(peer, "lag_ms"), field<double>(peer, "cpu"),
+         field<double>(peer, "memory_mib"), field<std::uint64_t>(peer, "queue"),
+         field<double>(peer, "mailbox_age_ms"), load_in(peer)});
 }
 
 std::vector<std::string> names_in(const json& told, const char* list) {

@@ -2,11 +2,13 @@
 #include "bulwark/cluster/health.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdio>
 #include <map>
 
 #include "bulwark/cluster/member_plan.hpp"
 #include "bulwark/cluster/table.hpp"
+#include "bulwark/supervision/core/vitals.hpp"
 #include "control/json_fields.hpp"
 #include "view_json.hpp"
 
@@ -130,6 +132,24 @@ std::string peers_table(const cluster_view& view, bool colour) {
   return out.render(colour);
 }
 
+nlohmann::ordered_json peer_json(const peer_view& peer) {
+  nlohmann::ordered_json out{{"id", peer.id},
+                             {"state", peer.state},
+                             {"rtt_ms", or_null(peer.rtt_ms)},
+                             {"silent_ms", or_null(peer.silent_ms)},
+                             {"anomaly", peer.anomaly},
+                             {"anomaly_of", peer.anomaly_of},
+                             {"status", or_null(peer.status)}};
+  for (const auto& one : vital_fields) {
+    auto& value = out[one.json_name];
+    const auto told = peer.load.find(one.json_name);
+    if (told == peer.load.end()) continue;
+    value = told->second;
+    if (one.json_divisor == 1) value = std::llround(told->second);
+  }
+  return out;
+}
+
 }  // namespace
 
 verdict judge(const cluster_view& view) {
@@ -209,19 +229,7 @@ std::string status_json(const cluster_view& view, const verdict& judged) {
   for (const auto& node : view.nodes) {
     auto entry = node_json(node);
     auto& peers = entry["peers"] = nlohmann::ordered_json::array();
-    for (const auto& peer : node.peers)
-      peers.push_back({{"id", peer.id},
-                       {"state", peer.state},
-                       {"rtt_ms", or_null(peer.rtt_ms)},
-                       {"silent_ms", or_null(peer.silent_ms)},
-                       {"anomaly", peer.anomaly},
-                       {"anomaly_of", peer.anomaly_of},
-                       {"status", or_null(peer.status)},
-                       {"lag_ms", or_null(peer.lag_ms)},
-                       {"cpu", or_null(peer.cpu)},
-                       {"memory_mib", or_null(peer.memory_mib)},
-                       {"queue", or_null(peer.queue)},
-                       {"mailbox_age_ms", or_null(peer.mailbox_age_ms)}});
+    for (const auto& peer : node.peers) peers.push_back(peer_json(peer));
     nodes.push_back(std::move(entry));
   }
   return pretty(json);

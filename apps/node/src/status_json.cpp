@@ -111,12 +111,12 @@ json to_json(const peer_entry& peer) {
   one["rtt_ms"] = peer.rtt_us < 0 ? json() : json(static_cast<double>(peer.rtt_us) / 1000);
   one["silent_ms"] = peer.silent_us < 0 ? json() : json(static_cast<double>(peer.silent_us) / 1000);
   one["phi"] = std::round(peer.phi * 100) / 100;
-  one["lag_ms"] = static_cast<double>(peer.lag_us) / 1000;
-  one["cpu"] = static_cast<double>(peer.cpu_permille) / 1000;
-  const auto whole_mib = peer.memory_kib / 1024;
-  one["memory_mib"] = static_cast<double>(whole_mib);
-  one["queue"] = peer.queue;
-  one["mailbox_age_ms"] = static_cast<double>(peer.mailbox_age_us) / 1000;
+  for (std::size_t i = 0; i < vital_fields.size(); ++i) {
+    const auto& vital = vital_fields[i];
+    const auto scaled = static_cast<double>(peer.load[i]) / vital.json_divisor;
+    one[vital.json_name] = vital.json_divisor == 1 ? json(peer.load[i])
+                                                   : json(vital.json_is_whole ? std::floor(scaled) : scaled);
+  }
   one["anomaly"] = std::round(peer.anomaly * 10) / 10;
   one["anomaly_of"] = peer.anomaly_of;
   return one;

@@ -8,8 +8,17 @@ namespace bulwark {
 
 namespace {
 
-/// Differences below this do not matter, one for each vital and in its unit.
-constexpr std::array<double, vital_count> resolution{500, 2000, 100, 16 * 1024, 16, 50'000};
+/// Null of the round trip, which nobody tells.
+const vital_field* field_of(vital one) {
+  const auto found = std::ranges::find(vital_fields, one, &vital_field::which);
+  return found == vital_fields.end() ? nullptr : &*found;
+}
+
+constexpr double round_trip_resolution_us = 500;
+
+double resolution_of(vital one) {
+  return field_of(one) ? field_of(one)->resolution : round_trip_resolution_us;
+}
 
 /// Nobody is so steady that less than this counts: 28 % more or less.
 constexpr double deviation_min = 0.25;
@@ -20,13 +29,9 @@ constexpr double newest_share = 1.0 / 3000;
 constexpr double far_out = 2;
 constexpr double score_max = 99;
 
-double flattened(vital one, double value) {
-  return std::log1p(std::max(value, 0.0) / resolution[static_cast<std::size_t>(one)]);
-}
+double flattened(vital one, double value) { return std::log1p(std::max(value, 0.0) / resolution_of(one)); }
 
-double unflattened(vital one, double level) {
-  return std::expm1(level) * resolution[static_cast<std::size_t>(one)];
-}
+double unflattened(vital one, double level) { return std::expm1(level) * resolution_of(one); }
 
 double least(const std::array<double, 3>& of) { return *std::min_element(of.begin(), of.end()); }
 
@@ -93,28 +98,8 @@ vital_scores common_scores(std::vector<vital_scores>& all) {
   return result;
 }
 
-const char* to_string(vital one) noexcept {
-  switch (one) {
-    case vital::lag: return "lag";
-    case vital::cpu: return "cpu";
-    case vital::memory: return "memory";
-    case vital::queue: return "queue";
-    case vital::mailbox_age: return "mailbox age";
-    case vital::round_trip: break;
-  }
-  return "round trip";
-}
+const char* to_string(vital one) noexcept { return field_of(one) ? field_of(one)->name : "round trip"; }
 
-const char* unit_of(vital one) noexcept {
-  switch (one) {
-    case vital::cpu: return "thousandths of a core";
-    case vital::memory: return "KiB";
-    case vital::queue: return "messages";
-    case vital::round_trip:
-    case vital::lag:
-    case vital::mailbox_age: break;
-  }
-  return "us";
-}
+const char* unit_of(vital one) noexcept { return field_of(one) ? field_of(one)->unit : "us"; }
 
 }  // namespace bulwark

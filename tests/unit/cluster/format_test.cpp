@@ -135,7 +135,7 @@ TEST(cluster_status, tells_what_peers_told_of_themselves_as_far_as_it_is_known) 
   EXPECT_EQ(told[0]["lag_ms"], 0.5);
   EXPECT_EQ(told[0]["cpu"], 1.25);
   EXPECT_EQ(told[0]["memory_mib"], 64);
-  EXPECT_EQ(told[0]["queue"], 3);
+  EXPECT_EQ(told[0]["queue"].dump(), "3");
   EXPECT_EQ(told[0]["mailbox_age_ms"], 40.5);
   for (const auto* key : {"status", "lag_ms", "cpu", "memory_mib", "queue", "mailbox_age_ms"})
     EXPECT_TRUE(told[1].at(key).is_null()) << key;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <array>
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 #include <cstdint>
@@ -86,6 +87,8 @@ struct peer_entry {
   std::uint32_t mailbox_age_us = 0;
   double anomaly = 0;      ///< how unusual it behaves, see anomaly_tracker; at most 99
   std::string anomaly_of;  ///< by which vital; empty if the score is 0
+  /// All that it said of itself last, in the order of vital_fields. Later vitals stand here alone.
+  std::array<std::uint64_t, vital_fields.size()> load{};
 };
 
 struct peer_table {
@@ -97,7 +100,8 @@ BULWARK_OBJECT(peer_entry, BULWARK_FIELD(peer), BULWARK_FIELD(state), BULWARK_FI
                BULWARK_FIELD(incarnation), BULWARK_FIELD(uptime_ms), BULWARK_FIELD(rtt_us),
                BULWARK_FIELD(silent_us), BULWARK_FIELD(phi), BULWARK_FIELD(lag_us),
                BULWARK_FIELD(cpu_permille), BULWARK_FIELD(memory_kib), BULWARK_FIELD(queue),
-               BULWARK_FIELD(mailbox_age_us), BULWARK_FIELD(anomaly), BULWARK_FIELD(anomaly_of))
+               BULWARK_FIELD(mailbox_age_us), BULWARK_FIELD(anomaly), BULWARK_FIELD(anomaly_of),
+               BULWARK_FIELD(load))
 BULWARK_OBJECT(peer_table, BULWARK_FIELD(peers))
 
 /// Registers the message types of the monitor; call it before the actor system is made.

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +29,8 @@ struct peer_view {
   std::optional<double> memory_mib{};
   std::optional<std::uint64_t> queue{};
   std::optional<double> mailbox_age_ms{};
+  /// All of its vitals, by their names in JSON. Later ones stand here alone.
+  std::map<std::string, double> load{};
 
   /// Whether anything is wrong with it, as far as the node knows.
   [[nodiscard]] bool is_well() const { return state == "up" || state == "connected"; }
