@@ -6,6 +6,7 @@
 
 #include "bulwark/consensus/core/wire.hpp"
 #include "bulwark/kv/core/keyspace_walk.hpp"
+#include "saved_entry.hpp"
 
 namespace bulwark::kv {
 
@@ -122,17 +123,12 @@ void keyspace::save(std::string& out) const {
   consensus::wire_writer writer{out};
   writer.put(revision_);
   writer.put(static_cast<std::uint64_t>(entries_.size()));
-  for (const auto& [key, one] : entries_) {
-    writer.put_bytes(key);
-    writer.put_bytes(one.value);
-    writer.put(one.revision);
-  }
+  for (const auto& [key, one] : entries_) put_entry(out, key, one);
 }
 
 std::uint64_t keyspace::saved_bytes() const {
-  constexpr std::uint64_t number_bytes = 8, lengths_bytes = 8;
   const auto keys_and_values = bytes_ - overhead_bytes * entries_.size();
-  return 2 * number_bytes + keys_and_values + (lengths_bytes + number_bytes) * entries_.size();
+  return 2 * sizeof(std::uint64_t) + keys_and_values + entry_frame_bytes() * entries_.size();
 }
 
 std::shared_ptr<keyspace_walk> keyspace::begin_walk() {
@@ -147,10 +143,13 @@ void keyspace::begin_restore(std::uint64_t revision) {
 }
 
 bool keyspace::restore_entry(std::string_view key, std::string_view value, std::uint64_t revision) {
+  return restore_entry(key, {std::string{value}, revision});
+}
+
+bool keyspace::restore_entry(std::string_view key, entry saved) {
   if (!entries_.empty() && key <= entries_.rbegin()->first) return false;
-  index_.insert(hash_of(key),
-                entries_.emplace_hint(entries_.end(), key, entry{std::string{value}, revision}));
-  bytes_ += key.size() + value.size() + overhead_bytes;
+  bytes_ += key.size() + saved.value.size() + overhead_bytes;
+  index_.insert(hash_of(key), entries_.emplace_hint(entries_.end(), key, std::move(saved)));
   return true;
 }
 
@@ -161,10 +160,9 @@ bool keyspace::restore(std::string_view saved) {
   if (!in.get(made_revision) || !in.get(count)) return false;
   made.begin_restore(made_revision);
   for (; count > 0; --count) {
-    std::string_view key, value;
-    std::uint64_t revision = 0;
-    if (!in.get_bytes(key) || !in.get_bytes(value) || !in.get(revision)) return false;
-    if (!made.restore_entry(key, value, revision)) return false;
+    std::string_view key;
+    entry one;
+    if (!get_entry(in, key, one) || !made.restore_entry(key, std::move(one))) return false;
   }
   if (!in.complete()) return false;
   *this = std::move(made);
@@ -178,8 +176,7 @@ std::uint64_t keyspace::hash() const {
   for (const auto& [key, e] : entries_) {
     digest one;
     one.add(std::string_view{key});
-    one.add(std::string_view{e.value});
-    one.add(e.revision);
+    with_entry_fields(e, [&](const auto&... fields) { (one.add(fields), ...); });
     sum += one.finish();
   }
   return sum;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bulwark/consensus/core/wire.hpp"
+#include "saved_entry.hpp"
 
 namespace bulwark::kv {
 
@@ -28,13 +29,6 @@ void keyspace_walk::set_aside(std::string_view key, const keyspace::entry* old) 
   aside_.emplace_hint(place, key, old ? std::optional{*old} : std::nullopt);
 }
 
-void keyspace_walk::write(std::string_view key, const keyspace::entry& what) {
-  consensus::wire_writer writer{ready_};
-  writer.put_bytes(key);
-  writer.put_bytes(what.value);
-  writer.put(what.revision);
-}
-
 void keyspace_walk::write_ready(std::size_t enough) {
   const auto& entries = of_.entries_;
   auto now = position_ ? entries.upper_bound(*position_) : entries.begin();
@@ -47,12 +41,12 @@ void keyspace_walk::write_ready(std::size_t enough) {
       auto old = aside_.extract(aside_.begin());
       if (!none_now && old.key() == now->first) ++now;
       if (old.mapped())
-        write(old.key(), *old.mapped());
+        put_entry(ready_, old.key(), *old.mapped());
       else
         passed_over += passed_over_bytes;
       position_ = std::move(old.key());
     } else {
-      write(now->first, now->second);
+      put_entry(ready_, now->first, now->second);
       position_ = now->first;
       ++now;
     }

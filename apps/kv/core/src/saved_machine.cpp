@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "bulwark/consensus/core/wire.hpp"
+#include "saved_entry.hpp"
 
 namespace bulwark::kv {
 
@@ -81,14 +82,14 @@ bool machine_restorer::read(std::string_view& from) {
 
 bool machine_restorer::read_key(std::string_view& from) {
   consensus::wire_reader in{from};
-  std::string_view key, value;
-  std::uint64_t revision = 0;
-  if (!in.get_bytes(key) || !in.get_bytes(value) || !in.get(revision)) {
+  std::string_view key;
+  keyspace::entry entry;
+  if (!get_entry(in, key, entry)) {
     good_ = from.size() < keys_bytes_;
     return false;
   }
   const auto size = from.size() - in.left();
-  good_ = size <= keys_bytes_ && to_.keys_.restore_entry(key, value, revision);
+  good_ = size <= keys_bytes_ && to_.keys_.restore_entry(key, std::move(entry));
   keys_bytes_ -= std::min<std::uint64_t>(size, keys_bytes_);
   --keys_;
   from.remove_prefix(size);

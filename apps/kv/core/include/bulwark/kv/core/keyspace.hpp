@@ -65,6 +65,7 @@ class keyspace {
   /// Becomes empty at this revision, for one restore_entry() after the other. Ends all walks.
   void begin_restore(std::uint64_t revision);
   /// False, and no change, unless the key comes behind all that there are.
+  [[nodiscard]] bool restore_entry(std::string_view key, entry saved);
   [[nodiscard]] bool restore_entry(std::string_view key, std::string_view value, std::uint64_t revision);
 
   [[nodiscard]] std::size_t size() const { return entries_.size(); }

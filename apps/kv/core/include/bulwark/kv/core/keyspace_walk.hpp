@@ -34,7 +34,6 @@ class keyspace_walk {
  private:
   /// Writes the next keys until enough are ready, or none is left.
   void write_ready(std::size_t enough);
-  void write(std::string_view key, const keyspace::entry& what);
 
   const keyspace& of_;
   std::optional<std::string> position_;  ///< the last key that was passed; none at the beginning
