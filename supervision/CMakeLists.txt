@@ -43,15 +43,15 @@ bulwark_library(supervision
     recovery/recovery_store.cpp
     recovery/recovery_store_file.cpp
     services/distributed_child.cpp
+    services/export_table.cpp
+    services/retry_queue.cpp
     services/services.cpp
     services/services_actor.cpp
     services/services_gates.cpp
     services/services_loads.cpp
     services/services_orphans.cpp
     services/services_peers.cpp
-    services/services_refused.cpp
     services/services_routers.cpp
-    services/services_shown.cpp
     services/services_state.cpp
     trees/failure_rules.cpp
     trees/messages.cpp

@@ -250,7 +250,7 @@ class child_keeper final : public system_actor {
   void perform(const running::stop&) {
     if (!tree_) return;
     state_->withdraw(name_, served_, false);
-    state_->fences().fence_off_all(name_);
+    state_->exports().fence_off_all(name_);
     if (const auto ref = state_->find_reference(name_)) unbind(ref);
     ask_to_stop(tree_);
   }

@@ -83,7 +83,7 @@ caf::expected<caf::actor> services::router(const std::string& service, router_op
 
 void services::set_anomalous(std::uint32_t node, bool on) const { state_->set_anomalous(node, on); }
 
-std::uint64_t services::fenced() const { return state_->fences().refused(); }
+std::uint64_t services::fenced() const { return state_->exports().refused(); }
 
 void services::close() const { state_->close(); }
 

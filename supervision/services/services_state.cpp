@@ -31,7 +31,7 @@ services_state::services_state(caf::actor_system& system, services_options optio
     : system_{system},
       options_{std::move(options)},
       envoy_{make_stable_ref(system, {.name = "services", .hold_max = 65536})},
-      fences_{options_.services_max},
+      exports_{system, options_.serve_on, options_.services_max},
       gates_left_{options_.references_max},
       refused_{options_.gate.in_flight_max} {}
 
@@ -366,7 +366,7 @@ void services_state::close() {
   for (const auto& [name, one] : gates) shut(one.gate);
   gates_left_.close();
   refused_.close();
-  fences_.close();
+  exports_.close();
   for (const auto& [name, one] : references) bulwark::close(one.ref, reason);
   for (const auto& [name, router] : routers) caf::anon_send_exit(router, caf::exit_reason::user_shutdown);
   bulwark::close(envoy_, reason);

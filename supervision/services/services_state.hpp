@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "bulwark/supervision/services.hpp"
+#include "export_table.hpp"
+#include "retry_queue.hpp"
 #include "services_gates.hpp"
-#include "services_refused.hpp"
-#include "services_shown.hpp"
 
 namespace bulwark {
 
@@ -105,13 +105,13 @@ class services_state {
   /// What was asked through the gate of this number, and refused by a fence. The reference of a user asks
   /// again; a router knows better whom to ask.
   void fenced(const std::string& name, std::uint64_t gate, unhandled_request one);
-  [[nodiscard]] refused_requests& refused() noexcept { return refused_; }
+  [[nodiscard]] retry_queue& refused() noexcept { return refused_; }
 
   /// Those to services that gave their names up.
   [[nodiscard]] leaving_gates& gates_left() noexcept { return gates_left_; }
 
   /// What other nodes have got to see of what is published.
-  [[nodiscard]] fences_shown& fences() noexcept { return fences_; }
+  [[nodiscard]] export_table& exports() noexcept { return exports_; }
 
   // -- envoys of other nodes, of the sessions that are up
   void meet(std::uint32_t peer, const caf::actor& envoy);
@@ -165,9 +165,9 @@ class services_state {
   caf::actor_system& system_;
   const services_options options_;
   const caf::actor envoy_;
-  fences_shown fences_;
+  export_table exports_;
   leaving_gates gates_left_;
-  refused_requests refused_;
+  retry_queue refused_;
   std::atomic<std::uint64_t> gate_numbers_{0};
   std::atomic<bool> look_pending_{false};
   mutable std::mutex mutex_;

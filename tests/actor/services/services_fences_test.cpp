@@ -108,7 +108,7 @@ TEST_F(services_fences_test, what_was_shown_is_fenced_off_by_the_next_actor) {
   bring_down(2);
   restart_services(2);
   EXPECT_EQ(outcome_of(shown), "value") << "nobody has told it";
-  EXPECT_EQ(names(2).state()->fences().all().size(), 1u);
+  EXPECT_EQ(names(2).state()->exports().all().size(), 1u);
   group.at(2).sees = true;
   group.show();
   world.drain();
@@ -141,7 +141,7 @@ TEST_F(services_fences_test, a_restart_behind_the_same_reference_passes_the_same
   close(ref, {});
   world.drain();
   EXPECT_TRUE(is_over(shown));
-  EXPECT_TRUE(names(2).state()->fences().all().empty());
+  EXPECT_TRUE(names(2).state()->exports().all().empty());
 }
 
 TEST_F(services_fences_test, closed_services_end_all_that_was_shown) {
@@ -154,9 +154,7 @@ TEST_F(services_fences_test, closed_services_end_all_that_was_shown) {
   EXPECT_TRUE(is_over(shown));
   EXPECT_TRUE(is_over(anew));
   EXPECT_EQ(names(2).fenced(), 1u) << "what was counted is not forgotten";
-  const auto late = make_service_fence(world.system(), service);
-  names(2).state()->fences().keep(9, {"a", late, service.id(), {2, 1}});
-  EXPECT_TRUE(is_over(late));
+  EXPECT_FALSE(names(2).state()->exports().show("a", service, {2, 9}, nullptr, {})) << "nobody would end it";
 }
 
 class few_services_fences_test : public services_fences_test {

@@ -15,9 +15,9 @@ namespace bulwark {
 /// Requests that were refused by fences of other nodes, until somebody else serves their names. Those that
 /// are not asked again are answered `service_error::fenced`. They outlive the actor that looks after them.
 /// Thread-safe.
-class refused_requests {
+class retry_queue {
  public:
-  explicit refused_requests(std::size_t requests_max) : waiting_{requests_max} {}
+  explicit retry_queue(std::size_t requests_max) : waiting_{requests_max} {}
 
   /// False if it was answered at once: there is no room, or it comes after close().
   bool keep(const std::string& name, std::uint64_t refused_by, unhandled_request one);

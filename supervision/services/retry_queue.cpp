@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "services_refused.hpp"
+#include "retry_queue.hpp"
 
 #include <caf/all.hpp>
 #include <optional>
@@ -10,7 +10,7 @@
 
 namespace bulwark {
 
-bool refused_requests::keep(const std::string& name, std::uint64_t refused_by, unhandled_request one) {
+bool retry_queue::keep(const std::string& name, std::uint64_t refused_by, unhandled_request one) {
   std::optional<unhandled_request> left;
   {
     const std::lock_guard guard{mutex_};
@@ -21,26 +21,26 @@ bool refused_requests::keep(const std::string& name, std::uint64_t refused_by, u
   return !left;
 }
 
-std::vector<unhandled_request> refused_requests::take_for(const std::string& name, std::uint64_t bound_by) {
+std::vector<unhandled_request> retry_queue::take_for(const std::string& name, std::uint64_t bound_by) {
   const std::lock_guard guard{mutex_};
   return waiting_.take_for(name, bound_by);
 }
 
-void refused_requests::give_up(const std::string& name) {
+void retry_queue::give_up(const std::string& name) {
   std::unique_lock guard{mutex_};
   auto some = waiting_.take_all(name);
   guard.unlock();
   answer(std::move(some));
 }
 
-void refused_requests::look(instant now) {
+void retry_queue::look(instant now) {
   std::unique_lock guard{mutex_};
   auto late = waiting_.take_late(now);
   guard.unlock();
   answer(std::move(late));
 }
 
-void refused_requests::close() {
+void retry_queue::close() {
   std::unique_lock guard{mutex_};
   closed_ = true;
   auto all = waiting_.take_everything();
@@ -49,7 +49,7 @@ void refused_requests::close() {
 }
 
 /// Without the lock, as whoever asked may run.
-void refused_requests::answer(std::vector<unhandled_request> some) {
+void retry_queue::answer(std::vector<unhandled_request> some) {
   for (auto& one : some) refuse(*one.element, service_error::fenced);
 }
 
