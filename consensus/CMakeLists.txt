@@ -85,6 +85,7 @@ bulwark_library(consensus
     node/group_host.cpp
     node/group_member.cpp
     node/member_children.cpp
+    node/node_assembly.cpp
     node/node_branches.cpp
     node/own_status.cpp
     node/own_watch.cpp

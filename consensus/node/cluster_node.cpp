@@ -4,10 +4,8 @@
 #include <atomic>
 #include <caf/all.hpp>
 #include <chrono>
-#include <stdexcept>
 #include <utility>
 
-#include "bulwark/actors/tls.hpp"
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/consensus/messages.hpp"
@@ -15,6 +13,7 @@
 #include "bulwark/consensus/own_status.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "member_children.hpp"
+#include "node_settings.hpp"
 
 namespace bulwark::consensus {
 
@@ -39,17 +38,7 @@ std::uint64_t incarnation_now() {
 }  // namespace
 
 std::string cluster_node_options::validate() const {
-  if (self == 0) return "self is 0; expected the number of this node, 1 or more";
-  if (peers.contains(self))
-    return "peers names node " + std::to_string(self) + ", which is this one; expected the others only";
-  for (const auto voter : voters)
-    if (voter != self && !peers.contains(voter))
-      return "voters names " + std::to_string(voter) + ", which is neither self nor among the peers";
-  if (!insecure && !tls.any() && !is_loopback(listen.host))
-    return "listen is " + listen.host +
-           ", which other machines can reach; expected an address of this machine only (127.0.0.1), or tls, "
-           "or "
-           "insecure = true to do without protection";
+  if (auto problem = problem_of_node(*this); !problem.empty()) return problem;
   if (auto problem = load.validate(); !problem.empty()) return "load: " + problem;
   if (replace_after < duration::zero()) return "replace_after is negative; expected 0 (never) or more";
   return detector_of(*this).validate();
@@ -67,13 +56,10 @@ struct cluster_node::impl {
     made.self = {options.cluster, options.self, incarnation_now()};
     made.started = std::chrono::steady_clock::now();
     made.peers = options.peers;
-    if (options.tls.any()) made.tls = make_tls_endpoint(options.tls, options.cluster, options.self);
+    made.tls = tls_of_node(options);
     made.roles = options.roles;
     made.phase = [state = phase] { return state->load(); };
-    made.core = core_of_member(options.self, options.voters, options.peers, data);
-    made.core.interval = options.interval;
-    made.core.timeout = options.timeout;
-    made.core.snapshot_bytes = options.snapshot_bytes;
+    made.core = core_of_node(options, data);
     made.log = data.log_path();
     made.machine = options.machine;
     made.states = options.states;
@@ -99,7 +85,7 @@ struct cluster_node::impl {
 };
 
 cluster_node::cluster_node(caf::actor_system& system, cluster_node_options options) {
-  if (const auto problem = options.validate(); !problem.empty()) throw std::invalid_argument{problem};
+  require_no(options.validate());
   impl_ = std::make_shared<impl>(system, std::move(options));
   auto& it = *impl_;
   it.port = it.parts.listen(it.options.listen.host, it.options.listen.port);
@@ -110,10 +96,8 @@ cluster_node::cluster_node(caf::actor_system& system, cluster_node_options optio
     users.sink = it.options.sink;
     it.users = spawn_supervisor(system, std::move(users));
   }
-  supervisor_options root{.name = "node", .flags = flags_of(restart_strategy::one_for_one)};
-  root.sink = told_to(it.parts.status(), it.options.sink);
-  root.children = it.parts.children();
-  it.root = spawn_supervisor(system, std::move(root));
+  it.root = spawn_supervisor(system, member_tree("node", restart_strategy::one_for_one, it.parts.children(),
+                                                 told_to(it.parts.status(), it.options.sink)));
 }
 
 cluster_node::~cluster_node() {

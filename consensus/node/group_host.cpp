@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "bulwark/actors/stable_ref.hpp"
-#include "bulwark/actors/tls.hpp"
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/file_log_store.hpp"
 #include "bulwark/consensus/group_exchange.hpp"
@@ -16,6 +15,8 @@
 #include "bulwark/supervision/messages.hpp"
 #include "log/disk_book.hpp"
 #include "member_children.hpp"
+#include "node_assembly.hpp"
+#include "node_settings.hpp"
 
 namespace bulwark::consensus {
 
@@ -71,24 +72,17 @@ namespace {
 
 /// A supervisor that starts with the groups of the table, whenever it starts.
 child groups_child(const caf::actor& ref, std::shared_ptr<const group_table> table) {
-  auto made = supervisor_child({.name = "groups", .flags = flags_of(restart_strategy::one_for_one)});
+  auto made = supervisor_child(member_tree("groups", restart_strategy::one_for_one));
   made.ref = ref;
   made.gone = [table](bool for_good) {
     for (const auto& one : table->children()) one.gone(for_good);
   };
   made.start = [table = std::move(table)](caf::actor_system& system, const caf::actor& supervisor) {
-    supervisor_options below{.name = "groups", .flags = flags_of(restart_strategy::one_for_one)};
-    below.children = table->children();
+    auto below = member_tree("groups", restart_strategy::one_for_one, table->children());
     below.parent = supervisor;
     return spawn_supervisor(system, std::move(below));
   };
   return made;
-}
-
-group_host_options checked(group_host_options options) {
-  check_membership(options.self, options.listen, options.peers, options.voters,
-                   options.insecure || options.tls.any());
-  return options;
 }
 
 }  // namespace
@@ -104,30 +98,18 @@ struct group_host::impl {
       : system{sys},
         options{std::move(given)},
         data{options.directory, {options.cluster, node_id{options.self}}},
-        tls{options.tls.any() ? make_tls_endpoint(options.tls, options.cluster, options.self) : nullptr},
-        connector{make_stable_ref(sys, {.name = "connector"})},
-        exchange{make_stable_ref(sys, {.name = "exchange", .hold_max = 65536})},
-        log{make_stable_ref(sys, {.name = "log", .hold_max = 65536})},
-        groups{make_stable_ref(sys, {.name = "groups", .hold_max = 65536})} {
-    links = link_refs(sys, options.peers);
-  }
-
-  [[nodiscard]] child own_links() const {
-    connector_options dialling{.self = {options.cluster, options.self, random_incarnation()},
-                               .addresses = options.peers,
-                               .links = links};
-    dialling.tls = tls;
-    return links_branch(connector, std::move(dialling), {exchange, {}, {}});
+        node{
+            sys, {options.cluster, options.self, random_incarnation()}, options.peers, tls_of_node(options)} {
   }
 
   [[nodiscard]] child exchange_child() const {
     group_exchange_options settings;
-    for (const auto& [peer, ref] : links) settings.links.emplace(node_id{peer}, ref);
+    for (const auto& [peer, ref] : node.links()) settings.links.emplace(node_id{peer}, ref);
     settings.routes = routes;
     settings.pulses = options.quiet_after > duration{0};
     settings.interval = options.interval;
     settings.timeout = options.timeout;
-    return worker("exchange", exchange, [settings](caf::actor_system& where, const caf::actor&) {
+    return member_child("exchange", exchange, [settings](caf::actor_system& where, const caf::actor&) {
       return spawn_group_exchange(where, settings);
     });
   }
@@ -139,18 +121,14 @@ struct group_host::impl {
                   .directory = data.log_path(), .cluster = options.cluster, .node = node_id{options.self}}] {
         return std::make_unique<file_log_store>(files);
       };
-    return supervisor_child({.name = "consensus",
-                             .flags = flags_of(restart_strategy::rest_for_one),
-                             .children = {log_child(log, std::move(open)), groups_child(groups, table)}});
+    return supervisor_child(
+        member_tree("consensus", restart_strategy::rest_for_one,
+                    {log_child(node.log(), std::move(open)), groups_child(groups, table)}));
   }
 
   [[nodiscard]] replica_options core_of(group_id id) const {
-    auto core = core_of_member(options.self, options.voters, options.peers, data);
+    auto core = core_of_node(options, data);
     core.group = id;
-    core.interval = options.interval;
-    core.timeout = options.timeout;
-    core.lease = options.lease;
-    core.snapshot_bytes = options.snapshot_bytes;
     core.quiet_after = options.quiet_after;
     return core;
   }
@@ -160,19 +138,14 @@ struct group_host::impl {
                                    group_member::front_factory make_front) const {
     replica_actor_options settings;
     settings.core = core_of(id);
-    settings.log = log;
+    settings.log = node.log();
     settings.disk = disk;
     settings.exchange = exchange;
     settings.machine = std::move(machine);
     settings.on_ready = [exchange = exchange, id] { caf::anon_send(exchange, replica_joined{id}); };
-    auto front_child =
-        worker("front", front,
-               [replica, make_front = std::move(make_front)](caf::actor_system& where, const caf::actor&) {
-                 return make_front(where, replica);
-               });
-    auto made = supervisor_child({.name = name,
-                                  .flags = flags_of(restart_strategy::rest_for_one),
-                                  .children = {replica_child(replica, std::move(settings)), front_child}});
+    auto made = supervisor_child(member_tree(name, restart_strategy::rest_for_one,
+                                             {replica_child(replica, std::move(settings)),
+                                              front_child("front", front, replica, std::move(make_front))}));
     made.spec.delays = member_delays();
     made.reports_ready = false;  // no group waits for another that recovers
     return made;
@@ -181,14 +154,11 @@ struct group_host::impl {
   caf::actor_system& system;
   const group_host_options options;
   const data_directory data;
-  const std::shared_ptr<tls_endpoint> tls;
-  const caf::actor connector;
-  const caf::actor exchange;
-  const caf::actor log;
-  const caf::actor groups;
+  const node_assembly node;
+  const caf::actor exchange = node.make_ref("exchange");
+  const caf::actor groups = node.make_ref("groups");
   /// A log that is kept elsewhere is beyond what the directory knows.
   const std::shared_ptr<disk_book> disk = options.open_log ? nullptr : disk_book::open(data.log_path());
-  std::map<std::uint32_t, caf::actor> links;
   const std::shared_ptr<group_routes> routes = std::make_shared<group_routes>();
   const std::shared_ptr<group_table> table = std::make_shared<group_table>();
   std::uint16_t port = 0;
@@ -222,15 +192,16 @@ struct hosted_group::impl {
   }
 };
 
-group_host::group_host(caf::actor_system& system, group_host_options options)
-    : impl_{std::make_shared<impl>(system, checked(std::move(options)))} {
+group_host::group_host(caf::actor_system& system, group_host_options options) {
+  require_no(problem_of_node(options));
+  impl_ = std::make_shared<impl>(system, std::move(options));
   auto& it = *impl_;
-  if (const auto problem = it.core_of({}).validate(); !problem.empty()) throw std::invalid_argument{problem};
-  it.port = open_door(system, it.connector, it.options.listen.host, it.options.listen.port, it.tls);
-  supervisor_options root{.name = "host", .flags = flags_of(restart_strategy::one_for_one)};
-  root.sink = it.options.sink;
-  root.children = {it.own_links(), it.exchange_child(), it.consensus_branch()};
-  it.root = spawn_supervisor(system, std::move(root));
+  require_no(it.core_of({}).validate());
+  it.port = it.node.listen(it.options.listen);
+  const std::vector parts{it.node.links_child({it.exchange, {}, {}}), it.exchange_child(),
+                          it.consensus_branch()};
+  it.root =
+      spawn_supervisor(system, member_tree("host", restart_strategy::one_for_one, parts, it.options.sink));
 }
 
 group_host::~group_host() {

@@ -5,15 +5,11 @@
 #include <caf/all.hpp>
 #include <chrono>
 #include <cstdint>
-#include <future>
-#include <random>
-#include <stdexcept>
 #include <thread>
 #include <utility>
 
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stable_ref.hpp"
-#include "bulwark/actors/tls.hpp"
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/file_log_store.hpp"
 #include "bulwark/consensus/log_store_actor.hpp"
@@ -21,6 +17,8 @@
 #include "bulwark/supervision/messages.hpp"
 #include "log/disk_book.hpp"
 #include "member_children.hpp"
+#include "node_assembly.hpp"
+#include "node_settings.hpp"
 
 namespace bulwark::consensus {
 
@@ -89,20 +87,19 @@ child links_branch(const caf::actor& connector, connector_options dialling,
   link_options link{
       .self = dialling.self, .peer = 0, .connector = connector, .subscribers = std::move(subscribers)};
   link.envoy = envoy;
-  supervisor_options branch{.name = "links", .flags = flags_of(restart_strategy::one_for_one)};
+  auto branch = member_tree("links", restart_strategy::one_for_one);
+  branch.children.push_back(
+      member_child("connector", connector, [dialling](caf::actor_system& system, const caf::actor&) {
+        return spawn_connector(system, dialling);
+      }));
   for (const auto& [peer, ref] : dialling.links) {
     link.peer = peer;
     const auto hearing = heard.find(peer);
     link.heard = hearing == heard.end() ? nullptr : hearing->second;
-    branch.children.push_back(
-        worker("link-n" + std::to_string(peer), ref,
-               [link](caf::actor_system& system, const caf::actor&) { return spawn_link(system, link); }));
+    branch.children.push_back(member_child(
+        "link-n" + std::to_string(peer), ref,
+        [link](caf::actor_system& system, const caf::actor&) { return spawn_link(system, link); }));
   }
-  branch.children.insert(branch.children.begin(), worker("connector", connector,
-                                                         [dialling = std::move(dialling)](
-                                                             caf::actor_system& system, const caf::actor&) {
-                                                           return spawn_connector(system, dialling);
-                                                         }));
   return supervisor_child(std::move(branch));
 }
 
@@ -128,77 +125,38 @@ void hand_leadership_over(caf::actor_system& system, const caf::actor& replica, 
 }
 
 struct group_member::impl {
-  impl(caf::actor_system& sys, group_member_options given)
+  impl(caf::actor_system& sys, const group_member_options& options)
       : system{sys},
-        options{std::move(given)},
         data{options.directory, {options.cluster, node_id{options.self}}},
-        tls{options.tls.any() ? make_tls_endpoint(options.tls, options.cluster, options.self) : nullptr},
-        connector{make_stable_ref(sys, {.name = "connector"})},
-        log{make_stable_ref(sys, {.name = "log", .hold_max = 65536})},
-        replica{make_stable_ref(sys, {.name = "replica", .hold_max = 65536})},
-        front{make_stable_ref(sys, {.name = "front", .hold_max = 65536})} {
-    links = link_refs(sys, options.peers);
-  }
-
-  child own_links() const {
-    connector_options dialling{
-        .self = {options.cluster, options.self, incarnation}, .addresses = options.peers, .links = links};
-    dialling.tls = tls;
-    return links_branch(connector, std::move(dialling), {replica, {}, {}});
-  }
-
-  child consensus_branch(machine_factory machine, front_factory make_front) const {
-    replica_actor_options settings;
-    settings.core = replica_settings();
-    for (const auto& [peer, ref] : links) settings.links.emplace(node_id{peer}, ref);
-    settings.machine = std::move(machine);
-    auto children = replica_children(log, replica, data.log_path(), options.cluster, std::move(settings));
-    children.push_back(
-        worker("front", front, [asked = replica, make_front](caf::actor_system& where, const caf::actor&) {
-          return make_front(where, asked);
-        }));
-    return supervisor_child({.name = "consensus",
-                             .flags = flags_of(restart_strategy::rest_for_one),
-                             .children = std::move(children)});
-  }
-
-  replica_options replica_settings() const {
-    auto core = core_of_member(options.self, options.voters, options.peers, data);
-    core.interval = options.interval;
-    core.timeout = options.timeout;
-    core.lease = options.lease;
-    core.snapshot_bytes = options.snapshot_bytes;
-    return core;
+        node{
+            sys, {options.cluster, options.self, random_incarnation()}, options.peers, tls_of_node(options)} {
   }
 
   caf::actor_system& system;
-  const group_member_options options;
   const data_directory data;
-  const std::shared_ptr<tls_endpoint> tls;
-  const std::uint64_t incarnation = random_incarnation();
-  const caf::actor connector;
-  const caf::actor log;
-  const caf::actor replica;
-  const caf::actor front;
-  std::map<std::uint32_t, caf::actor> links;
+  const node_assembly node;
+  const caf::actor replica = node.make_ref("replica");
+  const caf::actor front = node.make_ref("front");
   std::uint16_t port = 0;
   caf::actor root;
 };
 
 group_member::group_member(caf::actor_system& system, group_member_options options, machine_factory machine,
                            front_factory front) {
-  check_membership(options.self, options.listen, options.peers, options.voters,
-                   options.insecure || options.tls.any());
-  impl_ = std::make_unique<impl>(system, std::move(options));
+  require_no(problem_of_node(options));
+  impl_ = std::make_unique<impl>(system, options);
   auto& it = *impl_;
-  if (const auto problem = it.replica_settings().validate(); !problem.empty())
-    throw std::invalid_argument{problem};
-  it.port = open_door(system, it.connector, it.options.listen.host, it.options.listen.port, it.tls);
-  supervisor_options root{.name = "member", .flags = flags_of(restart_strategy::one_for_one)};
-  root.sink = it.options.sink;
-  root.children.push_back(it.own_links());
-  root.children.push_back(it.consensus_branch(std::move(machine), std::move(front)));
-  it.root = spawn_supervisor(system, std::move(root));
+  replica_actor_options settings;
+  settings.core = core_of_node(options, it.data);
+  settings.machine = std::move(machine);
+  require_no(settings.core.validate());
+  it.port = it.node.listen(options.listen);
+  const std::vector parts{
+      it.node.links_child({it.replica, {}, {}}),
+      it.node.consensus_child(it.replica, it.data.log_path(), std::move(settings),
+                              {front_child("front", it.front, it.replica, std::move(front))})};
+  it.root = spawn_supervisor(
+      system, member_tree("member", restart_strategy::one_for_one, parts, std::move(options.sink)));
 }
 
 group_member::~group_member() { stop_and_wait(impl_->system, impl_->root); }

@@ -13,7 +13,6 @@
 #include <thread>
 #include <utility>
 
-#include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/group_member.hpp"
@@ -26,6 +25,8 @@
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "bulwark/supervision/process_meter.hpp"
 #include "member_children.hpp"
+#include "node_assembly.hpp"
+#include "node_settings.hpp"
 
 namespace bulwark::consensus {
 
@@ -72,21 +73,9 @@ std::unique_ptr<state_machine> compose(const node_branches_options& node,
 
 struct node_branches::impl {
   impl(caf::actor_system& sys, node_branches_options given)
-      : system{sys},
-        options{std::move(given)},
-        connector{make_ref("connector")},
-        log{make_ref("log")},
-        replica{make_ref("replica")},
-        heartbeats{make_ref("heartbeats")},
-        membership{make_ref("membership")},
-        speaker{make_ref("speaker")},
-        links{link_refs(system, options.peers)} {
-    for (const auto& [peer, link] : links) heard.emplace(peer, std::make_shared<last_heard>());
-    for (const auto& state : options.states) states.emplace(state.name, make_ref(state.name));
-  }
-
-  caf::actor make_ref(std::string name) {
-    return make_stable_ref(system, {.name = std::move(name), .hold_max = 65536});
+      : system{sys}, options{std::move(given)}, base{sys, options.self, options.peers, options.tls} {
+    for (const auto& [peer, link] : base.links()) heard.emplace(peer, std::make_shared<last_heard>());
+    for (const auto& state : options.states) states.emplace(state.name, base.make_ref(state.name));
   }
 
   /// The board outlives this, in the hands of actors that end late.
@@ -111,17 +100,14 @@ struct node_branches::impl {
   }
 
   child links_part() const {
-    connector_options dialling{.self = options.self, .addresses = options.peers, .links = links};
-    dialling.tls = options.tls;
-    return links_branch(connector, std::move(dialling), {replica, heartbeats, membership}, names->envoy(),
-                        heard);
+    return base.links_child({replica, heartbeats, membership}, names->envoy(), heard);
   }
 
   child heartbeats_part() const {
     heartbeat_options settings{.self = options.self.node,
                                .incarnation = options.self.incarnation,
                                .detector = options.detector,
-                               .links = links};
+                               .links = base.links()};
     settings.started = options.started;
     settings.heard = heard;
     settings.prompt = options.prompt && !options.on_verdict && !options.on_anomaly;
@@ -147,19 +133,19 @@ struct node_branches::impl {
       where.set_anomalous(peer, change.anomalous);
       if (told) told(peer, change);
     };
-    return worker("heartbeats", heartbeats,
-                  [settings, shown = board, where = *names](caf::actor_system& sys, const caf::actor&) {
-                    // A monitor that starts has no opinion yet, and does not take back those of the one
-                    // before.
-                    for (const auto& [peer, link] : settings.links) where.set_anomalous(peer, false);
-                    shown->begin_hearing(std::chrono::steady_clock::now());
-                    return spawn_heartbeat_monitor(sys, settings);
-                  });
+    return member_child("heartbeats", heartbeats,
+                        [settings, shown = board, where = *names](caf::actor_system& sys, const caf::actor&) {
+                          // A monitor that starts has no opinion yet, and does not take back those of the one
+                          // before.
+                          for (const auto& [peer, link] : settings.links) where.set_anomalous(peer, false);
+                          shown->begin_hearing(std::chrono::steady_clock::now());
+                          return spawn_heartbeat_monitor(sys, settings);
+                        });
   }
 
   /// What it measures for its heartbeats, of which the group hears now and then.
   std::function<vitals()> load_that_is_told() const {
-    return [measure = measured_load({replica, log}), report = load_report{options.load}, shown = board,
+    return [measure = measured_load({replica, base.log()}), report = load_report{options.load}, shown = board,
             where = *names, node = options.self.node, cores = std::thread::hardware_concurrency()]() mutable {
       const auto measured = measure();
       const auto group = shown->latest();
@@ -175,20 +161,15 @@ struct node_branches::impl {
     replica_actor_options settings;
     settings.core = options.core;
     settings.prompt = options.prompt && options.states.empty();
-    for (const auto& [peer, ref] : links) settings.links.emplace(node_id{peer}, ref);
     settings.machine = [node = options, shown = board] { return compose(node, shown); };
-    auto children = replica_children(log, replica, options.log, options.self.cluster, std::move(settings));
+    std::vector<child> fronts;
     for (const auto& state : options.states)
-      children.push_back(worker("state-" + state.name, states.at(state.name),
-                                [make = state.front, asked = replica](
-                                    caf::actor_system& sys, const caf::actor&) { return make(sys, asked); }));
-    return supervisor_child({.name = "consensus",
-                             .flags = flags_of(restart_strategy::rest_for_one),
-                             .children = std::move(children)});
+      fronts.push_back(front_child("state-" + state.name, states.at(state.name), replica, state.front));
+    return base.consensus_child(replica, options.log, std::move(settings), fronts);
   }
 
   child speaker_part() const {
-    return worker("speaker", speaker, [asked = replica](caf::actor_system& sys, const caf::actor&) {
+    return member_child("speaker", speaker, [asked = replica](caf::actor_system& sys, const caf::actor&) {
       return spawn_group_speaker(sys, asked);
     });
   }
@@ -201,10 +182,10 @@ struct node_branches::impl {
     settings.phase = options.phase;
     settings.board = board;
     settings.replica = replica;
-    settings.links = links;
+    settings.links = base.links();
     settings.interval = options.detector.interval;
     settings.timeout = options.detector.timeout;
-    return worker("membership", membership, [settings](caf::actor_system& sys, const caf::actor&) {
+    return member_child("membership", membership, [settings](caf::actor_system& sys, const caf::actor&) {
       return spawn_membership(sys, settings);
     });
   }
@@ -214,7 +195,7 @@ struct node_branches::impl {
                                         .board = board,
                                         .look_every = std::max<duration>(options.detector.interval, 500ms),
                                         .patience = options.replace_after};
-    return worker("voters", {}, [settings](caf::actor_system& sys, const caf::actor&) {
+    return member_child("voters", {}, [settings](caf::actor_system& sys, const caf::actor&) {
       return spawn_voter_keeper(sys, settings);
     });
   }
@@ -249,13 +230,11 @@ struct node_branches::impl {
 
   caf::actor_system& system;
   const node_branches_options options;
-  const caf::actor connector;
-  const caf::actor log;
-  const caf::actor replica;
-  const caf::actor heartbeats;
-  const caf::actor membership;
-  const caf::actor speaker;
-  const std::map<std::uint32_t, caf::actor> links;
+  const node_assembly base;
+  const caf::actor replica = base.make_ref("replica");
+  const caf::actor heartbeats = base.make_ref("heartbeats");
+  const caf::actor membership = base.make_ref("membership");
+  const caf::actor speaker = base.make_ref("speaker");
   hearings heard;
   std::map<std::string, caf::actor> states;
   std::shared_ptr<member_board> board;
@@ -266,17 +245,16 @@ struct node_branches::impl {
 
 node_branches::node_branches(caf::actor_system& system, node_branches_options options) {
   require_names(options.states);
-  if (const auto problem = options.core.validate(); !problem.empty()) throw std::invalid_argument{problem};
+  require_no(options.core.validate());
   impl_ = std::make_shared<impl>(system, std::move(options));
   impl_->make_services(impl_);
 }
 
-/// CAF keeps an actor that peers may ask for until it ends. Its supervisor sees to that, unless there never
-/// was one, as whoever made this gave up before.
-node_branches::~node_branches() { close(impl_->connector, caf::exit_reason::normal); }
+/// Here, as an actor may be the last to let go of the rest.
+node_branches::~node_branches() { impl_->base.close_door(); }
 
 std::uint16_t node_branches::listen(const std::string& host, std::uint16_t port) {
-  const auto chosen = open_door(impl_->system, impl_->connector, host, port, impl_->options.tls);
+  const auto chosen = impl_->base.listen({host, port});
   impl_->address = to_string(peer_address{host, chosen});
   return chosen;
 }

@@ -21,6 +21,8 @@
 namespace bulwark::node {
 
 using namespace std::chrono_literals;
+using consensus::member_child;
+using consensus::member_tree;
 
 namespace {
 
@@ -29,19 +31,6 @@ constexpr std::size_t snapshot_bytes = 128u << 20;
 
 /// For the application to stop before the node leaves its group.
 constexpr auto app_stop_patience = 2s;
-
-/// A supervisor gives up only when something keeps failing for so long that a new process is the better cure.
-supervisor_flags flags(restart_strategy strategy) {
-  return {.strategy = strategy, .intensity = 30, .period = 60s};
-}
-
-child worker(std::string id, std::function<caf::actor(caf::actor_system&, const caf::actor&)> start) {
-  child made;
-  made.spec.id = std::move(id);
-  made.spec.delays = consensus::member_delays();
-  made.start = std::move(start);
-  return made;
-}
 
 consensus::member_phase phase_of(const node_facts& facts) {
   switch (facts.phase.load()) {
@@ -115,7 +104,7 @@ struct node_tree::impl {
   }
 
   child control_branch(const std::weak_ptr<impl>& weak) {
-    return worker("control", [this, weak](caf::actor_system& sys, const caf::actor&) {
+    return member_child("control", {}, [this, weak](caf::actor_system& sys, const caf::actor&) {
       control_options settings;
       settings.directory = parts.data->path();
       settings.facts = parts.facts;
@@ -142,13 +131,11 @@ struct node_tree::impl {
   child clients_branch() {
     std::vector<child> workers;
     for (std::size_t i = 1; i <= parts.options->sessions; ++i)
-      workers.push_back(worker("session" + std::to_string(i), clients.session_child(i)));
-    auto sessions = supervisor_child(
-        {.name = "sessions", .flags = flags(restart_strategy::one_for_one), .children = std::move(workers)});
-    auto front = worker("front", clients.front_child());
-    return supervisor_child({.name = "clients",
-                             .flags = flags(restart_strategy::rest_for_one),
-                             .children = {std::move(sessions), std::move(front)}});
+      workers.push_back(member_child("session" + std::to_string(i), {}, clients.session_child(i)));
+    const auto sessions =
+        supervisor_child(member_tree("sessions", restart_strategy::one_for_one, std::move(workers)));
+    const auto front = member_child("front", {}, clients.front_child());
+    return supervisor_child(member_tree("clients", restart_strategy::rest_for_one, {sessions, front}));
   }
 
   std::string resp() const { return to_string(endpoint{parts.options->resp.host, clients.port()}); }
@@ -168,10 +155,8 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
   const auto& listen = node.parts.options->listen;
   const auto port = node.branches.listen(listen.host, listen.port);
   node.parts.facts->listen = to_string(endpoint{listen.host, port});
-  supervisor_options root{.name = "root",
-                          .flags = flags(restart_strategy::one_for_one),
-                          .children = node.branches.children(),
-                          .sink = consensus::told_to(node.branches.status(), node.parts.sink)};
+  auto root = member_tree("root", restart_strategy::one_for_one, node.branches.children(),
+                          consensus::told_to(node.branches.status(), node.parts.sink));
   root.children.push_back(node.control_branch(impl_));
   root.children.push_back(node.clients_branch());
   if (const auto& app = *node.parts.app; app.children)

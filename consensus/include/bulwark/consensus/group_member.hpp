@@ -48,6 +48,15 @@ namespace bulwark::consensus {
 /// How the children above are restarted: at once the first time, then ever more slowly.
 [[nodiscard]] backoff_options member_delays();
 
+/// A child that is restarted so. `ref` may be null.
+[[nodiscard]] child member_child(std::string id, caf::actor ref,
+                                 std::function<caf::actor(caf::actor_system&, const caf::actor&)> start);
+
+/// A supervisor of such children. It gives up only when something keeps failing for so long that a new
+/// process is the better cure.
+[[nodiscard]] supervisor_options member_tree(std::string name, restart_strategy strategy,
+                                             std::vector<child> children = {}, event_sink sink = {});
+
 /// Before a planned end: if the replica leads, lets the follower that knows most of the log lead instead, so
 /// that nobody has to be elected, and waits for that. A transfer that fails is begun again, until `limit` is
 /// over at the latest; the replica itself ends each after T_interval + T_timeout. Returns at once if there is

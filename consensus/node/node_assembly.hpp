@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <array>
+#include <caf/actor.hpp>
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "bulwark/actors/link.hpp"
+#include "bulwark/consensus/replica_actor.hpp"
+#include "bulwark/supervision/supervisor.hpp"
+
+namespace bulwark::consensus {
+
+/// What every kind of node is built on, whether it has one group, many, or a cluster's services: the door for
+/// its peers, the links to them, and a log with what depends on it. Holds the references that outlive these.
+///
+/// Threads: all functions may be called from any thread
+class node_assembly {
+ public:
+  /// `tls`: null if peers talk without.
+  node_assembly(caf::actor_system& system, node_identity self, std::map<std::uint32_t, peer_address> peers,
+                std::shared_ptr<tls_endpoint> tls);
+  ~node_assembly() { close_door(); }
+  node_assembly(const node_assembly&) = delete;
+  node_assembly& operator=(const node_assembly&) = delete;
+
+  /// A stable reference for a part of the node.
+  [[nodiscard]] caf::actor make_ref(std::string name) const;
+
+  /// Lets peers reach the node, and returns the port; see open_door(). To be called once.
+  [[nodiscard]] std::uint16_t listen(const peer_address& at) const;
+  /// CAF keeps an actor that peers may ask for until it ends. Its supervisor sees to that, unless there never
+  /// was one, as whoever made this gave up before.
+  void close_door() const;
+
+  /// The branch "links"; see links_branch().
+  [[nodiscard]] child links_child(std::array<caf::actor, link_channels> subscribers,
+                                  const caf::actor& envoy = {}, const hearings& heard = {}) const;
+  /// The branch "consensus" of a node with one group: log, replica, and `fronts`, which restart with it.
+  [[nodiscard]] child consensus_child(const caf::actor& replica, const std::filesystem::path& log_directory,
+                                      replica_actor_options settings, const std::vector<child>& fronts) const;
+
+  /// Stable references.
+  [[nodiscard]] const caf::actor& log() const { return log_; }
+  [[nodiscard]] const std::map<std::uint32_t, caf::actor>& links() const { return dialling_.links; }
+
+ private:
+  caf::actor_system& system_;
+  connector_options dialling_;
+  const caf::actor connector_ = make_ref("connector");
+  const caf::actor log_ = make_ref("log");
+};
+
+}  // namespace bulwark::consensus
