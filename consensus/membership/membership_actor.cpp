@@ -189,16 +189,13 @@ class membership_actor final : public system_actor {
 
   // -- evidence
 
-  /// While all is well, every other tick would be all that the process wakes for.
-  [[nodiscard]] duration tick_interval() const {
-    const auto* me = self();
-    const bool is_calm = me && me->state == member_state::up && !leaving_ && observer_->doubtful() == 0;
-    return (is_calm ? 2 : 1) * suspicion_options{}.tick;
+  void tick() {
+    leaving_ ? tick_leaving() : tick_member();
+    const auto interval = leaving_ ? suspicion_options{}.tick : observer_->tick_interval();
+    scheduled_send(this, next_tick(system(), interval), membership_tick{});
   }
 
-  void tick() {
-    scheduled_send(this, next_tick(system(), tick_interval()), membership_tick{});
-    if (leaving_) return tick_leaving();
+  void tick_member() {
     say_what_is_due();
     // Whoever it never heard, or has begun to watch while silent, gets as long as the detector gives at most.
     const auto grace = options_.interval + 4 * options_.timeout;
@@ -206,7 +203,7 @@ class membership_actor final : public system_actor {
       if (now() - std::max(since, options_.board->hearing_since()) >= grace &&
           options_.board->verdict(subject) != peer_state::up)
         observe(observing::silent{subject});
-    observe(observing::tick{});
+    observe(observing::tick{.may_rest = self() && self()->state == member_state::up});
   }
 
   void take(const peer_change& change) {

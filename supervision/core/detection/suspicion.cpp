@@ -147,7 +147,8 @@ std::vector<std::uint32_t> suspicion::choose_helpers(std::uint32_t subject) {
 
 // -- time -----------------------------------------------------------------------------------------
 
-void suspicion::on(const observing::tick&, turn& at) {
+void suspicion::on(const observing::tick& what, turn& at) {
+  rests_ = what.may_rest && doubtful() == 0;
   discount_stall(at.now);
   for (auto& [node, one] : subjects_) advance(one, at);
   std::erase_if(pending_, [&](const pending& one) {
@@ -166,7 +167,7 @@ void suspicion::on(const observing::tick&, turn& at) {
 
 void suspicion::discount_stall(instant now) {
   const auto late = next_tick_ ? now - *next_tick_ : duration::zero();
-  next_tick_ = now + options_.tick;
+  next_tick_ = now + tick_interval();
   if (late < options_.stall) return;
   health_.worsened();
   improves_at_ = now + options_.recovery;

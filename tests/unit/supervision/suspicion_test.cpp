@@ -232,6 +232,19 @@ TEST(suspicion, an_observer_that_stood_still_counts_none_of_that_time) {
   EXPECT_EQ(run.asks_in(run.pass(50ms)), 3u);
 }
 
+TEST(suspicion, rests_while_nobody_is_in_doubt_and_takes_that_for_no_stall) {
+  observer_run run;
+  const observing::tick calm{.may_rest = true};
+  run.step(calm);
+  ASSERT_EQ(run.core.tick_interval(), 100ms);
+  run.now += 100ms + 199ms;
+  run.step(calm);
+  EXPECT_EQ(run.core.health().score(), 0u);
+  run.silent();
+  run.step(calm);
+  EXPECT_EQ(run.core.tick_interval(), 50ms);
+}
+
 TEST(suspicion, ill_health_makes_it_patient) {
   observer_run run;
   for (int i = 0; i < 3; ++i) {

@@ -79,8 +79,10 @@ struct answered {
 /// the next tick rather than after repeat_after.
 struct untaken {};
 
-/// Time passed. Comes every options.tick, behind all messages that are at hand.
-struct tick {};
+/// Time passed. Comes every suspicion::tick_interval(), behind all messages that are at hand.
+struct tick {
+  bool may_rest = false;  ///< whoever sends it has no other need of the next one
+};
 
 using event = std::variant<viewed, silent, heard, asked, answered, untaken, tick>;
 
@@ -145,6 +147,9 @@ class suspicion {
 
   [[nodiscard]] const local_health& health() const noexcept { return health_; }
 
+  /// Until the next tick. While all is well, every other one would be all that the process wakes for.
+  [[nodiscard]] duration tick_interval() const noexcept { return (rests_ ? 2 : 1) * options_.tick; }
+
   /// Subjects that are not quiet.
   [[nodiscard]] std::size_t doubtful() const noexcept;
 
@@ -200,6 +205,7 @@ class suspicion {
   std::optional<std::uint32_t> refuted_round_;
   instant refute_due_{};
   std::optional<instant> next_tick_;
+  bool rests_ = false;
   std::optional<instant> improves_at_;
   std::uint64_t last_number_ = 0;
 };
