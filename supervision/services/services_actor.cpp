@@ -118,7 +118,7 @@ class services_actor final : public system_actor {
   }
 
   void tick() {
-    const bool is_unused = state_->all_serving().empty() && state_->all_references().empty();
+    const bool is_unused = state_->is_empty();
     scheduled_send(this, next_tick(system(), is_unused ? look_unused_every : look_every), services_tick{});
     look();
     loads_.ask(now());

@@ -197,6 +197,11 @@ std::map<std::string, caf::actor> services_state::all_references() const {
   return all;
 }
 
+bool services_state::is_empty() const {
+  const std::lock_guard guard{mutex_};
+  return serving_.empty() && references_.empty();
+}
+
 // -- watches --------------------------------------------------------------------------------------------
 
 caf::error services_state::watch(const std::string& name, const caf::actor& watcher) {

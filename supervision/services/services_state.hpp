@@ -62,6 +62,8 @@ class services_state {
   /// Null if there is none.
   [[nodiscard]] caf::actor find_reference(const std::string& name) const;
   [[nodiscard]] std::map<std::string, caf::actor> all_references() const;
+  /// Nothing serves here, and nothing is sought.
+  [[nodiscard]] bool is_empty() const;
 
   // -- watches
   struct service_watch {
