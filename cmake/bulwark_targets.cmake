@@ -90,8 +90,12 @@ function(bulwark_test name)
     endif()
     add_dependencies(fast_tests ${name})
   endif()
+  set(labels "")
+  if(arg_LABELS) # an empty value would be dropped, and the next word taken for it
+    set(labels LABELS ${arg_LABELS})
+  endif()
   gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60
-    PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS "${arg_LABELS}" RUN_SERIAL ${arg_SERIAL}
+    PROPERTIES TIMEOUT ${arg_TIMEOUT} ${labels} RUN_SERIAL ${arg_SERIAL}
       ENVIRONMENT "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/leaks_of_caf.txt:print_suppressions=0")
 endfunction()
 
