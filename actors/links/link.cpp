@@ -80,9 +80,9 @@ void run_with_the_network(caf::actor_system& system) {
 
 /// One end of the connection to a peer.
 ///
-///     idle --dial--> dialling --door_found--> greeting --welcome--> up        the side with the higher
-///     number idle --hello--> up                                                      the other side up
-///     --down_msg, reset, new hello, silence--> idle
+///     idle --dial--> dialling --door_found--> greeting --welcome--> up    the side with the higher number
+///     idle --hello--> up                                                  the other side
+///     up --down_msg, reset, new hello, silence--> idle
 class link final : public system_actor {
  public:
   link(caf::actor_config& config, link_options options)

@@ -64,15 +64,14 @@ struct replica_state {
 /// Spawns a member of a Paxos group: the replica of consensus/core, its state machine, and the actors around
 /// them.
 ///
-/// Takes:    submit, get_replica_status, transfer_leadership, change_group (messages.hpp);
-/// get_state; peer_packet of
-/// channel 0, peer_link_state, peer_silence; log_writable. Answers:  every submit gets one submit_result;
-/// those that are open when the actor ends get the outcome `unknown`. Does:     events in, effects out in
-/// their order, and decides nothing. All messages that are at hand make one turn: one packet for
-///           each peer at its end, and one append to the log at a time, with the records that gathered
-///           meanwhile.
-/// Ends:     when the log fails (with the log's error); its supervisor restarts log and replica in this
-/// order. Until it has recovered, it leaves messages in its mailbox; only status is answered.
+/// Takes:    submit, get_replica_status, transfer_leadership, change_group (messages.hpp); get_state;
+///           peer_packet of channel 0, peer_link_state, peer_silence; log_writable. Until it has recovered,
+///           it leaves messages in its mailbox; only status is answered.
+/// Answers:  every submit gets one submit_result; those that are open when the actor ends get `unknown`.
+/// Does:     events in, effects out in their order, and decides nothing. All messages that are at hand make
+///           one turn: one packet for each peer at its end, and one append to the log at a time, with the
+///           records that gathered meanwhile.
+/// Ends:     when the log fails, with the log's error; its supervisor restarts log and replica in this order.
 /// @pre options.core.validate().empty()
 caf::actor spawn_replica(caf::actor_system& system, replica_actor_options options);
 

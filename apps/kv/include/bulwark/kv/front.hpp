@@ -21,14 +21,13 @@
 /// ```
 /// clients (rest_for_one)
 /// ├─ sessions (one_for_one): session1..sessionN   each speaks with its share of the client connections
-/// └─ front                                        accepts; a router gives each connection to the least
-/// loaded session
+/// └─ front                                        accepts; a router gives each connection to a session
 /// ```
 /// Wiring, once per node:
 /// ```
 /// kv::service clients{options};
-/// supervisor "sessions": child "session" + i, start = clients.session_child(i), for i = 1 ..
-/// options.sessions supervisor "clients":  child "front",       start = clients.front_child()
+/// supervisor "sessions": child "session" + i, start = clients.session_child(i), i = 1 .. options.sessions
+/// supervisor "clients":  child "front",       start = clients.front_child()
 /// replica_actor_options::machine = clients.machine_factory()
 /// ```
 namespace bulwark::kv {

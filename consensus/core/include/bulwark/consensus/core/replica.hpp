@@ -341,9 +341,11 @@ struct replica_status {
 /// performs nothing.
 ///
 /// Paper:      Lamport, "Paxos Made Simple", sections 2.2-2.4 and 3; leader election after Omni-Paxos
-/// (EuroSys 2023), section 5 Owner:      one replica_actor, or a simulation; not thread-safe Time:       the
-/// caller passes `now`; it never goes back Errors:     stale, doubled or foreign input changes nothing; a
-/// broken invariant aborts Bounds:     see replica_options
+///             (EuroSys 2023), section 5
+/// Owner:      one replica_actor, or a simulation; not thread-safe
+/// Time:       the caller passes `now`; it never goes back
+/// Errors:     stale, doubled or foreign input changes nothing; a broken invariant aborts
+/// Bounds:     see replica_options
 class replica {
  public:
   /// @pre options.validate().empty()
