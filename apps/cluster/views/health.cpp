@@ -213,26 +213,26 @@ std::string status_text(const cluster_view& view, const verdict& judged, bool co
 }
 
 std::string status_json(const cluster_view& view, const verdict& judged) {
-  nlohmann::ordered_json json;
-  json["verdict"] = judged.word;
-  json["exit_code"] = number(judged.code);
-  json["cluster"] = view.cluster;
-  json["directory"] = view.directory;
-  json["launcher_pid"] = or_null(view.launcher_pid);
-  json["leader"] = or_null(judged.leader);
-  json["votes"] = judged.votes;
-  json["voters"] = judged.voters;
-  json["quorum"] = judged.quorum;
-  json["problems"] = judged.problems;
-  json["notes"] = judged.notes;
-  auto& nodes = json["nodes"] = nlohmann::ordered_json::array();
+  nlohmann::ordered_json out;
+  out["verdict"] = judged.word;
+  out["exit_code"] = number(judged.code);
+  out["cluster"] = view.cluster;
+  out["directory"] = view.directory;
+  out["launcher_pid"] = or_null(view.launcher_pid);
+  out["leader"] = or_null(judged.leader);
+  out["votes"] = judged.votes;
+  out["voters"] = judged.voters;
+  out["quorum"] = judged.quorum;
+  out["problems"] = judged.problems;
+  out["notes"] = judged.notes;
+  auto& nodes = out["nodes"] = nlohmann::ordered_json::array();
   for (const auto& node : view.nodes) {
     auto entry = node_json(node);
     auto& peers = entry["peers"] = nlohmann::ordered_json::array();
     for (const auto& peer : node.peers) peers.push_back(peer_json(peer));
     nodes.push_back(std::move(entry));
   }
-  return pretty(json);
+  return pretty(out);
 }
 
 }  // namespace bulwark::cluster

@@ -44,8 +44,8 @@ struct record_fields {
 /// Prints each piece as one line; both forms have the same fields.
 class inspection_printer final : public log_visitor {
  public:
-  inspection_printer(log_detail detail, bool json, std::ostream& out)
-      : detail_{detail}, json_{json}, out_{out} {}
+  inspection_printer(log_detail detail, bool as_json, std::ostream& out)
+      : detail_{detail}, json_{as_json}, out_{out} {}
 
   [[nodiscard]] bool damaged() const { return damages_ > 0; }
 
@@ -112,14 +112,15 @@ class inspection_printer final : public log_visitor {
 
 }  // namespace
 
-exit_code show_log(const std::filesystem::path& directory, log_detail detail, bool json, std::ostream& out) {
+exit_code show_log(const std::filesystem::path& directory, log_detail detail, bool as_json,
+                   std::ostream& out) {
   // Of a node's data directory, or of the log itself.
   const auto inside = directory / "log";
   const auto& log = std::filesystem::is_directory(inside) ? inside : directory;
   if (!std::filesystem::is_directory(log))
     throw failure(exit_code::usage, log.string() + " is no directory",
                   "expected the data directory of a node, or the directory log in it");
-  inspection_printer printer{detail, json, out};
+  inspection_printer printer{detail, as_json, out};
   try {
     printer.conclude(consensus::inspect_log(log, printer));
   } catch (const consensus::log_failure& problem) {
