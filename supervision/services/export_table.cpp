@@ -25,8 +25,7 @@ caf::actor export_table::show(const std::string& name, const caf::actor& service
   if (effects.empty()) return {};
   const auto [number, is_new] = std::get<fencing::show>(effects.front());
   if (is_new) open_.emplace(number, exported{name, make_service_fence(system_, service), self});
-  const auto found = open_.find(number);
-  return found == open_.end() ? caf::actor{} : found->second.fence;
+  return open_.at(number).fence;
 }
 
 void export_table::serves(const std::string& name, const caf::actor& service, instant now) {
@@ -51,10 +50,12 @@ void export_table::ended(const caf::actor_addr& who) {
   exported last;
   const std::lock_guard guard{mutex_};
   const auto found = std::ranges::find_if(open_, [&](const auto& one) { return one.second.fence == who; });
-  if (found == open_.end()) return;
-  last = std::move(found->second);
-  step(fencing::ended{last.name, found->first}, {});
-  open_.erase(found);
+  if (found != open_.end()) last = take(found);
+}
+
+export_table::exported export_table::take(by_number::iterator which) {
+  step(fencing::ended{which->second.name, which->first}, {});
+  return std::move(open_.extract(which).mapped());
 }
 
 export_table::exported export_table::fence_off(std::uint64_t number) {
@@ -64,8 +65,7 @@ export_table::exported export_table::fence_off(std::uint64_t number) {
     const std::lock_guard guard{mutex_};
     const auto found = open_.find(number);
     if (found == open_.end()) return one;
-    one = std::move(found->second);
-    open_.erase(found);
+    one = take(found);
     fenced_.push_back(one.fence);
     if (fenced_.size() > fenced_max_) {
       oldest = std::move(fenced_.front());
@@ -102,7 +102,7 @@ std::uint64_t export_table::refused() const {
 }
 
 void export_table::close() {
-  std::map<std::uint64_t, exported> open;
+  by_number open;
   std::deque<caf::actor> fenced;
   {
     const std::lock_guard guard{mutex_};

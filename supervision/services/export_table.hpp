@@ -48,8 +48,10 @@ class export_table {
     caf::actor fence;
     node_life life;
   };
+  using by_number = std::map<std::uint64_t, exported>;
 
-  /// Under the lock.
+  // These two under the lock.
+  exported take(by_number::iterator which);
   std::vector<fencing::effect> step(const fencing::event& what, instant now, const node_life& self = {},
                                     const membership_group* group = nullptr);
   /// What it stood before; empty if no such fence lets pass.
@@ -60,9 +62,9 @@ class export_table {
   mutable std::mutex mutex_;  ///< fences go up, end and are released without it: that may run anybody's code
   service_fences core_;
   bool closed_ = false;
-  std::map<std::uint64_t, exported> open_;  ///< by number
-  std::deque<caf::actor> fenced_;           ///< the oldest first
-  std::uint64_t refused_before_ = 0;        ///< by those that are gone
+  by_number open_;                    ///< all that the core knows are among them
+  std::deque<caf::actor> fenced_;     ///< the oldest first
+  std::uint64_t refused_before_ = 0;  ///< by those that are gone
 };
 
 }  // namespace bulwark

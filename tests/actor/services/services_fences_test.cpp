@@ -144,6 +144,15 @@ TEST_F(services_fences_test, a_restart_behind_the_same_reference_passes_the_same
   EXPECT_TRUE(names(2).state()->exports().all().empty());
 }
 
+TEST_F(services_fences_test, what_was_fenced_off_at_once_and_serves_again_gets_a_new_fence) {
+  const auto shown = be_shown();
+  names(2).state()->exports().fence_off_all("a");  // as when a distributed child stops
+  ASSERT_FALSE(names(2).publish("a", service));
+  world.advance(1s);
+  EXPECT_EQ(outcome_of(shown), "fenced");
+  EXPECT_EQ(answer(3, "a", 5), 205);
+}
+
 TEST_F(services_fences_test, closed_services_end_all_that_was_shown) {
   const auto shown = be_shown();
   bring_down(2);
