@@ -53,6 +53,10 @@ void control_query::connect(std::chrono::milliseconds timeout) {
   timer_.async_wait([self = shared_from_this()](error_code error) {
     if (!error) self->finish(outcome::silent, "no answer in time");
   });
+  dial();
+}
+
+void control_query::dial() {
   socket_.async_connect(address_.endpoint(), [self = shared_from_this()](error_code error) {
     if (error)
       self->fail(error);
@@ -82,6 +86,13 @@ void control_query::receive() {
 }
 
 void control_query::fail(const error_code& error) {
+  // A Unix socket says so only if it was closed with the request unread, as by a process that ends. Nothing
+  // was done then, and a second try tells whether anybody is there.
+  const bool was_unread = error == asio::error::connection_reset || error == asio::error::broken_pipe;
+  if (was_unread && done_ && !std::exchange(has_dialled_again_, true)) {
+    socket_ = local_stream::socket{io_};
+    return dial();
+  }
   const bool absent = error == asio::error::connection_refused || error.value() == ENOENT;
   // A listener that is stopped lets its queue of connections fill up: it is there, but silent.
   const bool full = error == asio::error::would_block || error == asio::error::try_again;

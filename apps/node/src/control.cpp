@@ -56,6 +56,13 @@ const caf::duration transfer_limit{std::chrono::seconds{10}};  ///< the replica 
 constexpr std::chrono::milliseconds answer_head_start{20};
 constexpr const char* own_path = "control";  ///< in the tree of the node, see node_tree.hpp
 
+/// No service was asked, and another node may know better.
+json ask_another(const std::string& why) {
+  auto refusal = failure(why);
+  refusal["ask_another"] = true;
+  return refusal;
+}
+
 class control_actor final : public system_actor {
  public:
   control_actor(caf::actor_config& config, control_options options)
@@ -66,12 +73,16 @@ class control_actor final : public system_actor {
   caf::behavior make_behavior() override {
     // A weak address: the socket must not keep its own actor alive.
     const auto self = caf::actor_cast<caf::actor_addr>(this);
-    socket_ = std::make_unique<control_socket>(options_.directory, [self](json what, reply_function reply) {
+    const auto pass_on = [self, facts = options_.facts](json what, reply_function reply) {
+      // Not left to the actor, which may end before it comes to that.
+      if (what["do"] == "ask" && facts->phase == node_phase::draining)
+        return reply(ask_another("the node is about to stop"));
       if (const auto actor = caf::actor_cast<caf::actor>(self))
         caf::anon_send(actor, control_request{std::move(what), std::move(reply)});
       else
         reply(failure("the node ends"));
-    });
+    };
+    socket_ = std::make_unique<control_socket>(options_.directory, pass_on);
     return {[this](control_request& request) { take(request); }};
   }
 
@@ -193,16 +204,9 @@ class control_actor final : public system_actor {
     const auto text = what.value("text", json{});
     if (!name.is_string() || !text.is_string())
       return reply(failure("expected the name of a service in \"service\", and a text in \"text\""));
-    // Nothing was asked then, and another node may know better.
-    const auto refuse = [reply](const std::string& why) {
-      auto refusal = failure(why);
-      refusal["ask_another"] = true;
-      reply(refusal);
-    };
-    if (options_.facts->phase == node_phase::draining) return refuse("the node is about to stop");
     const auto whom = serving(name.get<std::string>());
     if (!whom) return reply(failure(error_text(whom.error())));
-    if (!*whom) return refuse("nobody serves \"" + name.get<std::string>() + "\"");
+    if (!*whom) return reply(ask_another("nobody serves \"" + name.get<std::string>() + "\""));
     request(*whom, service_limit, text.get<std::string>())
         .then(
             [reply](const std::string& answer) {

@@ -17,6 +17,9 @@ using nlohmann::json;
 
 namespace {
 
+/// Of the loop once the socket is closed; a client that goes on asking holds up no end.
+constexpr int last_steps_max = 1000;
+
 /// A reply that is still owed. It holds a session of the socket, which must not outlive the event loop: the
 /// loop goes last, however late the reply comes.
 struct owed_reply {
@@ -44,6 +47,10 @@ struct control_socket::impl {
   ~impl() {
     loop->stop();
     thread.join();
+    // Answers that are ready still go out: whose request was read cannot tell otherwise what came of it.
+    server.close();
+    loop->restart();
+    for (int left = last_steps_max; left > 0 && loop->poll_one() > 0; --left) continue;
   }
 
   void receive(const std::string& line, cluster::control_server::reply reply) {

@@ -49,6 +49,7 @@ class control_query : public std::enable_shared_from_this<control_query> {
 
  private:
   void connect(std::chrono::milliseconds timeout);
+  void dial();
   void send();
   void receive();
   void finish(control_answer::outcome how, std::string text);
@@ -61,6 +62,7 @@ class control_query : public std::enable_shared_from_this<control_query> {
   std::string request_;
   boost::asio::streambuf answer_;
   handler done_;
+  bool has_dialled_again_ = false;
 };
 
 }  // namespace bulwark::cluster
