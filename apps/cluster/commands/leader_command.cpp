@@ -23,12 +23,31 @@ std::string leader_of(const cluster_view& view) {
   throw failure(exit_code::no_quorum, "no node leads now", "see `bulwark status`");
 }
 
+/// What a node says is wrong with it. The leader does not know that: it only sees who does not take over.
+std::vector<warning_view> problems_of(const cluster_view& view, const std::string& id) {
+  const auto node = std::ranges::find(view.nodes, id, &node_view::id);
+  auto problems = node == view.nodes.end() ? std::vector<warning_view>{} : node->warnings;
+  std::erase_if(problems, [](const warning_view& one) { return !one.is_problem; });
+  return problems;
+}
+
+/// Whether it means that the program of the node cannot read the state.
+bool bars_from_leading(const warning_view& problem) {
+  return problem.about.starts_with("older-program") || problem.about.starts_with("other-program") ||
+         problem.about.starts_with("unreadable-state");
+}
+
 }  // namespace
 
 exit_code run_leader_move(const common_options& common, const std::string& node) {
   const auto directory = resolve_directory(common.directory);
   require_node(require_config(directory), node);
-  const auto before = leader_of(observe(directory, common.timeout));
+  const auto view = observe(directory, common.timeout);
+  const auto before = leader_of(view);
+  const auto problems = problems_of(view, node);
+  // Clients would wait until the transfer has timed out.
+  if (const auto bar = std::ranges::find_if(problems, bars_from_leading); bar != problems.end())
+    throw failure(exit_code::unhealthy, node + " cannot lead: " + bar->text, before + " goes on leading");
   const ordered_json request{{"do", "move_leader"}, {"to", node}};
   // Long enough for any T_interval + T_timeout that makes sense.
   const auto answer = ask({directory.node_data(before), compact(request)}, std::max(common.timeout, 10000ms));
@@ -36,9 +55,12 @@ exit_code run_leader_move(const common_options& common, const std::string& node)
     throw failure(exit_code::unreachable, before + ", which leads, cannot be reached: " + answer.error,
                   "see `bulwark ps`");
   const auto told = parse_object(answer.line);
-  if (!field<bool>(told, "ok").value_or(false))
-    throw failure(exit_code::unhealthy, refusal_in(told),
+  if (!field<bool>(told, "ok").value_or(false)) {
+    auto why = refusal_in(told);
+    for (const auto& one : problems) why += "; " + node + " says: " + one.text;
+    throw failure(exit_code::unhealthy, why,
                   before + " goes on leading unless `bulwark ps` shows another node");
+  }
   if (common.json)
     std::cout << compact({{"ok", true}, {"leader", node}, {"before", before}}) << std::endl;
   else

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "transfer.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace bulwark::consensus {
@@ -33,12 +34,17 @@ void leadership_transfer::begin(const transfer& what, const election& ballots, i
       what.number, *wanted, ballots.own(), now + options_.interval + options_.timeout, std::nullopt, false};
 }
 
-/// The one that knows most of the log has least to learn.
+/// The one that knows most of the log has least to learn. But one that cannot lead does not say so: who did
+/// not take over comes after the others, in turn.
 std::optional<std::size_t> leadership_transfer::choose_target(const election& ballots) const {
+  const auto rank = [&](std::size_t index) {
+    const auto asked_ago = std::ranges::find(asked_in_vain_, roster_.at(index)) - asked_in_vain_.begin();
+    return std::pair{asked_ago, ballots.chosen_of(index)};
+  };
   std::optional<std::size_t> best;
   for (std::size_t i = 0; i < roster_.size(); ++i) {
     if (i == roster_.self() || !roster_.is_voter(i) || !ballots.alive().has(i)) continue;
-    if (!best || ballots.chosen_of(i) > ballots.chosen_of(*best)) best = i;
+    if (!best || rank(i) > rank(*best)) best = i;
   }
   return best;
 }
@@ -79,6 +85,9 @@ void leadership_transfer::on_interval() {
 }
 
 void leadership_transfer::finish(transfer_outcome result, ballot leader) {
+  const auto target = roster_.at(running_->to);
+  std::erase_if(asked_in_vain_, [&](node_id one) { return one == target || !roster_.index_of(one); });
+  if (result == transfer_outcome::timed_out) asked_in_vain_.insert(asked_in_vain_.begin(), target);
   out_.emit(transferred{running_->number, result, leader.node});
   running_.reset();
 }

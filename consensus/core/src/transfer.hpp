@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <vector>
 
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/messages.hpp"
@@ -66,6 +67,7 @@ class leadership_transfer {
   const roster& roster_;
   output& out_;
   std::optional<running_transfer> running_;
+  std::vector<node_id> asked_in_vain_;  ///< whose last transfer timed out, the latest first
 };
 
 }  // namespace bulwark::consensus

@@ -164,6 +164,10 @@ TEST(versions, one_old_program_among_new_ones_only_votes_and_takes_nothing_from_
   })) << status.out;
   const auto& nodes = orders.cluster();
   EXPECT_NE(nodes.await_leader(10s), "n1");
+  const auto moved = orders.run({"leader", "move", "n1"});
+  EXPECT_EQ(moved.exit_code, 1);
+  EXPECT_THAT(moved.err,
+              testing::AllOf(HasSubstr("n1 cannot lead"), HasSubstr("older than that of most nodes")));
   EXPECT_EQ(ask(nodes.directory() / "n1", "place b 4"), "yes") << "it passes requests on";
   EXPECT_THAT(ask(nodes.directory() / "n2", "show a"), HasSubstr("note fragile"));
   orders.install(ORDERS_V2);

@@ -212,6 +212,29 @@ TEST(transfer, without_a_wish_it_goes_to_whoever_knows_most) {
   EXPECT_EQ(bench.sent.back().to, node_id{3});
 }
 
+/// Whom the leader asks when it may choose, of two peers that are heard and do not take over.
+node_id asked_in_vain(replica_bench& bench) {
+  bench.clear();
+  bench.transfers.clear();
+  bench.step(transfer{1, node_id::none});
+  for (int rounds = 0; bench.transfers.empty() && rounds < 10; ++rounds) {
+    bench.pass(100ms);
+    for (const std::uint32_t peer : {2, 3}) tell_chosen(bench, 1, peer);
+  }
+  EXPECT_THAT(bench.transfers, ends_with(transfer_outcome::timed_out));
+  for (const auto& one : bench.sent)
+    if (std::holds_alternative<take_over>(one.what)) return one.to;
+  return node_id::none;
+}
+
+TEST(transfer, without_a_wish_who_did_not_take_over_is_asked_after_the_others) {
+  replica_bench bench;
+  bench.become_leader();
+  bench.pass(100ms);
+  for (const std::uint32_t peer : {2, 3}) tell_chosen(bench, 1, peer);
+  for (const std::uint32_t expected : {2, 3, 2, 3}) EXPECT_EQ(asked_in_vain(bench), node_id{expected});
+}
+
 TEST(transfer, without_a_wish_it_does_not_go_to_who_is_not_heard) {
   replica_bench bench{5};
   bench.become_leader();
