@@ -23,7 +23,7 @@ caf::behavior restless_child(service_actor* self, const std::shared_ptr<std::ato
   }};
 }
 
-/// Told to, it waits and crashes the child. The semaphore of the roll makes `ordered_at` visible.
+/// Told to, it waits and crashes the child. The lock of the roll makes `ordered_at` visible.
 caf::behavior saboteur(caf::event_based_actor* self, const std::shared_ptr<roll_call>& roll,
                        const std::shared_ptr<std::chrono::steady_clock::time_point>& ordered_at) {
   return {

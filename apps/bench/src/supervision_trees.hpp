@@ -3,9 +3,9 @@
 
 #include <atomic>
 #include <caf/all.hpp>
+#include <condition_variable>
 #include <memory>
 #include <mutex>
-#include <semaphore>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,18 +23,18 @@ class roll_call {
  public:
   void report(std::size_t number, const caf::actor& who) {
     const auto now = clock_now();
-    {
-      const std::lock_guard guard{mutex_};
-      last_ = now;
-      if (number < present_.size()) present_[number] = who;
-    }
-    arrived_.release();
+    const std::lock_guard guard{mutex_};
+    last_ = now;
+    if (number < present_.size()) present_[number] = who;
+    if (++arrived_ == awaited_) complete_.notify_one();
   }
 
-  /// Waits for so many reports; the time of the last one comes back.
+  /// Waits for so many more reports; the time of the last one comes back. It sleeps until then, and so takes
+  /// no processor from those that it measures.
   std::chrono::steady_clock::time_point await(std::size_t count) {
-    for (; count > 0; --count) arrived_.acquire();
-    const std::lock_guard guard{mutex_};
+    std::unique_lock guard{mutex_};
+    awaited_ += count;
+    complete_.wait(guard, [this] { return arrived_ >= awaited_; });
     return last_;
   }
 
@@ -57,7 +57,9 @@ class roll_call {
   mutable std::mutex mutex_;
   std::vector<caf::actor> present_;
   std::chrono::steady_clock::time_point last_{};
-  std::counting_semaphore<> arrived_{0};
+  std::size_t arrived_ = 0;
+  std::size_t awaited_ = 0;
+  std::condition_variable complete_;
 };
 
 /// A child that reports when it begins and then does nothing.
