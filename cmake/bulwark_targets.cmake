@@ -3,6 +3,9 @@
 include_guard(GLOBAL)
 include(CheckLinkerFlag)
 
+set(BULWARK_TEST_OPTIMIZATION "$<$<CONFIG:Release>:-Og>" CACHE STRING "Compiler option for the sources of test programs alone")
+mark_as_advanced(BULWARK_TEST_OPTIMIZATION)
+
 # bulwark_library(<name> [DEPENDS t...] [PRIVATE_DEPENDS t...] HEADERS h... SOURCES s... [PCH h...])
 #
 # Makes the library bulwark_<name> with the alias bulwark::<name>. HEADERS are public and lie under include/; each of them is
@@ -77,8 +80,8 @@ function(bulwark_test name)
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS} GTest::gmock_main)
   target_compile_features(${name} PRIVATE cxx_std_20)
-  # Tests take longer to build than to run: this saves a fifth of the time to compile them, and half of that to link them.
-  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+  # Tests take longer to build than to run: so they are optimised less than what they test, and linked by the faster linker.
+  target_compile_options(${name} PRIVATE ${BULWARK_TEST_OPTIMIZATION})
   check_linker_flag(CXX -fuse-ld=gold BULWARK_HAS_GOLD)
   if(BULWARK_HAS_GOLD)
     target_link_options(${name} PRIVATE $<$<CONFIG:Release>:-fuse-ld=gold>)
