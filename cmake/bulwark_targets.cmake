@@ -19,6 +19,7 @@ function(bulwark_library name)
   if(arg_SOURCES)
     add_library(${target} STATIC ${arg_SOURCES})
     target_include_directories(${target} PRIVATE .) # a private header of another topic is "topic/name.hpp"
+    target_compile_options(${target} PRIVATE -fno-plt) # a restart calls CAF and the C++ library at some hundred places
     set(scope PUBLIC)
   else()
     add_library(${target} INTERFACE)

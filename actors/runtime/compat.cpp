@@ -36,6 +36,11 @@ error_names names_of(caf::atom_value category) {
   return found == all.names.end() ? nullptr : found->second;
 }
 
+/// CAF spells an atom out letter by letter; nearly all failures are of its own category.
+std::string category_text(caf::atom_value category) {
+  return category == caf::atom("system") ? std::string{"system"} : caf::to_string(category);
+}
+
 std::string code_text(const caf::error& reason) {
   if (reason.category() == caf::atom("exit"))
     return caf::to_string(static_cast<caf::exit_reason>(reason.code()));
@@ -85,7 +90,6 @@ caf::error error_of_exception(const std::type_info& type, std::string words) {
 
 /// What was given along with the code: a lone text as it is, anything else in CAF's own notation.
 std::string context_text(const caf::message& context) {
-  if (context.empty()) return {};
   if (context.match_elements<std::string>()) return context.get_as<std::string>(0);
   return caf::to_string(context);
 }
@@ -131,6 +135,7 @@ void name_errors(caf::atom_value category, error_names names) {
 
 std::string error_text(const caf::error& reason) {
   if (!reason) return "normal";
+  if (reason.context().empty()) return code_text(reason);
   if (is_exception(reason))
     return reason.context().get_as<std::string>(0) + ": " + reason.context().get_as<std::string>(1);
   const auto context = context_text(reason.context());
@@ -144,7 +149,7 @@ exit_status describe_exit(const caf::error& reason) {
       status.kind == exit_kind::killed && reason == caf::exit_reason::remote_link_unreachable;
   if (status.kind != exit_kind::failure && !is_lost) return status;
   if (!is_exception(reason)) {
-    status.category = caf::to_string(reason.category());
+    status.category = category_text(reason.category());
     status.code = reason.code();
     return status;
   }
