@@ -48,6 +48,7 @@ bulwark_library(cluster
     commands/hash_command.cpp
     commands/leader_command.cpp
     commands/logs_command.cpp
+    commands/lone_node.cpp
     commands/member_command.cpp
     commands/member_plan.cpp
     commands/rebuild_command.cpp

@@ -23,34 +23,37 @@ std::string names(const std::vector<node_id>& nodes) {
 }  // namespace
 
 vote_warning::vote_warning(node_id self, group_id group)
-    : node_{to_string(self)},
-      about_{"lost-disk" + (group == group_id{} ? "" : "-" + std::to_string(number(group)))} {}
+    : node_{to_string(self)}, of_group_{group == group_id{} ? "" : "-" + std::to_string(number(group))} {}
 
-vote_warning::~vote_warning() {
-  if (told_) process_warnings().clear(about_);
+vote_warning::~vote_warning() { take_back(); }
+
+bool vote_warning::take_back() {
+  return !told_.empty() && process_warnings().clear(std::exchange(told_, {}));
 }
 
 void vote_warning::look(const replica_status& status, instant now) {
   if (status.disk == disk_vote::given) {
     since_.reset();
-    if (std::exchange(told_, false) && process_warnings().clear(about_))
-      spdlog::info("replica {}: votes with its disk", node_);
+    if (take_back()) spdlog::info("replica {}: votes with its disk", node_);
     return;
   }
   if (!since_) since_ = now;
   if (now - *since_ < patience) return;
   if (status.disk == disk_vote::founding)
     return tell(
+        "new-disk",
         node_ + " is new and does not vote yet: a group begins once all its voters have been there, and " +
             names(status.awaited) + " has not",
         true);
   if (status.leader != ballot{})
     return tell(
+        "lost-disk",
         node_ +
             " lost its data, or another disk votes in its place: it learns what the group agreed on, and "
             "votes again once the leader takes it in",
         false);
-  tell(node_ +
+  tell("lost-disk",
+       node_ +
            " lost its data and does not vote, as acknowledged writes could be lost. It recovers by itself "
            "once most "
            "voters are up with their data. If they are lost for good, save the state of a node that still "
@@ -61,11 +64,11 @@ void vote_warning::look(const replica_status& status, instant now) {
        true);
 }
 
-void vote_warning::tell(std::string text, bool is_problem) {
-  told_ = true;
-  if (process_warnings().warn({.about = about_,
-                               .level = is_problem ? warning_level::problem : warning_level::note,
-                               .text = text}))
+void vote_warning::tell(const char* about, std::string text, bool is_problem) {
+  if (told_ != about + of_group_) take_back();
+  told_ = about + of_group_;
+  if (process_warnings().warn(
+          {.about = told_, .level = is_problem ? warning_level::problem : warning_level::note, .text = text}))
     spdlog::warn("{}", text);
 }
 

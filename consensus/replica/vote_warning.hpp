@@ -21,12 +21,13 @@ class vote_warning {
   void look(const replica_status& status, instant now);
 
  private:
-  void tell(std::string text, bool is_problem);
+  void tell(const char* about, std::string text, bool is_problem);
+  bool take_back();
 
   const std::string node_;
-  const std::string about_;
+  const std::string of_group_;
   std::optional<instant> since_;
-  bool told_ = false;
+  std::string told_;  ///< what its warning is about; empty: there is none
 };
 
 }  // namespace bulwark::consensus

@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "bulwark/cluster/cluster_view.hpp"
@@ -13,6 +14,7 @@
 #include "bulwark/consensus/saved_state.hpp"
 #include "bulwark/kv/core/machine.hpp"
 #include "control/json_fields.hpp"
+#include "lone_node.hpp"
 #include "saved_state_files.hpp"
 
 namespace bulwark::cluster {
@@ -27,6 +29,18 @@ constexpr auto save_limit = 61min;
 
 /// The group of the key-value service.
 constexpr consensus::group_id service_group{};
+
+/// An empty backup looks like any other.
+void require_state(const cluster_directory& directory, const std::string& node,
+                   std::chrono::milliseconds timeout) {
+  const auto status = parse_object(ask({directory.node_data(node), R"({"do":"status"})"}, timeout).line);
+  const bool has_read_its_log = !status.value("voters", nlohmann::json{}).empty();
+  if (has_read_its_log && field<std::uint64_t>(status, "chosen") == 0U &&
+      field<std::string>(status, "role") != "leader")
+    throw failure(exit_code::unhealthy,
+                  node + " has no state to save: it has lost its data, or never had any",
+                  "name a node that still has its own");
+}
 
 }  // namespace
 
@@ -84,6 +98,11 @@ exit_code run_snapshot_save_from(const common_options& common, const std::string
                                  const std::string& node) {
   const auto directory = resolve_directory(common.directory);
   require_node(require_config(directory), node);
+  // `up --detach` stops a cluster that has lost too much, just when this is needed.
+  std::optional<lone_node> started;
+  if (!directory_lock::is_held(directory) && !listener_in(directory.node_data(node)))
+    started.emplace(directory, node);
+  require_state(directory, node, common.timeout);
   const ordered_json request{{"do", "save_state"}, {"file", std::filesystem::absolute(file).string()}};
   const auto answer = ask({directory.node_data(node), compact(request)}, save_limit);
   const auto told = parse_object(answer.line);
@@ -96,6 +115,7 @@ exit_code run_snapshot_save_from(const common_options& common, const std::string
     std::cout << pretty({{"ok", true}, {"node", node}, {"slot", at}, {"bytes", size}, {"file", file}});
   else
     std::cout << node << " saved its state of slot " << at << ", " << size << " bytes, to " << file
+              << (started ? "; it ran alone, so the last writes before a crash may be missing" : "")
               << std::endl;
   return exit_code::ok;
 }

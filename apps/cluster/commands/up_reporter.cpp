@@ -66,7 +66,8 @@ std::string up_reporter::text_for(const launcher_event& event) {
       return mark("★", tint::good) + leader_ + " leads (ballot " + ballot_ + ")\n";
     case kind::cluster_ready: ready_ = true; return summary(event);
     case kind::stopping: return "stopping all nodes: " + event.text + "\n";
-    case kind::trouble: return mark("!", tint::warn) + one_line(event.text) + "\n";
+    case kind::trouble:
+      return mark("!", tint::warn) + one_line(with_commands(event.text, how_.directory)) + "\n";
     case kind::cluster_stuck:
       return mark("✘", tint::bad) + "too few nodes can start for one of them to lead: " + event.text + "\n";
   }

@@ -49,7 +49,7 @@ class launcher::impl {
         watch_(
             io_, data_directories(options_),
             [this](const std::string& leader, const std::string& ballot) { on_leader(leader, ballot); },
-            [this] { check_stuck(); }),
+            [this] { on_no_leader(); }),
         signals_(io_),
         log_timer_(io_),
         reader_(io_) {
@@ -149,8 +149,18 @@ class launcher::impl {
   }
 
   void on_leader(const std::string& leader, const std::string& ballot) {
+    told_problems_.clear();
     tell({launcher_event::kind::leader_changed, leader, 0, ballot, 0});
     check_readiness();
+  }
+
+  /// The nodes may know why, and what leads on.
+  void on_no_leader() {
+    for (const auto& [node, about, text] : watch_.problems())
+      if (told_problems_.emplace(node, about).second)
+        tell({launcher_event::kind::trouble, node, 0,
+              text.starts_with(node + " ") ? text : node + ": " + text, 0});
+    check_stuck();
   }
 
   /// One that cannot start does not keep the others from serving, who need not wait for it.
@@ -169,15 +179,20 @@ class launcher::impl {
     return text;
   }
 
-  /// Nobody will lead: all that can start did, and these are too few.
+  /// Nobody will lead: all that can start did, and too few of them have their data.
   void check_stuck() {
     if (told_ready_ || told_stuck_ || stopping_ || !watch_.leader().empty()) return;
     const auto lasting =
         std::ranges::count_if(failed_, [](const auto& one) { return one.second.is_lasting; });
-    if (lasting == 0 || were_ready_.size() + static_cast<std::size_t>(lasting) < keepers_.size()) return;
-    if (!were_ready_.empty() && watch_.may_elect(were_ready_)) return;
+    if (were_ready_.size() + static_cast<std::size_t>(lasting) < keepers_.size()) return;
+    auto able = were_ready_;
+    auto why = failures();
+    for (const auto& one : watch_.problems())
+      if (one.about == "lost-disk" && able.erase(one.node) > 0)
+        why += (why.empty() ? "" : "; ") + one.node + ": its data is lost";
+    if (why.empty() || (!able.empty() && watch_.may_elect(able))) return;
     told_stuck_ = true;
-    tell({launcher_event::kind::cluster_stuck, {}, 0, failures(), 0});
+    tell({launcher_event::kind::cluster_stuck, {}, 0, why, 0});
   }
 
   node_keeper* find(const std::string& id) {
@@ -241,7 +256,8 @@ class launcher::impl {
     std::string text;
     bool is_lasting = false;
   };
-  std::map<std::string, failed_start> failed_;  ///< nodes that ended and were never ready
+  std::map<std::string, failed_start> failed_;                   ///< nodes that ended and were never ready
+  std::set<std::pair<std::string, std::string>> told_problems_;  ///< node and subject, since the last leader
   std::string log_trouble_;
   clock::time_point began_;
   bool told_ready_ = false;

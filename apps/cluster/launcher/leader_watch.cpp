@@ -6,6 +6,7 @@
 
 #include "bulwark/cluster/control_socket.hpp"
 #include "control/json_fields.hpp"
+#include "control/warnings_in.hpp"
 
 namespace bulwark::cluster {
 
@@ -17,6 +18,7 @@ struct leader_watch::round {
   };
   std::size_t missing = 0;  ///< answers to come
   std::vector<claim> claims;
+  std::vector<problem> problems;
 };
 
 leader_watch::leader_watch(boost::asio::io_context& io, std::vector<std::filesystem::path> nodes,
@@ -51,6 +53,10 @@ void leader_watch::take(const control_answer& answer, round& asked) {
   if (role == "leader" && field<bool>(told, "quorum").value_or(true))
     asked.claims.push_back(
         {field<std::string>(told, "id").value_or(""), field<std::string>(told, "ballot").value_or("")});
+  for (auto& one : warnings_in(told))
+    if (one.is_problem)
+      asked.problems.push_back(
+          {field<std::string>(told, "id").value_or(""), std::move(one.about), std::move(one.text)});
   const auto configured = field<std::uint64_t>(told, "configured");
   const auto voters = told.find("voters");
   if (!configured || *configured < group_.configured || voters == told.end() || !voters->is_array()) return;
@@ -69,6 +75,7 @@ bool leader_watch::may_elect(const std::set<std::string>& nodes) const {
 }
 
 void leader_watch::judge(const round& asked) {
+  problems_ = asked.problems;
   // Two claims at once are a change in progress: the next round will tell.
   if (asked.claims.size() < 2) {
     const auto claim = asked.claims.empty() ? round::claim{} : asked.claims.front();

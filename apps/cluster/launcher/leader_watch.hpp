@@ -24,6 +24,13 @@ class leader_watch {
   /// Empty if nobody leads.
   using handler = std::function<void(const std::string& leader, const std::string& ballot)>;
 
+  /// What a node says is wrong with it.
+  struct problem {
+    std::string node;
+    std::string about;
+    std::string text;
+  };
+
   /// `looked` is called after each look that found no leader.
   leader_watch(boost::asio::io_context& io, std::vector<std::filesystem::path> nodes, handler changed,
                std::function<void()> looked);
@@ -32,6 +39,9 @@ class leader_watch {
   void stop();
 
   const std::string& leader() const noexcept { return leader_; }
+
+  /// As of the last look.
+  const std::vector<problem>& problems() const noexcept { return problems_; }
 
   /// Whether these nodes are enough to elect one of them; true as long as no node has told who votes.
   bool may_elect(const std::set<std::string>& nodes) const;
@@ -59,6 +69,7 @@ class leader_watch {
   group group_;
   boost::asio::steady_timer timer_;
   std::string leader_;
+  std::vector<problem> problems_;
   bool stopped_ = false;
 };
 

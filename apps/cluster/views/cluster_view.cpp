@@ -8,6 +8,7 @@
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/supervision/core/vitals.hpp"
 #include "control/json_fields.hpp"
+#include "control/warnings_in.hpp"
 #include "view_json.hpp"
 
 namespace bulwark::cluster {
@@ -52,15 +53,6 @@ std::vector<std::string> names_in(const json& told, const char* list) {
   return names;
 }
 
-void add_warnings(node_view& node, const json& told) {
-  const auto warnings = told.find("warnings");
-  if (warnings == told.end() || !warnings->is_array()) return;
-  for (const auto& one : *warnings)
-    node.warnings.push_back({field<std::string>(one, "about").value_or("?"),
-                             field<std::string>(one, "level").value_or("problem") == "problem",
-                             field<std::string>(one, "text").value_or("")});
-}
-
 void add_node_fields(node_view& node, const json& told, bool launched) {
   if (!field<bool>(told, "ok").value_or(false)) return;
   node.answered = true;
@@ -81,7 +73,7 @@ void add_node_fields(node_view& node, const json& told, bool launched) {
   const auto state = field<std::string>(told, "state");
   if (state && (!launched || node.state == "up" || node.state == "starting")) node.state = *state;
   add_peers(node, told);
-  add_warnings(node, told);
+  node.warnings = warnings_in(told);
 }
 
 /// Whom the group has taken off its list of members, by the answer that knows its latest view.

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "bulwark/cluster/member_plan.hpp"
+#include "bulwark/cluster/own_command.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/supervision/core/vitals.hpp"
 #include "control/json_fields.hpp"
@@ -207,7 +208,8 @@ std::string status_text(const cluster_view& view, const verdict& judged, bool co
                      std::to_string(judged.voters) +
                      (judged.voters < view.nodes.size() ? " voters" : " nodes") + " up (" +
                      std::to_string(judged.quorum) + " needed)\n";
-  for (const auto& problem : judged.problems) text += "  " + tinted("!", how, colour) + " " + problem + "\n";
+  for (const auto& problem : judged.problems)
+    text += "  " + tinted("!", how, colour) + " " + with_commands(problem, view.directory) + "\n";
   for (const auto& note : judged.notes) text += "  " + tinted("~", tint::warn, colour) + " " + note + "\n";
   return text + "\n" + ps_table(view, colour) + "\n" + peers_table(view, colour);
 }

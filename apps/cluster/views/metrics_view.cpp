@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "control/json_fields.hpp"
+#include "control/warnings_in.hpp"
 
 namespace bulwark::cluster {
 namespace {
@@ -115,11 +116,6 @@ json peers_in(const json& answer) {
   return found != answer.end() && found->is_array() ? *found : json::array();
 }
 
-json warnings_in(const json& answer) {
-  const auto found = answer.find("warnings");
-  return found != answer.end() && found->is_array() ? *found : json::array();
-}
-
 std::string quoted(const std::string& text) {
   std::string out = "\"";
   for (const char c : text) {
@@ -200,8 +196,8 @@ std::string metrics_text(const std::vector<std::pair<std::string, std::string>>&
   for (const auto& [label, answer] : nodes)
     for (const auto& one : warnings_in(answer))
       warnings += sample("bulwark_warning",
-                         label + ",about=" + quoted(field<std::string>(one, "about").value_or("?")) +
-                             ",level=" + quoted(field<std::string>(one, "level").value_or("?")),
+                         label + ",about=" + quoted(one.about) +
+                             ",level=" + quoted(std::string{one.is_problem ? "problem" : "note"}),
                          1);
   text += with_heading({"bulwark_warning", "gauge", "What status says is wrong with the node; always 1.", {}},
                        warnings);

@@ -7,6 +7,8 @@
 #include <gtest/gtest.h>
 
 #include <csignal>
+#include <fstream>
+#include <sstream>
 #include <thread>
 
 #include "support.hpp"
@@ -52,6 +54,12 @@ class ended_cluster {
       const auto told = cluster_.command({"status"});
       return told.exit_code != 0 && told.out.find(text) != std::string::npos;
     });
+  }
+  /// The launcher, on its terminal.
+  bool has_said(const std::string& text) const {
+    std::ostringstream said;
+    said << std::ifstream{cluster_.directory() / "up.out"}.rdbuf();
+    return said.str().find(text) != std::string::npos;
   }
   const local_cluster& operator*() const { return cluster_; }
   const local_cluster* operator->() const { return &cluster_; }
@@ -104,6 +112,7 @@ TEST(lost_disks, what_most_nodes_lost_is_not_served_as_empty_and_can_be_saved_fr
   cluster.remove("n2");
   cluster.start();
   EXPECT_TRUE(cluster.await_status("lost its data")) << cluster->command({"status"}).out;
+  EXPECT_TRUE(cluster.await_status("--from NODE --dir " + cluster->directory().string()));
   for (const auto* id : {"n1", "n2", "n3"}) EXPECT_EQ(value_at(*cluster, id, 1s), "no answer");
   const auto file = (cluster->directory() / "saved").string();
   const auto saved = cluster->command({"snapshot", "save", file, "--from", "n3"});
@@ -111,11 +120,42 @@ TEST(lost_disks, what_most_nodes_lost_is_not_served_as_empty_and_can_be_saved_fr
   EXPECT_THAT(cluster->command({"snapshot", "verify", file}).out, HasSubstr("1 key"));
 }
 
+TEST(lost_disks, a_launcher_in_the_background_says_what_is_lost_and_its_advice_works) {
+  ended_cluster cluster;
+  cluster.remove("n1");
+  cluster.remove("n2");
+  const auto started = cluster->command({"up", "--detach", "--wait", "20"}, 60s);
+  EXPECT_EQ(started.exit_code, 1);
+  EXPECT_THAT(started.err,
+              testing::AllOf(HasSubstr("n1: its data is lost"), HasSubstr("n2: its data is lost")));
+  EXPECT_THAT(started.out,
+              HasSubstr("snapshot save FILE --from NODE --dir " + cluster->directory().string()));
+  EXPECT_THAT(started.out, HasSubstr("up --restore FILE --dir NEW`"));
+  const auto file = (cluster->directory() / "saved").string();
+  const auto saved = cluster->command({"snapshot", "save", file, "--from", "n3"}, 30s);
+  EXPECT_EQ(saved.exit_code, 0) << saved.out << saved.err;
+  EXPECT_THAT(cluster->command({"snapshot", "verify", file}).out, HasSubstr("1 key"));
+  EXPECT_EQ(cluster->command({"status"}).exit_code, 3) << "nothing runs on";
+}
+
+TEST(lost_disks, a_node_without_data_saves_no_empty_state) {
+  ended_cluster cluster;
+  cluster.remove("n1");
+  const auto file = cluster->directory() / "saved";
+  const auto saved = cluster->command({"snapshot", "save", file.string(), "--from", "n1"}, 30s);
+  EXPECT_EQ(saved.exit_code, 1);
+  EXPECT_THAT(saved.err, HasSubstr("n1 has no state to save"));
+  EXPECT_FALSE(std::filesystem::exists(file));
+  cluster.start();
+  EXPECT_EQ(value_at(*cluster, "n1", 20s), "yes") << "to have been started alone has done it no harm";
+}
+
 TEST(lost_disks, a_cluster_that_lost_everything_does_not_begin_anew) {
   ended_cluster cluster;
   for (const auto* id : {"n1", "n2", "n3"}) cluster.remove(id);
   cluster.start();
   EXPECT_TRUE(cluster.await_status("lost its data")) << cluster->command({"status"}).out;
+  EXPECT_TRUE(eventually(10s, [&] { return cluster.has_said("n3: its data is lost"); }));
   EXPECT_EQ(value_at(*cluster, "n1", 1s), "no answer");
 }
 

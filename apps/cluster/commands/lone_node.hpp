@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "bulwark/cluster/child_process.hpp"
+#include "bulwark/cluster/directory.hpp"
+#include "bulwark/cluster/directory_lock.hpp"
+
+namespace bulwark::cluster {
+
+/// One node of a cluster that does not run, started only to be asked: nothing but the program of a node can
+/// make a state of its log. Meanwhile nobody can start the cluster.
+///
+/// Errors: the constructor throws failure (unhealthy) if the node cannot start, with its reason.
+class lone_node {
+ public:
+  /// Returns when the node has applied all that it knows to be chosen.
+  lone_node(const cluster_directory& directory, const std::string& id);
+  ~lone_node();
+  lone_node(const lone_node&) = delete;
+  lone_node& operator=(const lone_node&) = delete;
+
+ private:
+  const directory_lock lock_;
+  const std::filesystem::path data_;
+  child_process process_;
+};
+
+}  // namespace bulwark::cluster
