@@ -34,6 +34,15 @@ class saved_state_writer final : public snapshot_writer {
   [[nodiscard]] snapshot_id id() const override { return out_ ? out_->id() : header_.which; }
 
  private:
+  /// It is renamed into place, which would do away with a device or a pipe, such as /dev/stdout.
+  void open() {
+    std::error_code unknown;
+    const auto there = std::filesystem::status(path_, unknown);
+    if (std::filesystem::exists(there) && !std::filesystem::is_regular_file(there))
+      throw log_failure{log_error::failed, "something is there that is no regular file"};
+    out_.emplace(files_, path_, header_);
+  }
+
   /// Whoever saves should hear which file it is about.
   template <class Action>
   void explained(Action action) {
@@ -41,7 +50,7 @@ class saved_state_writer final : public snapshot_writer {
       return log_failure{why.code(), "cannot write " + path_.string() + ": " + why.what()};
     };
     try {
-      if (!out_) out_.emplace(files_, path_, header_);
+      if (!out_) open();
       action(*out_);
     } catch (const std::system_error& why) {
       throw problem(to_log_failure(why));

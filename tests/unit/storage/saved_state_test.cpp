@@ -4,6 +4,7 @@
 #include "bulwark/consensus/saved_state.hpp"
 
 #include <gtest/gtest.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -51,6 +52,17 @@ log_error error_of(const std::filesystem::path& path) {
   }
   ADD_FAILURE() << "it was read";
   return log_error::failed;
+}
+
+TEST(saved_state, takes_the_place_of_nothing_but_a_file) {
+  const auto pipe = fresh_file("pipe");
+  const auto link = fresh_file("link_to_pipe");
+  ASSERT_EQ(::mkfifo(pipe.c_str(), 0600), 0);
+  std::filesystem::create_symlink(pipe, link);
+  for (const auto& path : {link, pipe}) {
+    EXPECT_THROW(save(path, slot{7}, "the state"), log_failure) << path;
+    EXPECT_TRUE(std::filesystem::is_fifo(path)) << path;
+  }
 }
 
 TEST(saved_state, comes_back_however_it_is_cut) {
