@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/program.hpp"
 
+#include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -125,11 +127,19 @@ int with_output(const std::string& program, int code) {
   return code == 0 ? number(cluster::exit_code::unhealthy) : code;
 }
 
+/// If one of the three standard descriptors is closed, the next file gets its number, and log lines with it.
+/// What a command says to a closed output is lost, and that stays an error.
+void fill_closed_descriptors(bool is_node) {
+  for (const int one : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
+    if (::fcntl(one, F_GETFD) < 0) ::open("/dev/null", one == STDOUT_FILENO && !is_node ? O_RDONLY : O_RDWR);
+}
+
 }  // namespace
 
 int run_program(int argc, char** argv, const application& app) {
   cluster::set_program_name(app.name);
   const std::string_view command = argc > 1 ? argv[1] : "";
+  fill_closed_descriptors(command == "node");
   // What a node keeps and says is for its owner. Certificates are made for others, too.
   if (!command.starts_with("certificate")) ::umask(::umask(0) | S_IRWXG | S_IRWXO);
   if (command == "node") {
