@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "bulwark/cluster/child_process.hpp"
 
@@ -32,6 +33,7 @@ struct incarnation {
   boost::asio::posix::stream_descriptor output;
   boost::asio::streambuf lines{output_bytes_max};
   std::chrono::steady_clock::time_point began;
+  std::string waits_for;  ///< by its own word, until it is ready
 };
 
 }  // namespace bulwark::cluster

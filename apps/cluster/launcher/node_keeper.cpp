@@ -228,7 +228,13 @@ void node_keeper::await_output(const std::shared_ptr<incarnation>& process) {
 
 void node_keeper::on_line(const std::shared_ptr<incarnation>& process, const std::string& line) {
   append_to_log(options_.directory.node_log(node_.id), line + "\n");
-  if (process != current_ || !line.starts_with("ready id=") || state() != child_state::starting) return;
+  if (process != current_ || state() != child_state::starting) return;
+  if (constexpr std::string_view waits{"waits: "}; line.starts_with(waits)) {
+    process->waits_for = line.substr(waits.size());
+    return tell_({kind::trouble, node_.id, process->process.pid(), node_.id + " " + line, 0});
+  }
+  if (!line.starts_with("ready id=")) return;
+  process->waits_for.clear();
   was_ready_ = true;
   is_failing_ = false;
   first_starts_.reset();
@@ -343,6 +349,7 @@ nlohmann::ordered_json node_keeper::report() const {
   json["uptime_s"] = nullptr;
   json["reason"] = reason_.empty() ? nlohmann::ordered_json(nullptr) : nlohmann::ordered_json(reason_);
   if (!current_) return json;
+  if (!current_->waits_for.empty()) json["reason"] = current_->waits_for;
   json["pid"] = current_->process.pid();
   json["uptime_s"] = seconds(clock::now() - current_->began);
   const auto now = state();

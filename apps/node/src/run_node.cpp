@@ -11,12 +11,17 @@
 #include <cstdio>
 #include <memory>
 #include <random>
+#include <set>
+#include <string>
 
+#include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/node_config.hpp"
+#include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/actors/tls.hpp"
 #include "bulwark/cluster/ignored_signal.hpp"
+#include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "bulwark/supervision/messages.hpp"
@@ -131,6 +136,7 @@ class node_run {
       const int got = await_signal(signals_, clock::now() + 1s);
       log_.tick(clock::now());
       if (got == signal_ready) announce();
+      if (got == 0 && facts_->phase == node::node_phase::starting) tell_what_it_waits_for();
       if (got == signal_ended && facts_->phase == node::node_phase::starting) {
         spdlog::critical("the node could not start");
         return exit_not_started;
@@ -150,6 +156,16 @@ class node_run {
     std::printf("ready id=%s resp=%s listen=%s\n", facts_->id.c_str(), tree_->resp().c_str(),
                 facts_->listen.c_str());
     std::fflush(stdout);
+  }
+
+  /// To its launcher: the control socket is not there yet, and the log may lie on the disk that is full.
+  void tell_what_it_waits_for() {
+    if (!cluster::launcher_link::of_process().exists()) return;
+    for (const auto& one : process_warnings().all()) {
+      if (one.level != warning_level::problem || !told_.insert(one.about).second) continue;
+      std::printf("waits: %s\n", one_line(one.text).c_str());
+      std::fflush(stdout);
+    }
   }
 
   /// The log is spared storms; who asks for events gets them all, as far as they are kept.
@@ -209,7 +225,8 @@ class node_run {
   const std::shared_ptr<node::event_ring> events_ = std::make_shared<node::event_ring>(events_kept);
   caf::actor parent_;
   std::unique_ptr<node::node_tree> tree_;
-  bool has_ended_ = false;  ///< the tree, while it was to drain
+  std::set<std::string> told_;  ///< what it has said that it waits for
+  bool has_ended_ = false;      ///< the tree, while it was to drain
 };
 
 int run(const node::node_options& options, const application& app) {

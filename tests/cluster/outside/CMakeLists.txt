@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Nodes on a machine whose surroundings fail: name servers without an answer, certificates that end.
+# Nodes on a machine whose surroundings fail: name servers without an answer, certificates that end, disks that are full.
 bulwark_test(outside_test LABELS cluster TIMEOUT 90 SERIAL
   DEPENDS bulwark::cluster bulwark::load bulwark::testkit nlohmann_json::nlohmann_json
   SOURCES
     ../faulty_network.cpp
     ../support.cpp
     certificate_renewal_test.cpp
+    full_start_test.cpp
     names_test.cpp
     small_world.cpp)
 target_include_directories(outside_test PRIVATE

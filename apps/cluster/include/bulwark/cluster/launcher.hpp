@@ -26,7 +26,7 @@ struct launcher_event {
     cluster_ready,   ///< a leader was known, and all nodes were ready but for those that cannot start, for
                      ///< the first time; `text` names these and says why, `seconds` since the start
     stopping,        ///< `text` says why
-    trouble,         ///< `text`; `id` if a node says so, while nobody leads
+    trouble,         ///< `text`; `id` if a node says so, while it starts or nobody leads
     cluster_stuck,   ///< too few nodes can start with their data for one of them to lead, and to wait would
                      ///< not help; `text` names the others and says why. At most once before cluster_ready
   };
