@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "lone_node.hpp"
 
+#include <unistd.h>
+
+#include <algorithm>
 #include <chrono>
+#include <climits>
 #include <csignal>
 #include <thread>
 
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/launcher.hpp"
+#include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/cluster/ports.hpp"
 #include "control/json_fields.hpp"
 #include "directory/node_disks.hpp"
@@ -22,6 +27,18 @@ constexpr std::chrono::milliseconds replay_look_interval{20};
 constexpr std::chrono::seconds lone_answer_limit{2};
 constexpr std::chrono::seconds lone_stop_limit{10};  ///< then it is killed
 
+failure cannot_start(const std::string& id, const std::string& why) {
+  return {exit_code::unhealthy, id + " does not run, and cannot be started: " + why};
+}
+
+/// Empty unless the node has just said that it waits. It writes each line at once.
+std::string what_it_waits_for(child_process& node) {
+  std::string said(PIPE_BUF, '\0');
+  said.resize(std::max<ssize_t>(::read(node.output().get(), said.data(), said.size()), 0));
+  if (!said.starts_with(launcher_link::waits)) return {};
+  return said.substr(0, said.find('\n')).substr(launcher_link::waits.size());
+}
+
 child_command lone_command(const cluster_directory& directory, const std::string& id) {
   launcher_options launch{.directory = directory,
                           .config = require_config(directory),
@@ -30,8 +47,7 @@ child_command lone_command(const cluster_directory& directory, const std::string
                           .policy = {},
                           .on_event = {}};
   const auto& node = require_node(launch.config, id);
-  if (const auto taken = port_trouble(node); !taken.empty())
-    throw failure(exit_code::unhealthy, id + " does not run, and cannot be started: " + taken);
+  if (const auto taken = port_trouble(node); !taken.empty()) throw cannot_start(id, taken);
   note_lost_data(directory, launch.config, node);
   return {launch.program, node_command_line(launch, node), directory.node_log(id)};
 }
@@ -50,8 +66,8 @@ lone_node::lone_node(const cluster_directory& directory, const std::string& id)
   const auto until = std::chrono::steady_clock::now() + replay_limit;
   while (!has_replayed(parse_object(ask({data_, R"({"do":"status"})"}, lone_answer_limit).line))) {
     if (const auto end = process_.reap_if_ended())
-      throw failure(exit_code::unhealthy, id + " does not run, and cannot be started: " +
-                                              explain_end(process_, *end, directory.node_log(id), {}).reason);
+      throw cannot_start(id, explain_end(process_, *end, directory.node_log(id), {}).reason);
+    if (const auto why = what_it_waits_for(process_); !why.empty()) throw cannot_start(id, why);
     if (std::chrono::steady_clock::now() > until)
       throw failure(exit_code::unhealthy, id + " has not read its log within half an hour",
                     "see " + directory.node_log(id).string());

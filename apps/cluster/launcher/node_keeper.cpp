@@ -11,6 +11,7 @@
 #include <utility>
 #include <variant>
 
+#include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/cluster/log_file.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/ports.hpp"
@@ -229,8 +230,8 @@ void node_keeper::await_output(const std::shared_ptr<incarnation>& process) {
 void node_keeper::on_line(const std::shared_ptr<incarnation>& process, const std::string& line) {
   append_to_log(options_.directory.node_log(node_.id), line + "\n");
   if (process != current_ || state() != child_state::starting) return;
-  if (constexpr std::string_view waits{"waits: "}; line.starts_with(waits)) {
-    process->waits_for = line.substr(waits.size());
+  if (line.starts_with(launcher_link::waits)) {
+    process->waits_for = line.substr(launcher_link::waits.size());
     return tell_({kind::trouble, node_.id, process->process.pid(), node_.id + " " + line, 0});
   }
   if (!line.starts_with("ready id=")) return;

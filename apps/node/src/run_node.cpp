@@ -163,7 +163,7 @@ class node_run {
     if (!cluster::launcher_link::of_process().exists()) return;
     for (const auto& one : process_warnings().all()) {
       if (one.level != warning_level::problem || !told_.insert(one.about).second) continue;
-      std::printf("waits: %s\n", one_line(one.text).c_str());
+      std::puts((std::string{cluster::launcher_link::waits} + one_line(one.text)).c_str());
       std::fflush(stdout);
     }
   }

@@ -50,6 +50,9 @@ TEST_F(full_start, is_told_by_up_and_status_until_there_is_room) {
   for (const auto* id : {"n1", "n2", "n3"})
     std::filesystem::remove(disk / "cluster" / id / "log" / "spare.tmp");
   fill();
+  const auto saved =
+      load::run(command({"snapshot", "save", (directory.path() / "saved").string(), "--from", "n1"}), 20s);
+  EXPECT_THAT(saved.err, testing::HasSubstr("cannot be started: the disk is full"));
   const auto terminal = directory.path() / "terminal";
   const load::process launcher{command({"up"}), terminal};
   const std::string words = "n2 waits: the disk is full";

@@ -31,6 +31,8 @@ last_words parse_last_words(std::string_view text);
 class launcher_link {
  public:
   static constexpr std::string_view name{"BULWARK_LAUNCHER="};
+  /// Begins a line on the standard output of a node that cannot get ready yet; the reason follows.
+  static constexpr std::string_view waits{"waits: "};
   static constexpr std::size_t words_bytes_max = PIPE_BUF;  ///< are written as one
 
   /// The variable with its value, for a child that inherits these: words, life, and those of a locker.
