@@ -155,7 +155,9 @@ TEST(lost_disks, a_cluster_that_lost_everything_does_not_begin_anew) {
   for (const auto* id : {"n1", "n2", "n3"}) cluster.remove(id);
   cluster.start();
   EXPECT_TRUE(cluster.await_status("lost its data")) << cluster->command({"status"}).out;
-  EXPECT_TRUE(eventually(10s, [&] { return cluster.has_said("n3: its data is lost"); }));
+  // Any two of them are too many.
+  for (const auto* words : {"n1 lost its data", "n2 lost its data", "n3 lost its data", ": its data is lost"})
+    EXPECT_TRUE(eventually(10s, [&] { return cluster.has_said(words); })) << words;
   EXPECT_EQ(value_at(*cluster, "n1", 1s), "no answer");
 }
 
