@@ -64,13 +64,15 @@ class stopped_owner_test : public testing::Test {
                       [&, n = number](const caf::error& why) { ends[n] = ending_of(why); });
     return ends;
   }
-  /// The owner stands still until another node has the name; returns who had it.
+  /// The owner stands still until another node has the name, and the reference has let go of the old one,
+  /// which is a moment later; returns who had it.
   name_entry replace_stopped_owner(const std::string& name) {
     const auto before = nodes_.owner(name);
+    const auto old_one = shown(name);
     nodes_.signal(before.owner.node, SIGSTOP);
     EXPECT_TRUE(nodes_.await([&] {
       const auto now = nodes_.owner(name);
-      return now.token > before.token && now.owner.node != before.owner.node;
+      return now.token > before.token && now.owner.node != before.owner.node && shown(name) != old_one;
     }));
     return before;
   }
