@@ -66,7 +66,8 @@ std::optional<node_warning> disk_warning(const std::string& directory, const log
     const auto found = trouble_of(*log);
     return node_warning{"disk", warning_level::problem,
                         found.what + ": the log in " + directory + in_words(room) + (room ? "," : "") +
-                            " takes no records, so that the node neither votes nor leads; " + found.way_out};
+                            " takes no records, so that the node neither votes nor leads; " + found.way_out,
+                        warning_bar::starting};
   }
   if (snapshot != nullptr) {
     const auto found = trouble_of(*snapshot);

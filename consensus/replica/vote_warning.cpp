@@ -67,8 +67,10 @@ void vote_warning::look(const replica_status& status, instant now) {
 void vote_warning::tell(const char* about, std::string text, bool is_problem) {
   if (told_ != about + of_group_) take_back();
   told_ = about + of_group_;
-  if (process_warnings().warn(
-          {.about = told_, .level = is_problem ? warning_level::problem : warning_level::note, .text = text}))
+  if (process_warnings().warn({.about = told_,
+                               .level = is_problem ? warning_level::problem : warning_level::note,
+                               .text = text,
+                               .bars = warning_bar::voting}))
     spdlog::warn("{}", text);
 }
 

@@ -186,8 +186,9 @@ void forms_speaker::warn(const forms_board::standing& now) const {
     return self_.state_.empty() ? what : what + ('/' + self_.state_);
   };
   const auto tell = [&](const char* what, bool holds, warning_level level, const std::string& text) {
+    const auto bars = level == warning_level::problem ? warning_bar::leading : warning_bar::nothing;
     if (holds)
-      process_warnings().warn({about(what), level, text});
+      process_warnings().warn({about(what), level, text, bars});
     else
       process_warnings().clear(about(what));
   };

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // An application for late_services_test.cpp: the archive of each node can start only once the file that the
 // environment names as OFFICE_KEY is there, while its porter needs nothing. With OFFICE_HOUSE not even the
-// list of both can be made without that file.
+// list of both can be made without that file. With OFFICE_SLOW the porter takes some seconds to start.
 #include <caf/all.hpp>
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "bulwark/actors/service_actor.hpp"
@@ -31,8 +33,12 @@ std::vector<bulwark::child> offices(const bulwark::services& names) {
     look_for_key();
     return start(system, supervisor);
   };
-  return {published(names, "archive", std::move(archive)),
-          published(names, "porter", bulwark::actor_child("porter", answering, "welcome"))};
+  auto porter = bulwark::actor_child("porter", answering, "welcome");
+  porter.start = [start = porter.start](caf::actor_system& system, const caf::actor& supervisor) {
+    if (std::getenv("OFFICE_SLOW")) std::this_thread::sleep_for(std::chrono::milliseconds{2500});
+    return start(system, supervisor);
+  };
+  return {published(names, "archive", std::move(archive)), published(names, "porter", std::move(porter))};
 }
 
 }  // namespace

@@ -23,6 +23,7 @@ class late_services : public ::testing::Test {
   ~late_services() override {
     ::unsetenv("OFFICE_KEY");
     ::unsetenv("OFFICE_HOUSE");
+    ::unsetenv("OFFICE_SLOW");
   }
 
   static load::cluster_options office() {
@@ -48,6 +49,13 @@ TEST_F(late_services, hold_up_nobody_and_are_named_by_the_status) {
   std::ofstream{key} << "key";
   EXPECT_TRUE(serves(cluster, "archive", "found"));
   EXPECT_TRUE(load::eventually(20s, [&] { return cluster.command({"status"}).exit_code == 0; }));
+}
+
+TEST_F(late_services, are_not_what_a_slow_node_is_said_to_wait_for) {
+  ::setenv("OFFICE_SLOW", "1", 1);
+  const local_cluster cluster{office()};
+  EXPECT_THAT(cluster.command({"status"}).out, HasSubstr("the key is not there yet"));
+  EXPECT_THAT(load::file_content(cluster.directory() / "n1.log"), testing::Not(HasSubstr("waits: ")));
 }
 
 TEST_F(late_services, come_up_as_well_if_all_of_them_were_missing) {

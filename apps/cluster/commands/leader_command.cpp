@@ -31,12 +31,6 @@ std::vector<warning_view> problems_of(const cluster_view& view, const std::strin
   return problems;
 }
 
-/// Whether it means that the program of the node cannot read the state.
-bool bars_from_leading(const warning_view& problem) {
-  return problem.about.starts_with("older-program") || problem.about.starts_with("other-program") ||
-         problem.about.starts_with("unreadable-state");
-}
-
 }  // namespace
 
 exit_code run_leader_move(const common_options& common, const std::string& node) {
@@ -46,7 +40,7 @@ exit_code run_leader_move(const common_options& common, const std::string& node)
   const auto before = leader_of(view);
   const auto problems = problems_of(view, node);
   // Clients would wait until the transfer has timed out.
-  if (const auto bar = std::ranges::find_if(problems, bars_from_leading); bar != problems.end())
+  if (const auto bar = std::ranges::find_if(problems, &warning_view::bars_leading); bar != problems.end())
     throw failure(exit_code::unhealthy, node + " cannot lead: " + bar->text, before + " goes on leading");
   const ordered_json request{{"do", "move_leader"}, {"to", node}};
   // Long enough for any T_interval + T_timeout that makes sense.

@@ -52,14 +52,17 @@ child_command lone_command(const cluster_directory& directory, const std::string
   return {launch.program, node_command_line(launch, node), directory.node_log(id)};
 }
 
-/// While it reads its log, a node knows no voters.
 bool has_replayed(const nlohmann::json& status) {
   const auto applied = field<std::uint64_t>(status, "applied");
-  return applied && applied >= field<std::uint64_t>(status, "chosen") &&
-         !status.value("voters", nlohmann::json{}).empty();
+  return has_read_its_log(status) && applied && applied >= field<std::uint64_t>(status, "chosen");
 }
 
 }  // namespace
+
+// Until then it knows no voters.
+bool has_read_its_log(const nlohmann::json& status) {
+  return !status.value("voters", nlohmann::json{}).empty();
+}
 
 lone_node::lone_node(const cluster_directory& directory, const std::string& id)
     : lock_{directory}, data_{directory.node_data(id)}, process_{lone_command(directory, id)} {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "bulwark/cluster/child_process.hpp"
@@ -9,6 +10,9 @@
 #include "bulwark/cluster/directory_lock.hpp"
 
 namespace bulwark::cluster {
+
+/// By the answer of a node to `status`.
+[[nodiscard]] bool has_read_its_log(const nlohmann::json& status);
 
 /// One node of a cluster that does not run, started only to be asked: nothing but the program of a node can
 /// make a state of its log. Meanwhile nobody can start the cluster.

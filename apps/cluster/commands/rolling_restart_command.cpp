@@ -22,6 +22,8 @@ namespace {
 
 /// How often to look while waiting.
 constexpr auto look_again = 50ms;
+/// A wait that is longer is told.
+constexpr auto silent_wait = 2s;
 /// A node that was restarted may take so long to agree with the others on its state.
 constexpr auto recovery_time = 20s;
 
@@ -100,6 +102,7 @@ class rolling_restart {
 
   /// Without those that were removed: nobody expects them back.
   cluster_view await_whole() {
+    auto tell_at = clock::now() + silent_wait;
     for (const auto until = clock::now() + patience_;; std::this_thread::sleep_for(look_again)) {
       auto view = observe(directory_, common_.timeout);
       std::erase_if(view.nodes, [](const auto& node) { return node.state == "removed"; });
@@ -109,6 +112,9 @@ class rolling_restart {
         throw failure(exit_code::unreachable, "the launcher does not answer: " + view.launcher_error,
                       "`bulwark up` starts the cluster");
       if (clock::now() >= until) give_up(trouble);
+      if (common_.json || clock::now() < tell_at) continue;
+      std::cout << "waits for at most " << patience_.count() << " s: " << trouble << std::endl;
+      tell_at = moment::max();
     }
   }
 

@@ -34,8 +34,7 @@ constexpr consensus::group_id service_group{};
 void require_state(const cluster_directory& directory, const std::string& node,
                    std::chrono::milliseconds timeout) {
   const auto status = parse_object(ask({directory.node_data(node), R"({"do":"status"})"}, timeout).line);
-  const bool has_read_its_log = !status.value("voters", nlohmann::json{}).empty();
-  if (has_read_its_log && field<std::uint64_t>(status, "chosen") == 0U &&
+  if (has_read_its_log(status) && field<std::uint64_t>(status, "chosen") == 0U &&
       field<std::string>(status, "role") != "leader")
     throw failure(exit_code::unhealthy,
                   node + " has no state to save: it has lost its data, or never had any",

@@ -17,7 +17,8 @@ inline std::vector<warning_view> warnings_in(const nlohmann::json& status) {
   for (const auto& one : *warnings)
     found.push_back({field<std::string>(one, "about").value_or("?"),
                      field<std::string>(one, "level").value_or("problem") == "problem",
-                     field<std::string>(one, "text").value_or("")});
+                     field<std::string>(one, "text").value_or(""),
+                     field<std::string>(one, "bars").has_value()});
   return found;
 }
 

@@ -162,7 +162,7 @@ class node_run {
   void tell_what_it_waits_for() {
     if (!cluster::launcher_link::of_process().exists()) return;
     for (const auto& one : process_warnings().all()) {
-      if (one.level != warning_level::problem || !told_.insert(one.about).second) continue;
+      if (one.bars != warning_bar::starting || !told_.insert(one.about).second) continue;
       std::puts((std::string{cluster::launcher_link::waits} + one_line(one.text)).c_str());
       std::fflush(stdout);
     }

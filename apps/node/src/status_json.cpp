@@ -27,6 +27,16 @@ const char* to_string(node_phase phase) {
   return "starting";
 }
 
+json name_of(warning_bar bar) {
+  switch (bar) {
+    case warning_bar::leading: return "leading";
+    case warning_bar::voting: return "voting";
+    case warning_bar::starting: return "starting";
+    case warning_bar::nothing: break;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 json status_json(const control_options& of) {
@@ -67,7 +77,8 @@ json status_json(const control_options& of) {
   for (const auto& one : process_warnings().all())
     out["warnings"].push_back({{"about", one.about},
                                {"level", one.level == warning_level::problem ? "problem" : "note"},
-                               {"text", one.text}});
+                               {"text", one.text},
+                               {"bars", name_of(one.bars)}});
   if (const auto group = of.board->latest()) {
     out["view"] = group->nodes().view();
     const auto* self = group->nodes().find(of.node);

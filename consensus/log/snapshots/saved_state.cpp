@@ -15,6 +15,20 @@ namespace bulwark::consensus {
 
 namespace {
 
+/// A state is renamed into place, which would do away with a device or a pipe, such as /dev/stdout; and to
+/// open a pipe is to wait for its other end.
+bool is_no_file(const std::filesystem::path& path) {
+  std::error_code unknown;
+  const auto there = std::filesystem::status(path, unknown);
+  return std::filesystem::exists(there) && !std::filesystem::is_regular_file(there);
+}
+
+const std::filesystem::path& readable(const std::filesystem::path& path) {
+  if (is_no_file(path))
+    throw log_failure{log_error::failed, "cannot read " + path.string() + ": it is no regular file"};
+  return path;
+}
+
 /// A snapshot file that belongs to no log and no node.
 class saved_state_writer final : public snapshot_writer {
  public:
@@ -34,12 +48,8 @@ class saved_state_writer final : public snapshot_writer {
   [[nodiscard]] snapshot_id id() const override { return out_ ? out_->id() : header_.which; }
 
  private:
-  /// It is renamed into place, which would do away with a device or a pipe, such as /dev/stdout.
   void open() {
-    std::error_code unknown;
-    const auto there = std::filesystem::status(path_, unknown);
-    if (std::filesystem::exists(there) && !std::filesystem::is_regular_file(there))
-      throw log_failure{log_error::failed, "something is there that is no regular file"};
+    if (is_no_file(path_)) throw log_failure{log_error::failed, "something is there that is no regular file"};
     out_.emplace(files_, path_, header_);
   }
 
@@ -74,7 +84,7 @@ std::unique_ptr<snapshot_writer> make_saved_state_writer(std::filesystem::path p
 }
 
 saved_state_reader::saved_state_reader(const std::filesystem::path& path, file_layer& files) try
-    : path_{path}, in_{files.open(path_, open_mode::read)} {
+    : path_{path}, in_{files.open(readable(path_), open_mode::read)} {
   std::string head(snapshot_header_bytes, '\0');
   head.resize(in_->read_at(head, 0));
   const auto header = decode_snapshot_header(head);

@@ -65,6 +65,12 @@ TEST(saved_state, takes_the_place_of_nothing_but_a_file) {
   }
 }
 
+TEST(saved_state, is_not_awaited_from_a_pipe) {
+  const auto pipe = fresh_file("silent_pipe");
+  ASSERT_EQ(::mkfifo(pipe.c_str(), 0600), 0);
+  EXPECT_THROW(saved_state_reader{pipe}, log_failure);
+}
+
 TEST(saved_state, comes_back_however_it_is_cut) {
   const auto path = fresh_file("whole");
   save(path, slot{7}, "the state");

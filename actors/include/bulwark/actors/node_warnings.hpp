@@ -13,12 +13,16 @@ enum class warning_level {
   problem,  ///< the node is not well: `status` says so with its exit code, too
 };
 
+/// What a node cannot do while a warning holds. Each bars those before it as well.
+enum class warning_bar { nothing, leading, voting, starting };
+
 /// Something that whoever looks after a node should know, for as long as it holds.
 struct node_warning {
   std::string about;  ///< a word per subject, such as "disk" or "certificate"; a label of the metrics
   warning_level level = warning_level::problem;
   std::string
       text;  ///< a clause without a full stop, which names the cause and, if there is one, the way out
+  warning_bar bars = warning_bar::nothing;
 
   friend bool operator==(const node_warning&, const node_warning&) = default;
 };

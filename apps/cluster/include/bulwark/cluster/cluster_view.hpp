@@ -41,6 +41,7 @@ struct warning_view {
   std::string about;
   bool is_problem = true;  ///< otherwise only worth knowing
   std::string text;
+  bool bars_leading = false;
 };
 
 /// What is known of one node, from the launcher and from the node itself. What is not known is empty.
