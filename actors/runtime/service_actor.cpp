@@ -112,7 +112,8 @@ caf::invoke_message_result service_actor::handle(caf::mailbox_element& element, 
                                                     : caf::event_based_actor::consume(element);
     well = result != caf::invoke_message_result::skipped;
     if (!well) handled.counts = false;  // it waits on
-    if (well && typeid(element) == typeid(tracked_element)) {
+    // By address, as the class is final and ours: `==` would compare the names for every other message.
+    if (well && &typeid(element) == &typeid(tracked_element)) {
       auto& tracked = static_cast<tracked_element&>(element);
       tracked.handled(tracked.timed() ? clock().now() : instant{});
     }

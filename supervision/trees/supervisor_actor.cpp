@@ -228,7 +228,7 @@ void supervisor_actor::on_down(const caf::down_msg& down) {
 /// The exit_msg of a child that is linked is no order to stop: its down_msg says what happened. It is taken
 /// here, as an exit handler does not see a kill.
 bool supervisor_actor::takes(caf::mailbox_element& element) {
-  if (!element.content().match_elements<caf::exit_msg>()) return false;
+  if (element.content().type_token() != caf::make_type_token<caf::exit_msg>()) return false;
   const auto source = element.content().get_as<caf::exit_msg>(0).source;
   const auto found = incarnations_.find(source);
   if (found == incarnations_.end()) return false;

@@ -81,7 +81,7 @@ void supervisor_actor::forget_start(member& of) {
 
 /// Lets the incarnation itself go on after the failures that its rules say so of: only it can.
 void supervisor_actor::pass_over_failures(const member& of, const std::string& id) {
-  const auto& spec = *plan_.find_spec(id);
+  const auto& spec = of.what->spec;
   const auto resumes = [](const failure_rule& rule) { return rule.then == directive::resume; };
   if (!of.service || std::ranges::none_of(spec.rules, resumes)) return;
   of.service->pass_over_failures(

@@ -42,10 +42,15 @@ void restart_plan::on(const plan::child_ready& event, turn& now) {
   child->ready_at = now.now;
   child->progress = 0;
   watch_progress(*child, now.now);
-  publish(*child, event_kind::ready, {}, now);
+  publish(*child, event_kind::ready, now);
   if (starts_anew || !child->failed_at) return;
   ++child->restarts;
-  publish(*child, event_kind::restarted, {child->last_kind, child->last_reason}, now);
+  auto& news = publish(*child, event_kind::restarted, now);
+  news.reason.kind = child->last_kind;
+  news.reason.text = child->last_reason;
+  news.t_fail = child->started_at - *child->failed_at;
+  news.t_recover = now.now - child->started_at;
+  news.t_restart = news.t_fail + news.t_recover;
   child->failed_at.reset();
 }
 

@@ -93,7 +93,7 @@ void restart_plan::start(entry& child, turn& now) {
   child.started_at = now.now;
   if (child.spec->start_timeout > duration::zero())
     set_timer(child, later(now.now, child.spec->start_timeout));
-  publish(child, event_kind::started, {}, now);
+  publish(child, event_kind::started, now);
   now.effects.push_back(plan::start_child{child.id, child.generation});
 }
 
@@ -171,7 +171,8 @@ void restart_plan::progress(turn& now) {
       now.effects.push_back(plan::gave_up{gave_up_});
     return;
   }
-  progress_awaiting(now);
+  if (!awaiting_.empty()) progress_awaiting(now);
+  if (starts_.empty()) return finish_start(now);
   progress_starts(now);
 }
 
@@ -192,7 +193,6 @@ void restart_plan::progress_awaiting(turn& now) {
 /// those whose first start is tried again, and those that wait for them, whoever is above need not wait any
 /// more.
 void restart_plan::progress_starts(turn& now) {
-  if (starts_.empty()) return finish_start(now);
   auto slots = flags_.start_width;
   bool only_late = true;
   for (auto at = starts_.begin(); at != starts_.end() && slots > 0; ++at) {
@@ -229,20 +229,19 @@ void restart_plan::publish_end(event_kind kind, const std::string& reason, turn&
   now.effects.push_back(plan::publish{std::move(what)});
 }
 
-void restart_plan::publish(const entry& child, event_kind kind, exit_status reason, turn& now) const {
+supervision_event& restart_plan::publish(const entry& child, event_kind kind, turn& now) {
   // In place: a restart has four events, and to move them took a fifth of its time.
   auto& what = std::get<plan::publish>(now.effects.emplace_back(std::in_place_type<plan::publish>)).what;
   what.kind = kind;
   what.path = child.id;
-  what.reason = std::move(reason);
   what.generation = child.generation;
   what.restarts = child.restarts;
   what.at = now.now;
-  if (kind == event_kind::restarted) {
-    what.t_fail = child.started_at - *child.failed_at;
-    what.t_recover = now.now - child.started_at;
-    what.t_restart = what.t_fail + what.t_recover;
-  }
+  return what;
+}
+
+void restart_plan::publish(const entry& child, event_kind kind, const exit_status& reason, turn& now) {
+  publish(child, kind, now).reason = reason;
 }
 
 }  // namespace bulwark

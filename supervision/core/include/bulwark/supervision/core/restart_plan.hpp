@@ -251,7 +251,8 @@ class restart_plan {
   void progress(turn& now);
   void progress_starts(turn& now);
   void progress_awaiting(turn& now);
-  void publish(const entry& child, event_kind kind, exit_status reason, turn& now) const;
+  static supervision_event& publish(const entry& child, event_kind kind, turn& now);
+  static void publish(const entry& child, event_kind kind, const exit_status& reason, turn& now);
   static void publish_end(event_kind kind, const std::string& reason, turn& now);
 
   supervisor_flags flags_;
