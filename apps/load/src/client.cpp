@@ -3,7 +3,9 @@
 
 #include "bulwark/actors/core/invariant.hpp"
 
+#include <algorithm>
 #include <array>
+#include <cctype>
 #include <utility>
 
 namespace bulwark::load {
@@ -14,6 +16,13 @@ instant now() { return std::chrono::steady_clock::now(); }
 
 bool starts_with_word(std::string_view text, std::string_view word) {
   return text.starts_with(word) && (text.size() == word.size() || text[word.size()] == ' ');
+}
+
+bool begins_transaction(std::string_view command) {
+  const auto is = [command](std::string_view name) {
+    return std::ranges::equal(command, name, {}, [](unsigned char letter) { return std::toupper(letter); });
+  };
+  return is("MULTI") || is("WATCH") || is("WATCHAT");
 }
 
 }  // namespace
@@ -60,7 +69,11 @@ void client::go_home() {
 
 call_result client::call(std::initializer_list<std::string_view> arguments) {
   // A node that stops closes behind its last reply, and reads nothing more.
-  if (stream_.is_open() && stream_.has_ended()) move_on();
+  if (stream_.is_open() && stream_.has_ended()) {
+    call_result lost{.error = "connection to " + to_string(current()) + " ended, with what it knew"};
+    move_on();
+    if (has_transacted_) return lost;  // elsewhere the command would run outside its transaction
+  }
   if (!stream_.is_open()) {
     const auto connected = stream_.connect(current(), now() + options_.connect_timeout);
     if (connected != io_result::ok) {
@@ -69,7 +82,9 @@ call_result client::call(std::initializer_list<std::string_view> arguments) {
       return result;
     }
     parser_.clear();
+    has_transacted_ = false;
   }
+  if (arguments.size() > 0 && begins_transaction(*arguments.begin())) has_transacted_ = true;
   outgoing_.clear();
   append_command(outgoing_, arguments);
   const auto deadline = now() + options_.request_timeout;

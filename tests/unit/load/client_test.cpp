@@ -9,6 +9,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <string_view>
 #include <thread>
 
 namespace bulwark::load {
@@ -83,6 +84,21 @@ TEST(client, a_connection_that_ends_before_the_reply_leaves_the_outcome_unknown)
   client caller({.endpoints = {server.where()}});
   const std::jthread serving([&] { server.serve("+PO"); });
   EXPECT_EQ(caller.call({"PING"}).what, outcome::unknown);
+}
+
+TEST(client, goes_on_over_a_new_connection_unless_the_old_one_held_a_transaction) {
+  for (const std::string_view first : {"PING", "MULTI", "watch", "WATCHAT"}) {
+    const listener server, other;
+    client caller({.endpoints = {server.where(), other.where()}, .request_timeout = milliseconds(1000)});
+    std::jthread serving([&] { server.serve("+OK\r\n"); });
+    ASSERT_TRUE(caller.call({first}).done());
+    serving.join();
+    while (!caller.stream().has_ended()) std::this_thread::yield();
+    // The other one never answers: what was sent to it stays unknown.
+    EXPECT_EQ(caller.call({"SET", "k", "v"}).what, first == "PING" ? outcome::unknown : outcome::refused)
+        << first;
+    EXPECT_EQ(caller.current(), first == "PING" ? server.where() : other.where());
+  }
 }
 
 TEST(client, silence_leaves_the_outcome_unknown_after_the_deadline) {

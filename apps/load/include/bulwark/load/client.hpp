@@ -74,6 +74,7 @@ class client {
   tcp_stream stream_;
   reply_parser parser_;
   std::string outgoing_;
+  bool has_transacted_ = false;  ///< on this connection, which is therefore not replaced without a word
 };
 
 }  // namespace bulwark::load
