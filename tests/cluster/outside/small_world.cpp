@@ -79,7 +79,7 @@ small_world::small_world()
   const auto& where = files_.path();
   write(where / "resolv.conf", "nameserver 127.0.0.1\noptions timeout:30 attempts:1\n");
   write(where / "nsswitch.conf", "hosts: files dns\n");
-  name_hosts("");
+  write(where / "hosts", "");
   for (const auto* name : {"resolv.conf", "nsswitch.conf", "hosts"})
     put_over(where / name, std::filesystem::path{"/etc"} / name);
 }
@@ -89,6 +89,11 @@ small_world::~small_world() {
   ::setns(network_before_.get(), CLONE_NEWNET);
 }
 
-void small_world::name_hosts(const std::string& lines) const { write(files_.path() / "hosts", lines); }
+/// In place and at once: who found the file empty meanwhile would wait for the name server.
+void small_world::name_hosts(const std::string& lines) const {
+  constexpr std::size_t room = 512;
+  const auto all = lines + std::string(room - lines.size(), '\n');
+  std::fstream{files_.path() / "hosts", std::ios::in | std::ios::out} << all;
+}
 
 }  // namespace bulwark::cluster_test
