@@ -6,6 +6,10 @@ include(CheckLinkerFlag)
 set(BULWARK_TEST_OPTIMIZATION "$<$<CONFIG:Release>:-Og>" CACHE STRING "Compiler option for the sources of test programs alone")
 mark_as_advanced(BULWARK_TEST_OPTIMIZATION)
 
+# Of libraries and programs. A restart calls CAF and the C++ library at some hundred places, a part of them in the templates that a program
+# instantiates when it spawns and sends.
+set(BULWARK_DIRECT_CALLS -fno-plt CACHE INTERNAL "")
+
 # bulwark_library(<name> [DEPENDS t...] [PRIVATE_DEPENDS t...] HEADERS h... SOURCES s... [PCH h...])
 #
 # Makes the library bulwark_<name> with the alias bulwark::<name>. HEADERS are public and lie under include/; each of them is
@@ -19,7 +23,7 @@ function(bulwark_library name)
   if(arg_SOURCES)
     add_library(${target} STATIC ${arg_SOURCES})
     target_include_directories(${target} PRIVATE .) # a private header of another topic is "topic/name.hpp"
-    target_compile_options(${target} PRIVATE -fno-plt) # a restart calls CAF and the C++ library at some hundred places
+    target_compile_options(${target} PRIVATE ${BULWARK_DIRECT_CALLS})
     set(scope PUBLIC)
   else()
     add_library(${target} INTERFACE)
@@ -47,6 +51,7 @@ function(bulwark_program name)
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS})
   target_compile_features(${name} PRIVATE cxx_std_20)
+  target_compile_options(${name} PRIVATE ${BULWARK_DIRECT_CALLS})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
   if(arg_PCH)
     bulwark_precompile(${name} ${arg_PCH})
