@@ -109,6 +109,10 @@ void add_worker(const caf::actor& handle, const caf::actor& worker, double weigh
 
 void remove_worker(const caf::actor& handle, const caf::actor& worker) { hub_of(handle).remove(worker); }
 
+bool awaits_answers(const caf::actor& handle, const caf::actor& worker) {
+  return hub_of(handle).awaits_answers(worker);
+}
+
 void drain_worker(const caf::actor& handle, const caf::actor& worker, bool on) {
   hub_of(handle).drain(worker, on);
 }

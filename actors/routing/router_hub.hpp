@@ -97,6 +97,7 @@ class router_hub final : public std::enable_shared_from_this<router_hub> {
   // -- workers ----------------------------------------------------------------------------------
   void add(const caf::actor& worker, double weight, std::string_view name = {});
   void remove(const caf::actor& worker);
+  [[nodiscard]] bool awaits_answers(const caf::actor& worker) const;
   void drain(const caf::actor& worker, bool on);
   void report(const caf::actor& worker, std::int64_t load);
   void prefer(const caf::actor& worker, double factor);

@@ -45,6 +45,19 @@ void router_hub::remove(const caf::actor& worker) {
   news_.tell();
 }
 
+bool router_hub::awaits_answers(const caf::actor& worker) const {
+  const std::lock_guard lock{mutex_};
+  const auto its = memberships_.find(worker.address());
+  if (its == memberships_.end()) return false;
+  const auto is_its = [&its](const pending_answer& one) {
+    const auto is_same = [&one](const auto& slot) {
+      return !slot.owner_before(one.slot) && !one.slot.owner_before(slot);
+    };
+    return one.slot && std::ranges::any_of(its->second, is_same);
+  };
+  return !pending_.numbers_if(is_its).empty();
+}
+
 /// The worker has ended: what it had and did not answer is lost with it.
 void router_hub::gone(const caf::actor_addr& worker) {
   aftermath after;

@@ -154,6 +154,7 @@ class services_actor final : public system_actor {
   void ended(const caf::actor_addr& who) {
     followed_.erase(who);
     orphans_.ended(who);
+    routers_.ended(who);
     state_->exports().ended(who);
     for (const auto& [name, what] : state_->ended(who)) {
       if (what.is_claimed) claim(publishing::ended{name, what.start});
@@ -260,6 +261,7 @@ class services_actor final : public system_actor {
   /// may answer it yet, if it is a reference that took over what waited; and so may one that gave its name
   /// up.
   void perform(const finding::unbind& effect) {
+    routers_.take_out(effect.name);
     if (const auto ref = state_->find_reference(effect.name)) unbind(ref);
     const auto one = state_->find_gate(effect.name);
     const auto* entry = group_ ? group_->names().whereis(effect.name) : nullptr;

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <caf/all.hpp>
+#include <iterator>
+#include <optional>
 #include <utility>
 
 #include "bulwark/actors/router.hpp"
@@ -37,12 +39,8 @@ void services_routers::follow_one(const std::string& service, const caf::actor& 
                                   const seeker& seek) {
   auto& known = instances_[service];
   for (auto one = known.begin(); one != known.end();) {
-    if (group.names().whereis(one->first)) {
-      ++one;
-      continue;
-    }
-    give_up(one->first, one->second, router, seek);
-    one = known.erase(one);
+    const bool is_over = !group.names().whereis(one->first) && give_up(one->first, one->second, router, seek);
+    one = is_over ? known.erase(one) : std::next(one);
   }
   const auto& names = group.names().all();
   const auto prefix = service + '/';
@@ -69,6 +67,20 @@ void services_routers::follow_one(const std::string& service, const caf::actor& 
   }
 }
 
+void services_routers::take_out(const std::string& name) {
+  const auto service = instances_.find(name.substr(0, name.rfind('/')));
+  if (service == instances_.end()) return;
+  const auto found = service->second.find(name);
+  if (found == service->second.end() || !std::exchange(found->second.is_worker, false)) return;
+  if (const auto router = state_.find_router(service->first)) remove_worker(router, found->second.ref);
+}
+
+void services_routers::ended(const caf::actor_addr& who) {
+  for (auto& [service, known] : instances_)
+    for (auto& [name, one] : known)
+      if (one.here == who) one.has_ended = true;
+}
+
 std::map<std::uint32_t, std::vector<std::string>> services_routers::workers_elsewhere() const {
   std::map<std::uint32_t, std::vector<std::string>> all;
   for (const auto& [service, known] : instances_)
@@ -89,13 +101,16 @@ void services_routers::report(const node_life& owner, const std::string& name, s
     report_load(router, one.ref, std::clamp<std::int64_t>(load, 0, load_max));
 }
 
-void services_routers::give_up(const std::string& name, const instance& one, const caf::actor& router,
+/// What is under way to another node is answered by its gate, in any case.
+bool services_routers::give_up(const std::string& name, instance& one, const caf::actor& router,
                                const seeker& seek) {
-  if (one.is_worker) remove_worker(router, one.ref);
+  if (std::exchange(one.is_worker, false)) remove_worker(router, one.ref);
+  if (!one.has_ended && awaits_answers(router, one.ref)) return false;
   state_.drop_reference(name);
-  if (state_.find_reference(name)) return;  // a user has it as well
+  if (state_.find_reference(name)) return true;  // a user has it as well
   seek(finding::dropped{name});
   state_.shut_gate(name);
+  return true;
 }
 
 double services_routers::preference_of(const instance& one) const {
@@ -107,6 +122,9 @@ void services_routers::update(const caf::actor& router, const std::string& name,
                               bool drains) {
   if (is_bound && !one.is_worker) {
     add_worker(router, one.ref, 1, name);
+    const auto serving = one.owner.node == state_.options().self ? state_.serving(name) : std::nullopt;
+    one.here = serving ? serving->handle.address() : caf::actor_addr{};
+    one.has_ended = false;
     one.drains = false;
     one.preference = 1;
   } else if (!is_bound && one.is_worker) {

@@ -15,6 +15,7 @@ namespace bulwark {
 
 /// Keeps the routers of a node in step with the instances of their services. A worker is the reference to an
 /// instance, as long as that is bound: what nobody is reached by gets no message of a router.
+/// The end of a worker fails all that it has, so a reference outlives its name while answers may come.
 class services_routers {
  public:
   /// Performs what the lookup decides about a reference.
@@ -28,6 +29,12 @@ class services_routers {
   /// To be called when names, members or bindings may have changed. `group` may be null.
   void follow(const membership_group* group, const service_lookup& lookup, const seeker& seek);
 
+  /// To be called before the reference to this name is unbound: it would hold what a router gives it then.
+  void take_out(const std::string& name);
+
+  /// An actor of this process has ended: if it was an instance, nobody waits for its answers.
+  void ended(const caf::actor_addr& who);
+
   /// The workers of all routers that are instances on other nodes, by node.
   [[nodiscard]] std::map<std::uint32_t, std::vector<std::string>> workers_elsewhere() const;
 
@@ -40,6 +47,8 @@ class services_routers {
     caf::actor ref;
     node_life owner;          ///< on which it is; this and `start` are meaningful for a worker
     std::uint64_t start = 0;  ///< of the service
+    caf::actor_addr here;     ///< the service, if it is of this node
+    bool has_ended = false;   ///< `here` has
     bool is_worker = false;
     bool drains = false;
     double preference = 1;
@@ -48,7 +57,8 @@ class services_routers {
 
   void follow_one(const std::string& service, const caf::actor& router, const membership_group& group,
                   const service_lookup& lookup, const seeker& seek);
-  void give_up(const std::string& name, const instance& one, const caf::actor& router, const seeker& seek);
+  /// False while the instance may still answer what it has got.
+  bool give_up(const std::string& name, instance& one, const caf::actor& router, const seeker& seek);
   /// How much of its weight an instance is to have, by what is thought of its node.
   [[nodiscard]] double preference_of(const instance& one) const;
   void update(const caf::actor& router, const std::string& name, instance& one, bool is_bound, bool drains);

@@ -139,10 +139,13 @@ TEST_F(router_counts_test, a_worker_that_is_removed_finishes_what_it_has) {
   world.drain();
   EXPECT_EQ(counts().done, 4u);
   EXPECT_EQ(counts().in_flight, 1);
+  EXPECT_TRUE(awaits_answers(router, workers[0]));
+  EXPECT_FALSE(awaits_answers(router, workers[1]));
   answer(0, 2.0f);
   world.drain();
   EXPECT_EQ(held->value, 2.0f);
   EXPECT_EQ(counts().done, 5u);
+  EXPECT_FALSE(awaits_answers(router, workers[0]));
 }
 
 TEST_F(router_counts_test, a_worker_that_comes_and_goes_costs_no_more_each_time) {

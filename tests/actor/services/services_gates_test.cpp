@@ -3,6 +3,7 @@
 // service, its name or the way to it may end.
 // Method: services of three nodes in virtual time beside a group in memory; a service that answers when the
 // test says so.
+#include "bulwark/actors/router.hpp"
 #include "services/services_messages.hpp"
 #include "services/services_state.hpp"
 #include "virtual_nodes.hpp"
@@ -131,6 +132,72 @@ TEST_F(services_gates_test, what_a_service_that_gave_its_name_up_has_got_is_answ
   let_answer();
   EXPECT_EQ(asked->value, 22);
 }
+
+/// A question of node 1 is under way by a router, to an instance on the node that is the parameter.
+class routed_question_test : public services_gates_test, public testing::WithParamInterface<std::uint32_t> {
+ protected:
+  void SetUp() override {
+    service = host(slow_service, 22);
+    ASSERT_FALSE(names(GetParam()).publish("slow/a", service));
+    ref = names(1).router("slow").value();
+    world.advance(300ms);
+    asked = ask();
+    ASSERT_EQ(counts_of(ref).in_flight, 1);
+  }
+  void give_the_name_up() {
+    names(GetParam()).withdraw("slow/a");
+    world.advance(500ms);
+    ASSERT_TRUE(worker_loads(ref).empty());
+  }
+  bool is_forgotten() {
+    world.advance(200ms);
+    return !names(1).state()->find_reference("slow/a");
+  }
+};
+
+TEST_P(routed_question_test, is_answered_by_an_instance_that_gave_its_name_up) {
+  give_the_name_up();
+  world.advance(10s);  // longer than the patience of a reference
+  EXPECT_TRUE(asked->pending());
+  let_answer();
+  EXPECT_EQ(asked->value, 22);
+  EXPECT_TRUE(is_forgotten());
+}
+
+TEST_P(routed_question_test, is_answered_by_it_though_another_has_the_name_by_then) {
+  give_the_name_up();
+  ASSERT_FALSE(names(3).publish("slow/a", host(numbered_service, 3)));
+  world.advance(500ms);
+  EXPECT_EQ(answer(ref, 5), 305);
+  let_answer();
+  EXPECT_EQ(asked->value, 22);
+}
+
+TEST_P(routed_question_test, fails_when_that_instance_ends) {
+  give_the_name_up();
+  kill_now(service);
+  EXPECT_TRUE(is_forgotten());
+  EXPECT_TRUE(has_failed(asked));
+}
+
+TEST_P(routed_question_test, fails_in_time_if_that_instance_never_answers) {
+  give_the_name_up();
+  world.advance(61s);
+  EXPECT_EQ(asked->error, caf::make_error(caf::sec::request_timeout));
+  EXPECT_TRUE(is_forgotten());
+}
+
+TEST_P(routed_question_test, is_never_given_to_a_reference_that_is_unbound) {
+  std::vector<ref_state> when_it_left;
+  const auto instance = names(1).state()->find_reference("slow/a");
+  const auto watch = watch_workers(ref, [&](const worker_event& event) {
+    if (event.kind == worker_event_kind::left) when_it_left.push_back(ref_stats(instance).state);
+  });
+  give_the_name_up();
+  EXPECT_EQ(when_it_left, std::vector{ref_state::bound});
+}
+
+INSTANTIATE_TEST_SUITE_P(here_and_elsewhere, routed_question_test, testing::Values(1, 2));
 
 TEST_F(services_gates_test, what_a_service_that_gave_its_name_up_does_not_answer_fails_in_time) {
   be_under_way();

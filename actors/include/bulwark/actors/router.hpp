@@ -192,6 +192,10 @@ void add_worker(const caf::actor& router, const caf::actor& worker, double weigh
 /// What it has already got it keeps.
 void remove_worker(const caf::actor& router, const caf::actor& worker);
 
+/// The worker, which may have been removed, has not answered all requests of the router: its end would fail
+/// them. Takes time in proportion to all that is in flight.
+[[nodiscard]] bool awaits_answers(const caf::actor& router, const caf::actor& worker);
+
 /// A draining worker gets nothing new and is known to have finished by worker_loads(). Undrained, it starts
 /// slowly.
 void drain_worker(const caf::actor& router, const caf::actor& worker, bool on = true);
