@@ -55,10 +55,10 @@ class services_actor final : public system_actor {
               look();
               for (const auto& one : state_->listeners()) send(one, group_moved{});
             },
-            [this](const reference_wanted& what) { seek(finding::wanted{what.name}); },
+            [this](const reference_wanted& what) { seek_if_referred_to(what.name); },
             [this](const reference_dropped& what) {
               seek(finding::dropped{what.name});
-              if (state_->find_reference(what.name)) seek(finding::wanted{what.name});
+              seek_if_referred_to(what.name);
             },
             [this](const service_served& what) { served(what.name); },
             [this](const service_withdrawn& what) { withdrawn(what); },
@@ -193,6 +193,12 @@ class services_actor final : public system_actor {
     lookup_.step(what, life_, group_.get(), now(), effects);
     for (const auto& one : effects) std::visit([this](const auto& effect) { perform(effect); }, one);
     routers_.follow(group_.get(), lookup_, effects_of_routers());
+  }
+
+  /// A reference may be gone by the time that it is heard of. The lookup would take the name for bound, and
+  /// never bind the next reference to it.
+  void seek_if_referred_to(const std::string& name) {
+    if (state_->find_reference(name)) seek(finding::wanted{name});
   }
 
   /// The routers want references of their own, and give them up.

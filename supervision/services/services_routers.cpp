@@ -106,8 +106,7 @@ bool services_routers::give_up(const std::string& name, instance& one, const caf
                                const seeker& seek) {
   if (std::exchange(one.is_worker, false)) remove_worker(router, one.ref);
   if (!one.has_ended && awaits_answers(router, one.ref)) return false;
-  state_.drop_reference(name);
-  if (state_.find_reference(name)) return true;  // a user has it as well
+  if (!state_.drop_reference(name)) return true;  // a user has it as well
   seek(finding::dropped{name});
   state_.shut_gate(name);
   return true;

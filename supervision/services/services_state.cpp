@@ -148,16 +148,18 @@ caf::expected<caf::actor> services_state::find_or_make_reference(const std::stri
   return ref;
 }
 
-void services_state::drop_reference(const std::string& name) {
+bool services_state::drop_reference(const std::string& name) {
   caf::actor ref;
   {
     const std::lock_guard guard{mutex_};
     const auto found = references_.find(name);
-    if (found == references_.end() || found->second.is_users) return;
+    if (found == references_.end()) return true;
+    if (found->second.is_users) return false;
     ref = found->second.ref;
     references_.erase(found);
   }
   bulwark::close(ref, caf::make_error(caf::exit_reason::unreachable));
+  return true;
 }
 
 /// Whoever asks for such a name again gets another one.

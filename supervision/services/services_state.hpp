@@ -57,8 +57,8 @@ class services_state {
 
   // -- references
   caf::expected<caf::actor> reference(const std::string& name, bool for_user);
-  /// Of a name that no user has asked for; ends it.
-  void drop_reference(const std::string& name);
+  /// Ends it, unless a user has asked for it: false then.
+  bool drop_reference(const std::string& name);
   /// Null if there is none.
   [[nodiscard]] caf::actor find_reference(const std::string& name) const;
   [[nodiscard]] std::map<std::string, caf::actor> all_references() const;

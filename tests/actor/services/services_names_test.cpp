@@ -245,6 +245,19 @@ TEST_F(services_names_test, an_instance_that_ends_while_no_actor_looks_leaves_th
   EXPECT_EQ(workers_of(router), 1u);
 }
 
+/// As when a node reads its log, in which instances come and go faster than its actor reads its mail.
+TEST_F(services_names_test, an_instance_is_reached_though_a_reference_to_it_was_gone_before_it_was_heard_of) {
+  const auto router = names(1).router("pool", {.policy = {routing_kind::round_robin}}).value();
+  for (const auto* name : {"pool/1", "pool/2"}) {
+    ASSERT_TRUE(names(1).state()->reference(name, false));
+    names(1).state()->drop_reference(name);
+  }
+  world.drain();
+  serve(1, "pool/1");
+  serve(2, "pool/2");
+  EXPECT_EQ((std::set{answer(router, 5), answer(router, 5)}), (std::set{105, 205}));
+}
+
 TEST_F(services_names_test, a_reference_of_a_user_outlives_the_router) {
   const auto router = names(1).router("pool").value();
   serve(2, "pool/1");
