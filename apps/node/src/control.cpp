@@ -23,6 +23,7 @@
 #include "control_socket.hpp"
 #include "events_json.hpp"
 #include "group_json.hpp"
+#include "instance_to_ask.hpp"
 #include "members_json.hpp"
 #include "status_json.hpp"
 
@@ -217,18 +218,12 @@ class control_actor final : public system_actor {
             });
   }
 
-  /// Null if the group knows nobody of that name: a reference to whoever may come would be kept for ever. Of
-  /// several instances that of this node, if it has one.
+  /// Null if the group knows nobody of that name: a reference to whoever may come would be kept for ever.
   [[nodiscard]] caf::expected<caf::actor> serving(const std::string& name) const {
     const auto group = options_.board->latest();
     if (!group) return caf::actor{};
-    const auto& names = group->names().all();
-    if (names.contains(name)) return options_.names->whereis(name);
-    const auto first = names.lower_bound(name + "/");
-    auto chosen = names.end();
-    for (auto one = first; one != names.end() && one->first.starts_with(name + "/"); ++one)
-      if (chosen == names.end() || one->second.owner.node == options_.node) chosen = one;
-    return chosen == names.end() ? caf::actor{} : options_.names->whereis(chosen->first);
+    const auto chosen = instance_to_ask(group->names(), name, {options_.node, options_.board->incarnation()});
+    return chosen.empty() ? caf::actor{} : options_.names->whereis(chosen);
   }
 
   // -- the state
