@@ -135,17 +135,19 @@ TEST_F(router_counts_test, a_worker_that_is_removed_finishes_what_it_has) {
   make({}, 2);
   for (int i = 0; i < 4; ++i) caf::anon_send(router, i);
   const auto held = ask<float>(1.0f);
-  remove_worker(router, workers[0]);
+  world.drain();
+  const auto holder = log->held.at(0).first;
+  remove_worker(router, holder);
   world.drain();
   EXPECT_EQ(counts().done, 4u);
   EXPECT_EQ(counts().in_flight, 1);
-  EXPECT_TRUE(awaits_answers(router, workers[0]));
-  EXPECT_FALSE(awaits_answers(router, workers[1]));
+  EXPECT_TRUE(awaits_answers(router, holder));
+  EXPECT_FALSE(awaits_answers(router, holder == workers[0] ? workers[1] : workers[0]));
   answer(0, 2.0f);
   world.drain();
   EXPECT_EQ(held->value, 2.0f);
   EXPECT_EQ(counts().done, 5u);
-  EXPECT_FALSE(awaits_answers(router, workers[0]));
+  EXPECT_FALSE(awaits_answers(router, holder));
 }
 
 TEST_F(router_counts_test, a_worker_that_comes_and_goes_costs_no_more_each_time) {
