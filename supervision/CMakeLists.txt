@@ -53,10 +53,12 @@ bulwark_library(supervision
     services/services_peers.cpp
     services/services_routers.cpp
     services/services_state.cpp
+    trees/child_end.cpp
     trees/failure_rules.cpp
     trees/messages.cpp
     trees/supervisor.cpp
     trees/supervisor_actor.cpp
+    trees/supervisor_members.cpp
     trees/supervisor_news.cpp
     trees/supervisor_orders.cpp
     trees/supervisor_orphans.cpp

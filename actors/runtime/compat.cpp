@@ -37,11 +37,11 @@ error_names names_of(caf::atom_value category) {
 }
 
 /// CAF spells an atom out letter by letter; nearly all failures are of its own category.
-std::string category_text(caf::atom_value category) {
+[[gnu::hot, gnu::flatten]] std::string category_text(caf::atom_value category) {
   return category == caf::atom("system") ? std::string{"system"} : caf::to_string(category);
 }
 
-std::string code_text(const caf::error& reason) {
+[[gnu::hot]] std::string code_text(const caf::error& reason) {
   if (reason.category() == caf::atom("exit"))
     return caf::to_string(static_cast<caf::exit_reason>(reason.code()));
   if (reason.category() == caf::atom("system")) return caf::to_string(static_cast<caf::sec>(reason.code()));
@@ -52,7 +52,7 @@ std::string code_text(const caf::error& reason) {
 }
 
 /// CAF turns an exception into this; service_actor adds its type, its words, and the names of its bases.
-bool is_exception(const caf::error& reason) {
+[[gnu::hot]] bool is_exception(const caf::error& reason) {
   if (!reason || reason.context().size() < 2 || reason != caf::sec::runtime_error) return false;
   for (std::size_t at = 0; at < reason.context().size(); ++at)
     if (!reason.context().match_element<std::string>(at)) return false;
@@ -133,7 +133,7 @@ void name_errors(caf::atom_value category, error_names names) {
   all.names[category] = names;
 }
 
-std::string error_text(const caf::error& reason) {
+[[gnu::hot]] std::string error_text(const caf::error& reason) {
   if (!reason) return "normal";
   if (reason.context().empty()) return code_text(reason);
   if (is_exception(reason))
@@ -142,7 +142,7 @@ std::string error_text(const caf::error& reason) {
   return context.empty() ? code_text(reason) : code_text(reason) + ": " + context;
 }
 
-exit_status describe_exit(const caf::error& reason) {
+[[gnu::hot]] exit_status describe_exit(const caf::error& reason) {
   exit_status status{kind_of(reason), error_text(reason)};
   // Whoever lost the connection to it knows no more than that; but rules may ask for just that.
   const bool is_lost =
@@ -200,7 +200,9 @@ void refuse(caf::mailbox_element& request, caf::error problem, const caf::strong
     request.sender->enqueue(by, request.mid.response_id(), caf::make_message(std::move(problem)), nullptr);
 }
 
-bool has_virtual_time(caf::actor_system& system) { return !system.scheduler().detaches_utility_actors(); }
+[[gnu::hot]] bool has_virtual_time(caf::actor_system& system) {
+  return !system.scheduler().detaches_utility_actors();
+}
 
 void ask_to_stop(const caf::actor& whom) {
   if (whom) caf::anon_send_exit(whom, caf::exit_reason::user_shutdown);

@@ -116,7 +116,7 @@ void node_clock::cancel_request_timeout(caf::abstract_actor* self, caf::message_
   cancel({self->id(), {}, id.integer_value()});
 }
 
-void node_clock::cancel_timeouts(caf::abstract_actor* self) {
+[[gnu::hot]] void node_clock::cancel_timeouts(caf::abstract_actor* self) {
   if (!self->getf(has_set_timeouts_flag)) return;
   timers cancelled;
   const std::lock_guard guard{mutex_};

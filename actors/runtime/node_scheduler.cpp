@@ -57,25 +57,25 @@ class node_scheduler final : public caf::scheduler::abstract_coordinator, worker
     while (const auto left = pool_->take_leftover()) cleanup_and_release(actor_of(left));
   }
 
-  void enqueue(caf::resumable* what) override {
+  [[gnu::hot]] void enqueue(caf::resumable* what) override {
     const bool is_system = what->subtype() == caf::resumable::scheduled_actor &&
                            static_cast<caf::scheduled_actor*>(what)->getf(is_system_actor_flag);
     pool_->push(what, is_system ? worker_pool::system_lane : worker_pool::user_lane, short_turns > 0);
   }
 
-  caf::actor_clock& clock() noexcept override { return clock_; }
+  [[gnu::hot]] caf::actor_clock& clock() noexcept override { return clock_; }
 
   [[nodiscard]] scheduler_stats stats() const { return pool_->stats(); }
 
  private:
   static caf::resumable* actor_of(worker_pool::job what) { return static_cast<caf::resumable*>(what); }
 
-  bool run(worker_pool::job what) override {
+  [[gnu::hot]] bool run(worker_pool::job what) override {
     forget_quiet_logger(system());
     return actor_of(what)->resume(&unit_, max_throughput()) == caf::resumable::resume_later;
   }
 
-  void release(worker_pool::job what) override { caf::intrusive_ptr_release(actor_of(what)); }
+  [[gnu::hot]] void release(worker_pool::job what) override { caf::intrusive_ptr_release(actor_of(what)); }
 
   void takes_long(worker_pool::job what) override {
     if (auto* service = dynamic_cast<service_actor*>(actor_of(what)))
@@ -101,13 +101,13 @@ class node_scheduler final : public caf::scheduler::abstract_coordinator, worker
 
 }  // namespace
 
-short_turn::short_turn() noexcept { ++short_turns; }
-short_turn::~short_turn() { --short_turns; }
+[[gnu::hot]] short_turn::short_turn() noexcept { ++short_turns; }
+[[gnu::hot]] short_turn::~short_turn() { --short_turns; }
 
-long_stretch::long_stretch() noexcept : turns_around_{std::exchange(short_turns, 0)} {
+[[gnu::hot]] long_stretch::long_stretch() noexcept : turns_around_{std::exchange(short_turns, 0)} {
   worker_pool::expect_long_turn();
 }
-long_stretch::~long_stretch() { short_turns = turns_around_; }
+[[gnu::hot]] long_stretch::~long_stretch() { short_turns = turns_around_; }
 
 scheduler_stats scheduler_stats_of(caf::actor_system& system) {
   const auto* own = dynamic_cast<const node_scheduler*>(&system.scheduler());

@@ -36,6 +36,8 @@ caf::result<caf::message> refuse_unknown(caf::scheduled_actor* self, caf::messag
                                           // kill it
 }
 
+void ignore_error(caf::scheduled_actor*, caf::error&) {}
+
 caf::error text_of_exception(caf::scheduled_actor* self, std::exception_ptr& thrown) {
   self->setf(has_thrown_flag);
   return error_of_exception(thrown);
@@ -45,13 +47,13 @@ caf::error text_of_exception(caf::scheduled_actor* self, std::exception_ptr& thr
 
 const mailbox_gauge* gauge_of(const caf::actor& whom) noexcept { return actor_as<const mailbox_gauge>(whom); }
 
-service_actor::service_actor(caf::actor_config& config)
+[[gnu::hot]] service_actor::service_actor(caf::actor_config& config)
     : caf::event_based_actor{config},
       child_{child_being_started},
       is_timed_{!has_virtual_time(home_system())} {
   forget_quiet_logger(home_system());
   set_default_handler(refuse_unknown);
-  set_error_handler([](caf::scheduled_actor*, caf::error&) {});
+  set_error_handler(ignore_error);
   set_exception_handler(text_of_exception);
 }
 
@@ -60,7 +62,7 @@ void service_actor::run_as_system_work() {
   is_timed_ = false;
 }
 
-void service_actor::enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) {
+[[gnu::hot]] void service_actor::enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) {
   if (!is_tallied(element->mid) || !admit_tallied(*element)) depth_.fetch_add(1, std::memory_order_relaxed);
   // From a scoped_actor, perhaps within a handler: this thread will wait for the answer, not run this actor.
   const bool is_awaited =
@@ -74,7 +76,7 @@ std::int64_t service_actor::depth() const noexcept {
   return depth_.load(std::memory_order_relaxed) + (tallying ? tallying->tallied_inside() : 0);
 }
 
-caf::invoke_message_result service_actor::consume(caf::mailbox_element& element) {
+[[gnu::hot]] caf::invoke_message_result service_actor::consume(caf::mailbox_element& element) {
   bool well = false;
   if (!is_tallied(element.mid)) return handle(element, true, well);
   const auto mid = std::exchange(element.mid, not_tallied(element.mid));  // handlers may pass it on
@@ -89,7 +91,8 @@ caf::invoke_message_result service_actor::consume(caf::mailbox_element& element)
   return result;
 }
 
-caf::invoke_message_result service_actor::handle(caf::mailbox_element& element, bool counts, bool& well) {
+[[gnu::hot]] caf::invoke_message_result service_actor::handle(caf::mailbox_element& element, bool counts,
+                                                              bool& well) {
   struct count_down {
     std::atomic<std::int64_t>& depth;
     std::atomic<std::uint64_t>& progress;
@@ -209,7 +212,8 @@ bool service_actor::leave_mail_to(mail_heir heir, bool with_poison) {
 
 /// CAF calls on_exit() outside of what it catches exceptions from, at the latest when it was thrown from
 /// once.
-caf::resumable::resume_result service_actor::resume(caf::execution_unit* host, std::size_t throughput) {
+[[gnu::hot]] caf::resumable::resume_result service_actor::resume(caf::execution_unit* host,
+                                                                 std::size_t throughput) {
   try {
     return caf::event_based_actor::resume(host, throughput);
   } catch (...) {
@@ -222,7 +226,7 @@ caf::resumable::resume_result service_actor::resume(caf::execution_unit* host, s
   }
 }
 
-bool service_actor::cleanup(caf::error&& reason, caf::execution_unit* host) {
+[[gnu::hot]] bool service_actor::cleanup(caf::error&& reason, caf::execution_unit* host) {
   if (!ending_.exchange(true)) {
     if (const auto last_will = will_.exchange(nullptr)) last_will->heir(*this, reason);
     if (const auto poison = std::exchange(failed_on_, nullptr)) refuse(*poison, reason);  // nobody took it

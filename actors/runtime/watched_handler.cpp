@@ -30,7 +30,7 @@ duration coarse_tick() { return coarse(::clock_getres); }
 
 }  // namespace
 
-void blocking_stats::add(const blocking_stats& earlier) {
+[[gnu::hot]] void blocking_stats::add(const blocking_stats& earlier) {
   if (now_ms == 0 && earlier.longest_ms > longest_ms) message = earlier.message;
   times += earlier.times;
   total_ms += earlier.total_ms;
@@ -63,7 +63,7 @@ class watched_handler::pin {
   const bool holds_;
 };
 
-void watched_handler::enter(const caf::mailbox_element& element, bool is_timed) noexcept {
+[[gnu::hot]] void watched_handler::enter(const caf::mailbox_element& element, bool is_timed) noexcept {
   if (phase_.load(std::memory_order_relaxed) != phase::outside) return;  // a handler has called consume()
   if (element.mid.is_request()) asker_ = {element.sender, element.mid};  // a handler may take them away
   if (is_timed) {
@@ -75,7 +75,7 @@ void watched_handler::enter(const caf::mailbox_element& element, bool is_timed) 
   phase_.store(phase::inside, std::memory_order_release);
 }
 
-void watched_handler::leave() {
+[[gnu::hot]] void watched_handler::leave() {
   if (!pin::move_on(phase_, phase::outside)) return;
   asker_.who.reset();
   const auto length = elapsed();
@@ -110,7 +110,7 @@ duration watched_handler::busy_for() {
   return inside ? std::max(elapsed() - coarse_tick(), duration{}) : duration{};
 }
 
-blocking_stats watched_handler::blocking() {
+[[gnu::hot]] blocking_stats watched_handler::blocking() {
   const pin inside{*this};
   const auto length = inside ? elapsed() : duration{};
   auto all = length < blocked_from ? blocking_stats{} : this_message(length);
@@ -119,7 +119,7 @@ blocking_stats watched_handler::blocking() {
   return all;
 }
 
-void watched_handler::report_to(caf::actor_addr supervisor) {
+[[gnu::hot]] void watched_handler::report_to(caf::actor_addr supervisor) {
   const std::lock_guard guard{mutex_};
   supervisor_ = std::move(supervisor);
 }

@@ -20,7 +20,7 @@ void worker_pool::start() {
 }
 
 /// It is held for some ten nanoseconds: to try again is cheaper than to sleep and be woken.
-worker_pool::held_lock worker_pool::lock() {
+[[gnu::hot]] worker_pool::held_lock worker_pool::lock() {
   held_lock held{mutex_, std::try_to_lock};
   for (int tries = 0; !held && tries < 100; ++tries) (void)held.try_lock();
   if (!held) held.lock();
@@ -37,7 +37,7 @@ void worker_pool::add_worker() {
 
 // -- jobs come --------------------------------------------------------------------------------------------
 
-void worker_pool::push(job what, lane to, bool turn_ends) {
+[[gnu::hot]] void worker_pool::push(job what, lane to, bool turn_ends) {
   auto* const self = this_worker && this_worker->pool == this ? this_worker : nullptr;
   if (self && may_hand_over(*self, to, turn_ends)) {
     // The monitor goes the other way round before it sleeps, so one of the two sees the other.
@@ -62,14 +62,14 @@ worker_pool::gathering::~gathering() {
   if (pool_) pool_->dispatch(pool_->lock(), false);
 }
 
-bool worker_pool::may_hand_over(const worker& self, lane to, bool turn_ends) const {
+[[gnu::hot]] bool worker_pool::may_hand_over(const worker& self, lane to, bool turn_ends) const {
   if (self.has_pushed || lanes_[to].has_jobs.load(std::memory_order_relaxed)) return false;
   if (turn_ends) return true;
   if (self.serves == user_lane && to == system_lane) return false;  // never on a guess about a user's code
   return history_.ends_soon(self.current.load(std::memory_order_relaxed));
 }
 
-void worker_pool::expect_long_turn() {
+[[gnu::hot]] void worker_pool::expect_long_turn() {
   auto* const self = this_worker;
   if (!self || (!self->handed_over[system_lane].load() && !self->handed_over[user_lane].load())) return;
   auto held = self->pool->lock();
@@ -77,18 +77,18 @@ void worker_pool::expect_long_turn() {
   self->pool->dispatch(std::move(held), false);
 }
 
-void worker_pool::line_up(job what, lane to) {
+[[gnu::hot]] void worker_pool::line_up(job what, lane to) {
   lanes_[to].jobs.push_back(what);
   lanes_[to].has_jobs.store(true, std::memory_order_relaxed);
 }
 
-void worker_pool::line_up_handed_over(worker& of) {
+[[gnu::hot]] void worker_pool::line_up_handed_over(worker& of) {
   for (const auto to : all_lanes)
     if (of.handed_over[to].load())
       if (const auto what = of.handed_over[to].exchange(nullptr)) line_up(what, to);
 }
 
-worker_pool::job worker_pool::take_first(lane from) {
+[[gnu::hot]] worker_pool::job worker_pool::take_first(lane from) {
   auto& jobs = lanes_[from].jobs;
   const auto first = jobs.front();
   jobs.pop_front();
@@ -96,7 +96,7 @@ worker_pool::job worker_pool::take_first(lane from) {
   return first;
 }
 
-std::optional<worker_pool::lane> worker_pool::next_lane() const {
+[[gnu::hot]] std::optional<worker_pool::lane> worker_pool::next_lane() const {
   for (const auto which : all_lanes) {
     const auto& one = lanes_[which];
     if (!one.jobs.empty() && one.budget.may_begin() && (!stops_ || one.last_turns > 0)) return which;
@@ -105,13 +105,13 @@ std::optional<worker_pool::lane> worker_pool::next_lane() const {
 }
 
 /// Jobs wait, and would not if the turns that run were blocked.
-bool worker_pool::is_held_up(lane which) const {
+[[gnu::hot]] bool worker_pool::is_held_up(lane which) const {
   const auto& one = lanes_[which];
   return !one.jobs.empty() && !one.budget.may_begin() && !one.budget.is_spent();
 }
 
 /// Restores both invariants after any change, and releases the lock before the system calls that this takes.
-void worker_pool::dispatch(held_lock held, bool needs_look) {
+[[gnu::hot]] void worker_pool::dispatch(held_lock held, bool needs_look) {
   worker* whom = nullptr;
   if (!called_ && !idle_.empty() && next_lane()) {
     whom = called_ = idle_.back();
@@ -127,7 +127,7 @@ void worker_pool::dispatch(held_lock held, bool needs_look) {
 
 // -- threads run them -------------------------------------------------------------------------------------
 
-void worker_pool::work(worker& self) {
+[[gnu::hot]] void worker_pool::work(worker& self) {
   this_worker = &self;
   auto held = lock();
   self.id = ::gettid();
@@ -144,7 +144,7 @@ void worker_pool::work(worker& self) {
 }
 
 /// Null: the thread is to end.
-worker_pool::job worker_pool::await_job(worker& self, held_lock held) {
+[[gnu::hot]] worker_pool::job worker_pool::await_job(worker& self, held_lock held) {
   while (!self.is_dismissed) {
     if (const auto from = next_lane()) {
       if (stops_) --lanes_[*from].last_turns;
@@ -166,7 +166,7 @@ worker_pool::job worker_pool::await_job(worker& self, held_lock held) {
 
 /// Goes from job to job without the lock as long as each hands over to the next, and nobody waits in their
 /// lane. Returns the last one if that wants another turn.
-worker_pool::job worker_pool::run_turns(worker& self, job first) {
+[[gnu::hot]] worker_pool::job worker_pool::run_turns(worker& self, job first) {
   const auto own = *self.serves;
   for (auto what = first; what; what = self.handed_over[own].exchange(nullptr)) {
     self.current.store(what, std::memory_order_release);

@@ -2,7 +2,6 @@
 #include "supervisor_actor.hpp"
 
 #include <algorithm>
-#include <caf/default_attachable.hpp>
 #include <iterator>
 #include <utility>
 
@@ -10,7 +9,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/short_turn.hpp"
 #include "bulwark/actors/stable_ref.hpp"
-#include "watched_end.hpp"
+#include "child_end.hpp"
 
 namespace bulwark {
 
@@ -161,16 +160,16 @@ std::string supervisor_actor::path_of(const std::string& id) const {
   return path_.empty() ? id : path_ + '/' + id;
 }
 
-instant supervisor_actor::now() const { return home_system().clock().now(); }
+[[gnu::hot]] instant supervisor_actor::now() const { return home_system().clock().now(); }
 
 /// Steps the plan. What happens while its effects are performed waits for its turn.
-void supervisor_actor::take(plan::event event) {
+[[gnu::hot]] void supervisor_actor::take(plan::event event) {
   if (stepping_) return events_.push_back(std::move(event));
   step(event);
   settle_events();
 }
 
-void supervisor_actor::step(const plan::event& event) {
+[[gnu::hot]] void supervisor_actor::step(const plan::event& event) {
   const short_turn scope;
   stepping_ = true;
   plan_.step(event, now(), effects_);
@@ -179,7 +178,7 @@ void supervisor_actor::step(const plan::event& event) {
   if (effects_.capacity() > effects_kept) effects_.shrink_to_fit();
 }
 
-void supervisor_actor::settle_events() {
+[[gnu::hot]] void supervisor_actor::settle_events() {
   for (; !events_.empty(); events_.pop_front()) step(events_.front());
   stepping_ = false;
   set_timer();
@@ -192,7 +191,7 @@ void supervisor_actor::perform_all(const std::vector<plan::effect>& effects) {
   settle_events();
 }
 
-void supervisor_actor::set_timer() {
+[[gnu::hot]] void supervisor_actor::set_timer() {
   const auto due = plan_.next_wakeup();
   if (!due || (timer_ && *timer_ <= *due)) return;  // one that comes too early does no harm
   timer_ = due;
@@ -201,33 +200,35 @@ void supervisor_actor::set_timer() {
 
 // -- what happens to it ---------------------------------------------------------------------------
 
+/// Of its parent or of an orphan.
 void supervisor_actor::on_down(const caf::down_msg& down) {
   if (parent_ && down.source == parent_) {
     last_words_ = shutdown_reason("the parent supervisor ended");
     return take(plan::stop_all{});
   }
-  if (const auto orphan = orphans_.extract(down.source))
-    return take(plan::orphan_ended{std::move(orphan.mapped())});
-  const auto found = incarnations_.find(down.source);
-  if (found == incarnations_.end()) return;
-  const auto [id, generation, ended] = std::exchange(found->second, {.has_ended = true});
-  // Of one that is linked an exit_msg comes as well, before this or after it; CAF keeps the link until then.
-  const caf::default_attachable::observe_token its_link{down.source, caf::default_attachable::link};
-  if (detach(its_link) == 0) incarnations_.erase(found);
-  const auto reason = how_it_ended(down, node());
-  // One of another process may live on.
-  if (sole_ && reason == caf::exit_reason::remote_link_unreachable) sole_->revoke();
-  if (const auto at = members_.find(id); at != members_.end() && at->second.generation == generation) {
-    report_quarantine(at->second, id, reason);
-    hold_reference(at->second);
-    at->second.take_current();
-  }
-  take(plan::child_exited{id, generation, describe_exit(reason)});
+  if (const auto orphan = orphans_.extract(down.source)) take(plan::orphan_ended{std::move(orphan.mapped())});
 }
 
-/// The exit_msg of a child that is linked is no order to stop: its down_msg says what happened. It is taken
-/// here, as an exit handler does not see a kill.
-bool supervisor_actor::takes(caf::mailbox_element& element) {
+[[gnu::hot]] void supervisor_actor::on_end(const caf::down_msg& down) {
+  auto ended = take_incarnation(down.source);
+  if (!ended) return;
+  // One of another process may live on.
+  if (sole_ && down.reason == caf::exit_reason::remote_link_unreachable) sole_->revoke();
+  if (auto* one = find_member(ended->id); one && one->generation == ended->generation) {
+    report_quarantine(*one, ended->id, down.reason);
+    hold_reference(*one);
+    one->take_current();
+  }
+  take(plan::child_exited{std::move(ended->id), ended->generation, describe_exit(down.reason)});
+}
+
+/// Takes the ends of children. The exit_msg of one that is linked is no order to stop: its down_msg says what
+/// happened. It is taken here, as an exit handler does not see a kill.
+[[gnu::hot]] bool supervisor_actor::takes(caf::mailbox_element& element) {
+  if (const auto* down = end_told_by(element)) {
+    on_end(*down);
+    return true;
+  }
   if (element.content().type_token() != caf::make_type_token<caf::exit_msg>()) return false;
   const auto source = element.content().get_as<caf::exit_msg>(0).source;
   const auto found = incarnations_.find(source);
@@ -286,12 +287,11 @@ void supervisor_actor::perform(const plan::child_gone& effect) {
   if (effect.dropped) members_.erase(at);
 }
 
-void supervisor_actor::perform(const plan::publish& effect) {
-  if (const auto at = members_.find(effect.what.path); at != members_.end()) {
-    auto& one = at->second;
-    if (effect.what.kind == event_kind::ready) bind_reference(one, at->first);
-    judge(one, effect.what);
-    answer_orders(one, effect.what);
+[[gnu::hot]] void supervisor_actor::perform(const plan::publish& effect) {
+  if (auto* one = find_member(effect.what.path)) {
+    if (effect.what.kind == event_kind::ready) bind_reference(*one, effect.what.path);
+    judge(*one, effect.what);
+    answer_orders(*one, effect.what);
   }
   if (!sink_ && !feed_->is_wanted()) return;
   auto event = effect.what;

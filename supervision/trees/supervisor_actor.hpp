@@ -102,10 +102,7 @@ class supervisor_actor final : public system_actor {
     blocking_stats blocked{};          ///< of the incarnations before
 
     /// It has no incarnation any more; gives the one that it had.
-    caf::actor take_current() {
-      if (service) blocked.add(std::exchange(service, nullptr)->handler_watch().blocking());
-      return std::exchange(current, {});
-    }
+    caf::actor take_current();
   };
 
   /// Who an address belongs to.
@@ -115,6 +112,13 @@ class supervisor_actor final : public system_actor {
     bool has_ended = false;  ///< but the exit_msg of its link has not come yet
   };
 
+  /// Null if there is none.
+  [[nodiscard]] member* find_member(const std::string& id);
+  /// The current one of the child.
+  void add_incarnation(const member& of, const std::string& id);
+  /// Nothing if the address is of none.
+  [[nodiscard]] std::optional<incarnation> take_incarnation(const caf::actor_addr& ended);
+
   [[nodiscard]] std::string path_of(const std::string& id) const;
   [[nodiscard]] instant now() const;
   void take(plan::event event);
@@ -123,6 +127,7 @@ class supervisor_actor final : public system_actor {
   void perform_all(const std::vector<plan::effect>& effects);
   void set_timer();
   void on_down(const caf::down_msg& down);
+  void on_end(const caf::down_msg& down);
   bool takes(caf::mailbox_element& element) override;
   void on_exit_message(const caf::exit_msg& message);
   void on_orphans(const orphans_left& left);

@@ -45,7 +45,7 @@ void supervisor_actor::on_blocked(const handler_blocked& news) {
 
 /// A child that does not serve, and not just for the moment, is something that whoever looks after the
 /// process should know.
-void supervisor_actor::judge(member& of, const supervision_event& event) {
+[[gnu::hot]] void supervisor_actor::judge(member& of, const supervision_event& event) {
   const bool fails = event.kind == event_kind::start_failed || event.kind == event_kind::parked;
   of.given_up = event.kind == event_kind::given_up || (of.given_up && event.kind != event_kind::started);
   if (event.kind == event_kind::ready) return stop_warning(of);
@@ -60,7 +60,7 @@ void supervisor_actor::judge(member& of, const supervision_event& event) {
                            .text = of.warning + " does not run: " + one_line(event.reason.text) + then});
 }
 
-void supervisor_actor::stop_warning(member& of) {
+[[gnu::hot]] void supervisor_actor::stop_warning(member& of) {
   if (!of.warning.empty()) process_warnings().clear(std::exchange(of.warning, {}));
 }
 

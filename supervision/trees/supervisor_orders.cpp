@@ -212,7 +212,7 @@ caf::result<child_spec> supervisor_actor::find_spec(const std::string& id) const
 
 // -- answers that had to wait ---------------------------------------------------------------------
 
-void supervisor_actor::answer_orders(member& of, const supervision_event& event) {
+[[gnu::hot]] void supervisor_actor::answer_orders(member& of, const supervision_event& event) {
   if (of.orders.empty()) return;
   if (event.kind == event_kind::ready) return answer_started(of, event.path);
   const bool failed = event.kind == event_kind::start_failed;

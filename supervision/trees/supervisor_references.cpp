@@ -8,7 +8,7 @@
 
 namespace bulwark {
 
-void supervisor_actor::bind_reference(member& of, const std::string& id) {
+[[gnu::hot]] void supervisor_actor::bind_reference(member& of, const std::string& id) {
   of.has_served = true;
   if (!of.ref) return;
   of.quarantined = ref_stats(of.ref).quarantined;
@@ -16,7 +16,7 @@ void supervisor_actor::bind_reference(member& of, const std::string& id) {
 }
 
 /// What comes from now on is for the next incarnation.
-void supervisor_actor::hold_reference(member& of) {
+[[gnu::hot]] void supervisor_actor::hold_reference(member& of) {
   if (of.ref) unbind(of.ref, of.current);
   if (of.former_ref) vacate(std::exchange(of.former_ref, {}), of.current);
 }
@@ -37,7 +37,8 @@ void supervisor_actor::change_reference(member& of, const std::string& id, const
 bool supervisor_actor::is_over(const member& of) const { return template_ || (of.has_served && !of.initial); }
 
 /// An actor leaves its mail before its end is told, so that the reference knows by now.
-void supervisor_actor::report_quarantine(const member& of, const std::string& id, const caf::error& reason) {
+[[gnu::hot]] void supervisor_actor::report_quarantine(const member& of, const std::string& id,
+                                                      const caf::error& reason) {
   if (of.ref && ref_stats(of.ref).quarantined > of.quarantined)
     take(plan::message_quarantined{id, of.generation, describe_exit(reason)});
 }

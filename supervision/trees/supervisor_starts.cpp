@@ -5,14 +5,16 @@
 
 #include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/short_turn.hpp"
+#include "child_end.hpp"
 #include "start_scope.hpp"
 #include "supervisor_actor.hpp"
 
 namespace bulwark {
 
-start_result supervisor_actor::run_start(const member& of, const std::string& id,
-                                         std::optional<exit_status>& problem) {
+[[gnu::hot]] start_result supervisor_actor::run_start(const member& of, const std::string& id,
+                                                      std::optional<exit_status>& problem) {
   const auto self = caf::actor_cast<caf::actor>(this);
   const start_scope scope{mandate_, id};
   const long_stretch may_wait;
@@ -27,14 +29,16 @@ start_result supervisor_actor::run_start(const member& of, const std::string& id
   return {};
 }
 
-void supervisor_actor::perform(const plan::start_child& effect) {
+[[gnu::hot]] void supervisor_actor::perform(const plan::start_child& effect) {
   if (!mandate_->holds()) return;  // its kill is on its way, and a successor may be at work
   if (sole_ && !sole_->holds()) {
     exit_status reason{exit_kind::failure, "something that was given up may still act"};
     events_.emplace_back(plan::start_failed{effect.id, effect.generation, std::move(reason)});
     return;
   }
-  auto& one = members_.at(effect.id);
+  auto* const found = find_member(effect.id);
+  BULWARK_INVARIANT(found);
+  auto& one = *found;
   if (one.what->recovery) {
     const auto tell = [sink = sink_, feed = feed_](const supervision_event& event) {
       if (sink) contain("the event sink of a supervisor", [&] { sink(event); });
@@ -58,9 +62,9 @@ void supervisor_actor::perform(const plan::start_child& effect) {
   one.info = std::move(result.info);
   one.generation = effect.generation;
   if (one.what->spec.restart == restart_type::temporary) forget_start(one);
-  incarnations_[one.current.address()] = {effect.id, effect.generation};
-  monitor(one.current);
-  pass_over_failures(one, effect.id);
+  add_incarnation(one, effect.id);
+  watch_end(one.current, address());
+  if (!one.what->spec.rules.empty()) pass_over_failures(one, effect.id);
   if (!one.what->reports_ready) events_.emplace_back(plan::child_ready{effect.id, effect.generation});
 }
 

@@ -42,7 +42,7 @@ std::string child_spec::validate() const {
   return problem.empty() ? problem : "child \"" + id + "\": " + problem;
 }
 
-directive child_spec::decide(const exit_status& failure) const {
+[[gnu::hot]] directive child_spec::decide(const exit_status& failure) const {
   for (const auto& rule : rules)
     if (rule.fits(failure)) return rule.then;
   return directive::restart;

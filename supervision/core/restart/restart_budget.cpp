@@ -5,7 +5,7 @@
 
 namespace bulwark {
 
-bool restart_budget::charge(instant now) {
+[[gnu::hot]] bool restart_budget::charge(instant now) {
   if (intensity_ == supervisor_flags::unlimited) return true;
   if (intensity_ == 0) return false;
   if (stamps_.size() < intensity_) {

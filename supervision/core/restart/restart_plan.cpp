@@ -10,10 +10,17 @@
 
 namespace bulwark {
 
-void restart_plan::step(const plan::event& event, instant now, std::vector<plan::effect>& effects) {
+[[gnu::hot]] void restart_plan::step(const plan::event& event, instant now,
+                                     std::vector<plan::effect>& effects) {
   if (phase_ == phase::ended) return;
   turn at{now, effects};
-  std::visit([&](const auto& what) { on(what, at); }, event);
+  // The two events of a restart do not go by the visitor's table, whose functions lie anywhere.
+  if (const auto* exited = std::get_if<plan::child_exited>(&event))
+    on(*exited, at);
+  else if (const auto* ready = std::get_if<plan::child_ready>(&event))
+    on(*ready, at);
+  else
+    std::visit([&](const auto& what) { on(what, at); }, event);
   progress(at);
 }
 
@@ -29,12 +36,12 @@ void restart_plan::on(const plan::start_all&, turn&) {
   }
 }
 
-void restart_plan::on(const plan::child_ready& event, turn& now) {
+[[gnu::hot]] void restart_plan::on(const plan::child_ready& event, turn& now) {
   auto* child = incarnation(event.id, event.generation);
   if (!child || child->state != child_state::starting) return;
   const bool starts_anew = stops_.contains(child->at);  // with its group, when that has been stopped
   clear_timer(*child);
-  if (!starts_anew) starts_.erase(child->at);
+  if (!starts_anew && !starts_.empty()) starts_.erase(child->at);
   child->state = child_state::up;
   child->served = true;
   child->late = false;
@@ -115,7 +122,7 @@ void restart_plan::on(const plan::progress_seen& event, turn& now) {
   failed(*child, reason, now);
 }
 
-void restart_plan::on(const plan::child_exited& event, turn& now) {
+[[gnu::hot]] void restart_plan::on(const plan::child_exited& event, turn& now) {
   auto* child = incarnation(event.id, event.generation);
   if (!child) return;
   switch (child->state) {

@@ -35,16 +35,16 @@ void restart_plan::restart(entry& child, turn& now) {
   begin_stop(child, now);
 }
 
-void restart_plan::went_down(entry& child) {
+[[gnu::hot]] void restart_plan::went_down(entry& child) {
   clear_timer(child);
-  stops_.erase(child.at);
+  if (!stops_.empty()) stops_.erase(child.at);
   child.state = child_state::waiting;
   child.killing = false;
   child.fault.clear();
 }
 
 /// Decides what becomes of a child that is down. May drop it: `child` is not to be used afterwards.
-void restart_plan::settle(entry& child, turn& now) {
+[[gnu::hot]] void restart_plan::settle(entry& child, turn& now) {
   if (!child.wanted) {
     child.state = child_state::down;
     child.parked = false;
@@ -71,7 +71,7 @@ void restart_plan::settle(entry& child, turn& now) {
 
 /// A restart that finds no token is put off until it has one. The token is drawn as late as possible, so that
 /// a delay by back-off is no extra wait.
-bool restart_plan::awaits_token(entry& child, turn& now) {
+[[gnu::hot]] bool restart_plan::awaits_token(entry& child, turn& now) {
   if (!draw_token_ || !child.failed_at) return false;
   if (!child.token) child.token = draw_token_(now.now);
   if (*child.token <= now.now) {
@@ -83,10 +83,10 @@ bool restart_plan::awaits_token(entry& child, turn& now) {
   return true;
 }
 
-void restart_plan::start(entry& child, turn& now) {
+[[gnu::hot]] void restart_plan::start(entry& child, turn& now) {
   if (awaits_token(child, now)) return;
   clear_timer(child);
-  awaiting_.erase(child.at);
+  if (!awaiting_.empty()) awaiting_.erase(child.at);
   ++child.generation;
   child.state = child_state::starting;
   child.parked = false;
@@ -94,7 +94,7 @@ void restart_plan::start(entry& child, turn& now) {
   if (child.spec->start_timeout > duration::zero())
     set_timer(child, later(now.now, child.spec->start_timeout));
   publish(child, event_kind::started, now);
-  now.effects.push_back(plan::start_child{child.id, child.generation});
+  now.effects.emplace_back(plan::start_child{child.id, child.generation});
 }
 
 void restart_plan::begin_stop(entry& child, turn& now) {
@@ -156,7 +156,7 @@ void restart_plan::begin_end(turn& now) {
 // -- what is due now ------------------------------------------------------------------------------
 
 /// Goes on with an ordered stop, then with an ordered start, as far as possible without waiting.
-void restart_plan::progress(turn& now) {
+[[gnu::hot]] void restart_plan::progress(turn& now) {
   if (!stops_.empty()) {
     if (!is_pool()) begin_stop(children_.at(*stops_.rbegin()), now);
     return;
@@ -210,7 +210,7 @@ void restart_plan::progress_starts(turn& now) {
   if (only_late && !told_ready_ && std::ranges::any_of(children_, is_late)) tell_ready(now);
 }
 
-bool restart_plan::awaits_others(const entry& child) const {
+[[gnu::hot]] bool restart_plan::awaits_others(const entry& child) const {
   return std::ranges::any_of(child.spec->depends_on, [&](const std::string& id) {
     const auto found = by_id_.find(id);
     // One that was deleted and came back stands behind those who need it; they have done without it since.
@@ -229,7 +229,8 @@ void restart_plan::publish_end(event_kind kind, const std::string& reason, turn&
   now.effects.push_back(plan::publish{std::move(what)});
 }
 
-supervision_event& restart_plan::publish(const entry& child, event_kind kind, turn& now) {
+[[gnu::hot, gnu::noinline]] supervision_event& restart_plan::publish(const entry& child, event_kind kind,
+                                                                     turn& now) {
   // In place: a restart has four events, and to move them took a fifth of its time.
   auto& what = std::get<plan::publish>(now.effects.emplace_back(std::in_place_type<plan::publish>)).what;
   what.kind = kind;
@@ -240,7 +241,8 @@ supervision_event& restart_plan::publish(const entry& child, event_kind kind, tu
   return what;
 }
 
-void restart_plan::publish(const entry& child, event_kind kind, const exit_status& reason, turn& now) {
+[[gnu::hot, gnu::flatten]] void restart_plan::publish(const entry& child, event_kind kind,
+                                                      const exit_status& reason, turn& now) {
   publish(child, kind, now).reason = reason;
 }
 

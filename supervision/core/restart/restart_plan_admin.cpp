@@ -57,9 +57,12 @@ restart_plan::entry* restart_plan::find(std::string_view id) {
 }
 
 /// The child, if this generation of it is alive; events of any other are stale.
-restart_plan::entry* restart_plan::incarnation(const std::string& id, std::uint64_t generation) {
-  auto* child = find(id);
-  return child && child->generation == generation && is_alive(child->state) ? child : nullptr;
+[[gnu::hot, gnu::flatten]] restart_plan::entry* restart_plan::incarnation(const std::string& id,
+                                                                          std::uint64_t generation) {
+  const auto found = by_id_.find(id);
+  if (found == by_id_.end()) return nullptr;
+  auto& child = children_.at(found->second);
+  return child.generation == generation && is_alive(child.state) ? &child : nullptr;
 }
 
 restart_plan::entry& restart_plan::append(std::string id, std::shared_ptr<const child_spec> spec) {
@@ -87,7 +90,7 @@ void restart_plan::adopt(entry& child, std::shared_ptr<const child_spec> spec) {
 }
 
 /// Sets the timer of a child that is up. Counted from the past, it is due at once.
-void restart_plan::watch_progress(entry& child, instant from) {
+[[gnu::hot]] void restart_plan::watch_progress(entry& child, instant from) {
   clear_timer(child);
   if (const auto limit = child.spec->progress_limit; limit > duration::zero())
     set_timer(child, from + std::max(limit / looks_per_limit, duration{1}));  // zero would never be over
@@ -110,13 +113,13 @@ void restart_plan::set_timer(entry& child, instant due) {
   timers_.emplace(due, child.at);
 }
 
-void restart_plan::clear_timer(entry& child) {
+[[gnu::hot]] void restart_plan::clear_timer(entry& child) {
   if (!child.timer) return;
   timers_.erase({*child.timer, child.at});
   child.timer.reset();
 }
 
-std::optional<instant> restart_plan::next_wakeup() const {
+[[gnu::hot]] std::optional<instant> restart_plan::next_wakeup() const {
   if (timers_.empty()) return std::nullopt;
   return timers_.begin()->first;
 }

@@ -47,13 +47,13 @@ bool restart_plan::retries_first_start(const entry& child) const {
   return child.spec->retry_first_start.value_or(otherwise);
 }
 
-void restart_plan::exited_by_itself(entry& child, const exit_status& reason, turn& now) {
+[[gnu::hot]] void restart_plan::exited_by_itself(entry& child, const exit_status& reason, turn& now) {
   publish(child, event_kind::exited, reason, now);
   failed(child, reason, now);
 }
 
 /// The incarnation is no more, unasked.
-void restart_plan::failed(entry& child, const exit_status& reason, turn& now) {
+[[gnu::hot]] void restart_plan::failed(entry& child, const exit_status& reason, turn& now) {
   const bool of_a_group = stops_.contains(child.at);
   child.last_reason = reason.text;
   child.last_kind = reason.kind;
@@ -72,7 +72,7 @@ void restart_plan::failed(entry& child, const exit_status& reason, turn& now) {
 }
 
 /// Does what the rules of its spec say of this failure. False if that is to restart it as usual.
-bool restart_plan::follows_rules(entry& child, const exit_status& reason, turn& now) {
+[[gnu::hot]] bool restart_plan::follows_rules(entry& child, const exit_status& reason, turn& now) {
   const auto rule = is_orderly(reason.kind) ? directive::restart : child.spec->decide(reason);
   if (rule == directive::escalate) {
     finish_start(now);
@@ -111,7 +111,7 @@ void restart_plan::exited_while_stopping(entry& child, event_kind how, const exi
 }
 
 /// Charges the restart, finds out when it may be and who is concerned.
-void restart_plan::recover(entry& child, first_retry when, turn& now) {
+[[gnu::hot]] void restart_plan::recover(entry& child, first_retry when, turn& now) {
   if (const auto refused = charge(child, now.now); !refused.empty())
     return exceeded(child, refused + "; the last was due to \"" + child.id + "\": " + child.last_reason, now);
   const bool at_once = when == first_retry::immediate && child.failures == 0;
@@ -123,7 +123,7 @@ void restart_plan::recover(entry& child, first_retry when, turn& now) {
 /// Charges its own limit first, so that a child that is refused by it costs its siblings nothing. Empty if
 /// the restart may be, else which limit it would pass. One that has never served is no reason to give up
 /// those that do.
-std::string restart_plan::charge(entry& child, instant now) {
+[[gnu::hot]] std::string restart_plan::charge(entry& child, instant now) {
   if (child.own && !child.own->charge(now)) return too_many(*child.spec->own_limit) + " of one child";
   if (child.late) return {};
   return budget_.charge(now) ? std::string{} : too_many({flags_.intensity, flags_.period});
@@ -146,7 +146,7 @@ void restart_plan::exceeded(entry& child, const std::string& what, turn& now) {
 
 /// Starts a child again when it may be, and with it its group. Nobody has relied yet on one that never
 /// served: those before it go on, and those behind it in a group wait.
-void restart_plan::retry(entry& child, turn& now) {
+[[gnu::hot]] void restart_plan::retry(entry& child, turn& now) {
   const bool grouped =
       flags_.strategy == restart_strategy::one_for_all || flags_.strategy == restart_strategy::rest_for_one;
   if (child.late) {
