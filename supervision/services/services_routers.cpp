@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "bulwark/actors/router.hpp"
+#include "bulwark/actors/stable_ref.hpp"
 
 namespace bulwark {
 
@@ -101,11 +102,12 @@ void services_routers::report(const node_life& owner, const std::string& name, s
     report_load(router, one.ref, std::clamp<std::int64_t>(load, 0, load_max));
 }
 
-/// What is under way to another node is answered by its gate, in any case.
+/// What is under way to another node is answered by its gate, in any case. What the reference holds came
+/// when the way was lost already, and nobody will answer it.
 bool services_routers::give_up(const std::string& name, instance& one, const caf::actor& router,
                                const seeker& seek) {
   if (std::exchange(one.is_worker, false)) remove_worker(router, one.ref);
-  if (!one.has_ended && awaits_answers(router, one.ref)) return false;
+  if (!one.has_ended && ref_stats(one.ref).held == 0 && awaits_answers(router, one.ref)) return false;
   if (!state_.drop_reference(name)) return true;  // a user has it as well
   seek(finding::dropped{name});
   state_.shut_gate(name);

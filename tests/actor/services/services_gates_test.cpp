@@ -199,6 +199,18 @@ TEST_P(routed_question_test, is_never_given_to_a_reference_that_is_unbound) {
 
 INSTANTIATE_TEST_SUITE_P(here_and_elsewhere, routed_question_test, testing::Values(1, 2));
 
+TEST_F(services_gates_test, what_is_routed_as_the_way_is_lost_fails_as_soon_as_the_name_is_free) {
+  ASSERT_FALSE(names(2).publish("slow/a", host(slow_service, 22)));
+  const auto router = names(1).router("slow").value();
+  world.advance(300ms);
+  shut(names(1).state()->find_gate("slow/a").gate);
+  caf::anon_send(router, std::int32_t{1});
+  ASSERT_EQ(ref_stats(names(1).state()->find_reference("slow/a")).held, 1u);
+  bring_down(2);
+  world.advance(100ms);
+  EXPECT_EQ(counts_of(router).failed, 1u);
+}
+
 TEST_F(services_gates_test, what_a_service_that_gave_its_name_up_does_not_answer_fails_in_time) {
   be_under_way();
   names(2).withdraw("slow");
