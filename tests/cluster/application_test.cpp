@@ -117,21 +117,30 @@ TEST(application, sets_the_bounds_of_its_services) {
   EXPECT_THAT(cluster.command({"ask", "clerk", "another name"}).out, HasSubstr("overloaded"));
 }
 
-TEST(application, answers_what_takes_its_time_before_its_node_is_restarted) {
+/// The clerk of n1 has the question, which came by way of the node `at`, when n1 is restarted.
+void expect_answer_despite_restart(const std::string& question, const std::string& at) {
   auto options = patient_cluster(3);
   options.program = SLOW_OFFICE;
   local_cluster cluster{options};
   const auto ask = [&](const std::string& text) {
-    return cluster.command({"ask", "clerk/1", text, "--at", "n2"});
+    return cluster.command({"ask", "clerk/1", text, "--at", at});
   };
   ASSERT_TRUE(load::eventually(20s, [&] { return ask("how many?").out == "0\n"; }));
   load::run_result asked;
-  std::thread customer{[&] { asked = ask("a question"); }};
+  std::thread customer{[&] { asked = ask(question); }};
   EXPECT_TRUE(load::eventually(5s, [&] { return ask("how many?").out == "1\n"; }));
   const auto restarted = cluster.command({"restart", "n1"}, 60s);
   customer.join();
   EXPECT_EQ(restarted.exit_code, 0) << restarted.out << restarted.err;
   EXPECT_EQ(asked.out, "done\n") << asked.err;
+}
+
+TEST(application, answers_what_takes_its_time_before_its_node_is_restarted) {
+  expect_answer_despite_restart("a question", "n2");
+}
+
+TEST(application, answers_what_its_own_node_was_asked_before_that_is_restarted) {
+  expect_answer_despite_restart("in two seconds", "n1");
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // An application for application_test.cpp: the clerk of each node answers "how many?" with the number of
-// questions it has, and all others two seconds after its node has given up the name. "another name" it tries
-// to get, beyond the bound of the application.
+// questions it has, "in two seconds" then, and all others two seconds after its node has given up the name.
+// "another name" it tries to get, beyond the bound of the application.
 #include <caf/all.hpp>
 #include <chrono>
 #include <memory>
@@ -28,6 +28,9 @@ caf::behavior minding(bulwark::service_actor* self, const bulwark::services& nam
               answer.deliver(std::to_string(open->size()));
             } else if (text == "another name") {
               answer.deliver(bulwark::error_text(names.publish("another", self)));
+            } else if (text == "in two seconds") {
+              open->push_back(answer);
+              self->delayed_send(self, 2s, caf::tick_atom_v);
             } else {
               open->push_back(answer);
               names.watch(name_on(names), self);

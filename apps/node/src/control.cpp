@@ -64,6 +64,13 @@ json ask_another(const std::string& why) {
   return refusal;
 }
 
+/// Counts as one of `open` until its last copy is gone.
+reply_function counted(reply_function reply, const std::shared_ptr<std::atomic<std::size_t>>& open) {
+  ++*open;
+  const std::shared_ptr<void> share{nullptr, [open](void*) { --*open; }};
+  return [reply = std::move(reply), share](const json& answer) { reply(answer); };
+}
+
 class control_actor final : public system_actor {
  public:
   control_actor(caf::actor_config& config, control_options options)
@@ -74,10 +81,14 @@ class control_actor final : public system_actor {
   caf::behavior make_behavior() override {
     // A weak address: the socket must not keep its own actor alive.
     const auto self = caf::actor_cast<caf::actor_addr>(this);
-    const auto pass_on = [self, facts = options_.facts](json what, reply_function reply) {
-      // Not left to the actor, which may end before it comes to that.
-      if (what["do"] == "ask" && facts->phase == node_phase::draining)
-        return reply(ask_another("the node is about to stop"));
+    const auto pass_on = [self, facts = options_.facts, asks = options_.open_asks](json what,
+                                                                                   reply_function reply) {
+      if (what["do"] == "ask") {
+        // Counted first: a node that stops says so first, and then looks at the count.
+        reply = counted(std::move(reply), asks);
+        // Not left to the actor, which may end before it comes to that.
+        if (facts->phase == node_phase::draining) return reply(ask_another("the node is about to stop"));
+      }
       if (const auto actor = caf::actor_cast<caf::actor>(self))
         caf::anon_send(actor, control_request{std::move(what), std::move(reply)});
       else

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <atomic>
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 #include <cstddef>
@@ -31,6 +32,8 @@ struct control_options {
   std::shared_ptr<const event_ring> events;              ///< what the tree did lately
   std::function<std::string()> resp;                     ///< where clients are served
   std::function<std::size_t()> connections;
+  /// Counts the questions to services that it has taken and not answered.
+  std::shared_ptr<std::atomic<std::size_t>> open_asks;
   std::function<void()> drain;  ///< ends the node as SIGTERM does
 };
 

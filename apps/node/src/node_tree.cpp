@@ -123,6 +123,7 @@ struct node_tree::impl {
       settings.events = parts.events;
       settings.resp = [this] { return resp(); };
       settings.connections = [this] { return clients.connections(); };
+      settings.open_asks = open_asks;
       settings.drain = parts.drain;
       return spawn_control(sys, std::move(settings));
     });
@@ -143,6 +144,7 @@ struct node_tree::impl {
   caf::actor_system& system;
   node_parts parts;
   const std::shared_ptr<serving_addresses> serving = std::make_shared<serving_addresses>();
+  const std::shared_ptr<std::atomic<std::size_t>> open_asks = std::make_shared<std::atomic<std::size_t>>(0);
   consensus::node_branches branches;
   kv::service clients;
   std::mutex root_mutex;
@@ -189,6 +191,7 @@ void node_tree::hand_leadership_over() {
                                   std::max<duration>(one_try, options.drain / 2));
 }
 void node_tree::drain_clients() { impl_->clients.drain(); }
+bool node_tree::is_asked() const { return *impl_->open_asks > 0; }
 void node_tree::drain_services() { impl_->branches.services().withdraw_all(); }
 bool node_tree::has_successor() const { return impl_->branches.has_successor(); }
 bool node_tree::is_relieved() const { return !impl_->parts.app->children || impl_->branches.is_relieved(); }

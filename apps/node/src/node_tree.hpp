@@ -58,6 +58,8 @@ class node_tree {
 
   /// Gives up the names of what the application publishes; what is under way to it is answered.
   void drain_services();
+  /// A question of `ask` is open. Once the node drains, no further one is taken.
+  [[nodiscard]] bool is_asked() const;
 
   /// Another node could take over what the application has here.
   [[nodiscard]] bool has_successor() const;

@@ -182,8 +182,10 @@ class node_run {
     // While clients are still served: their requests go on to the next leader, which need not be elected
     // then.
     if (before == node::node_phase::up) tree_->hand_leadership_over();
-    tree_->drain_services();
     const auto drained_by = clock::now() + options_.drain;
+    // Before the names go: a question that was just taken may not have reached its service yet.
+    while (tree_->is_asked() && clock::now() < drained_by - options_.drain / 2) rest_for(2ms);
+    tree_->drain_services();
     while (!tree_->is_relieved() && clock::now() < drained_by) rest_for(10ms);
     if (app_.children && tree_->has_successor()) rest_for(hand_over_grace);
     // Last: a client that knows no other address misses the node from here on until it is started again.
