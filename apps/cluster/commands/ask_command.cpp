@@ -4,6 +4,11 @@
 #include <algorithm>
 #include <chrono>
 #include <iostream>
+#include <optional>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
 
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
@@ -12,13 +17,36 @@
 
 namespace bulwark::cluster {
 
-using nlohmann::ordered_json;
 using namespace std::chrono_literals;
 
 namespace {
 
 /// Longer than a node gives the service.
 constexpr auto answer_limit = 11s;
+
+/// A name is granted a moment after its service has started, and is free for a moment when it moves.
+constexpr auto name_patience = 2s;
+constexpr auto ask_again = 50ms;
+
+/// Nothing came of the question, so that it may be asked again.
+bool is_passed_on(const std::optional<nlohmann::json>& told) {
+  return told && field<bool>(*told, "ask_another").value_or(false);
+}
+
+/// What the first node says that takes the question, or else the last one that is there.
+std::optional<nlohmann::json> ask_in_turn(const cluster_directory& directory,
+                                          const std::vector<std::string>& nodes, const std::string& request,
+                                          std::chrono::milliseconds limit) {
+  std::optional<nlohmann::json> told;
+  for (const auto& id : nodes) {
+    const auto answer = ask({directory.node_data(id), request}, limit);
+    if (answer.how == control_answer::outcome::absent) continue;
+    if (!answer.ok()) throw failure(exit_code::unreachable, id + " cannot be reached: " + answer.error);
+    told = parse_object(answer.line);
+    if (!is_passed_on(told)) break;
+  }
+  return told;
+}
 
 }  // namespace
 
@@ -27,29 +55,26 @@ exit_code run_ask(const common_options& common, const std::string& service, cons
   const auto directory = resolve_directory(common.directory);
   const auto config = require_config(directory);
   if (!node.empty()) require_node(config, node);
+  std::vector<std::string> nodes;
+  for (const auto& one : config.nodes)
+    if (node.empty() || one.id == node) nodes.push_back(one.id);
   const auto limit = std::max<std::chrono::milliseconds>(common.timeout, answer_limit);
-  const ordered_json request{{"do", "ask"}, {"service", service}, {"text", text}};
-  std::string refusal;
-  for (const auto& one : config.nodes) {
-    if (!node.empty() && one.id != node) continue;
-    const auto answer = ask({directory.node_data(one.id), compact(request)}, limit);
-    // Another one is asked only if nothing has come of it here.
-    if (answer.how == control_answer::outcome::absent) continue;
-    if (!answer.ok()) throw failure(exit_code::unreachable, one.id + " cannot be reached: " + answer.error);
-    const auto told = parse_object(answer.line);
-    if (field<bool>(told, "ok").value_or(false)) {
-      const auto answered = field<std::string>(told, "answer").value_or("");
-      const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
-      std::cout << (common.json ? compact(told) : is_terminal ? harmless(answered) : answered) << std::endl;
-      return exit_code::ok;
-    }
-    refusal = refusal_in(told);
-    if (!field<bool>(told, "ask_another").value_or(false)) break;
+  const auto request = compact({{"do", "ask"}, {"service", service}, {"text", text}});
+  const auto until = std::chrono::steady_clock::now() + name_patience;
+  auto told = ask_in_turn(directory, nodes, request, limit);
+  while (is_passed_on(told) && std::chrono::steady_clock::now() < until) {
+    std::this_thread::sleep_for(ask_again);
+    if (auto again = ask_in_turn(directory, nodes, request, limit)) told = std::move(again);
   }
-  if (!refusal.empty())
-    throw failure(exit_code::unhealthy, refusal, "`bulwark services` lists what can be asked");
-  throw failure(exit_code::unreachable, "no node of " + directory.root().string() + " answers",
-                "see `bulwark ps`; `bulwark up` starts the cluster");
+  if (!told)
+    throw failure(exit_code::unreachable, "no node of " + directory.root().string() + " answers",
+                  "see `bulwark ps`; `bulwark up` starts the cluster");
+  if (!field<bool>(*told, "ok").value_or(false))
+    throw failure(exit_code::unhealthy, refusal_in(*told), "`bulwark services` lists what can be asked");
+  const auto answered = field<std::string>(*told, "answer").value_or("");
+  const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
+  std::cout << (common.json ? compact(*told) : is_terminal ? harmless(answered) : answered) << std::endl;
+  return exit_code::ok;
 }
 
 }  // namespace bulwark::cluster
