@@ -299,7 +299,9 @@ TEST_F(distributed_child_test, whoever_follows_a_node_that_ended_while_a_child_m
   };
   ASSERT_THAT(seen, all_up());
   ASSERT_EQ(claim(2).error, registry_error::none);
-  ASSERT_TRUE(await([this] { return owner(2, "child/stuck").token != 0; }));
+  // Node 3 as well: to one that has not heard of the claim, the name seems free from the start.
+  for (const std::uint32_t node : {2, 3})
+    ASSERT_TRUE(await([this, node] { return owner(node, "child/stuck").token != 0; }));
   stop(2);
   ASSERT_TRUE(await([this] { return owner(3, "child/stuck").token == 0; }));
   EXPECT_TRUE(claim(3).entry.must_wait);
