@@ -68,12 +68,18 @@ void services_routers::follow_one(const std::string& service, const caf::actor& 
   }
 }
 
-void services_routers::take_out(const std::string& name) {
+std::pair<caf::actor, services_routers::instance*> services_routers::find_worker(const std::string& name) {
   const auto service = instances_.find(name.substr(0, name.rfind('/')));
-  if (service == instances_.end()) return;
+  if (service == instances_.end()) return {};
   const auto found = service->second.find(name);
-  if (found == service->second.end() || !std::exchange(found->second.is_worker, false)) return;
-  if (const auto router = state_.find_router(service->first)) remove_worker(router, found->second.ref);
+  if (found == service->second.end() || !found->second.is_worker) return {};
+  return {state_.find_router(service->first), &found->second};
+}
+
+void services_routers::take_out(const std::string& name) {
+  const auto [router, one] = find_worker(name);
+  if (one) one->is_worker = false;
+  if (router) remove_worker(router, one->ref);
 }
 
 void services_routers::ended(const caf::actor_addr& who) {
@@ -92,14 +98,9 @@ std::map<std::uint32_t, std::vector<std::string>> services_routers::workers_else
 
 void services_routers::report(const node_life& owner, const std::string& name, std::uint64_t start,
                               std::int64_t load) {
-  const auto service = instances_.find(name.substr(0, name.rfind('/')));
-  if (service == instances_.end()) return;
-  const auto found = service->second.find(name);
-  if (found == service->second.end()) return;
-  const auto& one = found->second;
-  if (!one.is_worker || one.owner != owner || one.start != start) return;
-  if (const auto router = state_.find_router(service->first))
-    report_load(router, one.ref, std::clamp<std::int64_t>(load, 0, load_max));
+  const auto [router, one] = find_worker(name);
+  if (router && one->owner == owner && one->start == start)
+    report_load(router, one->ref, std::clamp<std::int64_t>(load, 0, load_max));
 }
 
 /// What is under way to another node is answered by its gate, in any case. What the reference holds came

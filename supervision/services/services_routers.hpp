@@ -55,6 +55,8 @@ class services_routers {
   };
   using instance_map = std::map<std::string, instance>;
 
+  /// With its router, which may be gone; neither if that name is no worker.
+  [[nodiscard]] std::pair<caf::actor, instance*> find_worker(const std::string& name);
   void follow_one(const std::string& service, const caf::actor& router, const membership_group& group,
                   const service_lookup& lookup, const seeker& seek);
   /// False while the instance may still answer what it has got.
