@@ -10,7 +10,7 @@
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/core/codec.hpp"
-#include "peer_pulses.hpp"
+#include "bulwark/supervision/core/failure_detector.hpp"
 
 namespace bulwark::consensus {
 namespace {
@@ -61,7 +61,11 @@ namespace {
 class group_exchange final : public actor_base {
  public:
   group_exchange(caf::actor_config& config, group_exchange_options options)
-      : actor_base{config}, options_{std::move(options)} {
+      : actor_base{config},
+        options_{std::move(options)},
+        pulses_{{.interval = options_.interval, .timeout = options_.timeout, .kind = detector_kind::fixed},
+                {},
+                clock().now()} {
     for (const auto& [peer, link] : options_.links) peers_.emplace(peer, peer_state{});
   }
 
@@ -69,7 +73,9 @@ class group_exchange final : public actor_base {
 
   caf::behavior make_behavior() override {
     if (options_.pulses) {
-      for (const auto& [peer, link] : options_.links) pulses_.add(peer, clock().now());
+      std::vector<std::uint32_t> all;
+      for (const auto& [peer, link] : options_.links) all.push_back(number(peer));
+      pulses_.watch(all, clock().now());
       delayed_send(this, options_.interval, pulse_due{});
     }
     return {[this](group_packet& out) { send_out(out); },
@@ -129,8 +135,10 @@ class group_exchange final : public actor_base {
   void take_in(peer_packet& in) {
     if (in.channel != consensus_channel) return;
     ++report_.packets_received;
-    if (options_.pulses && pulses_.hear(node_id{in.peer}, clock().now()))
-      tell_all(peer_silence{node_id{in.peer}, false});
+    if (options_.pulses) {
+      pulses_.heard(in.peer, evidence::other, clock().now(), verdicts_);
+      tell_verdicts();
+    }
     runs_.clear();
     if (const auto problem = split_packet(in.bytes, runs_); !problem.empty()) {
       ++report_.dropped_broken;
@@ -201,7 +209,7 @@ class group_exchange final : public actor_base {
     if (!replica) return;
     for (const auto& [peer, state] : peers_) {
       if (state.down) caf::anon_send(replica, peer_link_state{number(peer), false});
-      if (pulses_.is_silent(peer)) caf::anon_send(replica, peer_silence{peer, true});
+      if (is_silent(peer)) caf::anon_send(replica, peer_silence{peer, true});
     }
   }
 
@@ -212,16 +220,26 @@ class group_exchange final : public actor_base {
         send_gathered(peer, state);
         state.sent = false;
       }
-    for (const auto peer : pulses_.tick(clock().now(), options_.interval, options_.timeout)) {
-      spdlog::warn("group exchange: {} is silent", to_string(peer));
-      tell_all(peer_silence{peer, true});
+    pulses_.judge(clock().now(), verdicts_);
+    tell_verdicts();
+  }
+
+  void tell_verdicts() {
+    for (const auto& verdict : std::exchange(verdicts_, {})) {
+      const node_id peer{verdict.peer};
+      if (is_silent(peer)) spdlog::warn("group exchange: {} is silent", to_string(peer));
+      tell_all(peer_silence{peer, is_silent(peer)});
     }
+  }
+
+  [[nodiscard]] bool is_silent(node_id peer) const {
+    return pulses_.state(number(peer)) == bulwark::peer_state::suspect;
   }
 
   [[nodiscard]] group_exchange_report report() const {
     auto all = report_;
     for (const auto& [peer, state] : peers_)
-      if (pulses_.is_silent(peer)) all.silent.push_back(peer);
+      if (is_silent(peer)) all.silent.push_back(peer);
     return all;
   }
 
@@ -229,7 +247,8 @@ class group_exchange final : public actor_base {
   std::map<node_id, peer_state> peers_;
   std::map<group_id, handed_over> handed_;
   std::vector<std::pair<group_id, std::string_view>> runs_;  ///< of the packet at hand
-  peer_pulses pulses_;
+  failure_detector pulses_;
+  std::vector<peer_change> verdicts_;  ///< that the replicas have yet to be told
   bool turn_open_ = false;
   group_exchange_report report_;
   instant complained_at_{};

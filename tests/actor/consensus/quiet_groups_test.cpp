@@ -7,7 +7,6 @@
 
 #include "bulwark/supervision/messages.hpp"
 #include "hosting_stations.hpp"
-#include "replica/peer_pulses.hpp"
 
 namespace bulwark::test {
 namespace {
@@ -76,33 +75,6 @@ TEST_F(quiet_groups, wake_when_an_exchange_restarts_and_fall_quiet_again) {
 }
 
 // -- who is silent ----------------------------------------------------------------------------------------
-
-TEST(peer_pulses, silence_is_told_once_and_so_is_its_end) {
-  constexpr node_id two{2};
-  instant now{1h};
-  consensus::peer_pulses pulses;
-  pulses.add(two, now);
-  EXPECT_TRUE(pulses.hear(two, now)) << "nothing was known of it";
-  EXPECT_FALSE(pulses.hear(two, now));
-  for (int i = 0; i < 5; ++i) EXPECT_THAT(pulses.tick(now += 100ms, 100ms, 400ms), testing::IsEmpty());
-  EXPECT_THAT(pulses.tick(now += 100ms, 100ms, 400ms), testing::ElementsAre(two));
-  EXPECT_TRUE(pulses.is_silent(two));
-  EXPECT_THAT(pulses.tick(now += 100ms, 100ms, 400ms), testing::IsEmpty());
-  EXPECT_TRUE(pulses.hear(two, now));
-  EXPECT_FALSE(pulses.is_silent(two));
-}
-
-TEST(peer_pulses, who_stood_still_itself_accuses_nobody) {
-  constexpr node_id two{2};
-  instant now{1h};
-  consensus::peer_pulses pulses;
-  pulses.add(two, now);
-  EXPECT_THAT(pulses.tick(now += 100ms, 100ms, 400ms), testing::IsEmpty());
-  EXPECT_THAT(pulses.tick(now += 5s, 100ms, 400ms), testing::IsEmpty());
-  EXPECT_THAT(pulses.tick(now += 100ms, 100ms, 400ms), testing::IsEmpty());
-  for (int i = 0; i < 5; ++i) pulses.tick(now += 100ms, 100ms, 400ms);
-  EXPECT_TRUE(pulses.is_silent(two));
-}
 
 }  // namespace
 }  // namespace bulwark::test
