@@ -7,6 +7,7 @@ option(BULWARK_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(BULWARK_INSTALL "Make rules to install the libraries and the program" ${PROJECT_IS_TOP_LEVEL})
 option(BULWARK_JEMALLOC "The program takes its memory from jemalloc (docs/performance.md says what that brings)" OFF)
 option(BULWARK_CORES_ONLY "Build only the CAF-free cores and their tests (for the thread sanitizer)" OFF)
+set(BULWARK_CAF "$ENV{BULWARK_CAF}" CACHE STRING "0.17 or 1: take only this CAF. Empty: that of CMAKE_PREFIX_PATH, or else of the system")
 
 if(POLICY CMP0167)
   cmake_policy(SET CMP0167 NEW)  # Boost's own package file, which CMake's module for it hands over to anyway

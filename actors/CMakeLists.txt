@@ -3,7 +3,33 @@ add_subdirectory(core)
 if(BULWARK_CORES_ONLY)
   return()
 endif()
+# Global, as the precompiled headers of other folders would else be made of whichever CAF the system has.
+set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ${PROJECT_IS_TOP_LEVEL})
 find_package(CAF REQUIRED COMPONENTS core io)
+unset(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL)
+if(CAF_VERSION MATCHES "^0\\.17\\." AND NOT BULWARK_CAF STREQUAL "1")
+  set(BULWARK_CAF_FOUND 0.17 CACHE INTERNAL "")
+  set(caf_headers include/bulwark/actors/compat_0_17.hpp)
+  set(caf_sources
+    runtime/caf_0_17/errors.cpp
+    runtime/caf_0_17/mailbox_actor.cpp
+    runtime/caf_0_17/node_clock.cpp
+    runtime/caf_0_17/scheduler.cpp
+    runtime/caf_0_17/types.cpp)
+elseif(CAF_VERSION VERSION_GREATER_EQUAL 1.1 AND CAF_VERSION VERSION_LESS 2 AND NOT BULWARK_CAF STREQUAL "0.17")
+  set(BULWARK_CAF_FOUND 1 CACHE INTERNAL "")
+  set(caf_headers include/bulwark/actors/compat_1.hpp include/bulwark/actors/compat_1_types.hpp)
+  set(caf_sources
+    runtime/caf_1/errors.cpp
+    runtime/caf_1/mailbox_actor.cpp
+    runtime/caf_1/node_clock.cpp
+    runtime/caf_1/scheduler.cpp
+    runtime/caf_1/types.cpp)
+else()
+  message(FATAL_ERROR "CAF ${CAF_VERSION} was found, but bulwark needs 0.17, or 1 from 1.1 on (BULWARK_CAF is \"${BULWARK_CAF}\"). "
+    "Name the prefix of another one in CMAKE_PREFIX_PATH")
+endif()
+message(STATUS "bulwark is built on CAF ${CAF_VERSION}")
 find_package(OpenSSL 3.0 REQUIRED)
 find_package(spdlog REQUIRED)
 
@@ -20,7 +46,9 @@ bulwark_library(actors
   DEPENDS bulwark::actors_core bulwark::certificates CAF::core
   PRIVATE_DEPENDS CAF::io OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
   HEADERS
+    ${caf_headers}
     include/bulwark/actors/actor_as.hpp
+    include/bulwark/actors/child_end.hpp
     include/bulwark/actors/child_name.hpp
     include/bulwark/actors/compat.hpp
     include/bulwark/actors/complaints.hpp
@@ -33,6 +61,7 @@ bulwark_library(actors
     include/bulwark/actors/next_tick.hpp
     include/bulwark/actors/node_config.hpp
     include/bulwark/actors/node_warnings.hpp
+    include/bulwark/actors/object_being_read.hpp
     include/bulwark/actors/object_bytes.hpp
     include/bulwark/actors/own_turn.hpp
     include/bulwark/actors/proxy_actor.hpp
@@ -86,10 +115,12 @@ bulwark_library(actors
     routing/turnstile.cpp
     routing/worker_news.cpp
     routing/worker_slot.cpp
+    ${caf_sources}
+    runtime/basp.cpp
+    runtime/child_end.cpp
     runtime/compat.cpp
     runtime/message_types.cpp
     runtime/messages.cpp
-    runtime/node_clock.cpp
     runtime/node_config.cpp
     runtime/node_scheduler.cpp
     runtime/own_turn.cpp
@@ -99,5 +130,9 @@ bulwark_library(actors
     runtime/worker_pool.cpp
     runtime/worker_pool_monitor.cpp
   PCH <caf/all.hpp>)
-set_source_files_properties(runtime/service_actor_mail.cpp
+if(BULWARK_CAF_FOUND STREQUAL "1")
+  # CAF 1 advises against send(), request() and set_down_handler(), which are all that CAF 0.17 has.
+  target_compile_options(bulwark_actors PUBLIC $<BUILD_INTERFACE:-Wno-deprecated-declarations>)
+endif()
+set_source_files_properties(runtime/caf_0_17/mailbox_actor.cpp
   PROPERTIES COMPILE_OPTIONS -fno-sanitize=vptr SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)

@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Finds CAF. Debian's 0.17 packages ship no CMake package file; a newer CAF brings its own and is preferred.
-# Provides CAF::core, CAF::io and CAF::openssl, as far as the libraries are present.
-find_package(CAF CONFIG QUIET COMPONENTS ${CAF_FIND_COMPONENTS})
+# Provides CAF::core, CAF::io and CAF::openssl, as far as the libraries are present. With BULWARK_CAF=0.17 no newer one is looked for.
+set(CAF_FOUND FALSE)
+if(NOT BULWARK_CAF STREQUAL "0.17")
+  find_package(CAF CONFIG QUIET COMPONENTS ${CAF_FIND_COMPONENTS})
+endif()
 if(CAF_FOUND)
   return()
 endif()

@@ -80,6 +80,20 @@ install(FILES "${PROJECT_BINARY_DIR}/bulwarkConfig.cmake" "${PROJECT_BINARY_DIR}
 set(pkgconfig_dir "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
 cmake_path(RELATIVE_PATH CMAKE_INSTALL_PREFIX BASE_DIRECTORY "${CMAKE_INSTALL_PREFIX}/${pkgconfig_dir}"
   OUTPUT_VARIABLE pc_to_prefix)
+# CAF has no such file. Where it is none of the system's, this one says where it lay.
+set(caf_cflags "")
+set(caf_libs "")
+if(BULWARK_CAF_FOUND STREQUAL "1")
+  find_package(CAF REQUIRED COMPONENTS core io)
+  get_target_property(caf_includes CAF::core INTERFACE_INCLUDE_DIRECTORIES)
+  get_target_property(caf_library CAF::core LOCATION)
+  cmake_path(GET caf_library PARENT_PATH caf_folder)
+  list(GET caf_includes 0 caf_includes)
+  if(NOT caf_includes IN_LIST CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES)
+    set(caf_cflags " -isystem ${caf_includes}")
+    set(caf_libs "-L${caf_folder} -Wl,-rpath,${caf_folder} ")
+  endif()
+endif()
 configure_file(cmake/bulwark.pc.in "${PROJECT_BINARY_DIR}/bulwark.pc" @ONLY)
 set(testkit_file "")
 if(TARGET bulwark_testkit)
@@ -98,5 +112,6 @@ install(CODE "
 
 install(FILES LICENSE README.md CHANGELOG.md DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT development)
 if(TARGET bulwark)
+  set_target_properties(bulwark PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)  # for a CAF outside of the system's folders
   install(TARGETS bulwark RUNTIME COMPONENT programs)
 endif()

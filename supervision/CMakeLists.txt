@@ -53,7 +53,6 @@ bulwark_library(supervision
     services/services_peers.cpp
     services/services_routers.cpp
     services/services_state.cpp
-    trees/child_end.cpp
     trees/failure_rules.cpp
     trees/messages.cpp
     trees/supervisor.cpp

@@ -15,6 +15,7 @@ bulwark_library(actors_core
     include/bulwark/actors/core/peak_ewma.hpp
     include/bulwark/actors/core/pending_table.hpp
     include/bulwark/actors/core/peer_address.hpp
+    include/bulwark/actors/core/plain_bytes.hpp
     include/bulwark/actors/core/pool_size.hpp
     include/bulwark/actors/core/random.hpp
     include/bulwark/actors/core/routing_policy.hpp

@@ -8,7 +8,7 @@
 #include <mutex>
 #include <string_view>
 
-#include "bulwark/actors/compat.hpp"
+#include "runtime/error_words.hpp"
 
 namespace bulwark {
 
@@ -16,8 +16,7 @@ namespace {
 
 struct known_errors {
   std::mutex mutex;
-  std::map<caf::atom_value, error_names> meanings;
-  std::map<caf::atom_value, caf::actor_system_config::error_renderer> renderers;
+  std::map<error_category, error_names> meanings;
 };
 
 /// Never destroyed, as threads may still log while the process ends.
@@ -54,7 +53,6 @@ constexpr explained<caf::sec> system_meanings[] = {
 
 constexpr explained<caf::exit_reason> exit_meanings[] = {
     {caf::exit_reason::normal, "it was done"},
-    {caf::exit_reason::unhandled_exception, "an exception ended it"},
     {caf::exit_reason::unknown, "it had ended before anybody watched it"},
     {caf::exit_reason::out_of_workers, "nobody was left to do its work"},
     {caf::exit_reason::user_shutdown, "it was asked to end"},
@@ -69,9 +67,11 @@ std::string find_meaning(const explained<Code> (&all)[Count], std::uint8_t code)
   return found == std::end(all) ? std::string{} : std::string{found->text};
 }
 
-std::string meaning_of(caf::atom_value category, std::uint8_t code) {
-  if (category == caf::atom("system")) return find_meaning(system_meanings, code);
-  if (category == caf::atom("exit")) return find_meaning(exit_meanings, code);
+}  // namespace
+
+std::string meaning_of_code(error_category category, std::uint8_t code) {
+  if (category == category_of<caf::sec>) return find_meaning(system_meanings, code);
+  if (category == category_of<caf::exit_reason>) return find_meaning(exit_meanings, code);
   error_names meanings = nullptr;
   {
     auto& all = all_known();
@@ -81,64 +81,25 @@ std::string meaning_of(caf::atom_value category, std::uint8_t code) {
   return meanings ? meanings(code) : std::string{};
 }
 
-}  // namespace
-
-void explain_errors(caf::atom_value category, error_names meanings) {
+void explain_errors(error_category category, error_names meanings) {
   auto& all = all_known();
   const std::lock_guard guard{all.mutex};
   all.meanings[category] = meanings;
 }
 
-void learn_errors_of(const caf::actor_system_config& config) {
-  auto& all = all_known();
-  const std::lock_guard guard{all.mutex};
-  for (const auto& [category, renderer] : config.error_renderers) {
-    const auto* plain = renderer.target<decltype(&render_error)>();
-    const bool is_ours = plain && *plain == &render_error;  // it would ask for itself
-    const bool is_known =
-        category == caf::atom("system") || category == caf::atom("exit") || all.meanings.contains(category);
-    if (!is_ours && !is_known) all.renderers[category] = renderer;
-  }
-}
-
-std::string learnt_error_text(const caf::error& reason) {
-  if (!reason) return {};
-  caf::actor_system_config::error_renderer renderer;
-  {
-    auto& all = all_known();
-    const std::lock_guard guard{all.mutex};
-    if (const auto found = all.renderers.find(reason.category()); found != all.renderers.end())
-      renderer = found->second;
-  }
-  return renderer ? renderer(reason.code(), reason.category(), reason.context()) : std::string{};
+void describe_errors(caf::actor_system_config& config, error_category category, error_names names,
+                     error_names meanings) {
+  name_errors(category, names);
+  explain_errors(category, meanings);
+  render_by_sentence(config, category);
 }
 
 std::string error_sentence(const caf::error& reason) {
   if (auto learnt = learnt_error_text(reason); !learnt.empty()) return learnt;
   auto text = error_text(reason);
   if (!reason || !reason.context().empty()) return text;
-  const auto meaning = meaning_of(reason.category(), reason.code());
+  const auto meaning = meaning_of_code(reason.category(), reason.code());
   return meaning.empty() ? text : text + ": " + meaning;
-}
-
-std::string render_error(std::uint8_t code, caf::atom_value category, const caf::message& context) {
-  return error_sentence({code, category, context});
 }
 
 }  // namespace bulwark
-
-/// What `to_string(error)` of CAF 0.17 calls, which asks no actor system and so tells errors of all
-/// categories but its own by their numbers. The linker prefers this one to that of the shared library; where
-/// CAF is linked statically its own remains, as this one is weak.
-[[gnu::weak]] std::string caf::actor_system_config::render(const caf::error& reason) {
-  if (!reason) return "none";
-  const bool of_caf = reason.category() == caf::atom("system") || reason.category() == caf::atom("exit") ||
-                      reason.category() == caf::atom("parser");
-  if (!of_caf) return bulwark::error_sentence(reason);
-  const auto render_code = reason.category() == caf::atom("system") ? render_sec
-                           : reason.category() == caf::atom("exit") ? render_exit_reason
-                                                                    : render_pec;
-  auto text = render_code(reason.code(), reason.category(), reason.context());
-  const auto meaning = reason.context().empty() ? bulwark::meaning_of(reason.category(), reason.code()) : "";
-  return meaning.empty() ? text : text + ": " + meaning;
-}

@@ -2,13 +2,11 @@
 #include <algorithm>
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
-#include <caf/io/basp_broker.hpp>
 #include <memory>
 #include <random>
 #include <set>
 #include <utility>
 
-#include "basp.hpp"
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/system_actor.hpp"
@@ -18,6 +16,7 @@
 #include "links/tcp/tcp_dialler.hpp"
 #include "links/tcp/tcp_stream.hpp"
 #include "links/tls/tls_stream.hpp"
+#include "runtime/basp.hpp"
 
 namespace bulwark {
 
@@ -196,7 +195,8 @@ class connector final : public system_actor {
     to.answered = answered;
     to.first = answered + 1;
     if (options_.tls) return shake_hands(peer, std::move(socket));
-    hand_over(peer, make_tcp_scribe(system(), std::move(socket)));
+    const auto objection = std::make_shared<std::string>();
+    hand_over(peer, make_tcp_scribe(system(), std::move(socket), objection), objection);
   }
 
   void shake_hands(std::uint32_t peer, tcp_socket socket) {
@@ -210,10 +210,12 @@ class connector final : public system_actor {
 
   void shaken(std::uint32_t peer, tls_outcome& outcome) {
     if (!outcome.session) return failed(peer, outcome.problem);
-    hand_over(peer, make_tls_scribe(system(), std::move(outcome.session)));
+    const auto objection = std::make_shared<std::string>();
+    hand_over(peer, make_tls_scribe(system(), std::move(outcome.session), objection), objection);
   }
 
-  void hand_over(std::uint32_t peer, caf::io::scribe_ptr connection) {
+  void hand_over(std::uint32_t peer, caf::io::scribe_ptr connection,
+                 const std::shared_ptr<std::string>& objection) {
     request(basp_of(system()), handshake_timeout, caf::connect_atom_v, std::move(connection),
             find(peer)->address.port)
         .then(
@@ -221,7 +223,9 @@ class connector final : public system_actor {
               if (!door) return failed(peer, "something else than a node listens there");
               found(*find(peer), caf::actor_cast<caf::actor>(door));
             },
-            [this, peer](caf::error& why) {
+            [this, peer, objection](caf::error& why) {
+              // After a timeout the network's thread may still write to it.
+              if (why != caf::sec::request_timeout && !objection->empty()) return failed(peer, *objection);
               failed(peer, "what listens there does not answer as a node does (" + error_text(why) + ")");
             });
   }

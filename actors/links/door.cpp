@@ -7,12 +7,12 @@
 #include <stdexcept>
 #include <utility>
 
-#include "basp.hpp"
 #include "bulwark/actors/link.hpp"
 #include "links/tcp/tcp_addresses.hpp"
 #include "links/tcp/tcp_listener.hpp"
 #include "links/tcp/tcp_stream.hpp"
 #include "links/tls/tls_stream.hpp"
+#include "runtime/basp.hpp"
 
 namespace bulwark {
 

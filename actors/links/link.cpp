@@ -93,7 +93,7 @@ class link final : public system_actor {
   const char* name() const override { return "bulwark.link"; }
 
   /// Packets pass in the thread that brings them, see link_traffic.
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     using verdict = link_traffic::verdict;
     if (element->mid.is_async()) {
       if (is_network(host)) run_with_the_network(home_system());
@@ -136,7 +136,7 @@ class link final : public system_actor {
   }
 
  private:
-  [[nodiscard]] bool is_network(const caf::execution_unit* host) const {
+  [[nodiscard]] bool is_network(const detail::host_of_caf* host) const {
     return host != nullptr && home_system().has_middleman() && host == &home_system().middleman().backend();
   }
   [[nodiscard]] bool dials() const { return options_.self.node > options_.peer; }
@@ -353,8 +353,11 @@ caf::actor spawn_link(caf::actor_system& system, link_options options) {
 }
 
 void add_link_messages(caf::actor_system_config& config) {
-  config.add_message_types<caf::id_block::bulwark_links>();
-  config.add_message_types<caf::id_block::bulwark_link_reports>();
+  add_messages<caf::id_block::bulwark_links>(config);
+  add_messages<caf::id_block::bulwark_link_reports>(config);
 }
 
 }  // namespace bulwark
+
+BULWARK_DEFINE_BLOCK(bulwark_links)
+BULWARK_DEFINE_BLOCK(bulwark_link_reports)

@@ -130,6 +130,7 @@ CAF_ADD_TYPE_ID(bulwark_links, (bulwark::wire::credit))
 CAF_ADD_TYPE_ID(bulwark_links, (bulwark::wire::reset))
 CAF_ADD_TYPE_ID(bulwark_links, (bulwark::wire::introduction))
 CAF_END_TYPE_ID_BLOCK(bulwark_links)
+BULWARK_DECLARE_BLOCK(bulwark_links)
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::dial)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::peer_unheard)

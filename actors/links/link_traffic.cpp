@@ -4,6 +4,8 @@
 #include <caf/all.hpp>
 #include <utility>
 
+#include "runtime/elements.hpp"
+
 namespace bulwark {
 
 namespace {
@@ -12,7 +14,7 @@ namespace {
 template <class Content>
 Content content_of(caf::mailbox_element& element) {
   auto& all = element.content();
-  if (all.shared()) return all.get_as<Content>(0);
+  if (is_shared(all)) return all.get_as<Content>(0);
   return std::move(all.get_mutable_as<Content>(0));
 }
 
@@ -30,7 +32,7 @@ link_traffic::result link_traffic::take(caf::mailbox_element& element, const caf
   if (content.match_elements<wire::credit>())
     return {take_back(content.get_as<wire::credit>(0), now) ? verdict::done : verdict::not_mine};
   if (!content.match_elements<wire::packet>()) return {};
-  if (content.shared()) {
+  if (is_shared(content)) {
     auto copy = content.get_as<wire::packet>(0);
     return take_in(copy, now);
   }
@@ -77,7 +79,7 @@ void link_traffic::transmit(wire::packet&& out, const caf::actor& self) const {
   if (lane_)
     lane_->send(std::move(out));
   else
-    caf::send_as(self, remote_, std::move(out));
+    send_from(self, remote_, std::move(out));
 }
 
 link_traffic::result link_traffic::take_in(wire::packet& in, instant now) {

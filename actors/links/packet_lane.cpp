@@ -3,14 +3,10 @@
 
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
-#include <caf/io/basp/header.hpp>
-#include <caf/io/basp/instance.hpp>
-#include <caf/scoped_execution_unit.hpp>
 #include <utility>
-#include <vector>
 
-#include "basp.hpp"
 #include "links/tcp/tcp_stream.hpp"
+#include "runtime/basp.hpp"
 
 namespace bulwark {
 
@@ -31,17 +27,10 @@ void tell_lane(const caf::actor& link, const caf::actor& remote, std::uint64_t s
 }  // namespace
 
 bool packet_lane::send(wire::packet packet) const {
-  using namespace caf::io::basp;
-  std::vector<char> frame;
+  network_bytes frame;
   frame.reserve(packet.bytes.size() + around_bytes);
-  auto content = caf::make_message(std::move(packet));
-  std::vector<caf::strong_actor_ptr> no_stack;
-  auto payload =
-      caf::make_callback([&](caf::serializer& sink) -> caf::error { return sink(no_stack, content); });
-  header head{message_type::direct_message, 0, 0, caf::make_message_id().integer_value(), from_, to_};
-  caf::scoped_execution_unit context{&system_};
-  instance::write(&context, frame, head, &payload);
-  return output_->write({frame.data(), frame.size()});
+  append_frame(system_, frame, from_, to_, caf::make_message(std::move(packet)));
+  return output_->write({reinterpret_cast<const char*>(frame.data()), frame.size()});
 }
 
 void find_lane(const caf::actor& link, const caf::actor& remote, std::uint64_t session) {

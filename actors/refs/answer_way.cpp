@@ -2,65 +2,56 @@
 #include "answer_way.hpp"
 
 #include <caf/all.hpp>
-#include <caf/default_attachable.hpp>
-#include <cstddef>
 #include <utility>
 
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
-#include "bulwark/actors/proxy_actor.hpp"
+#include "runtime/elements.hpp"
 #include "runtime/message_types.hpp"
+#include "runtime/stand_in.hpp"
 
 namespace bulwark {
 
 namespace {
 
-/// Stands in for who asked, for one answer. Whoever watches it watches that one.
-class answer_way final : public proxy_actor {
+class answer_way final : public stand_in {
  public:
-  answer_way(caf::actor_config& config, caf::strong_actor_ptr asker)
-      : proxy_actor{config}, asker_{std::move(asker)} {}
+  answer_way(caf::actor_config& config, caf::strong_actor_ptr asker, std::optional<delivery_id> name)
+      : stand_in{config, std::move(asker)}, delivery{std::move(name)} {}
 
-  using proxy_actor::enqueue;
+  using stand_in::enqueue;
 
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     const bool is_answer = element->mid.is_response();
-    if (const auto* type = find_unregistered(home_system(), std::as_const(*element).content())) {
-      auto problem = unregistered_error(*type);
-      complain(type->name(), "an answer to another node was not sent: " + error_text(problem));
+    if (const auto type = find_unregistered(home_system(), std::as_const(*element).content());
+        !type.empty()) {
+      auto problem = unregistered_error(type);
+      complain(type, "an answer to another node was not sent: " + error_text(problem));
       if (!is_answer) return refuse(*element, std::move(problem));
-      element = caf::make_mailbox_element(std::move(element->sender), element->mid, {}, std::move(problem));
+      element = new_element(std::move(element->sender), element->mid, caf::make_message(std::move(problem)));
     }
-    asker_->enqueue(std::move(element), host);
-    // CAF keeps an actor that other nodes know until it ends, and this one may have been passed on to some.
-    if (is_answer) cleanup({}, host);
-  }
-
-  void attach(caf::attachable_ptr what) override {
-    const bool is_watch = dynamic_cast<caf::default_attachable*>(what.get()) != nullptr;
-    if (is_watch)
-      asker_->get()->attach(std::move(what));
-    else
-      proxy_actor::attach(std::move(what));
-  }
-  std::size_t detach(const caf::attachable::token& what) override {
-    return asker_->get()->detach(what) + proxy_actor::detach(what);
+    original()->enqueue(std::move(element), host);
+    if (is_answer) has_answered(host);
   }
 
   const char* name() const override { return "bulwark.answer_way"; }
 
-  void on_unreachable() override { end({}); }
-
- private:
-  const caf::strong_actor_ptr asker_;
+  const std::optional<delivery_id> delivery;
 };
 
 }  // namespace
 
-void watch_answer(caf::actor_system& system, caf::mailbox_element& request) {
-  if (!request.mid.is_request() || !request.sender || request.sender->node() == system.node()) return;
-  request.sender =
-      caf::actor_cast<caf::strong_actor_ptr>(make_proxy<answer_way>(system, std::move(request.sender)));
+void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name) {
+  if (!request.mid.is_request() || !request.sender) return;
+  if (!name && request.sender->node() == system.node()) return;
+  const auto way = make_proxy<answer_way>(system, std::move(request.sender), std::move(name));
+  proxy_behind<answer_way>(way).follow_original();
+  request.sender = caf::actor_cast<caf::strong_actor_ptr>(way);
+}
+
+std::optional<delivery_id> name_of_delivery(const caf::strong_actor_ptr& sender) {
+  const auto* way = sender ? dynamic_cast<const answer_way*>(sender->get()) : nullptr;
+  return way ? way->delivery : std::nullopt;
 }
 
 }  // namespace bulwark

@@ -14,8 +14,8 @@
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router_messages.hpp"
 #include "bulwark/actors/unhandled_request.hpp"
-#include "routing/named_delivery.hpp"
 #include "routing/router_hub.hpp"
+#include "runtime/elements.hpp"
 #include "runtime/message_types.hpp"
 
 namespace bulwark {
@@ -30,12 +30,13 @@ class remote_gate final : public proxy_actor {
 
   using proxy_actor::enqueue;
 
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     if (element->mid.is_response()) return answered(std::move(element), host);
     // CAF would drop it on its way, and tell nobody.
-    if (const auto* type = find_unregistered(home_system(), std::as_const(*element).content())) {
-      auto problem = unregistered_error(*type);
-      complain(type->name(), "a message to another node was not sent: " + error_text(problem));
+    if (const auto type = find_unregistered(home_system(), std::as_const(*element).content());
+        !type.empty()) {
+      auto problem = unregistered_error(type);
+      complain(type, "a message to another node was not sent: " + error_text(problem));
       return refuse(*element, std::move(problem));
     }
     const auto deadline =
@@ -44,7 +45,7 @@ class remote_gate final : public proxy_actor {
   }
 
   /// `deadline`: of a request. `keeps`: a copy, to be handed over if it is refused.
-  void pass(caf::mailbox_element_ptr element, instant deadline, bool keeps, caf::execution_unit* host) {
+  void pass(caf::mailbox_element_ptr element, instant deadline, bool keeps, actor_host host) {
     const auto named = fenced_ && element->mid.is_request() ? named_by_router(*element) : std::nullopt;
     caf::actor to;
     caf::error problem;
@@ -105,22 +106,22 @@ class remote_gate final : public proxy_actor {
   /// request that goes to another node.
   void remember(caf::mailbox_element_ptr& element, instant deadline, bool keeps,
                 const std::optional<delivery_id>& named) {
-    open_request one{{std::move(element->sender), element->mid, std::move(element->stages)}, deadline};
+    open_request one{{std::move(element->sender), element->mid, take_stages(*element)}, deadline};
     if (keeps || named) {
-      auto content = element->move_content_to_message();
+      auto content = take_content(*element);
       if (keeps) one.kept = content;
       if (named)
         content =
             caf::message::concat(caf::make_message(delivery_name{named->router, named->number}), content);
-      element = caf::make_mailbox_element(nullptr, element->mid, {}, std::move(content));
+      element = new_element(nullptr, element->mid, std::move(content));
     }
     element->mid =
         caf::message_id{waiting_.put(std::move(one))}.with_category(caf::message_id::normal_message_category);
     element->sender = caf::strong_actor_ptr{ctrl()};
-    element->stages.clear();
   }
 
-  void answered(caf::mailbox_element_ptr response, caf::execution_unit* host) {
+  void answered(caf::mailbox_element_ptr response, actor_host host) {
+    name_loss_plainly(*response);
     std::optional<open_request> one;
     bool is_refused = false;
     {
@@ -129,8 +130,8 @@ class remote_gate final : public proxy_actor {
       is_refused = one && !one->kept.empty() && response->sender == remote_ && is_fenced(*response);
     }
     if (is_refused)
-      fenced_({caf::make_mailbox_element(std::move(one->whom.actor), one->whom.mid,
-                                         std::move(one->whom.stages), std::move(one->kept)),
+      fenced_({new_element(std::move(one->whom.actor), one->whom.mid, std::move(one->kept),
+                           std::move(one->whom.stages)),
                one->deadline});
     else if (one)
       one->whom.answer(std::move(response), host);

@@ -3,6 +3,7 @@
 
 #include <caf/all.hpp>
 #include <mutex>
+#include <optional>
 #include <utility>
 
 #include "answer_way.hpp"
@@ -10,24 +11,20 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router_messages.hpp"
-#include "routing/named_delivery.hpp"
+#include "runtime/elements.hpp"
 
 namespace bulwark {
 
 namespace {
 
-bool begins_with_name(const caf::type_erased_tuple& content) {
-  return !content.empty() && content.match_element<delivery_name>(0);
-}
-
-/// The content is the name, followed by what the router was given.
-caf::mailbox_element_ptr with_name_apart(caf::mailbox_element& element) {
-  auto content = element.move_content_to_message();
+/// Where the content is a name, followed by what the router was given: leaves only that.
+std::optional<delivery_id> take_name(caf::mailbox_element_ptr& element) {
+  if (!element->mid.is_request() || !begins_with<delivery_name>(std::as_const(*element).content()))
+    return std::nullopt;
+  const auto content = take_content(*element);
+  element = with_content(*element, without_first(content));
   const auto& name = content.get_as<delivery_name>(0);
-  return caf::mailbox_element_ptr{
-      new named_delivery{caf::make_mailbox_element(std::move(element.sender), element.mid,
-                                                   std::move(element.stages), content.drop(1)),
-                         {name.router, name.number}}};
+  return delivery_id{name.router, name.number};
 }
 
 class service_fence final : public proxy_actor {
@@ -37,7 +34,7 @@ class service_fence final : public proxy_actor {
 
   using proxy_actor::enqueue;
 
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     caf::actor to;
     caf::error refusal;
     {
@@ -52,9 +49,8 @@ class service_fence final : public proxy_actor {
     }
     // In its own name, so that it is not taken for an error that the service passes on from somebody else.
     if (!to) return refuse(*element, std::move(refusal), caf::strong_actor_ptr{ctrl()});
-    if (element->mid.is_request() && begins_with_name(std::as_const(*element).content()))
-      element = with_name_apart(*element);
-    watch_answer(home_system(), *element);
+    auto name = take_name(element);
+    watch_answer(home_system(), *element, std::move(name));
     to->enqueue(std::move(element), host);
   }
 

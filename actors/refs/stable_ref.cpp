@@ -39,7 +39,7 @@ class stable_ref final : public proxy_actor, public mailbox_gauge {
 
   /// Passes on under the lock, so that an incarnation that ends can first have the reference hold what comes
   /// and then close its mailbox: nobody sends into a closed one.
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     if (options_.may_leave_node) look_at_types(*element);
     const locked_pass pass;
     caf::error refusal;
@@ -48,7 +48,7 @@ class stable_ref final : public proxy_actor, public mailbox_gauge {
       // One that has ended takes nothing any more, though its supervisor may not know yet.
       const bool held_back =
           state_ == ref_state::holding || (state_ == ref_state::bound && has_ended(incarnation_));
-      if (state_ == ref_state::bound && !held_back) return incarnation_->enqueue(std::move(element), host);
+      if (state_ == ref_state::bound && !held_back) return hand_on(incarnation_, std::move(element), host);
       if (element->content().match_elements<caf::exit_msg>()) return;  // for an incarnation that is gone
       if (held_back && held_.size() < options_.hold_max) return held_.push_back(std::move(element));
       ++refused_;
@@ -150,10 +150,10 @@ class stable_ref final : public proxy_actor, public mailbox_gauge {
 
  private:
   void look_at_types(const caf::mailbox_element& element) const {
-    const auto* type = find_unregistered(home_system(), element.content());
-    if (!type) return;
-    complain(type->name(), "a message to \"" + options_.name + "\" can be delivered on this node only: " +
-                               error_text(unregistered_error(*type)));
+    const auto type = find_unregistered(home_system(), element.content());
+    if (type.empty()) return;
+    complain(type, "a message to \"" + options_.name +
+                       "\" can be delivered on this node only: " + error_text(unregistered_error(type)));
   }
 
   // Lists, as empty deques take more than half a kilobyte each, and references come in hundreds of thousands.
@@ -188,8 +188,7 @@ class stable_ref final : public proxy_actor, public mailbox_gauge {
         dropped = std::move(letters_.front());
         letters_.pop_front();
       }
-      letters_.push_back(
-          {++quarantined_, poison->copy_content_to_message(), error_text(reason), crashes, now});
+      letters_.push_back({++quarantined_, copy_content(*poison), error_text(reason), crashes, now});
     }
     answers.emplace_back(std::move(poison), reason);
   }

@@ -9,7 +9,7 @@
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
-#include "named_delivery.hpp"
+#include "refs/answer_way.hpp"
 #include "refs/locked_pass.hpp"
 #include "router_hub.hpp"
 
@@ -17,21 +17,18 @@ namespace bulwark {
 
 namespace {
 
-/// The token tells nearly all other messages apart, at the cost of one look.
-bool is_exit(const caf::type_erased_tuple& content) {
-  return content.type_token() == caf::make_type_token<caf::exit_msg>() &&
-         content.match_elements<caf::exit_msg>();
-}
-
 /// The handle: an actor without a mailbox. Its state is the hub.
 class router final : public proxy_actor {
  public:
   router(caf::actor_config& config, std::shared_ptr<router_hub> shared)
       : proxy_actor{config}, hub{std::move(shared)} {}
 
+  /// CAF 1 calls on_unreachable() only for what has not ended. Nobody can answer it any more.
+  ~router() override { hub->close(true); }
+
   using proxy_actor::enqueue;
 
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     if (element->mid.is_response()) {
       if (locked_pass::is_open()) return answer_later(std::move(element));
       return hub->answered(std::move(element), host);
@@ -63,16 +60,35 @@ class router final : public proxy_actor {
 
 router_hub& hub_of(const caf::actor& handle) { return *proxy_behind<router>(handle).hub; }
 
+router* router_behind(const caf::strong_actor_ptr& sender) {
+  return sender ? dynamic_cast<router*>(sender->get()) : nullptr;
+}
+
 /// The attempt is left out.
+std::uint64_t number_of_request(caf::message_id mid) {
+  return mid.request_id().integer_value() &
+         ((std::uint64_t{1} << pending_table<pending_answer>::number_bits) - 1);
+}
+
 delivery_id id_of_request(const caf::strong_actor_ptr& sender, caf::message_id mid) {
-  constexpr auto bits = pending_table<pending_answer>::number_bits;
-  return {caf::to_string(sender), mid.request_id().integer_value() & ((std::uint64_t{1} << bits) - 1)};
+  return {caf::to_string(sender), number_of_request(mid)};
+}
+
+/// What a router of another node calls it. Routers here that deliver at most once give no name of their own.
+std::optional<delivery_id> name_from_afar(caf::strong_actor_ptr sender, caf::message_id mid) {
+  for (auto* by = router_behind(sender); by; by = router_behind(sender)) {
+    if (by->hub->options().delivery == delivery_mode::at_least_once) return std::nullopt;
+    auto before = by->hub->asker_of(number_of_request(mid));
+    sender = std::move(before.actor);
+    mid = before.mid;
+  }
+  return name_of_delivery(sender);
 }
 
 }  // namespace
 
 std::optional<delivery_id> named_by_router(const caf::mailbox_element& request) {
-  const auto* by = request.sender ? dynamic_cast<const router*>(request.sender->get()) : nullptr;
+  const auto* by = router_behind(request.sender);
   if (!by || by->hub->options().delivery != delivery_mode::at_least_once) return std::nullopt;
   return id_of_request(request.sender, request.mid);
 }
@@ -149,8 +165,11 @@ caf::actor control_of(const caf::actor& handle) { return hub_of(handle).control(
 delivery_id delivery_of(caf::local_actor& self) {
   const auto& element = *self.current_mailbox_element();
   if (!element.mid.is_request()) return {};
-  if (const auto* named = dynamic_cast<const named_delivery*>(&element)) return named->id;
-  return id_of_request(element.sender, element.mid);
+  auto* service =
+      element.sender ? nullptr : dynamic_cast<service_actor*>(&self);  // a promise takes the sender
+  const auto& sender = service ? service->handler_watch().present_asker().who : element.sender;
+  auto name = name_from_afar(sender, element.mid);
+  return name ? std::move(*name) : id_of_request(sender, element.mid);
 }
 
 std::string to_string(const router_counts& counts) {

@@ -4,16 +4,15 @@
 
 #include "bulwark/actors/compat.hpp"
 #include "router_hub.hpp"
-#include "tracked_element.hpp"
 
 namespace bulwark {
 
 /// Each copy is a message of its own in the counts; none waits in line and none is delivered again. Who has
 /// no room has refused its copy: a broadcast has failed by that, a race has one less to take part.
-void router_hub::submit_to_all(waiting_message one, caf::execution_unit* host) {
+void router_hub::submit_to_all(waiting_message one, actor_host host) {
   auto& element = *one.element;
   const bool asks = element.mid.is_request();
-  const auto content = element.move_content_to_message();
+  const auto content = take_content(element);
   const auto when = now();
   auto group = std::make_shared<fan_out>();
   std::vector<handoff> out;
@@ -28,12 +27,12 @@ void router_hub::submit_to_all(waiting_message one, caf::execution_unit* host) {
     submitted_ += copies;
     rejected_ += copies - places.size();
     if (copies > places.size() && !group->first_wins) group->problem = service_error::overloaded;
-    if (asks) group->whom = {element.sender, element.mid, std::move(element.stages)};
+    if (asks) group->whom = {element.sender, element.mid, take_stages(element)};
     auto self = caf::actor_cast<caf::strong_actor_ptr>(self_);
     for (const auto& place : places) {
       auto& slot = static_cast<worker_slot&>(*place.meter);
       if (!asks && slot.tells_when_done) {
-        auto copy = caf::make_mailbox_element(element.sender, element.mid, {}, content);
+        auto copy = new_element(element.sender, element.mid, content);
         out.push_back(count_async(std::move(copy), slot, instant{}));
         continue;
       }
@@ -43,8 +42,7 @@ void router_hub::submit_to_all(waiting_message one, caf::execution_unit* host) {
       answer.group = group;
       arm(answer.deadline);
       const auto number = pending_.put(std::move(answer));
-      out.push_back(
-          {slot.worker, caf::make_mailbox_element(self, id_of(number, 1, element.mid), {}, content)});
+      out.push_back({slot.worker, new_element(self, id_of(number, 1, element.mid), content)});
     }
   }
   if (out.empty()) {
@@ -56,7 +54,7 @@ void router_hub::submit_to_all(waiting_message one, caf::execution_unit* host) {
 
 /// One of the group has answered, or cannot any more (`response` is null then).
 void router_hub::settle_group(pending_answer& one, caf::mailbox_element_ptr response,
-                              const caf::error* problem, caf::execution_unit* host) {
+                              const caf::error* problem, actor_host host) {
   auto& group = *one.group;
   caf::error verdict;
   {

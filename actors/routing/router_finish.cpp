@@ -14,8 +14,8 @@ namespace bulwark {
 bool router_hub::is_failure(const caf::error& problem) const {
   if (!problem) return false;
   const auto category = problem.category();
-  bool failure =
-      category == caf::atom("system") || category == caf::atom("exit") || category == caf::atom("service");
+  bool failure = category == category_of<caf::sec> || category == category_of<caf::exit_reason> ||
+                 category == category_of<service_error>;
   if (options_.is_failure) contain("is_failure of a router", [&] { failure = options_.is_failure(problem); });
   return failure;
 }
@@ -29,10 +29,11 @@ router_hub::loss router_hub::loss_by(const caf::error& problem, const caf::mailb
   return brought_message::is(*this, response.mid) ? loss::refused : loss::ended;
 }
 
-void router_hub::answered(caf::mailbox_element_ptr response, caf::execution_unit* host) {
+void router_hub::answered(caf::mailbox_element_ptr response, actor_host host) {
   constexpr auto bits = pending_table<pending_answer>::number_bits;
   const auto raw = response->mid.request_id().integer_value();
   const auto number = raw & ((std::uint64_t{1} << bits) - 1);
+  name_loss_plainly(*response);
   caf::error problem;
   if (response->content().match_elements<caf::error>()) problem = response->content().get_as<caf::error>(0);
   const bool well = !is_failure(problem);
@@ -159,7 +160,7 @@ void router_hub::arm(instant at) {
   const auto told = closed_ ? spawn_router_control(system_, shared_from_this()) : control_or_new();
   system_.clock().schedule_message(
       at, caf::actor_cast<caf::strong_actor_ptr>(told),
-      caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, router_tick{}));
+      new_element(nullptr, caf::make_message_id(), caf::make_message(router_tick{})));
 }
 
 void router_hub::arm_for_next(instant when) {

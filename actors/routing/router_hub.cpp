@@ -7,25 +7,23 @@
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "router_control.hpp"
-#include "tracked_element.hpp"
+#include "runtime/element_in_hand.hpp"
 
 namespace bulwark {
 
-void requester::answer(caf::mailbox_element_ptr response, caf::execution_unit* host) {
+void requester::answer(caf::mailbox_element_ptr response, actor_host host) {
   if (!actor) return;
   if (stages.empty() || response->content().match_elements<caf::error>()) {
     response->mid = mid.response_id();
-    return actor->enqueue(std::move(response), host);
+    return hand_on(actor, std::move(response), host);
   }
   const auto next = std::move(stages.back());
   stages.pop_back();
-  next->enqueue(caf::make_mailbox_element(std::move(actor), mid, std::move(stages),
-                                          response->move_content_to_message()),
-                host);
+  next->enqueue(new_element(std::move(actor), mid, take_content(*response), std::move(stages)), host);
 }
 
 void requester::fail(const caf::error& problem, const caf::strong_actor_ptr& by) {
-  if (actor) actor->enqueue(by, mid.response_id(), caf::make_message(problem), nullptr);
+  if (actor) send_error(actor, mid, problem, by);
 }
 
 router_hub::router_hub(caf::actor_system& system, router_options options)
@@ -60,23 +58,28 @@ caf::actor router_hub::control_or_new() {
   return control;
 }
 
+requester router_hub::asker_of(std::uint64_t number) {
+  const std::lock_guard lock{mutex_};
+  const auto* found = pending_.find(number);
+  return found ? found->whom : requester{};
+}
+
 // -- a message comes ------------------------------------------------------------------------------
 
 void router_hub::classify(waiting_message& one) const {
   auto& element = one.element;
   one.rank = element->mid.is_urgent_message() ? 2 : 1;
   if (!options_.key_of && !options_.rank_of) return;
-  auto content = element->move_content_to_message();
+  auto content = take_content(*element);
   contain("key_of or rank_of of a router", [&] {
     if (options_.key_of) one.key = options_.key_of(content);
     if (options_.rank_of) one.rank = options_.rank_of(content);
   });
-  element = caf::make_mailbox_element(std::move(element->sender), element->mid, std::move(element->stages),
-                                      std::move(content));
+  element = with_content(*element, std::move(content));
 }
 
 /// From time to time somebody has to look at what others sent to the workers.
-bool router_hub::pass(caf::mailbox_element_ptr& element, caf::execution_unit* host) {
+bool router_hub::pass(caf::mailbox_element_ptr& element, actor_host host) {
   auto* const way = row_.choose();
   const auto number = way ? way->enter() : 0;
   if (number == 0) return false;
@@ -109,7 +112,7 @@ void router_hub::arrange_row() {
   if (open != row_.is_open()) row_.open(open);
 }
 
-void router_hub::submit(caf::mailbox_element_ptr element, caf::execution_unit* host) {
+void router_hub::submit(caf::mailbox_element_ptr element, actor_host host) {
   if (row_.is_open() && !element->mid.is_request() && pass(element, host)) return;
   waiting_message one{std::move(element)};
   classify(one);
@@ -136,9 +139,9 @@ void router_hub::submit(caf::mailbox_element_ptr element, caf::execution_unit* h
 }
 
 /// A worker handles messages in turns of its own: what is answered while it is being brought was refused.
-void router_hub::deliver(handoff&& out, caf::execution_unit* host) {
+void router_hub::deliver(handoff&& out, actor_host host) {
   if (out.tallied) return out.tallied->way_in().bring(std::move(out.element), host);
-  if (!keeps_) return out.to->enqueue(std::move(out.element), host);
+  if (!keeps_) return hand_on(out.to, std::move(out.element), host);
   const brought_message this_one{*this, out.element->mid};
   out.to->enqueue(std::move(out.element), host);
 }
@@ -155,9 +158,8 @@ router_hub::handoff router_hub::prepare(waiting_message&& one, worker_slot& slot
     ++again.attempts;
     again.vain.try_again(when);
     arm(again.deadline);
-    out.element =
-        caf::make_mailbox_element(caf::actor_cast<caf::strong_actor_ptr>(self_),
-                                  id_of(one.number, again.attempts, again.whom.mid), {}, again.kept);
+    out.element = new_element(caf::actor_cast<caf::strong_actor_ptr>(self_),
+                              id_of(one.number, again.attempts, again.whom.mid), again.kept);
     return out;
   }
   auto& element = *one.element;
@@ -169,8 +171,8 @@ router_hub::handoff router_hub::prepare(waiting_message&& one, worker_slot& slot
   pending_answer answer{
       slot.shared_from_this(), {nullptr, element.mid, {}}, when, when + options_.answer_limit};
   answer.key = one.key;
-  if (asks) answer.whom = {std::move(element.sender), element.mid, std::move(element.stages)};
-  if (keeps_) answer.kept = element.move_content_to_message();
+  if (asks) answer.whom = {std::move(element.sender), element.mid, take_stages(element)};
+  if (keeps_) answer.kept = take_content(element);
   arm(answer.deadline);
   const auto like = element.mid;
   auto self = caf::actor_cast<caf::strong_actor_ptr>(self_);
@@ -178,11 +180,11 @@ router_hub::handoff router_hub::prepare(waiting_message&& one, worker_slot& slot
   if (keeps_) {
     auto kept = answer.kept;
     const auto number = pending_.put(std::move(answer));
-    out.element = caf::make_mailbox_element(std::move(self), id_of(number, 1, like), {}, std::move(kept));
+    out.element = new_element(std::move(self), id_of(number, 1, like), std::move(kept));
   } else {
     element.mid = id_of(pending_.put(std::move(answer)), 1, like);
     element.sender = std::move(self);
-    element.stages.clear();
+    take_stages(element);
     out.element = std::move(one.element);
   }
   return out;
@@ -195,7 +197,7 @@ router_hub::handoff router_hub::count_async(caf::mailbox_element_ptr&& element, 
     return {{}, std::move(element), &slot};
   }
   slot.ask();
-  return {slot.worker, caf::mailbox_element_ptr{new tracked_element{std::move(element), slot, sent_at}}};
+  return {slot.worker, with_receipt(std::move(element), slot, sent_at)};
 }
 
 /// Attempts are told apart, so that what comes late from a worker that ended is not taken for an answer of

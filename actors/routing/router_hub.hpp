@@ -16,6 +16,7 @@
 #include "bulwark/actors/core/waiting_line.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/router.hpp"
+#include "runtime/elements.hpp"
 #include "worker_news.hpp"
 #include "worker_slot.hpp"
 
@@ -28,13 +29,16 @@ inline constexpr std::uint64_t attempts_apart = 16;
 struct requester {
   caf::strong_actor_ptr actor;
   caf::message_id mid;
-  caf::mailbox_element::forwarding_stack stages;
+  answer_stages stages;
 
   /// Passes an answer on, in the name of the worker.
-  void answer(caf::mailbox_element_ptr response, caf::execution_unit* host);
+  void answer(caf::mailbox_element_ptr response, actor_host host);
   /// `by`: whose answer that is; nobody's: a refusal.
   void fail(const caf::error& problem, const caf::strong_actor_ptr& by = nullptr);
 };
+
+/// How the router that sent this request names it; nothing if it came from none that delivers at least once.
+[[nodiscard]] std::optional<delivery_id> named_by_router(const caf::mailbox_element& request);
 
 /// A request that went to all workers, and what came back so far.
 struct fan_out {
@@ -83,8 +87,8 @@ class router_hub final : public std::enable_shared_from_this<router_hub> {
   [[nodiscard]] const router_options& options() const noexcept { return options_; }
 
   // -- messages ---------------------------------------------------------------------------------
-  void submit(caf::mailbox_element_ptr element, caf::execution_unit* host);
-  void answered(caf::mailbox_element_ptr response, caf::execution_unit* host);
+  void submit(caf::mailbox_element_ptr element, actor_host host);
+  void answered(caf::mailbox_element_ptr response, actor_host host);
   /// Gives to workers what waits, as long as one has room.
   void pump();
   void tick();
@@ -106,6 +110,8 @@ class router_hub final : public std::enable_shared_from_this<router_hub> {
   [[nodiscard]] std::optional<routed> lease();
   [[nodiscard]] std::vector<worker_load> loads() const;
   [[nodiscard]] router_counts counts() const;
+  /// Of a request that is in flight; else nobody.
+  [[nodiscard]] requester asker_of(std::uint64_t number);
 
  private:
   struct handoff {
@@ -160,12 +166,12 @@ class router_hub final : public std::enable_shared_from_this<router_hub> {
   /// At least once: how a worker lost a message, if this is no answer.
   enum class loss : std::uint8_t { none, refused, ended };
   [[nodiscard]] loss loss_by(const caf::error& problem, const caf::mailbox_element& response) const;
-  void submit_to_all(waiting_message one, caf::execution_unit* host);
+  void submit_to_all(waiting_message one, actor_host host);
   void submit_in_vain(waiting_message one, routing_table::verdict why, instant when, decision& lock);
   /// By the row; false if the message has to ask for a place.
-  [[nodiscard]] bool pass(caf::mailbox_element_ptr& element, caf::execution_unit* host);
+  [[nodiscard]] bool pass(caf::mailbox_element_ptr& element, actor_host host);
   void settle_group(pending_answer& one, caf::mailbox_element_ptr response, const caf::error* problem,
-                    caf::execution_unit* host);
+                    actor_host host);
 
   // under the lock
   /// Though the line is not empty.
@@ -199,7 +205,7 @@ class router_hub final : public std::enable_shared_from_this<router_hub> {
   void arm(instant at);
   void arm_for_next(instant when);
 
-  void deliver(handoff&& out, caf::execution_unit* host);
+  void deliver(handoff&& out, actor_host host);
   void gone(const caf::actor_addr& worker);
   void settle(aftermath after);
 

@@ -36,7 +36,7 @@ turnstile::kept turnstile::shut(kept what) noexcept {
   return std::move(last_);
 }
 
-void turnstile::bring(caf::mailbox_element_ptr element, caf::execution_unit* host) {
+void turnstile::bring(caf::mailbox_element_ptr element, actor_host host) {
   struct way_out {
     turnstile& of;
     ~way_out() { of.leave(); }

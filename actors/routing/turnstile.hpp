@@ -42,7 +42,7 @@ class turnstile {
   void enter_for_router() noexcept { state_.fetch_add(one_message + one_inside, std::memory_order_acquire); }
   /// To the worker, and out again: that may end the worker and its slot, if this was shut meanwhile. For whom
   /// is inside, under no lock.
-  void bring(caf::mailbox_element_ptr element, caf::execution_unit* host);
+  void bring(caf::mailbox_element_ptr element, actor_host host);
   /// Nobody goes in any more. What is returned keeps the worker and its slot, unless somebody is inside, who
   /// then keeps them. Under the router's lock, once.
   struct kept {

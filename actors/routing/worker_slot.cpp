@@ -4,8 +4,8 @@
 #include "refs/locked_pass.hpp"
 #include "router_hub.hpp"
 #include "runtime/actor_flags.hpp"
+#include "runtime/element_in_hand.hpp"
 #include "tallied_message.hpp"
-#include "tracked_element.hpp"
 
 namespace bulwark {
 
@@ -115,7 +115,7 @@ void worker_slot::fail_tallied() {
 caf::mailbox_element_ptr worker_slot::tracked(caf::mailbox_element_ptr element) {
   tallied_away_.fetch_add(1);
   element->mid = not_tallied(element->mid);
-  return caf::mailbox_element_ptr{new tracked_element{std::move(element), shared_from_this()}};
+  return with_receipt(std::move(element), shared_from_this());
 }
 
 void worker_slot::ended() noexcept {

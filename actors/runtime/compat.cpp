@@ -13,6 +13,7 @@
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "elements.hpp"
 
 namespace bulwark {
 
@@ -21,7 +22,7 @@ namespace {
 /// Of the libraries above this one.
 struct named_categories {
   std::mutex mutex;
-  std::map<caf::atom_value, error_names> names;
+  std::map<error_category, error_names> names;
 };
 
 named_categories& all_named() {
@@ -29,26 +30,22 @@ named_categories& all_named() {
   return all;
 }
 
-error_names names_of(caf::atom_value category) {
+error_names names_of(error_category category) {
   auto& all = all_named();
   const std::lock_guard guard{all.mutex};
   const auto found = all.names.find(category);
   return found == all.names.end() ? nullptr : found->second;
 }
 
-/// CAF spells an atom out letter by letter; nearly all failures are of its own category.
-[[gnu::hot, gnu::flatten]] std::string category_text(caf::atom_value category) {
-  return category == caf::atom("system") ? std::string{"system"} : caf::to_string(category);
-}
-
 [[gnu::hot]] std::string code_text(const caf::error& reason) {
-  if (reason.category() == caf::atom("exit"))
+  if (reason.category() == category_of<caf::exit_reason>)
     return caf::to_string(static_cast<caf::exit_reason>(reason.code()));
-  if (reason.category() == caf::atom("system")) return caf::to_string(static_cast<caf::sec>(reason.code()));
-  if (reason.category() == caf::atom("service")) return to_string(static_cast<service_error>(reason.code()));
+  if (reason.category() == category_of<caf::sec>) return caf::to_string(static_cast<caf::sec>(reason.code()));
+  if (reason.category() == category_of<service_error>)
+    return to_string(static_cast<service_error>(reason.code()));
   if (const auto names = names_of(reason.category())) return names(reason.code());
   if (auto learnt = learnt_error_text(reason); !learnt.empty()) return learnt;
-  return caf::to_string(reason.category()) + " error " + std::to_string(reason.code());
+  return category_text(reason.category()) + " error " + std::to_string(reason.code());
 }
 
 /// CAF turns an exception into this; service_actor adds its type, its words, and the names of its bases.
@@ -85,7 +82,7 @@ caf::error error_of_exception(const std::type_info& type, std::string words) {
   caf::message_builder context;
   context.append(type_text(type)).append(std::move(words));
   for (auto& name : bases) context.append(std::move(name));
-  return {static_cast<std::uint8_t>(caf::sec::runtime_error), caf::atom("system"), context.move_to_message()};
+  return error_with(caf::sec::runtime_error, context.move_to_message());
 }
 
 /// What was given along with the code: a lone text as it is, anything else in CAF's own notation.
@@ -96,7 +93,7 @@ std::string context_text(const caf::message& context) {
 
 exit_kind kind_of(const caf::error& reason) {
   if (!reason) return exit_kind::normal;
-  if (reason.category() != caf::atom("exit")) return exit_kind::failure;
+  if (reason.category() != category_of<caf::exit_reason>) return exit_kind::failure;
   switch (static_cast<caf::exit_reason>(reason.code())) {
     case caf::exit_reason::normal: return exit_kind::normal;
     case caf::exit_reason::user_shutdown: return exit_kind::shutdown;
@@ -109,25 +106,7 @@ exit_kind kind_of(const caf::error& reason) {
 
 }  // namespace
 
-namespace detail {
-
-namespace {
-
-thread_local unsigned objects_being_read = 0;
-
-}  // namespace
-
-object_being_read::object_being_read() : is_outermost_{objects_being_read++ == 0} {}
-object_being_read::~object_being_read() { --objects_being_read; }
-
-bool object_being_read::is_over(const caf::deserializer& in) const {
-  const auto* bytes = is_outermost_ ? dynamic_cast<const caf::binary_deserializer*>(&in) : nullptr;
-  return bytes && bytes->remaining() == 0;
-}
-
-}  // namespace detail
-
-void name_errors(caf::atom_value category, error_names names) {
+void name_errors(error_category category, error_names names) {
   auto& all = all_named();
   const std::lock_guard guard{all.mutex};
   all.names[category] = names;
@@ -179,9 +158,8 @@ caf::error error_of_exception(const std::exception_ptr& thrown) {
 }
 
 caf::error shutdown_reason(std::string text) {
-  auto reason = caf::make_error(caf::exit_reason::user_shutdown);
-  if (!text.empty()) reason.context() = caf::make_message(std::move(text));
-  return reason;
+  return error_with(caf::exit_reason::user_shutdown,
+                    text.empty() ? caf::message{} : caf::make_message(std::move(text)));
 }
 
 void kill_now(const caf::actor& victim) {
@@ -196,12 +174,7 @@ void refuse(caf::mailbox_element& request, caf::error problem) {
 
 void refuse(caf::mailbox_element& request, caf::error problem, const caf::strong_actor_ptr& by) {
   if (!request.mid.is_request() || request.mid.is_answered()) return;
-  if (request.sender)
-    request.sender->enqueue(by, request.mid.response_id(), caf::make_message(std::move(problem)), nullptr);
-}
-
-[[gnu::hot]] bool has_virtual_time(caf::actor_system& system) {
-  return !system.scheduler().detaches_utility_actors();
+  if (request.sender) send_error(request.sender, request.mid, std::move(problem), by);
 }
 
 void ask_to_stop(const caf::actor& whom) {

@@ -47,13 +47,14 @@ std::string service_name(std::uint8_t code) { return to_string(static_cast<servi
 }  // namespace
 
 void add_actors_messages(caf::actor_system_config& config) {
-  config.add_message_types<caf::id_block::bulwark_actors>();
-  config.add_message_types<caf::id_block::bulwark_routing>();
-  name_errors(caf::atom("service"), service_name);
-  name_errors(caf::atom("parser"),
+  add_messages<caf::id_block::bulwark_actors>(config);
+  add_messages<caf::id_block::bulwark_routing>(config);
+  describe_errors(config, category_of<service_error>, service_name, service_meaning);
+  name_errors(category_of<caf::pec>,
               [](std::uint8_t code) { return caf::to_string(static_cast<caf::pec>(code)); });
-  explain_errors(caf::atom("service"), service_meaning);
-  config.add_error_category(caf::atom("service"), render_error);
 }
 
 }  // namespace bulwark
+
+BULWARK_DEFINE_BLOCK(bulwark_actors)
+BULWARK_DEFINE_BLOCK(bulwark_routing)

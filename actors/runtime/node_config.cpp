@@ -18,15 +18,15 @@ node_config::node_config(const node_config_options& options) {
                            ? options.threads
                            : std::clamp<std::size_t>(std::thread::hardware_concurrency(), 2, 8);
   use_node_scheduler(*this);
-  set("scheduler.max-threads", threads);
+  set_option(*this, "scheduler.max-threads", threads);
   caf::put(content, spare_threads_setting, options.spare_threads);
   // Without a limit one actor that feeds itself starves all others.
-  set("scheduler.max-throughput", options.throughput);
-  set("middleman.heartbeat-interval", caf::timespan{options.connection_interval});
-  set("middleman.connection-timeout", caf::timespan{options.connection_timeout});
+  set_option(*this, "scheduler.max-throughput", options.throughput);
+  set_option(*this, "middleman.heartbeat-interval", caf::timespan{options.connection_interval});
+  set_option(*this, "middleman.connection-timeout", caf::timespan{options.connection_timeout});
   // Messages are small: to read one where it arrives takes less than to hand it to another thread.
-  set("middleman.workers", std::size_t{0});
-  set("middleman.enable-automatic-connections", false);
+  set_option(*this, "middleman.workers", std::size_t{0});
+  set_option(*this, "middleman.enable-automatic-connections", false);
   add_actors_messages(*this);
   add_link_messages(*this);
 }

@@ -12,12 +12,11 @@
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/short_turn.hpp"
-#include "heard_answer.hpp"
+#include "element_in_hand.hpp"
 #include "links/packets_taken.hpp"
 #include "message_types.hpp"
 #include "quiet_logger.hpp"
 #include "routing/tallied_message.hpp"
-#include "routing/tracked_element.hpp"
 #include "routing/worker_slot.hpp"
 #include "worker_pool.hpp"
 
@@ -25,8 +24,8 @@ namespace bulwark {
 
 namespace {
 
-caf::result<caf::message> refuse_unknown(caf::scheduled_actor* self, caf::message_view& message) {
-  const auto& content = std::as_const(message).content();
+unknown_result refuse_unknown(caf::scheduled_actor* self, unknown_message&) {
+  const auto& content = std::as_const(*self->current_mailbox_element()).content();
   if (content.size() == 1 && content.match_element<packets_taken>(0)) return caf::message{};
   const auto what =
       static_cast<service_actor*>(self)->label() + " does not understand " + types_text(content);
@@ -36,6 +35,7 @@ caf::result<caf::message> refuse_unknown(caf::scheduled_actor* self, caf::messag
                                           // kill it
 }
 
+/// CAF would end the actor for an error that answers an asynchronous message.
 void ignore_error(caf::scheduled_actor*, caf::error&) {}
 
 caf::error text_of_exception(caf::scheduled_actor* self, std::exception_ptr& thrown) {
@@ -48,9 +48,7 @@ caf::error text_of_exception(caf::scheduled_actor* self, std::exception_ptr& thr
 const mailbox_gauge* gauge_of(const caf::actor& whom) noexcept { return actor_as<const mailbox_gauge>(whom); }
 
 [[gnu::hot]] service_actor::service_actor(caf::actor_config& config)
-    : caf::event_based_actor{config},
-      child_{child_being_started},
-      is_timed_{!has_virtual_time(home_system())} {
+    : mailbox_actor{config}, child_{child_being_started}, is_timed_{!has_virtual_time(home_system())} {
   forget_quiet_logger(home_system());
   set_default_handler(refuse_unknown);
   set_error_handler(ignore_error);
@@ -62,12 +60,12 @@ void service_actor::run_as_system_work() {
   is_timed_ = false;
 }
 
-[[gnu::hot]] void service_actor::enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) {
+[[gnu::hot]] void service_actor::enqueue(caf::mailbox_element_ptr element, actor_host host) {
   if (!is_tallied(element->mid) || !admit_tallied(*element)) depth_.fetch_add(1, std::memory_order_relaxed);
   // From a scoped_actor, perhaps within a handler: this thread will wait for the answer, not run this actor.
   const bool is_awaited =
       element->mid.is_request() && element->sender && element->sender->get()->getf(is_blocking_flag);
-  caf::event_based_actor::enqueue(std::move(element), host);
+  mailbox_actor::enqueue(std::move(element), host);
   if (is_awaited) worker_pool::expect_long_turn();
 }
 
@@ -93,6 +91,7 @@ std::int64_t service_actor::depth() const noexcept {
 
 [[gnu::hot]] caf::invoke_message_result service_actor::handle(caf::mailbox_element& element, bool counts,
                                                               bool& well) {
+  const element_in_hand in_hand{element, keeps_poison_.load(std::memory_order_relaxed)};
   struct count_down {
     std::atomic<std::int64_t>& depth;
     std::atomic<std::uint64_t>& progress;
@@ -112,18 +111,15 @@ std::int64_t service_actor::depth() const noexcept {
   try {
     const auto result = takes(element)              ? caf::invoke_message_result::consumed
                         : element.mid.is_response() ? hear(element)
-                                                    : caf::event_based_actor::consume(element);
+                                                    : mailbox_actor::consume(element);
     well = result != caf::invoke_message_result::skipped;
     if (!well) handled.counts = false;  // it waits on
-    // By address, as the class is final and ours: `==` would compare the names for every other message.
-    if (well && &typeid(element) == &typeid(tracked_element)) {
-      auto& tracked = static_cast<tracked_element&>(element);
-      tracked.handled(tracked.timed() ? clock().now() : instant{});
-    }
+    if (auto* receipt = well ? in_hand.receipt() : nullptr)
+      receipt->handled(receipt->timed() ? clock().now() : instant{});
     return result;
   } catch (...) {
     if (!passes_over(element, std::current_exception())) {
-      keep_poison(element);
+      keep_poison(element, in_hand);
       throw;
     }
     return caf::invoke_message_result::consumed;
@@ -132,12 +128,12 @@ std::int64_t service_actor::depth() const noexcept {
 
 /// An answer to a request of its own.
 caf::invoke_message_result service_actor::hear(caf::mailbox_element& answer) {
-  // CAF would keep the timeout until it is due, and then wake the actor for nothing.
-  if (getf(has_set_timeouts_flag)) clock().cancel_request_timeout(this, answer.mid);
-  heard_answer heard{answer};
-  const auto result = caf::event_based_actor::consume(heard);
-  if (!heard.unexpected().empty()) {
-    const auto what = label() + " asked, and the answer was " + heard.unexpected();
+  std::string unexpected;
+  const auto result = hear_answer(*this, answer, unexpected, [this](caf::mailbox_element& heard) {
+    return mailbox_actor::consume(heard);
+  });
+  if (!unexpected.empty()) {
+    const auto what = label() + " asked, and the answer was " + unexpected;
     complain(what,
              what + ": its handler takes another type, so the request has failed (unexpected_response)");
   }
@@ -183,7 +179,7 @@ bool service_actor::keep_tally(std::shared_ptr<worker_slot> slot) {
   return true;
 }
 
-bool service_actor::enqueue_tallied(caf::mailbox_element_ptr element, caf::execution_unit* host) {
+bool service_actor::enqueue_tallied(caf::mailbox_element_ptr element, actor_host host) {
   tallied_pass pass{this, element.get(), open_pass};
   struct close_pass {
     tallied_pass* outer;
@@ -203,30 +199,24 @@ bool service_actor::admit_tallied(caf::mailbox_element& element) {
   return false;
 }
 
-// -- what it leaves (see service_actor_mail.cpp) --------------------------------------------------
-
-bool service_actor::leave_mail_to(mail_heir heir, bool with_poison) {
-  will_.store(std::make_shared<const will>(will{std::move(heir), with_poison}));
-  return !ending_.load();  // cleanup() looks in the other order, so that one of the two notices the other
-}
+// -- its end (what it leaves is in service_actor_mail.cpp) -----------------------------------------
 
 /// CAF calls on_exit() outside of what it catches exceptions from, at the latest when it was thrown from
 /// once.
-[[gnu::hot]] caf::resumable::resume_result service_actor::resume(caf::execution_unit* host,
-                                                                 std::size_t throughput) {
+[[gnu::hot]] caf::resumable::resume_result service_actor::resume(actor_host host, std::size_t throughput) {
   try {
-    return caf::event_based_actor::resume(host, throughput);
+    return mailbox_actor::resume(host, throughput);
   } catch (...) {
     complain_of_throw("the end of " + label(), std::current_exception());
     if (!getf(is_shutting_down_flag)) fail_state_ = error_of_exception(std::current_exception());
     bhvr_stack_.clear();
     bhvr_stack_.cleanup();
-    cleanup(std::move(fail_state_), context());
+    cleanup(std::move(fail_state_), actor_host{context()});
     return caf::resumable::done;
   }
 }
 
-[[gnu::hot]] bool service_actor::cleanup(caf::error&& reason, caf::execution_unit* host) {
+[[gnu::hot]] bool service_actor::cleanup(caf::error&& reason, actor_host host) {
   if (!ending_.exchange(true)) {
     if (const auto last_will = will_.exchange(nullptr)) last_will->heir(*this, reason);
     if (const auto poison = std::exchange(failed_on_, nullptr)) refuse(*poison, reason);  // nobody took it
@@ -235,7 +225,7 @@ bool service_actor::leave_mail_to(mail_heir heir, bool with_poison) {
   // handle and may go on for long.
   std::optional<short_turn> last_one;
   if (host) last_one.emplace();
-  return caf::event_based_actor::cleanup(std::move(reason), host);
+  return mailbox_actor::cleanup(std::move(reason), host);
 }
 
 }  // namespace bulwark

@@ -1,59 +1,41 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What a service_actor leaves when it ends. A file of its own, built without the check of downcasts: the
-// headers of CAF's mailbox cast the end of an empty list to an element that they never read.
+// What a service_actor leaves when it ends.
 #include <caf/all.hpp>
 #include <utility>
 
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/service_actor.hpp"
-#include "routing/named_delivery.hpp"
+#include "element_in_hand.hpp"
+#include "elements.hpp"
 #include "routing/tallied_message.hpp"
-#include "routing/tracked_element.hpp"
 #include "routing/worker_slot.hpp"
 
 namespace bulwark {
-
-namespace {
-
-/// What CAF told the actor stays in the queue and goes with it.
-template <class Queue, class Predicate>
-void empty_into(std::vector<caf::mailbox_element_ptr>& waiting, Queue& queue, Predicate is_mail) {
-  std::vector<caf::mailbox_element_ptr> rest;
-  while (auto element = queue.take_front())
-    (is_mail(*element) ? waiting : rest).push_back(std::move(element));
-  for (auto& element : rest) queue.push_back(std::move(element));
-}
-
-}  // namespace
 
 bool service_actor::is_mail(const caf::mailbox_element& element) {
   const auto& content = element.content();
   return (!element.mid.is_response() || is_tallied(element.mid)) &&
          !content.match_elements<caf::exit_msg>() && !content.match_elements<caf::down_msg>() &&
-         !content.match_elements<caf::timeout_msg>();
+         !is_errand(content);
 }
 
-/// A copy, in the state in which the handler left it: CAF destroys the element on its way out.
-void service_actor::keep_poison(caf::mailbox_element& element) {
+bool service_actor::leave_mail_to(mail_heir heir, bool with_poison) {
+  keeps_poison_.store(with_poison, std::memory_order_relaxed);
+  will_.store(std::make_shared<const will>(will{std::move(heir), with_poison}));
+  return !ending_.load();  // cleanup() looks in the other order, so that one of the two notices the other
+}
+
+/// A copy: CAF destroys the element on its way out.
+void service_actor::keep_poison(caf::mailbox_element& element, const element_in_hand& in_hand) {
   const auto last_will = will_.load();
   if (!last_will || !last_will->with_poison || !is_mail(element)) return;
-  failed_on_ = caf::make_mailbox_element(element.sender, element.mid, element.stages,
-                                         element.copy_content_to_message());
-  if (const auto* named = dynamic_cast<const named_delivery*>(&element))
-    failed_on_ = caf::mailbox_element_ptr{new named_delivery{std::move(failed_on_), named->id}};
+  failed_on_ = new_element(element.sender, element.mid, in_hand.content(), stages_of(element));
   element.mid.mark_as_answered();  // the heir answers
 }
 
+/// That of one that is given up stays open, as CAF reads on in it if the handler ever returns.
 service_actor::last_mail service_actor::close_mailbox() {
-  last_mail left;
-  if (is_given_up_) {
-    mailbox().fetch_more();  // it stays open, as CAF reads on in it if the handler ever returns
-  } else {
-    left.failed_on = std::move(failed_on_);
-    mailbox().close();
-  }
-  empty_into(left.waiting, get_urgent_queue(), is_mail);
-  empty_into(left.waiting, get_normal_queue(), is_mail);
+  last_mail left{is_given_up_ ? nullptr : std::move(failed_on_), take_mail(is_mail, !is_given_up_)};
   for (auto& element : left.waiting)  // whoever handles it, it is not this actor
     if (is_tallied(element->mid)) element = tally_for_->tracked(std::move(element));
   return left;

@@ -9,6 +9,7 @@
 
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/service_actor.hpp"
+#include "elements.hpp"
 #include "message_types.hpp"
 
 namespace bulwark {
@@ -67,8 +68,7 @@ class watched_handler::pin {
   if (phase_.load(std::memory_order_relaxed) != phase::outside) return;  // a handler has called consume()
   if (element.mid.is_request()) asker_ = {element.sender, element.mid};  // a handler may take them away
   if (is_timed) {
-    const auto& content = element.content();
-    type_ = content.empty() ? caf::make_rtti_pair<caf::unit_t>() : content.type(0);
+    type_ = first_type(element.content());
     is_answer_ = element.mid.is_response();
     began_ = coarse_now();
   }
@@ -169,8 +169,7 @@ void watched_handler::fail_askers(const caf::error& problem, const std::function
   };
   if (asker_.who && std::ranges::none_of(all, is_present)) all.push_back(asker_);
   meanwhile();  // first, so that whoever asks again at once comes behind those who waited
-  for (const auto& one : all)
-    one.who->enqueue(nullptr, one.request.response_id(), caf::make_message(problem), nullptr);
+  for (const auto& one : all) send_error(one.who, one.request, problem);
 }
 
 }  // namespace bulwark

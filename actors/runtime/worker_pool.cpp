@@ -207,7 +207,7 @@ worker_pool::job worker_pool::take_leftover() {
 
 scheduler_stats worker_pool::stats() {
   const auto held = lock();
-  scheduler_stats all{.replaced = replaced_, .wakeups = wakeups_};
+  scheduler_stats all{.replaced = replaced_, .wakeups = wakeups_, .width = options_.width};
   for (const auto& one : lanes_) {
     all.threads += options_.width + one.budget.spares();
     all.spare += one.budget.spares();

@@ -7,14 +7,13 @@
 #include <optional>
 #include <utility>
 
+#include "bulwark/consensus/messages.hpp"
 #include "disk_watch.hpp"
 #include "log/snapshots/snapshot_desk.hpp"
 #include "replica/actor_base.hpp"
 
 namespace bulwark::consensus {
 namespace {
-
-constexpr caf::atom_value log_category = caf::atom("log_store");
 
 /// Appends that wait together share a batch up to this size, far below the largest that a store takes.
 constexpr std::size_t shared_batch_bytes = 32u << 20;
@@ -240,7 +239,7 @@ class log_store_actor final : public actor_base {
         if (!may_pass(failure.code())) return quit(to_error(failure));
         refused_ = true;
         disk_->log_refuses(failure);
-        return delayed_send(this, options_.retry, recover_now{});
+        return void(delayed_send(this, options_.retry, recover_now{}));
       }
       out.store = store_;
       promise.deliver(std::move(out));
@@ -289,11 +288,12 @@ caf::actor spawn_log_store(caf::actor_system& system, log_store_actor_options op
 
 caf::error to_error(const log_failure& failure) {
   const auto code = static_cast<std::uint8_t>(static_cast<std::uint8_t>(failure.code()) + 1);
-  return caf::error{code, log_category, caf::make_message(std::string{failure.what()})};
+  return error_with(log_error_code{code}, caf::make_message(std::string{failure.what()}));
 }
 
 std::optional<std::string> text_of(const caf::error& why) {
-  if (why.category() != log_category || !why.context().match_elements<std::string>()) return std::nullopt;
+  if (why.category() != category_of<log_error_code> || !why.context().match_elements<std::string>())
+    return std::nullopt;
   return why.context().get_as<std::string>(0);
 }
 

@@ -17,7 +17,7 @@ namespace bulwark::consensus {
 
 namespace {
 
-const caf::duration speech_limit{std::chrono::seconds{2}};
+constexpr duration speech_limit = std::chrono::seconds{2};
 
 class group_speaker final : public system_actor {
  public:

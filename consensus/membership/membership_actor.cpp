@@ -50,7 +50,7 @@ using namespace std::chrono_literals;
 
 /// Between two attempts to say what shows no effect.
 constexpr duration say_again = 500ms;
-const caf::duration submit_limit{std::chrono::seconds{2}};
+constexpr duration submit_limit = std::chrono::seconds{2};
 
 class membership_actor final : public system_actor {
  public:

@@ -18,7 +18,7 @@ namespace bulwark::consensus {
 namespace {
 
 constexpr duration look_around_every = std::chrono::milliseconds{100};
-const caf::duration replica_word_limit{std::chrono::seconds{2}};
+constexpr duration replica_word_limit = std::chrono::seconds{2};
 
 struct vantage_tick {};
 

@@ -29,8 +29,8 @@ namespace bulwark::consensus {
 
 namespace {
 
-const caf::duration report_patience{std::chrono::seconds{1}};
-const caf::duration change_patience{std::chrono::seconds{12}};
+constexpr duration report_patience = std::chrono::seconds{1};
+constexpr duration change_patience = std::chrono::seconds{12};
 
 voter_keeper::node_health health_by(member_state state) {
   if (state == member_state::up) return voter_keeper::node_health::up;

@@ -50,7 +50,7 @@ bool tries_in_vain(caf::actor_system& system, const caf::actor& replica, duratio
   // ends.
   caf::scoped_actor self{system};
   bool again = false;
-  self->request(replica, caf::duration{limit}, transfer_leadership{})
+  self->request(replica, limit, transfer_leadership{})
       .receive(
           [&again](const transfer_result& what) {
             again = is_worth_another_try(transfer_outcome{what.outcome});

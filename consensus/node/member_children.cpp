@@ -33,7 +33,7 @@ class ready_report {
     return [born = born_, supervisor = supervisor_] {
       const auto self = caf::actor_cast<caf::actor>(born->get_future().get());
       const auto whom = caf::actor_cast<caf::actor>(supervisor);
-      if (self && whom) caf::send_as(self, whom, child_ready{});
+      if (self && whom) send_from(self, whom, child_ready{});
     };
   }
 

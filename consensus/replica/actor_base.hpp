@@ -20,7 +20,7 @@ class actor_base : public prompt_actor {
 
   /// Back to what service_actor does with them.
   void refuse_unknown_messages() {
-    set_default_handler([](caf::scheduled_actor* self, caf::message_view&) -> caf::result<caf::message> {
+    set_default_handler([](caf::scheduled_actor* self, unknown_message&) -> unknown_result {
       if (self->current_message_id().is_request()) return caf::make_error(caf::sec::unexpected_message);
       return caf::delegated<caf::message>{};
     });

@@ -13,7 +13,6 @@ namespace bulwark::consensus {
 
 namespace {
 
-/// Errors of CAF count from 1, see to_error() of the log store's actor.
 log_error log_error_of(std::uint8_t code) { return static_cast<log_error>(code - 1); }
 
 std::string name_of_log_error(std::uint8_t code) {
@@ -43,11 +42,10 @@ std::string meaning_of_log_error(std::uint8_t code) {
 }  // namespace
 
 void add_consensus_messages(caf::actor_system_config& config) {
-  constexpr auto category = caf::atom("log_store");
-  name_errors(category, name_of_log_error);
-  explain_errors(category, meaning_of_log_error);
-  config.add_error_category(category, &render_error);
-  config.add_message_types<caf::id_block::bulwark_consensus>();
+  describe_errors(config, category_of<log_error_code>, name_of_log_error, meaning_of_log_error);
+  add_messages<caf::id_block::bulwark_consensus>(config);
 }
 
 }  // namespace bulwark::consensus
+
+BULWARK_DEFINE_BLOCK(bulwark_consensus)

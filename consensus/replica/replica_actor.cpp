@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/replica_actor.hpp"
+#include "bulwark/actors/error_names.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -326,7 +327,7 @@ class replica_actor final : public actor_base {
   }
 
   void log_lost(caf::error why) {
-    spdlog::error("replica {}: the log is gone: {}", to_string(options_.core.self), system().render(why));
+    spdlog::error("replica {}: the log is gone: {}", to_string(options_.core.self), error_sentence(why));
     quit(std::move(why));
   }
 

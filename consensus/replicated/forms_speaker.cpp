@@ -75,7 +75,7 @@ void forms_speaker::take(forms_turn turn) {
 }
 
 void forms_speaker::ask() {
-  self_.request(self_.replica_, caf::duration{5s}, get_replica_status{})
+  self_.request(self_.replica_, 5s, get_replica_status{})
       .then(
           [this](const replica_report& is) {
             if (is.leader == 0) return look_later(look_for_leader);
@@ -132,7 +132,7 @@ void forms_speaker::hear(const forms_answer& answer) {
 }
 
 void forms_speaker::answer() {
-  self_.request(self_.replica_, caf::duration{5s}, get_replica_status{})
+  self_.request(self_.replica_, 5s, get_replica_status{})
       .then(
           [this, question = std::exchange(to_be_answered_, 0)](const replica_report& is) {
             if (is.node != 0)

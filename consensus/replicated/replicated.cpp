@@ -53,12 +53,15 @@ std::string meaning_of(replicated_error error) {
 void add_replicated_messages(caf::actor_system_config& config) {
   add_supervision_messages(config);
   add_consensus_messages(config);
-  constexpr auto category = caf::atom("replicated");
-  name_errors(category, [](std::uint8_t code) { return to_string(replicated_error{code}); });
-  explain_errors(category, [](std::uint8_t code) { return meaning_of(replicated_error{code}); });
-  config.add_error_category(category, &render_error);
-  config.add_message_types<caf::id_block::bulwark_replicated>();
-  config.add_message_types<caf::id_block::bulwark_recovery_points>();
+  describe_errors(
+      config, category_of<replicated_error>,
+      [](std::uint8_t code) { return to_string(replicated_error{code}); },
+      [](std::uint8_t code) { return meaning_of(replicated_error{code}); });
+  add_messages<caf::id_block::bulwark_replicated>(config);
+  add_messages<caf::id_block::bulwark_recovery_points>(config);
 }
 
 }  // namespace bulwark::consensus
+
+BULWARK_DEFINE_BLOCK(bulwark_replicated)
+BULWARK_DEFINE_BLOCK(bulwark_recovery_points)

@@ -63,8 +63,7 @@ caf::error error_of(machine_answer what, std::string_view text) {
 /// The replica refused the request for its size, or did not answer: it crashed before or after it had taken
 /// the request.
 caf::error error_of_failure(const caf::error& why, request_kind kind) {
-  if (why == caf::sec::invalid_argument)
-    return {static_cast<std::uint8_t>(replicated_error::too_large), caf::atom("replicated"), why.context()};
+  if (why == caf::sec::invalid_argument) return error_with(replicated_error::too_large, why.context());
   if (kind != request_kind::write || (why && why == service_error::not_handled))
     return caf::make_error(replicated_error::not_done);
   if (why && why == service_error::overloaded) return caf::make_error(replicated_error::overloaded);
@@ -140,19 +139,19 @@ void replicated_front::submit_query(std::size_t kind, const at_most* limit, std:
 }
 
 std::optional<std::string> replicated_front::payload_of(const open_request& what) {
-  const auto agreed = board_ && what.what.form ? board_->now().agreed : state_forms{};
+  const auto* own = what.what.form;
+  const auto agreed = board_ && own ? board_->now().agreed : state_forms{};
   const bool is_command = request_kind{what.how} == request_kind::write;
   const auto* session = what.session ? &*what.session : nullptr;
   // Anybody may know the next one: it is for shuffling, not for secrets.
   if (is_command) seed_ = seed_ * 6364136223846793005u + 1442695040888963407u;
-  if (!agreed && what.what.form && clock().now() < agreed_until_) return std::nullopt;
-  if (!agreed)
+  if (!agreed && own && clock().now() < agreed_until_) return std::nullopt;
+  if (!own || !agreed)
     return is_command ? make_command(what.kind, unix_ms(), seed_, session, what.what.body)
                       : make_query(what.kind, what.what.body);
   const auto* as = (is_command ? agreed.command(what.kind) : agreed.query(what.kind)).message;
   if (!as) return std::nullopt;
   std::string shorter;
-  const auto* own = what.what.form;
   const bool is_known = as->text == own->text || covers(*as, *own);
   if (!is_known && !what.what.shorten(what.what.body, *as, shorter)) return std::nullopt;
   const auto& body = is_known ? what.what.body : shorter;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/replicated_recovery_store.hpp"
+#include "bulwark/actors/error_names.hpp"
 
 #include <algorithm>
 #include <caf/all.hpp>
@@ -141,12 +142,12 @@ class replicated_recovery_store final : public recovery_store {
     for (;;) {
       std::optional<Reply> reply;
       caf::error problem;
-      self->request(service_, caf::duration{patience_}, what)
+      self->request(service_, patience_, what)
           .receive([&](Reply& found) { reply = std::move(found); },
                    [&](caf::error& why) { problem = std::move(why); });
       if (reply) return *std::move(reply);
       if (!may_pass(problem) || std::chrono::steady_clock::now() >= until)
-        throw std::runtime_error{"recovery points of \"" + shelf_ + "\": " + system_.render(problem)};
+        throw std::runtime_error{"recovery points of \"" + shelf_ + "\": " + error_sentence(problem)};
       std::this_thread::sleep_for(ask_again_after);
     }
   }

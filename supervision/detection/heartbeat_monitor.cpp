@@ -341,7 +341,9 @@ caf::actor spawn_heartbeat_monitor(caf::actor_system& system, heartbeat_options 
 }
 
 void add_heartbeat_messages(caf::actor_system_config& config) {
-  config.add_message_types<caf::id_block::bulwark_heartbeats>();
+  add_messages<caf::id_block::bulwark_heartbeats>(config);
 }
 
 }  // namespace bulwark
+
+BULWARK_DEFINE_BLOCK(bulwark_heartbeats)

@@ -31,7 +31,7 @@ class readiness_listener final : public proxy_actor {
 
   using proxy_actor::enqueue;
 
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     const auto supervisor = caf::actor_cast<caf::actor>(supervisor_);
     if (!supervisor) return refuse(*element, caf::make_error(caf::sec::request_receiver_down));
     if (element->sender && element->content().match_elements<child_ready>())

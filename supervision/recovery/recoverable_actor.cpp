@@ -88,7 +88,7 @@ void recoverable_base::save_now() {
   points_->save(incarnation_, save_state(), clock().now(), state_form());
 }
 
-bool recoverable_base::cleanup(caf::error&& reason, caf::execution_unit* host) {
+bool recoverable_base::cleanup(caf::error&& reason, actor_host host) {
   if (!std::exchange(ended_, true)) {
     const auto how = describe_exit(reason).kind;
     try {

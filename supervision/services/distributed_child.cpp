@@ -24,7 +24,7 @@ namespace bulwark {
 
 namespace {
 
-const caf::duration keeper_word_limit{std::chrono::seconds{2}};
+constexpr duration keeper_word_limit = std::chrono::seconds{2};
 /// How long a keeper that is stopped waits for the group to hear that the name is free.
 constexpr duration farewell_limit = std::chrono::seconds{2};
 

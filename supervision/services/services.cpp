@@ -117,8 +117,11 @@ child published(const services& where, std::string name, child one) {
 }
 
 void add_services_messages(caf::actor_system_config& config) {
-  config.add_message_types<caf::id_block::bulwark_services>();
-  config.add_message_types<caf::id_block::bulwark_services_wire>();
+  add_messages<caf::id_block::bulwark_services>(config);
+  add_messages<caf::id_block::bulwark_services_wire>(config);
 }
 
 }  // namespace bulwark
+
+BULWARK_DEFINE_BLOCK(bulwark_services)
+BULWARK_DEFINE_BLOCK(bulwark_services_wire)

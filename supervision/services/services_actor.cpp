@@ -27,7 +27,7 @@ constexpr duration look_every = std::chrono::milliseconds{50};
 /// A node that neither serves nor seeks anything need not wake between its heartbeats.
 constexpr duration look_unused_every = 2 * look_every;
 /// After that a claim that was not answered may be said again.
-const caf::duration order_limit{std::chrono::seconds{2}};
+constexpr duration order_limit = std::chrono::seconds{2};
 
 /// Turns messages into events of the cores, and performs what they decide.
 class services_actor final : public system_actor {

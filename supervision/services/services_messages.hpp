@@ -110,6 +110,7 @@ CAF_ADD_TYPE_ID(bulwark_services_wire, (bulwark::wire::loads_at))
 CAF_ADD_TYPE_ID(bulwark_services_wire, (bulwark::wire::use_wanted))
 CAF_ADD_TYPE_ID(bulwark_services_wire, (bulwark::wire::use_at))
 CAF_END_TYPE_ID_BLOCK(bulwark_services_wire)
+BULWARK_DECLARE_BLOCK(bulwark_services_wire)
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::reference_wanted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::reference_dropped)

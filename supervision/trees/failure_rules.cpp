@@ -6,7 +6,7 @@
 namespace bulwark {
 
 failure_rule rule_for_error(const caf::error& like, directive then) {
-  return {.category = caf::to_string(like.category()), .code = like.code(), .then = then};
+  return {.category = category_text(like.category()), .code = like.code(), .then = then};
 }
 
 }  // namespace bulwark

@@ -73,11 +73,12 @@ std::string meaning_of_error(std::uint8_t code) {
 }  // namespace
 
 void add_supervision_messages(caf::actor_system_config& config) {
-  config.add_error_category(caf::atom("supervise"), render_error);
-  explain_errors(caf::atom("supervise"), meaning_of_error);
-  name_errors(caf::atom("supervise"),
-              [](std::uint8_t code) { return to_string(static_cast<supervision_error>(code)); });
-  config.add_message_types<caf::id_block::bulwark_supervision>();
+  describe_errors(
+      config, category_of<supervision_error>,
+      [](std::uint8_t code) { return to_string(static_cast<supervision_error>(code)); }, meaning_of_error);
+  add_messages<caf::id_block::bulwark_supervision>(config);
 }
 
 }  // namespace bulwark
+
+BULWARK_DEFINE_BLOCK(bulwark_supervision)

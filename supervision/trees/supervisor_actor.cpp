@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "bulwark/actors/actor_as.hpp"
+#include "bulwark/actors/child_end.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/short_turn.hpp"
 #include "bulwark/actors/stable_ref.hpp"
-#include "child_end.hpp"
 
 namespace bulwark {
 
@@ -229,7 +229,7 @@ void supervisor_actor::on_down(const caf::down_msg& down) {
     on_end(*down);
     return true;
   }
-  if (element.content().type_token() != caf::make_type_token<caf::exit_msg>()) return false;
+  if (!is_exit(std::as_const(element).content())) return false;
   const auto source = element.content().get_as<caf::exit_msg>(0).source;
   const auto found = incarnations_.find(source);
   if (found == incarnations_.end()) return false;

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "bulwark/actors/actor_as.hpp"
+#include "bulwark/actors/child_end.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/short_turn.hpp"
-#include "child_end.hpp"
 #include "start_scope.hpp"
 #include "supervisor_actor.hpp"
 

@@ -95,7 +95,7 @@ tree_node tree_of(caf::actor_system& system, const caf::actor& supervisor, durat
   const auto limit = std::chrono::duration_cast<std::chrono::milliseconds>(within);
   const auto share = std::clamp<std::int64_t>(limit.count() * 3 / 4, 1, UINT32_MAX);
   caf::scoped_actor asker{system};
-  asker->request(supervisor, caf::duration{limit}, get_tree{static_cast<std::uint32_t>(share)})
+  asker->request(supervisor, limit, get_tree{static_cast<std::uint32_t>(share)})
       .receive([&](tree_node& answer) { tree = std::move(answer); },
                [&](const caf::error& problem) {
                  if (problem == caf::sec::request_timeout) tree.state = "silent";

@@ -33,7 +33,7 @@ caf::behavior minding(bulwark::service_actor* self, const bulwark::services& nam
               self->delayed_send(self, 2s, caf::tick_atom_v);
             } else {
               open->push_back(answer);
-              names.watch(name_on(names), self);
+              static_cast<void>(names.watch(name_on(names), self));
             }
             return answer.later();
           },

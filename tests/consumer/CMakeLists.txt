@@ -13,8 +13,10 @@ target_link_libraries(user_test PRIVATE bulwark::testkit GTest::gmock_main)
 add_executable(consumer_cluster cluster.cpp)
 target_link_libraries(consumer_cluster PRIVATE bulwark::program)
 
-add_executable(older_program older_program.cpp)
-target_link_libraries(older_program PRIVATE bulwark::consensus)
+if(BULWARK_CAF STREQUAL "0.17")  # it speaks to CAF as that one wants it
+  add_executable(older_program older_program.cpp)
+  target_link_libraries(older_program PRIVATE bulwark::consensus)
+endif()
 
 # Whatever could be included once can be included still.
 file(STRINGS promised_headers.txt promised REGEX "^[^#]")

@@ -5,6 +5,7 @@
 
 #include <unistd.h>
 
+#include <bulwark/actors/error_names.hpp>
 #include <bulwark/actors/messages.hpp>
 #include <bulwark/actors/node_config.hpp>
 #include <bulwark/actors/service_actor.hpp>
@@ -48,7 +49,7 @@ struct counter_state {
 
 caf::behavior counter(caf::stateful_actor<counter_state, bulwark::service_actor>* self) {
   return {
-      [self](caf::add_atom, int amount) { return self->state.total += amount; },
+      [self](caf::add_atom, int amount) { return bulwark::state_of(self).total += amount; },
       [](caf::put_atom) { throw std::runtime_error{"as ordered"}; },
   };
 }
@@ -105,7 +106,7 @@ bool replicates_a_tally() {
   struct tally_config : bulwark::node_config {
     tally_config() {
       bulwark::consensus::add_replicated_messages(*this);
-      add_message_types<caf::id_block::consumer>();
+      bulwark::add_messages<caf::id_block::consumer>(*this);
     }
   } config;
   caf::actor_system system{config};
@@ -120,7 +121,7 @@ bool replicates_a_tally() {
     for (const std::int64_t amount : {2, 3})
       self->request(service.ref(), std::chrono::seconds{10}, consumer::add{amount})
           .receive([&](std::int64_t now) { total = now; },
-                   [&](const caf::error& problem) { std::cerr << system.render(problem) << '\n'; });
+                   [&](const caf::error& problem) { std::cerr << bulwark::error_sentence(problem) << '\n'; });
   }
   std::filesystem::remove_all(options.directory);
   return total == 5;

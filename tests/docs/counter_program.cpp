@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // The program of docs/library.md.
+#include <bulwark/actors/error_names.hpp>
 #include <bulwark/actors/node_config.hpp>
 #include <bulwark/consensus/replicated.hpp>
 #include <caf/all.hpp>
@@ -29,7 +30,7 @@ CAF_END_TYPE_ID_BLOCK(counting)
 int main() {
   bulwark::node_config config;
   bulwark::consensus::add_replicated_messages(config);
-  config.add_message_types<caf::id_block::counting>();
+  bulwark::add_messages<caf::id_block::counting>(config);
   caf::actor_system system{config};
   bulwark::consensus::replicated<counter> service{
       system,
@@ -40,5 +41,5 @@ int main() {
   caf::scoped_actor self{system};
   self->request(service.ref(), std::chrono::seconds{10}, add{5})
       .receive([](std::int64_t total) { std::cout << total << "\n"; },
-               [&](const caf::error& why) { std::cerr << system.render(why) << "\n"; });
+               [&](const caf::error& why) { std::cerr << bulwark::error_sentence(why) << "\n"; });
 }

@@ -7,6 +7,7 @@ bulwark_library(testkit
     include/bulwark/testkit/event_recorder.hpp
     include/bulwark/testkit/eventually.hpp
     include/bulwark/testkit/expected_events.hpp
+    include/bulwark/testkit/manual_scheduler.hpp
     include/bulwark/testkit/matchers.hpp
     include/bulwark/testkit/observed_tree.hpp
     include/bulwark/testkit/probe.hpp
@@ -23,5 +24,10 @@ bulwark_library(testkit
     src/router_matchers.cpp
     src/witness.cpp
     src/group_matchers.cpp)
+if(BULWARK_CAF_FOUND STREQUAL "0.17")
+  target_sources(bulwark_testkit PRIVATE src/caf_0_17/manual_scheduler.cpp)
+else()
+  target_sources(bulwark_testkit PRIVATE src/caf_1/manual_scheduler.cpp)
+endif()
 # What looks at a supervisor without asking it is no public thing.
 target_include_directories(bulwark_testkit PRIVATE "${PROJECT_SOURCE_DIR}/supervision")

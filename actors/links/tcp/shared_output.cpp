@@ -21,17 +21,22 @@ bool shared_output::write(std::string_view frame) {
   return true;
 }
 
-bool shared_output::write_out(std::vector<char>& own) {
+template <class Byte>
+bool shared_output::write_out(std::vector<Byte>& own) {
   const std::lock_guard guard{mutex_};
   // The backlog goes first: it may begin within a frame. Behind what is left it begins with a whole one.
-  own.insert(is_left_ ? own.end() : own.begin(), backlog_.begin(), backlog_.end());
+  const auto* const first = reinterpret_cast<const Byte*>(backlog_.data());
+  own.insert(is_left_ ? own.end() : own.begin(), first, first + backlog_.size());
   backlog_.clear();
   if (own.empty() || is_left_) return is_left_;
-  if (const auto sent = send_some(socket_, {own.data(), own.size()}); sent > 0)
+  if (const auto sent = send_some(socket_, {reinterpret_cast<const char*>(own.data()), own.size()}); sent > 0)
     own.erase(own.begin(), own.begin() + sent);
   is_left_ = !own.empty();
   return is_left_;
 }
+
+template bool shared_output::write_out(std::vector<char>&);
+template bool shared_output::write_out(std::vector<std::byte>&);
 
 void shared_output::resume() {
   const std::lock_guard guard{mutex_};

@@ -32,7 +32,8 @@ class shared_output {
 
   /// Writes `own`, frames of the network's thread, and takes what was written of it away. True: it still
   /// holds something, to be written as the socket takes it, of which resume() tells.
-  bool write_out(std::vector<char>& own);
+  template <class Byte>
+  bool write_out(std::vector<Byte>& own);
 
   /// All that write_out left was written.
   void resume();

@@ -6,10 +6,13 @@
 #include <caf/io/network/default_multiplexer.hpp>
 #include <caf/io/network/stream_impl.hpp>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <utility>
-#include <vector>
 
+#include "bulwark/actors/compat.hpp"
+#include "bulwark/actors/complaints.hpp"
+#include "runtime/basp.hpp"
 #include "tcp_dial.hpp"
 
 namespace bulwark {
@@ -38,9 +41,24 @@ class stream_scribe : public caf::io::scribe {
     launched();
   }
 
+  /// Who has dialled is told in `objection` why the connection ends at once, before CAF says that it has.
+  void object_into(std::shared_ptr<std::string> objection) { objection_ = std::move(objection); }
+
+  bool consume(detail::host_of_caf* host, const void* bytes, std::size_t size) override {
+    if (std::exchange(is_greeted_, true)) return scribe::consume(host, bytes, size);
+    auto problem = objection_to_greeting({static_cast<const char*>(bytes), size});
+    if (problem.empty()) return scribe::consume(host, bytes, size);
+    if (objection_)
+      *objection_ = std::move(problem);
+    else
+      complain("another CAF", "a node at " + address_ + " was refused: " + problem);
+    io_failure(host, caf::io::network::operation::read);
+    return false;
+  }
+
   void ack_writes(bool enable) override { stream_.ack_writes(enable); }
-  std::vector<char>& wr_buf() override { return stream_.wr_buf(); }
-  std::vector<char>& rd_buf() override { return stream_.rd_buf(); }
+  network_bytes& wr_buf() override { return stream_.wr_buf(); }
+  network_bytes& rd_buf() override { return stream_.rd_buf(); }
   void flush() override { stream_.flush(this); }
   void graceful_shutdown() override {
     stream_.graceful_shutdown();
@@ -63,6 +81,8 @@ class stream_scribe : public caf::io::scribe {
  private:
   const std::string address_;
   bool launched_ = false;
+  bool is_greeted_ = false;
+  std::shared_ptr<std::string> objection_;
   Stream stream_;
 };
 

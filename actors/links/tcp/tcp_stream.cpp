@@ -122,8 +122,11 @@ class tcp_doorman final : public caf::io::doorman {
 
 }  // namespace
 
-caf::io::scribe_ptr make_tcp_scribe(caf::actor_system& system, tcp_socket socket) {
-  return caf::make_counted<tcp_scribe>(backend_of(system), socket.release());
+caf::io::scribe_ptr make_tcp_scribe(caf::actor_system& system, tcp_socket socket,
+                                    std::shared_ptr<std::string> objection) {
+  auto scribe = caf::make_counted<tcp_scribe>(backend_of(system), socket.release());
+  scribe->object_into(std::move(objection));
+  return scribe;
 }
 
 caf::io::doorman_ptr make_tcp_doorman(caf::actor_system& system, tcp_listener listener) {

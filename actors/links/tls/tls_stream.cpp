@@ -130,9 +130,12 @@ class tls_doorman final : public caf::io::doorman {
 
 }  // namespace
 
-caf::io::scribe_ptr make_tls_scribe(caf::actor_system& system, std::unique_ptr<tls_session> session) {
+caf::io::scribe_ptr make_tls_scribe(caf::actor_system& system, std::unique_ptr<tls_session> session,
+                                    std::shared_ptr<std::string> objection) {
   const int socket = session->release_socket();
-  return caf::make_counted<tls_scribe>(backend_of(system), socket, std::move(session));
+  auto scribe = caf::make_counted<tls_scribe>(backend_of(system), socket, std::move(session));
+  scribe->object_into(std::move(objection));
+  return scribe;
 }
 
 caf::io::doorman_ptr make_tls_doorman(caf::actor_system& system, tcp_listener listener,

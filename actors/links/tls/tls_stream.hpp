@@ -10,7 +10,8 @@ namespace bulwark {
 
 /// A TLS session, its handshake done, as a connection of CAF.
 [[nodiscard]] caf::io::scribe_ptr make_tls_scribe(caf::actor_system& system,
-                                                  std::unique_ptr<tls_session> session);
+                                                  std::unique_ptr<tls_session> session,
+                                                  std::shared_ptr<std::string> objection = {});
 
 /// A door of CAF through which only those come whose certificate holds; their names are entered as guests.
 [[nodiscard]] caf::io::doorman_ptr make_tls_doorman(caf::actor_system& system, tcp_listener listener,

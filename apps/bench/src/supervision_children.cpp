@@ -84,8 +84,9 @@ void run(caf::actor_system& system, kept_as how, std::size_t size, std::size_t c
 }
 
 /// Asks `whom` so many times, one after the other; nanoseconds per call.
+template <class Limit = decltype(caf::infinite)>
 double call_in_turn(caf::actor_system& system, const caf::actor& whom, int calls,
-                    caf::duration limit = caf::infinite) {
+                    Limit limit = caf::infinite) {
   std::promise<double> done;
   auto result = done.get_future();
   system.spawn(
@@ -144,7 +145,7 @@ void measure_reference(caf::actor_system& system, const effort& how_much) {
   for (std::size_t i = 0; i < 4 * how_much.repetitions; ++i) {
     direct.push_back(call_in_turn(system, echo, calls));
     through.push_back(call_in_turn(system, ref, calls));
-    limited.push_back(call_in_turn(system, echo, calls, caf::duration{10s}));
+    limited.push_back(call_in_turn(system, echo, calls, 10s));
   }
   print_samples("r.call.direct", "ns", std::move(direct));
   print_samples("r.call.stable_ref", "ns", std::move(through));

@@ -19,9 +19,9 @@ struct counter_state {
 };
 
 caf::behavior counter(caf::stateful_actor<counter_state, bulwark::service_actor>* self, int start) {
-  self->state.total = start;
+  bulwark::state_of(self).total = start;
   return {
-      [self](caf::add_atom, int amount) { return self->state.total += amount; },
+      [self](caf::add_atom, int amount) { return bulwark::state_of(self).total += amount; },
       [](caf::reset_atom) { throw std::runtime_error{"as ordered"}; },
   };
 }

@@ -19,15 +19,11 @@
 
 namespace {
 
-/// What is worth remembering. `inspect` tells what a point holds.
+/// What is worth remembering. BULWARK_OBJECT tells what a point holds.
 struct guest_book {
   std::map<std::string, int> visits;
-
-  template <class Inspector>
-  friend typename Inspector::result_type inspect(Inspector& f, guest_book& x) {
-    return f(caf::meta::type_name("guest_book"), x.visits);
-  }
 };
+BULWARK_OBJECT(guest_book, BULWARK_FIELD(visits))
 
 class porter : public bulwark::recoverable_actor<guest_book> {
  public:

@@ -78,5 +78,5 @@ int main(int argc, char** argv) {
       {.name = "example_shop",
        .children = shop::counters,
        .states = {bulwark::consensus::replicate<shop::ledger>("ledger")},
-       .configure = [](auto& config) { config.template add_message_types<caf::id_block::shop>(); }});
+       .configure = [](auto& config) { bulwark::add_messages<caf::id_block::shop>(config); }});
 }

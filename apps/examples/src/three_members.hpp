@@ -12,6 +12,7 @@
 #include <string>
 #include <utility>
 
+#include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/consensus/replicated.hpp"
 
@@ -56,7 +57,7 @@ class three_members {
     self->request(one.service.ref(), std::chrono::seconds{10}, words...)
         .receive([&](const Reply& what) { reply = what; },
                  [&](const caf::error& why) {
-                   std::cout << "member " << number << ": " << one.system.render(why) << "\n";
+                   std::cout << "member " << number << ": " << bulwark::error_sentence(why) << "\n";
                  });
     return reply;
   }
@@ -65,7 +66,7 @@ class three_members {
   struct config : bulwark::node_config {
     config() : node_config{{.threads = 2}} {
       bulwark::consensus::add_replicated_messages(*this);
-      this->template add_message_types<Messages>();
+      bulwark::add_messages<Messages>(*this);
     }
   };
 

@@ -59,14 +59,6 @@ struct session_drain {};
 
 }  // namespace bulwark::kv
 
-CAF_BEGIN_TYPE_ID_BLOCK(bulwark_kv, caf::first_custom_type_id + 150)
-CAF_ADD_TYPE_ID(bulwark_kv, (bulwark::kv::client_opened))
-CAF_ADD_TYPE_ID(bulwark_kv, (bulwark::kv::client_received))
-CAF_ADD_TYPE_ID(bulwark_kv, (bulwark::kv::client_changed))
-CAF_ADD_TYPE_ID(bulwark_kv, (bulwark::kv::session_tick))
-CAF_ADD_TYPE_ID(bulwark_kv, (bulwark::kv::session_drain))
-CAF_END_TYPE_ID_BLOCK(bulwark_kv)
-
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::client_opened)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::client_received)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::client_changed)

@@ -48,12 +48,12 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::node::control_request)
 namespace bulwark::node {
 namespace {
 
-const caf::duration answer_limit{std::chrono::milliseconds{400}};
-const caf::duration hash_limit{std::chrono::seconds{60}};  ///< for a state that is large
-const caf::duration save_limit{std::chrono::minutes{60}};  ///< likewise, and a slow disk
-const caf::duration service_limit{std::chrono::seconds{10}};
-const caf::duration change_limit{std::chrono::seconds{12}};
-const caf::duration transfer_limit{std::chrono::seconds{10}};  ///< the replica itself ends it much earlier
+constexpr duration answer_limit = std::chrono::milliseconds{400};
+constexpr duration hash_limit = std::chrono::seconds{60};  ///< for a state that is large
+constexpr duration save_limit = std::chrono::minutes{60};  ///< likewise, and a slow disk
+constexpr duration service_limit = std::chrono::seconds{10};
+constexpr duration change_limit = std::chrono::seconds{12};
+constexpr duration transfer_limit = std::chrono::seconds{10};  ///< the replica itself ends it much earlier
 constexpr std::chrono::milliseconds answer_head_start{20};
 constexpr const char* own_path = "control";  ///< in the tree of the node, see node_tree.hpp
 

@@ -103,7 +103,7 @@ void snapshot_desk::install() {
     } catch (const log_failure& failure) {
       if (!may_pass(failure.code())) return self_.quit(to_error(failure));
       disk_->snapshot_refused(failure);
-      if (of.second) return self_.delayed_send(&self_, retry_, install_now{});
+      if (of.second) return void(self_.delayed_send(&self_, retry_, install_now{}));
       saved = false;
     }
     if (saved) disk_->snapshot_saved();

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: BSD-3-Clause
 bulwark_test(log_store_actor_test LABELS fast
-  DEPENDS bulwark::consensus
+  DEPENDS bulwark::consensus bulwark::testkit
   SOURCES log_on_full_disk_test.cpp log_store_actor_test.cpp log_store_snapshots_test.cpp)
 # The words for a full disk are made in a part that users never see.
 target_include_directories(log_store_actor_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus")
 
 if(EXISTS "${PROJECT_SOURCE_DIR}/consensus/core/src/replica.cpp")
   bulwark_test(replica_actor_test LABELS fast
-    DEPENDS bulwark::consensus
+    DEPENDS bulwark::consensus bulwark::testkit
     SOURCES
       group_exchange_test.cpp
       lone_replica_test.cpp
@@ -37,8 +37,6 @@ target_compile_definitions(replicated_test PRIVATE
 bulwark_test(group_host_test LABELS fast
   DEPENDS bulwark::checked_load bulwark::consensus bulwark::testkit
   SOURCES group_host_test.cpp quiet_groups_test.cpp lone_group_host_test.cpp)
-# Who is silent is decided without actors, in a part that users never see.
-target_include_directories(group_host_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus")
 
 bulwark_test(membership_actor_test LABELS fast
   DEPENDS bulwark::consensus bulwark::testkit

@@ -15,6 +15,7 @@
 #include <string>
 #include <utility>
 
+#include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
 #include "bulwark/supervision/recoverable_actor.hpp"
@@ -53,9 +54,9 @@ class lone_node {
   Reply ask(const caf::actor& whom, Words... words) {
     caf::scoped_actor self{system_};
     Reply reply{};
-    self->request(whom, caf::duration{20s}, words...)
+    self->request(whom, 20s, words...)
         .receive([&](Reply& said) { reply = std::move(said); },
-                 [&](const caf::error& why) { ADD_FAILURE() << system_.render(why); });
+                 [&](const caf::error& why) { ADD_FAILURE() << error_sentence(why); });
     return reply;
   }
   const caf::actor& book() const { return book_; }
@@ -64,7 +65,10 @@ class lone_node {
 
  private:
   struct settings : node_config {
-    settings() { add_cluster_messages(*this); }
+    settings() {
+      add_cluster_messages(*this);
+      add_messages<caf::id_block::two_versions>(*this);
+    }
   };
   static cluster_node_options options(const std::filesystem::path& directory) {
     cluster_node_options chosen;
@@ -103,7 +107,7 @@ TEST_F(earlier_release, has_written_what_the_same_program_reads) {
   const session_key again{"customer", 1};
   EXPECT_EQ(node.ask<first::order>(node.book(), again, first::place{"last", 1}).pieces, 99U)
       << "its first reply";
-  EXPECT_EQ(node.ask<std::uint32_t>(node.remembers(), caf::get_atom::value), 5U);
+  EXPECT_EQ(node.ask<std::uint32_t>(node.remembers(), caf::get_atom_v), 5U);
 }
 
 TEST_F(earlier_release, has_written_what_a_program_with_more_fields_reads) {
@@ -113,7 +117,7 @@ TEST_F(earlier_release, has_written_what_a_program_with_more_fields_reads) {
   EXPECT_EQ(seventh.note, "none");
   EXPECT_EQ(node.ask<second::order>(node.book(), second::place{"o7", 8, "changed"}).note, "changed");
   EXPECT_EQ(node.ask<second::order>(node.book(), second::show{"last"}).pieces, 99U);
-  EXPECT_EQ(node.ask<std::uint32_t>(node.remembers(), caf::get_atom::value), 5U);
+  EXPECT_EQ(node.ask<std::uint32_t>(node.remembers(), caf::get_atom_v), 5U);
 }
 
 TEST(earlier_data, DISABLED_is_written) {

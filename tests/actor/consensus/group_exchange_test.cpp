@@ -27,7 +27,7 @@ caf::behavior exchange_end(caf::event_based_actor* self, std::shared_ptr<exchang
   const caf::message_handler all{[into](const peer_packet& packet) { into->packets.push_back(packet.bytes); },
                                  [into](const peer_link_state& link) { into->up.push_back(link.up); },
                                  [into](const peer_silence& what) { into->silent.push_back(what.silent); }};
-  const auto answer = [](caf::scheduled_actor*, caf::message_view&) -> caf::result<caf::message> {
+  const auto answer = [](caf::scheduled_actor*, unknown_message&) -> unknown_result {
     return caf::make_error(caf::sec::unexpected_message);
   };
   if (takes) {

@@ -22,7 +22,7 @@ using namespace consensus;
 struct played_replica {
   std::optional<outcome> gives;
   std::optional<caf::error> fails;
-  std::vector<caf::response_promise> waiting;  ///< if it does neither
+  std::vector<caf::typed_response_promise<submit_result>> waiting;  ///< if it does neither
 };
 
 caf::behavior replica_of_the_test(caf::event_based_actor* self, std::shared_ptr<played_replica> is) {
@@ -57,7 +57,7 @@ class replicated_front_test : public testing::Test {
 
   testkit::deterministic_system world{[](caf::actor_system_config& config) {
     add_replicated_messages(config);
-    config.add_message_types<caf::id_block::counter_messages>();
+    add_messages<caf::id_block::counter_messages>(config);
   }};
   std::shared_ptr<played_replica> is = std::make_shared<played_replica>();
 
@@ -81,7 +81,7 @@ TEST_F(replicated_front_test, what_the_replica_says_of_a_request_reaches_whoever
 
 TEST_F(replicated_front_test,
        a_command_whose_replica_crashed_may_have_been_applied_and_a_query_was_not_done) {
-  is->fails = caf::make_error(caf::exit_reason::unhandled_exception);
+  is->fails = caf::make_error(caf::exit_reason::out_of_workers);
   EXPECT_EQ(error_of(add{"a", 1}), replicated_error::unknown);
   EXPECT_EQ(error_of(get{"a"}), replicated_error::not_done);
 }

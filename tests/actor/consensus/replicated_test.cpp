@@ -15,6 +15,7 @@
 #include <memory>
 #include <string>
 
+#include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/messages.hpp"
@@ -84,14 +85,14 @@ TEST_F(replicated_service, is_called_like_any_actor_and_all_members_agree) {
 TEST_F(replicated_service, what_the_state_throws_reaches_whoever_asked) {
   add_to(3, "a", -1);
   EXPECT_EQ(at(3).problem, replicated_error::refused);
-  EXPECT_THAT(at(3).system.render(at(3).problem), testing::HasSubstr("a would be below zero"));
+  EXPECT_THAT(error_sentence(at(3).problem), testing::HasSubstr("a would be below zero"));
   EXPECT_EQ(add_to(3, "a", 1), 1);
 }
 
 TEST_F(replicated_service, says_how_large_a_command_may_be_if_one_is_larger) {
   add_to(3, std::string(payload_bytes_max, 'a'), 1);
   EXPECT_EQ(at(3).problem, replicated_error::too_large);
-  EXPECT_THAT(at(3).system.render(at(3).problem), testing::HasSubstr("expected at most 17825792"));
+  EXPECT_THAT(error_sentence(at(3).problem), testing::HasSubstr("expected at most 17825792"));
   EXPECT_EQ(add_to(3, "a", 1), 1);
 }
 
@@ -174,7 +175,7 @@ TEST_F(replicated_service, says_that_nothing_happened_when_there_is_no_majority)
   // What was under way when the others went may have an unknown outcome; then it is certain.
   for (int attempt = 0; attempt < 5 && at(1).problem != replicated_error::no_leader; ++attempt)
     add_to(1, "b", 1);
-  EXPECT_EQ(at(1).problem, replicated_error::no_leader) << at(1).system.render(at(1).problem);
+  EXPECT_EQ(at(1).problem, replicated_error::no_leader) << error_sentence(at(1).problem);
 }
 
 group_member_options options_of(std::uint32_t self, std::map<std::uint32_t, peer_address> peers,

@@ -15,6 +15,7 @@
 #include <string>
 #include <utility>
 
+#include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/load/port_block.hpp"
 #include "two_versions.hpp"
@@ -26,7 +27,10 @@ using namespace consensus;
 using namespace std::chrono_literals;
 
 struct book_config : node_config {
-  book_config() : node_config{{.threads = 2}} { add_replicated_messages(*this); }
+  book_config() : node_config{{.threads = 2}} {
+    add_replicated_messages(*this);
+    add_messages<caf::id_block::two_versions>(*this);
+  }
 };
 
 /// A member, whatever its program is.
@@ -54,21 +58,21 @@ class member_with final : public member {
 
   std::uint32_t leader() override {
     std::uint32_t found = 0;
-    self_->request(service_.member().replica(), caf::duration{5s}, get_replica_status{})
+    self_->request(service_.member().replica(), 5s, get_replica_status{})
         .receive([&](const replica_report& is) { found = is.leader; }, [](const caf::error&) {});
     return found;
   }
   void let_lead(std::uint32_t other) override {
-    self_->request(service_.member().replica(), caf::duration{5s}, transfer_leadership{other})
+    self_->request(service_.member().replica(), 5s, transfer_leadership{other})
         .receive([](const transfer_result&) {}, [](const caf::error&) {});
   }
 
   template <class Question>
   Order call(Question what) {
     Order reply{};
-    self_->request(service_.ref(), caf::duration{20s}, std::move(what))
+    self_->request(service_.ref(), 20s, std::move(what))
         .receive([&](Order& said) { reply = std::move(said); },
-                 [&](const caf::error& why) { ADD_FAILURE() << system_.render(why); });
+                 [&](const caf::error& why) { ADD_FAILURE() << error_sentence(why); });
     return reply;
   }
 

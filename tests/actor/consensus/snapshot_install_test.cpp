@@ -262,7 +262,7 @@ TEST_F(snapshot_install, who_waits_for_a_state_that_is_torn_is_told_so) {
             .then([&heard](const replica_state& what) { heard = what; }, [](const caf::error&) {});
       },
       replica_);
-  for (int i = 0; *uses_ == 0 && i < 100; ++i) system_.scheduler().try_run_once();
+  for (int i = 0; *uses_ == 0 && i < 100; ++i) system_.scheduler().run_once();
   ASSERT_EQ(*uses_, 1);
   ASSERT_FALSE(heard);
   answer_log();

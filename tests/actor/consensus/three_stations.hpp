@@ -27,7 +27,7 @@ template <class... Blocks>
 struct replicated_config : node_config {
   replicated_config() : node_config{{.threads = 2}} {
     consensus::add_replicated_messages(*this);
-    (this->template add_message_types<Blocks>(), ...);
+    (add_messages<Blocks>(*this), ...);
   }
 };
 

@@ -81,3 +81,13 @@ BULWARK_OBJECT(book, BULWARK_FIELD(all), BULWARK_FIELD(seen))
 }  // namespace second
 
 }  // namespace bulwark::test
+
+CAF_BEGIN_TYPE_ID_BLOCK(two_versions, caf::first_custom_type_id + 1050)
+CAF_ADD_TYPE_ID(two_versions, (bulwark::test::first::place))
+CAF_ADD_TYPE_ID(two_versions, (bulwark::test::first::order))
+CAF_ADD_TYPE_ID(two_versions, (bulwark::test::first::show))
+CAF_ADD_TYPE_ID(two_versions, (bulwark::test::second::place))
+CAF_ADD_TYPE_ID(two_versions, (bulwark::test::second::order))
+CAF_ADD_TYPE_ID(two_versions, (bulwark::test::second::show))
+CAF_ADD_TYPE_ID(two_versions, (bulwark::test::second::cancel))
+CAF_END_TYPE_ID_BLOCK(two_versions)

@@ -2,46 +2,42 @@
 #pragma once
 
 #include <caf/all.hpp>
-#include <caf/scheduler/test_coordinator.hpp>
 #include <optional>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/testkit/manual_scheduler.hpp"
 
 namespace bulwark::test {
 
-/// An actor system under CAF's test scheduler: one thread, and time that passes when the test says so.
+/// An actor system under a manual_scheduler: one thread, and time that passes when the test says so.
 class virtual_system {
  public:
   explicit virtual_system(void (*add_messages)(caf::actor_system_config&) = nullptr) {
     if (add_messages != nullptr) add_messages(config_);
-    config_.set("scheduler.policy", caf::atom("testing"));
+    testkit::manual_scheduler::use_for(config_);
     system_.emplace(config_);
     // At zero the clock's first timers would lie in its past.
-    scheduler().clock().current_time += std::chrono::hours{1};
+    scheduler().time() += std::chrono::hours{1};
   }
 
   caf::actor_system& get() { return *system_; }
-  caf::scheduler::test_coordinator& scheduler() {
-    return dynamic_cast<caf::scheduler::test_coordinator&>(system_->scheduler());
-  }
-  [[nodiscard]] instant now() { return scheduler().clock().now(); }
+  testkit::manual_scheduler scheduler() { return testkit::manual_scheduler{*system_}; }
+  [[nodiscard]] instant now() { return scheduler().time(); }
 
   /// Runs all messages; no time passes.
   void settle() {
-    while (scheduler().try_run_once()) {
+    while (scheduler().run_once()) {
     }
   }
 
   /// Lets time pass, timer by timer.
   void advance(duration by) {
     const auto end = now() + by;
-    for (settle(); scheduler().clock().has_pending_timeout(); settle()) {
-      const auto due = scheduler().clock().schedule().begin()->first;
-      if (due > end) break;
-      scheduler().clock().advance_time(std::max(due - now(), duration{0}));
+    for (settle(); scheduler().next_timer().value_or(instant::max()) <= end; settle()) {
+      scheduler().time() = std::max(now(), *scheduler().next_timer());
+      scheduler().ring();
     }
-    if (now() < end) scheduler().clock().advance_time(end - now());
-    settle();
+    scheduler().time() = end;
   }
 
   /// Asks and lets the answer come without time passing; none if there is no answer yet. `Answer` may be

@@ -5,6 +5,7 @@
 
 #include <bulwark/testkit/cluster_matchers.hpp>
 #include <bulwark/testkit/deterministic_system.hpp>
+#include <bulwark/testkit/manual_scheduler.hpp>
 #include <caf/all.hpp>
 #include <memory>
 #include <string>
@@ -84,10 +85,7 @@ class heartbeat_fixture : public ::testing::Test {
     world.drain();
   }
 
-  void pass_in_a_turn(duration length) {
-    dynamic_cast<caf::scheduler::test_coordinator&>(world.system().scheduler()).clock().current_time +=
-        length;
-  }
+  void pass_in_a_turn(duration length) { testkit::manual_scheduler{world.system()}.time() += length; }
 
   static heartbeat from_second(heartbeat_kind kind, std::uint64_t sequence, std::uint64_t sent_ns) {
     return {kind, node_status::normal, 2, 102, 1, sequence, sent_ns, {}, {}};

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "links/link_traffic.hpp"
+#include "runtime/elements.hpp"
 
 namespace bulwark::test {
 namespace {
@@ -84,7 +85,7 @@ class link_traffic_test : public ::testing::Test {
 
   template <class Content>
   link_traffic::result take(Content what) {
-    const auto element = caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, std::move(what));
+    const auto element = new_element(nullptr, caf::make_message_id(), caf::make_message(std::move(what)));
     return traffic->take(*element, caf::actor{self}, now);
   }
   link_traffic::result come(std::uint64_t session, const char* text, std::uint8_t channel = 0) {

@@ -22,6 +22,7 @@
 #include "links/tcp/tcp_dial.hpp"
 #include "links/tcp/tcp_stream.hpp"
 #include "read_bytes.hpp"
+#include "runtime/basp.hpp"
 
 namespace bulwark::test {
 namespace {
@@ -91,7 +92,7 @@ class tcp_scribe_test : public ::testing::Test {
   /// What the actors of CAF have to say. In the network's thread.
   void say(std::string_view text) {
     auto& buffer = scribe->wr_buf();
-    buffer.insert(buffer.end(), text.begin(), text.end());
+    for (const char one : text) buffer.push_back(static_cast<network_bytes::value_type>(one));
     scribe->flush();
   }
 

@@ -147,6 +147,7 @@ TEST_F(remote_gate_test, an_urgent_request_is_passed_as_a_normal_one) {
   EXPECT_EQ(*answer, 2);
 }
 
+#if CAF_MAJOR_VERSION == 0  // CAF 1 composes no actors
 TEST_F(remote_gate_test, an_answer_goes_through_all_whom_the_request_is_to_pass) {
   stand_before_worker();
   workers.push_back(world.system().spawn(routed_worker<service_actor>, log));
@@ -165,6 +166,7 @@ TEST_F(remote_gate_test, a_refusal_goes_to_who_asked_and_past_all_others) {
   world.drain();
   EXPECT_EQ(outcome(asked), error_text(service_error::overloaded));
 }
+#endif
 
 TEST_F(remote_gate_test, requests_whose_time_is_up_are_answered_so) {
   stand_before_worker({.answer_limit = 10s});

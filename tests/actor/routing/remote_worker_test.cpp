@@ -18,9 +18,10 @@ namespace shop {
 
 /// Nobody registered it.
 struct receipt {};
-BULWARK_EMPTY_OBJECT(receipt)
 
 }  // namespace shop
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(shop::receipt)
 
 namespace bulwark {
 namespace {
@@ -29,7 +30,7 @@ using namespace std::chrono_literals;
 
 struct remote_log {
   std::atomic<int> handled{0};
-  std::vector<caf::response_promise> held;
+  std::vector<caf::typed_response_promise<float>> held;
 };
 
 caf::behavior distant_behavior(service_actor* self, std::shared_ptr<remote_log> log) {
@@ -132,6 +133,33 @@ TEST_F(remote_worker_test, an_answer_that_cannot_cross_is_an_error_at_once) {
   self->request(*found, 30s, 1.5)
       .receive([](double number) { EXPECT_EQ(number, 1.5); },
                [](const caf::error& problem) { ADD_FAILURE() << error_text(problem); });
+  end_fence(fence);
+  kill_now(service);
+}
+
+TEST_F(remote_worker_test, who_monitors_an_asker_behind_a_fence_hears_of_its_end_and_not_of_the_answer) {
+  const auto ends = std::make_shared<std::atomic<int>>(0);
+  const auto service = server.spawn(
+      [](service_actor* self, const std::shared_ptr<std::atomic<int>>& count) -> caf::behavior {
+        self->set_down_handler([count](caf::down_msg&) { ++*count; });
+        return {[self, count](bool watches) {
+          if (watches) self->monitor(self->current_sender());
+          return count->load();
+        }};
+      },
+      ends);
+  const auto fence = make_service_fence(server, service);
+  const auto found =
+      client.middleman().remote_actor("127.0.0.1", *server.middleman().publish(fence, 0, "127.0.0.1"));
+  ASSERT_TRUE(found);
+  {
+    const caf::scoped_actor self{client};
+    for (const bool watches : {true, false, false})
+      self->request(*found, 30s, watches)
+          .receive([](int so_far) { EXPECT_EQ(so_far, 0); },
+                   [](const caf::error& problem) { ADD_FAILURE() << error_text(problem); });
+  }
+  EVENTUALLY(10s, *ends == 1);
   end_fence(fence);
   kill_now(service);
 }

@@ -2,6 +2,7 @@
 // Goal: each message through a router is counted once, whatever becomes of its worker, and requests are
 // always answered.
 // Method: a deterministic system; workers that tell when they are done, and plain ones that are asked.
+#include "bulwark/actors/actor_as.hpp"
 #include "routing_fixture.hpp"
 
 namespace bulwark {
@@ -15,17 +16,17 @@ class router_counts_test : public routing_fixture {};
 /// Counts who wants to hear of its end.
 class watched_worker final : public caf::event_based_actor {
  public:
-  watched_worker(caf::actor_config& config, shared_work log, int* watchers)
-      : caf::event_based_actor{config}, log_{std::move(log)}, watchers_{watchers} {}
-  void attach(caf::attachable_ptr what) override {
-    ++*watchers_;
-    caf::event_based_actor::attach(std::move(what));
+  watched_worker(caf::actor_config& config, shared_work log)
+      : caf::event_based_actor{config}, log_{std::move(log)} {}
+  [[nodiscard]] int watchers() const {
+    int count = 0;
+    for (const auto* one = attachables_head_.get(); one; one = one->next.get()) ++count;
+    return count;
   }
   caf::behavior make_behavior() override { return routed_worker<caf::event_based_actor>(this, log_); }
 
  private:
   const shared_work log_;
-  int* const watchers_;
 };
 
 TEST_F(router_counts_test, asynchronous_messages_are_done_when_they_are_handled) {
@@ -60,7 +61,7 @@ TEST_F(router_counts_test, a_request_is_in_flight_until_it_is_answered) {
 }
 
 TEST_F(router_counts_test, an_error_of_the_application_is_an_answer) {
-  make({.is_failure = [](const caf::error& p) { return p.category() != caf::atom("parser"); }}, 1);
+  make({.is_failure = [](const caf::error& p) { return p.category() != category_of<caf::pec>; }}, 1);
   const auto reply = ask<std::int64_t>(std::int64_t{13});
   world.drain();
   EXPECT_TRUE(reply->error);
@@ -152,8 +153,7 @@ TEST_F(router_counts_test, a_worker_that_is_removed_finishes_what_it_has) {
 
 TEST_F(router_counts_test, a_worker_that_comes_and_goes_costs_no_more_each_time) {
   make({}, 0);
-  int watchers = 0;
-  workers.push_back(world.system().spawn<watched_worker>(log, &watchers));
+  workers.push_back(world.system().spawn<watched_worker>(log));
   std::vector<std::shared_ptr<const testkit::reply<float>>> held;
   for (int i = 0; i < 100; ++i) {
     add_worker(router, workers[0]);
@@ -161,7 +161,7 @@ TEST_F(router_counts_test, a_worker_that_comes_and_goes_costs_no_more_each_time)
     world.drain();
     remove_worker(router, workers[0]);
   }
-  EXPECT_EQ(watchers, 1);
+  EXPECT_EQ(actor_as<watched_worker>(workers[0])->watchers(), 1);
   EXPECT_EQ(counts().in_flight, 3);
   kill_now(workers[0]);
   world.drain();
@@ -217,7 +217,7 @@ TEST_F(router_counts_test, a_router_nobody_holds_fails_what_was_forgotten) {
 }
 
 TEST_F(router_counts_test, typed_workers_have_a_typed_router) {
-  using doubler = caf::typed_actor<caf::replies_to<int>::with<int>>;
+  using doubler = caf::typed_actor<replies_with<int, int>>;
   typed_router<doubler> pool{world.system(), {.name = "doublers"}};
   const auto one = world.system().spawn(
       [](doubler::pointer, int by) -> doubler::behavior_type {

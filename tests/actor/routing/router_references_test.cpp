@@ -22,7 +22,7 @@ class tried_worker final : public service_actor {
       : service_actor{config}, tried_{std::move(tried)} {}
 
   using service_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     if (!element->content().match_elements<int>()) return service_actor::enqueue(std::move(element), host);
     tried_();
   }

@@ -191,7 +191,7 @@ class fleeing_worker final : public service_actor {
   ~fleeing_worker() override { ++*ends_; }
 
   using service_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     if (element->content().match_elements<int>()) {
       const auto router = caf::actor_cast<caf::actor>(router_);
       remove_worker(router, caf::actor_cast<caf::actor>(this));

@@ -10,6 +10,7 @@
 
 #include "bulwark/actors/compat.hpp"
 #include "routing_fixture.hpp"
+#include "runtime/elements.hpp"
 
 namespace bulwark {
 namespace {
@@ -30,7 +31,7 @@ class router_tally_test : public routing_fixture, public testing::WithParamInter
   static void send_forged(const caf::actor& to, int number) {
     const caf::message_id forged{caf::message_id{}.integer_value() | caf::message_id::response_flag_mask |
                                  caf::message_id::answered_flag_mask};
-    to->enqueue(caf::make_mailbox_element(nullptr, forged, {}, number), nullptr);
+    to->enqueue(new_element(nullptr, forged, caf::make_message(number)), nullptr);
   }
 
   static void expect_counts(const caf::actor& of, std::uint64_t done, std::uint64_t failed) {
@@ -135,7 +136,7 @@ class picky_worker final : public service_actor {
  public:
   explicit picky_worker(caf::actor_config& config) : service_actor{config} {}
   using service_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     const bool drop = element->content().match_elements<int>() && ++seen_ % 2 == 0;
     if (!drop) service_actor::enqueue(std::move(element), host);
   }

@@ -22,7 +22,7 @@ namespace bulwark {
 struct work_log {
   std::vector<int> handled;
   std::vector<delivery_id> deliveries;
-  std::vector<std::pair<caf::actor, caf::response_promise>> held;  ///< with who has to answer
+  std::vector<std::pair<caf::actor, caf::typed_response_promise<float>>> held;  ///< with who has to answer
 };
 
 using shared_work = std::shared_ptr<work_log>;

@@ -4,6 +4,7 @@
 // Method: slots of workers without a router, whose turnstile is entered as such a sender would.
 #include "routing/worker_slot.hpp"
 #include "routing_fixture.hpp"
+#include "runtime/elements.hpp"
 
 namespace bulwark {
 namespace {
@@ -47,7 +48,7 @@ TEST_F(turnstile_test, nobody_goes_in_to_a_worker_that_is_drained) {
   EXPECT_EQ(slot->beside(), 0u);
   slot->let_senders_in(true);
   EXPECT_EQ(slot->way_in().enter(), 1u);
-  slot->way_in().bring(caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, 1), nullptr);
+  slot->way_in().bring(new_element(nullptr, caf::make_message_id(), caf::make_message(1)), nullptr);
   world.drain();
   EXPECT_THAT(log->handled, testing::ElementsAre(1));
 }

@@ -30,6 +30,7 @@ TEST_F(node_clock, an_earlier_message_overtakes_and_those_of_one_time_keep_their
   EXPECT_GE(client->clock().now(), due);
 }
 
+#if CAF_MAJOR_VERSION == 0  // CAF 1 has no groups
 TEST_F(node_clock, a_group_gets_its_delayed_message) {
   const auto group = system.groups().anonymous();
   client->join(group);
@@ -37,6 +38,7 @@ TEST_F(node_clock, a_group_gets_its_delayed_message) {
   client->receive([](int got) { EXPECT_EQ(got, 7); });
   client->leave(group);
 }
+#endif
 
 TEST_F(node_clock, the_timeout_of_a_behaviour_replaces_the_one_before) {
   const auto waiter = system.spawn(

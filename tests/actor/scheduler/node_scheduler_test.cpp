@@ -149,11 +149,10 @@ TEST(node_scheduler, what_a_short_turn_set_in_motion_does_not_wait_for_a_long_st
 
 TEST(node_scheduler, requests_time_out_and_delayed_messages_arrive) {
   scheduler_world world{2};
-  const auto silent = world.system.spawn(
-      [](caf::event_based_actor* self, int) -> caf::behavior {
-        return {[self](int) { return self->make_response_promise<int>(); }};
-      },
-      0);
+  const auto silent =
+      world.system.spawn([](caf::event_based_actor*,
+                            int) -> caf::behavior { return {[](int) { return caf::delegated<int>{}; }}; },
+                         0);
   caf::scoped_actor asker{world.system};
   for (int round = 0; round < 3; ++round) {
     // An actor that has a timeout of its own, and ends before it: the clock has to forget it.

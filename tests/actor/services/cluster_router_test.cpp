@@ -201,6 +201,44 @@ TEST_F(cluster_router_test, a_message_that_comes_again_has_the_same_name_at_anot
   EXPECT_EQ(std::set<delivery_id>(ids.begin(), ids.end()).size(), 2u);
 }
 
+TEST_F(cluster_router_test, a_message_keeps_its_name_through_a_router_of_the_other_node_and_past_a_promise) {
+  const auto seen_ids = std::make_shared<shared_ids>();
+  const auto worker = at(2).host([seen_ids](caf::event_based_actor* self) -> caf::behavior {
+    return {[=](std::int32_t what) {
+      seen_ids->add(delivery_of(*self));
+      return what;
+    }};
+  });
+  auto& there = worker->home_system();
+  const auto promiser = there.spawn(
+      [](service_actor* self, const std::shared_ptr<shared_ids>& into) -> caf::behavior {
+        return {[=](std::int32_t what) {
+          auto promise = self->make_response_promise<std::int32_t>();
+          into->add(delivery_of(*self));
+          promise.deliver(what);
+          return promise;
+        }};
+      },
+      seen_ids);
+  router_options by_turns;
+  by_turns.policy.kind = routing_kind::round_robin;
+  by_turns.rank_of = [](const caf::message&) { return message_rank{1}; };  // has it look into each message
+  const auto pool = make_router(there, by_turns);
+  add_worker(pool, worker);
+  add_worker(pool, promiser);
+  auto options = patient_router();
+  options.delivery = delivery_mode::at_least_once;
+  const auto pricers = at(1).names().router("pricer", options).value();
+  ASSERT_FALSE(at(2).names().publish("pricer/2", pool));
+  ASSERT_THAT(router(1), has_workers(1));
+  for (const std::int32_t what : {5, 6}) EXPECT_EQ(ask<std::int32_t>(1, pricers, what).answer, what);
+  const auto name = caf::to_string(caf::actor_cast<caf::strong_actor_ptr>(pricers));
+  EXPECT_THAT(seen_ids->all(),
+              testing::AllOf(testing::SizeIs(2), testing::Each(testing::Field(&delivery_id::router, name))));
+  ask_to_stop(pool);
+  kill_now(promiser);
+}
+
 TEST_F(cluster_router_test, the_first_options_count_and_bad_ones_are_refused) {
   router_options hashing;
   hashing.policy.kind = routing_kind::consistent_hash;

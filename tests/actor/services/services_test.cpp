@@ -188,7 +188,7 @@ TEST_F(services_test, watches_tell_a_restart_from_an_end) {
   EXPECT_THAT(told->all(), testing::ElementsAre(name_event::restarted, name_event::service_down));
 }
 
-using adder = caf::typed_actor<caf::replies_to<std::int32_t, std::int32_t>::with<std::int32_t>>;
+using adder = caf::typed_actor<replies_with<std::int32_t, std::int32_t, std::int32_t>>;
 
 TEST_F(services_test, a_typed_service_is_called_by_its_interface) {
   const auto made = at(2).system.spawn(

@@ -9,9 +9,8 @@
 namespace bulwark::test {
 
 /// Takes each request and never answers it.
-inline caf::behavior silent_service(caf::event_based_actor* self, std::shared_ptr<std::atomic<int>> taken) {
-  return {[self, taken](std::int32_t) -> caf::result<std::int32_t> {
-    static_cast<void>(self->make_response_promise<std::int32_t>());
+inline caf::behavior silent_service(caf::event_based_actor*, std::shared_ptr<std::atomic<int>> taken) {
+  return {[taken](std::int32_t) -> caf::result<std::int32_t> {
     ++*taken;
     return caf::delegated<std::int32_t>{};
   }};

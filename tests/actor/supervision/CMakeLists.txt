@@ -10,6 +10,7 @@ bulwark_test(supervision_actor_test LABELS fast
     first_starts_actor_test.cpp
     hooks_test.cpp
     mail_test.cpp
+    object_bytes_test.cpp
     orders_test.cpp
     orphans_test.cpp
     policies_test.cpp

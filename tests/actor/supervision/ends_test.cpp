@@ -94,6 +94,7 @@ TEST_F(ends, of_a_child_that_links_itself_later_is_no_order_either) {
   expect_its_crash_restarts_it(one);
 }
 
+#if CAF_MAJOR_VERSION == 0  // CAF 1 does not tell an actor that it is being watched
 /// Its link is older than its monitor: its exit_msg comes behind its down_msg.
 TEST_F(ends, of_a_child_that_links_itself_while_it_is_being_watched_is_no_order_either) {
   class linked : public service_actor {
@@ -116,6 +117,7 @@ TEST_F(ends, of_a_child_that_links_itself_while_it_is_being_watched_is_no_order_
   };
   expect_its_crash_restarts_it(one);
 }
+#endif
 
 TEST_F(ends, of_a_linked_child_by_a_kill_is_none_either) {
   auto one = a.as_child();

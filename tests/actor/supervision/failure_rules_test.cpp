@@ -2,6 +2,7 @@
 // Goal: a rule for an exception fits exactly what a catch of its type would catch, also behind a restart.
 // Method: exceptions of all shapes are thrown and caught; the verdict of rule and catch are compared.
 #include "bulwark/supervision/failure_rules.hpp"
+#include "bulwark/actors/object_bytes.hpp"
 
 #include <gmock/gmock.h>
 
@@ -92,12 +93,10 @@ TEST(failure_rules, bases_survive_the_way_through_bytes) {
   const auto sent = error_of_exception(std::make_exception_ptr(disk_full{}));
   caf::actor_system_config config;
   caf::actor_system system{config};
-  std::vector<char> bytes;
-  caf::binary_serializer sink{system, bytes};
-  ASSERT_FALSE(sink(sent));
+  std::string bytes;
+  ASSERT_TRUE(write_as(bytes, sent, nullptr, &system));
   caf::error received;
-  caf::binary_deserializer source{system, bytes};
-  ASSERT_FALSE(source(received));
+  ASSERT_EQ(read_as(bytes, received, nullptr, &system), reading::whole);
   EXPECT_EQ(describe_exit(received), describe_exit(sent));
   EXPECT_THAT(describe_exit(received).bases, Not(IsEmpty()));
 }

@@ -65,7 +65,7 @@ class supervisor_orders : public supervisor_fixture {
   }
 
   static std::string words_of(const caf::error& problem) {
-    if (problem.category() != caf::atom("supervise")) return error_text(problem);
+    if (problem.category() != category_of<supervision_error>) return error_text(problem);
     return to_string(static_cast<supervision_error>(problem.code()));
   }
 

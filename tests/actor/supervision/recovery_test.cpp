@@ -16,12 +16,8 @@ using testing::IsEmpty;
 struct tally_state {
   std::int64_t sum = 0;
   bool poisoned = false;
-
-  template <class Inspector>
-  friend typename Inspector::result_type inspect(Inspector& f, tally_state& x) {
-    return f(caf::meta::type_name("tally_state"), x.sum, x.poisoned);
-  }
 };
+BULWARK_OBJECT(tally_state, BULWARK_FIELD(sum), BULWARK_FIELD(poisoned))
 
 constexpr std::int64_t spoilt = -1;
 
@@ -306,12 +302,9 @@ TEST_F(recovery_test, damaged_points_and_those_of_another_version_are_skipped_an
 struct shy_state {
   bool asked = false;
 
-  template <class Inspector>
-  friend typename Inspector::result_type inspect(Inspector& f, shy_state& x) {
-    if (x.asked) throw std::runtime_error{"cannot be written"};
-    return f(x.asked);
-  }
+  bool& unless_asked() { return asked ? throw std::runtime_error{"cannot be written"} : asked; }
 };
+BULWARK_OBJECT(shy_state, BULWARK_FIELD(unless_asked()))
 
 class shy_service : public recoverable_actor<shy_state> {
  public:

@@ -133,8 +133,8 @@ TEST_F(supervisor_test, a_silent_sub_supervisor_does_not_hold_up_the_tree) {
   silent.spec.type = child_type::supervisor;
   silent.start = [](caf::actor_system& system, const caf::actor&) -> caf::actor {
     return system.spawn(
-        [](service_actor* self, bool) -> caf::behavior {
-          return {[self](const get_tree&) { return self->make_response_promise(); }};
+        [](service_actor*, bool) -> caf::behavior {
+          return {[](const get_tree&) { return caf::delegated<tree_node>{}; }};
         },
         true);
   };

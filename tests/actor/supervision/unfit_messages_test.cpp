@@ -22,6 +22,20 @@ BULWARK_EMPTY_OBJECT(parcel)
 
 }  // namespace shop
 
+#if CAF_MAJOR_VERSION > 0  // which does not compile a message of a type that it knows nothing of
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(shop::order)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(shop::parcel)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(shop::refund)
+
+CAF_BEGIN_TYPE_ID_BLOCK(never_added, caf::first_custom_type_id + 1070)
+CAF_ADD_TYPE_ID(never_added, (std::vector<double>))
+CAF_END_TYPE_ID_BLOCK(never_added)
+
+TEST(unfit_messages_death, one_of_a_block_that_was_not_added_ends_the_program_with_the_way_out) {
+  EXPECT_DEATH(caf::make_message(std::vector<double>{}), "add_messages");
+}
+#endif
+
 namespace bulwark {
 namespace {
 

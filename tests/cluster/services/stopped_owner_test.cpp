@@ -52,11 +52,11 @@ class stopped_owner_test : public testing::Test {
   /// Asks so many questions at once, and waits for what becomes of them.
   std::map<std::uint64_t, ending> ask(const caf::actor& whom, int count, std::chrono::seconds patience) {
     auto& self = nodes_.asker().self;
-    using answer = decltype(self->request(whom, caf::duration{patience}, std::uint64_t{}));
+    using answer = decltype(self->request(whom, patience, std::uint64_t{}));
     std::map<std::uint64_t, answer> open;
     for (int i = 0; i < count; ++i) {
       ++asked_;
-      open.emplace(asked_, self->request(whom, caf::duration{patience}, asked_));
+      open.emplace(asked_, self->request(whom, patience, asked_));
     }
     std::map<std::uint64_t, ending> ends;
     for (auto& [number, awaited] : open)

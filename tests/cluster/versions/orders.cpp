@@ -190,5 +190,5 @@ int main(int argc, char** argv) {
       {.name = "orders",
        .children = orders::office,
        .states = {bulwark::consensus::replicate<orders::book>("book")},
-       .configure = [](auto& config) { config.template add_message_types<caf::id_block::orders>(); }});
+       .configure = [](auto& config) { bulwark::add_messages<caf::id_block::orders>(config); }});
 }

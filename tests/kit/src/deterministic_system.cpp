@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <caf/all.hpp>
-#include <caf/scheduler/test_coordinator.hpp>
 #include <optional>
 #include <stdexcept>
 #include <unordered_map>
@@ -17,6 +16,7 @@
 #include "bulwark/actors/service_actor.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/testkit/eventually.hpp"
+#include "bulwark/testkit/manual_scheduler.hpp"
 
 namespace bulwark::testkit {
 
@@ -42,7 +42,7 @@ std::string label_of(const caf::actor& whom) {
 struct deterministic_system::parts {
   caf::actor_system_config config;
   std::unique_ptr<caf::actor_system> system;
-  caf::scheduler::test_coordinator* scheduler = nullptr;
+  std::optional<manual_scheduler> scheduler;
   std::optional<random_stream> schedule;
   std::unordered_map<const caf::resumable*, caf::actor_addr>
       seen;                   ///< weak, but keeps the address from others
@@ -61,11 +61,11 @@ struct deterministic_system::parts {
   template <class Choose>
   std::size_t run(std::size_t limit, Choose choose) {
     std::size_t turns = 0;
-    for (; scheduler->has_job(); ++turns) {
+    for (; !scheduler->jobs().empty(); ++turns) {
       if (turns == limit)
         throw std::runtime_error{"the actors under test are still busy after the limit of turns"};
-      choose(scheduler->jobs);
-      note(scheduler->jobs.front());
+      choose(scheduler->jobs());
+      note(scheduler->jobs().front());
       scheduler->run_once();
     }
     return turns;
@@ -74,21 +74,21 @@ struct deterministic_system::parts {
 
 deterministic_system::deterministic_system(const configuration& configure)
     : parts_{std::make_unique<parts>()} {
-  parts_->config.set("scheduler.policy", caf::atom("testing"));
+  manual_scheduler::use_for(parts_->config);
   add_actors_messages(parts_->config);
   add_supervision_messages(parts_->config);
   if (configure) configure(parts_->config);
   parts_->system = std::make_unique<caf::actor_system>(parts_->config);
-  parts_->scheduler = &dynamic_cast<caf::scheduler::test_coordinator&>(parts_->system->scheduler());
+  parts_->scheduler.emplace(*parts_->system);
   // A clock at its epoch would make "never" and "now" look alike.
-  parts_->scheduler->clock().current_time += std::chrono::hours{1};
+  parts_->scheduler->time() += std::chrono::hours{1};
 }
 
 /// CAF waits for all actors to end, for ever: nobody would run them.
 deterministic_system::~deterministic_system() {
   const auto running = [this] { return system().registry().running(); };
   if (!system().await_actors_before_shutdown() || running() == 0) return;
-  for (auto* job : parts_->scheduler->jobs) parts_->note(job);
+  for (auto* job : parts_->scheduler->jobs()) parts_->note(job);
   std::string names;
   std::size_t known = 0;
   for (const auto& [job, address] : parts_->seen)
@@ -119,7 +119,7 @@ std::vector<std::string> deterministic_system::actors_left() const {
 
 caf::actor_system& deterministic_system::system() noexcept { return *parts_->system; }
 
-instant deterministic_system::now() const { return parts_->scheduler->clock().current_time; }
+instant deterministic_system::now() const { return parts_->scheduler->time(); }
 
 std::size_t deterministic_system::drain(std::size_t limit) {
   if (!parts_->schedule) return parts_->run(limit, [](auto&) {});
@@ -137,15 +137,13 @@ std::size_t deterministic_system::drain_shuffled(std::uint64_t seed, std::size_t
 }
 
 void deterministic_system::advance(duration length) {
-  auto& clock = parts_->scheduler->clock();
-  const auto end = clock.current_time + length;
-  for (drain(); clock.has_pending_timeout(); drain()) {
-    const auto next = clock.schedule().begin()->first;
-    if (next > end) break;
-    clock.advance_time(next > clock.current_time ? next - clock.current_time : duration::zero());
+  const auto& clock = *parts_->scheduler;
+  const auto end = clock.time() + length;
+  for (drain(); clock.next_timer().value_or(instant::max()) <= end; drain()) {
+    clock.time() = std::max(clock.time(), *clock.next_timer());
+    clock.ring();
   }
-  if (clock.current_time < end) clock.advance_time(end - clock.current_time);
-  drain();
+  clock.time() = std::max(clock.time(), end);
 }
 
 }  // namespace bulwark::testkit

@@ -19,8 +19,7 @@ namespace {
 /// supervisor, or has ended.
 const supervisor_actor* look_at(const caf::actor& whom) {
   const auto* found = actor_as<const supervisor_actor>(whom);
-  constexpr auto ended = caf::abstract_actor::is_terminated_flag | caf::abstract_actor::is_cleaned_up_flag;
-  return found && !found->getf(ended) ? found : nullptr;
+  return found && !found->getf(caf::abstract_actor::is_terminated_flag) ? found : nullptr;
 }
 
 void append_lines(const caf::actor& supervisor, const std::string& base, std::vector<std::string>& lines) {

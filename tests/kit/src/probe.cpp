@@ -31,9 +31,9 @@ probe::probe(deterministic_system& world) : world_{world}, memory_{std::make_sha
   actor_ = world.system().spawn(
       [](service_actor* self, std::shared_ptr<memory> into) -> caf::behavior {
         self->set_down_handler([into](caf::down_msg& down) { into->ends.emplace(down.source, down.reason); });
-        self->set_default_handler([into](caf::scheduled_actor*, caf::message_view& view) {
-          into->messages.push_back(view.copy_content_to_message());
-          return caf::result<caf::message>{caf::delegated<caf::message>{}};
+        self->set_default_handler([into](caf::scheduled_actor* at, unknown_message&) {
+          into->messages.push_back(copy_content(*at->current_mailbox_element()));
+          return unknown_result{caf::delegated<caf::message>{}};
         });
         return {[self](const watch_order& order) { self->monitor(order.whom); }};
       },

@@ -1,81 +1,35 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// What differs between CAF 0.17 and later versions. Nothing else in bulwark names these differences.
+// What differs between CAF 0.17 and CAF 1, under names that are the same for both; docs/caf.md lists them.
+// Outside of this header, its two halves and actors/runtime nothing asks which one it is.
 
 #include <caf/config.hpp>
-#include <caf/error.hpp>
-#include <caf/fwd.hpp>
-#include <caf/meta/type_name.hpp>
-#include <caf/type_id.hpp>
 #include <exception>
 #include <string>
-#include <type_traits>
 #include <typeinfo>
+#include <utility>
 
 #include "bulwark/actors/core/exit_status.hpp"
 
-#if CAF_VERSION < 1700 || CAF_VERSION >= 1800
-#error "bulwark is written against CAF 0.17; port this header first"
+#if CAF_MAJOR_VERSION == 0 && CAF_MINOR_VERSION == 17
+#include "bulwark/actors/compat_0_17.hpp"
+#elif CAF_MAJOR_VERSION == 1 && CAF_MINOR_VERSION >= 1
+#include "bulwark/actors/compat_1.hpp"
+#else
+#error "bulwark needs CAF 0.17, or CAF 1 from 1.1 on"
 #endif
-
-/// Declares how CAF reads and writes a type, which it must know of messages, replicated states and recovery
-/// points; stands in the namespace of the type: `BULWARK_OBJECT(peer_packet, BULWARK_FIELD(peer),
-/// BULWARK_FIELD(bytes))`.
-///
-/// A later version of a program may have more fields, behind these and with a value for those that did not
-/// have them; docs/versions.md says what else that takes.
-#define BULWARK_OBJECT(Type, ...)                                   \
-  template <class Inspector>                                        \
-  typename Inspector::result_type inspect(Inspector& f, Type& x) {  \
-    if constexpr (::std::is_same_v<Inspector, ::caf::deserializer>) \
-      return ::bulwark::detail::read_fields(f, __VA_ARGS__);        \
-    else                                                            \
-      return f(::caf::meta::type_name(#Type), __VA_ARGS__);         \
-  }
-
-/// One field within BULWARK_OBJECT.
-#define BULWARK_FIELD(name) x.name
-
-/// The same for a message type without fields.
-#define BULWARK_EMPTY_OBJECT(Type)                               \
-  template <class Inspector>                                     \
-  typename Inspector::result_type inspect(Inspector& f, Type&) { \
-    return f(::caf::meta::type_name(#Type));                     \
-  }
 
 namespace bulwark {
 
-namespace detail {
-
-/// While an object is read by CAF; others may be read within it.
-class object_being_read {
- public:
-  object_being_read();
-  ~object_being_read();
-  object_being_read(const object_being_read&) = delete;
-  object_being_read& operator=(const object_being_read&) = delete;
-
-  /// It is the whole message, and who sent it knew no more fields.
-  [[nodiscard]] bool is_over(const caf::deserializer& in) const;
-
- private:
-  bool is_outermost_;
-};
-
-/// The first field must be there; those that are missing at the end keep their values.
-template <class Source, class First, class... Others>
-caf::error read_fields(Source& in, First& first, Others&... others) {
-  const object_being_read object;
-  auto problem = in(first);
-  [[maybe_unused]] const auto read = [&](auto& field) {
-    return !problem && !object.is_over(in) && !(problem = in(field));
-  };
-  static_cast<void>((read(others) && ...));
-  return problem;
+/// `to->enqueue()`, whatever that returns.
+template <class Handle>
+void hand_on(const Handle& to, caf::mailbox_element_ptr element, actor_host host) {
+  to->enqueue(std::move(element), host);
 }
 
-}  // namespace detail
+/// As failure rules name it: "system", "exit", or the name given to BULWARK_ERROR_CODES.
+[[nodiscard]] std::string category_text(error_category category);
 
 /// Maps the reason of a down_msg or exit_msg. An empty error is a normal exit; CAF crashes on looking into
 /// one. Of a failure it tells category and code; of an exception that ended a service_actor, the type and

@@ -150,5 +150,6 @@ CAF_BEGIN_TYPE_ID_BLOCK(bulwark_link_reports, caf::first_custom_type_id + 20)
 CAF_ADD_TYPE_ID(bulwark_link_reports, (bulwark::get_link_report))
 CAF_ADD_TYPE_ID(bulwark_link_reports, (bulwark::link_report))
 CAF_END_TYPE_ID_BLOCK(bulwark_link_reports)
+BULWARK_DECLARE_BLOCK(bulwark_link_reports)
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::peer_introduced)

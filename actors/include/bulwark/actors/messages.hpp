@@ -2,7 +2,6 @@
 #pragma once
 
 #include <caf/fwd.hpp>
-#include <caf/make_message.hpp>
 #include <caf/message.hpp>
 #include <cstdint>
 #include <string>
@@ -52,7 +51,7 @@ BULWARK_OBJECT(peer_link_state, BULWARK_FIELD(peer), BULWARK_FIELD(up))
 
 }  // namespace bulwark
 
-CAF_ERROR_CODE_ENUM(bulwark::service_error, "service")
+BULWARK_ERROR_CODES(bulwark::service_error, "service")
 
 CAF_BEGIN_TYPE_ID_BLOCK(bulwark_actors, caf::first_custom_type_id)
 CAF_ADD_TYPE_ID(bulwark_actors, (bulwark::child_ready))
@@ -60,6 +59,7 @@ CAF_ADD_TYPE_ID(bulwark_actors, (bulwark::service_error))
 CAF_ADD_TYPE_ID(bulwark_actors, (bulwark::peer_packet))
 CAF_ADD_TYPE_ID(bulwark_actors, (bulwark::peer_link_state))
 CAF_END_TYPE_ID_BLOCK(bulwark_actors)
+BULWARK_DECLARE_BLOCK(bulwark_actors)
 
 namespace bulwark {
 

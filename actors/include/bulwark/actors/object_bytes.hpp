@@ -3,10 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <caf/binary_deserializer.hpp>
-#include <caf/binary_serializer.hpp>
-#include <caf/error.hpp>
-#include <caf/sec.hpp>
 #include <chrono>
 #include <concepts>
 #include <cstddef>
@@ -20,11 +16,14 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/core/object_form.hpp"
+#include "bulwark/actors/core/plain_bytes.hpp"
 
-/// Reads what another version of a program wrote of a type, and writes what that one reads. Types are known
-/// by their `inspect`, and their bytes are CAF's: a form says how many fields each object had.
+/// The bytes that are kept of an application's types, which are the same with every CAF. Types are known by
+/// their `inspect`. A form says how many fields each object had, so that one version of a program reads what
+/// another wrote, and writes what that one reads.
 namespace bulwark {
 
 namespace detail {
@@ -64,63 +63,37 @@ concept told_by_inspect = requires(Inspector& f, T& x) {
   inspect(f, x);
 };
 
-/// The kind of form_part that CAF makes of a T.
+template <class T>
+concept list_of_values = requires(T& all) {
+  typename T::value_type;
+  all.begin() != all.end();
+};
+
+/// The kind of form_part that a T is written as.
 template <class Inspector, class T>
 consteval char kind_of() {
   if constexpr (std::is_same_v<T, bool>) return '1';
-  if constexpr (std::is_same_v<T, long double> || std::is_same_v<T, std::string>) return 's';
+  if constexpr (std::is_same_v<T, long double> || plain_bytes::bytes_in_a_row<T>) return 's';
   if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T>) return static_cast<char>('0' + sizeof(T));
   if constexpr (std::is_same_v<T, std::u16string>) return 'd';
   if constexpr (std::is_same_v<T, std::u32string>) return 'q';
   if constexpr (std::is_same_v<T, std::vector<bool>>) return 'b';
-  if constexpr (caf::detail::is_byte_sequence<T>::value) return 's';
   if constexpr (time_span<T>::value) return time_span<T>::kind;
-  if constexpr (is_of_caf<T>() || caf::detail::has_serialize<T>::value) return 'x';
+  if constexpr (is_of_caf<T>() || is_written_by_itself<T>) return 'x';
   if constexpr (told_by_inspect<Inspector, T>) return '(';
   if constexpr (fixed_parts<T>::value) return '<';
   if constexpr (equal_parts<T>::value) return '{';
-  if constexpr (caf::detail::is_iterable<T>::value) return '[';
+  if constexpr (list_of_values<T>) return '[';
   return 'x';
 }
 
-/// What CAF expects of whoever is given to an `inspect`. `Self::field(x)` gets one field after the other.
-template <class Self>
-class field_visitor {
- public:
-  using result_type = caf::error;
-
-  template <class... Fields>
-  caf::error operator()(Fields&&... fields) {
-    caf::error problem;
-    [[maybe_unused]] const auto take = [&](auto& field) {
-      using type = std::remove_cvref_t<decltype(field)>;
-      if constexpr (caf::meta::is_save_callback<type>::value) {
-        if constexpr (Self::reads_state) problem = field.fun();
-      } else if constexpr (caf::meta::is_load_callback<type>::value) {
-        if constexpr (Self::writes_state) problem = field.fun();
-      } else if constexpr (!caf::meta::is_annotation<type>::value &&
-                           !caf::is_allowed_unsafe_message_type<type>::value) {
-        problem = static_cast<Self*>(this)->field(const_cast<type&>(field));
-      }
-      return !problem;
-    };
-    static_cast<void>((take(fields) && ...));
-    return problem;
-  }
-
-  [[nodiscard]] caf::execution_unit* context() const { return nullptr; }
-};
-
 /// Writes the text of a form, by way of a fresh T.
-class form_teller : public field_visitor<form_teller> {
+class form_teller : public field_visitor<form_teller, false> {
  public:
-  static constexpr bool reads_state = true;
-  static constexpr bool writes_state = false;
-
   template <class T>
-  caf::error field(T& one) {
+  bool take(T& one) {  // NOLINT(misc-no-recursion)
     tell(one);
-    return {};
+    return true;
   }
 
   // NOLINTNEXTLINE(misc-no-recursion): as deep as the type; one that contains itself ends there
@@ -132,7 +105,7 @@ class form_teller : public field_visitor<form_teller> {
         if (around_[around_.size() - 1 - up] == typeid(T)) return void(text += '^' + std::to_string(up));
       around_.emplace_back(typeid(T));
       text += '(';
-      static_cast<void>(inspect(*this, one));
+      take_fields_of(one);
       text += ')';
       around_.pop_back();
     } else if constexpr (kind == '<') {
@@ -165,136 +138,132 @@ class form_teller : public field_visitor<form_teller> {
   std::vector<std::type_index> around_;
 };
 
-/// Walks through a value and a form side by side.
-template <class Self>
-class form_follower : public field_visitor<Self> {
+/// Walks through a value and a form side by side. Without a form, through all that the value has.
+template <class Self, bool Loads>
+class form_follower : public field_visitor<Self, Loads> {
  public:
   template <class T>
-  caf::error field(T& one) {
+  bool take(T& one) {  // NOLINT(misc-no-recursion)
     const auto at = next_++;
-    return at < object_->parts.size() ? self().follow(one, *object_->parts[at]) : caf::error{};
+    if (object_) return at >= object_->parts.size() || follow(one, object_->parts[at]);
+    return (at > 0 && depth_ == 1 && self().is_over()) || follow(one, nullptr);
   }
 
   // NOLINTNEXTLINE(misc-no-recursion): as deep as the value
   template <class T>
-  caf::error follow(T& one, const form_part& as) {
+  bool follow(T& one, const form_part* as) {
     constexpr char kind = kind_of<Self, T>();
-    if (as.kind != kind) return other_form();
+    if (as && as->kind != kind) return false;
+    [[maybe_unused]] const auto part = [as](std::size_t at) { return as ? as->parts[at] : nullptr; };
     if constexpr (kind == '(') {
-      const auto* outer = std::exchange(object_, &as);
+      const auto* outer = std::exchange(object_, as);
       const auto outer_next = std::exchange(next_, 0);
-      auto problem = inspect(self(), one);
-      if (!problem && next_ < as.parts.size()) problem = self().pass_rest(next_);
+      ++depth_;
+      const bool well = this->take_fields_of(one) && (!as || self().pass_rest(*as, next_));
+      --depth_;
       object_ = outer;
       next_ = outer_next;
-      return problem;
+      return well;
     } else if constexpr (kind == '<') {
-      if (as.parts.size() != std::tuple_size_v<T>) return other_form();
-      caf::error problem;
-      std::size_t at = 0;
-      const auto each = [&](auto& part) {
-        return !(problem = self().follow(form_teller::unlocked(part), *as.parts[at++]));
-      };
-      std::apply([&](auto&... parts) { static_cast<void>((each(parts) && ...)); }, one);
-      return problem;
+      if (as && as->parts.size() != std::tuple_size_v<T>) return false;
+      [[maybe_unused]] std::size_t at = 0;
+      return std::apply(
+          [&](auto&... each) { return (follow(form_teller::unlocked(each), part(at++)) && ...); }, one);
     } else if constexpr (kind == '{') {
-      if (as.count != std::size(one)) return other_form();
-      for (auto& each : one)
-        if (auto problem = self().follow(each, *as.parts.front())) return problem;
-      return {};
+      if (as && as->count != std::size(one)) return false;
+      return std::ranges::all_of(one, [&](auto& each) { return follow(each, part(0)); });
     } else if constexpr (kind == '[') {
-      return self().elements(one, *as.parts.front());
+      return self().elements(one, part(0));
+    } else if constexpr (kind == 'x' || std::is_same_v<T, long double>) {
+      return self().by_caf(one);
     } else {
-      return self().leaf(one);
+      return self().plain(one);
     }
   }
-
- protected:
-  static caf::error other_form() {
-    return caf::make_error(caf::sec::runtime_error, "it has another form than was expected");
-  }
-
-  const form_part* object_ = nullptr;  ///< whose fields come
 
  private:
   Self& self() { return static_cast<Self&>(*this); }
 
-  std::size_t next_ = 0;  ///< field of `object_`
+  const form_part* object_ = nullptr;  ///< whose fields come
+  std::size_t next_ = 0;               ///< field of it
+  std::size_t depth_ = 0;              ///< objects around that field
 };
 
-class form_writer : public form_follower<form_writer> {
+class form_writer : public form_follower<form_writer, false> {
  public:
-  static constexpr bool reads_state = true;
-  static constexpr bool writes_state = false;
-
-  explicit form_writer(caf::binary_serializer& out) : out_{out} {}
+  form_writer(std::string& out, caf::actor_system* system) : out_{out}, system_{system} {}
 
   template <class T>
-  caf::error leaf(T& one) {
-    return out_(one);
+  bool plain(const T& one) {
+    return plain_bytes::put(out_, one);
+  }
+  template <class T>
+  bool by_caf(T& one) {
+    return append_by_caf(system_, out_, one);
   }
 
-  // NOLINTNEXTLINE(misc-no-recursion)
   template <class T>
-  caf::error elements(T& all, const form_part& each) {
-    auto size = all.size();
-    if (auto problem = out_.begin_sequence(size)) return problem;
+  bool elements(T& all, const form_part* each) {  // NOLINT(misc-no-recursion)
+    if (!plain_bytes::put_length(out_, all.size())) return false;
     for (auto& one : all)
-      if (auto problem = follow(form_teller::unlocked(one), each)) return problem;
-    return {};
+      if (!follow(form_teller::unlocked(one), each)) return false;
+    return true;
   }
 
-  static caf::error pass_rest(std::size_t) { return other_form(); }
+  static bool pass_rest(const form_part& object, std::size_t from) { return from >= object.parts.size(); }
+  static bool is_over() { return false; }
 
  private:
-  caf::binary_serializer& out_;
+  std::string& out_;
+  caf::actor_system* system_;
 };
 
-class form_reader : public form_follower<form_reader> {
+class form_reader : public form_follower<form_reader, true> {
  public:
-  static constexpr bool reads_state = false;
-  static constexpr bool writes_state = true;
-
-  explicit form_reader(caf::binary_deserializer& in) : in_{in} {}
+  form_reader(std::string_view in, caf::actor_system* system) : in_{in}, system_{system} {}
 
   template <class T>
-  caf::error leaf(T& one) {
-    return in_(one);
+  bool plain(T& one) {
+    return plain_bytes::take(in_, one);
+  }
+  template <class T>
+  bool by_caf(T& one) {
+    return take_by_caf(system_, in_, one);
   }
 
-  // NOLINTNEXTLINE(misc-no-recursion)
   template <class T>
-  caf::error elements(T& all, const form_part& each) {
+  bool elements(T& all, const form_part* each) {  // NOLINT(misc-no-recursion)
     std::size_t size = 0;
-    if (auto problem = in_.begin_sequence(size)) return problem;
+    if (!plain_bytes::take_length(in_, size)) return false;
     all.clear();
     auto place = std::inserter(all, all.end());
     for (; size > 0; --size) {
       std::remove_const_t<typename T::value_type> one{};  // what the bytes lack keeps the value of a new one
-      if (auto problem = follow(one, each)) return problem;
+      if (!follow(one, each)) return false;
       *place++ = std::move(one);
     }
-    return {};
+    return true;
   }
 
   /// The fields from this one on are unknown here.
-  caf::error pass_rest(std::size_t from) {
-    for (; from < object_->parts.size(); ++from) {
-      const auto rest = in_.remainder();
-      const auto over =
-          pass_over(*object_->parts[from], {reinterpret_cast<const char*>(rest.data()), rest.size()});
-      if (!over.is_whole) return other_form();
+  bool pass_rest(const form_part& object, std::size_t from) {
+    for (; from < object.parts.size(); ++from) {
+      const auto over = pass_over(*object.parts[from], in_);
+      if (!over.is_whole) return false;
       loses_ = loses_ || !over.is_blank;
-      in_.skip(over.bytes);
+      in_.remove_prefix(over.bytes);
     }
-    return {};
+    return true;
   }
 
+  /// Then the outermost object keeps the values of the fields that it still has.
+  [[nodiscard]] bool is_over() const { return in_.empty(); }
   /// What was passed over were not only zeros and empty things.
   [[nodiscard]] bool loses() const { return loses_; }
 
  private:
-  caf::binary_deserializer& in_;
+  std::string_view in_;
+  caf::actor_system* system_;
   bool loses_ = false;
 };
 
@@ -318,12 +287,14 @@ const form_ptr& form_of() {
   return form;
 }
 
-/// Writes `what` like a program that knows the fields of `as` and no others. @pre
-/// covers(form_of<T>()->root(), as)
+/// Appends `what`, like a program that knows the fields of `as` and no others; null: like this one. False if
+/// its `inspect` fails, or a list in it is longer than 2^32. `system` is for actors and messages within it.
+/// @pre covers(form_of<T>()->root(), *as)
 template <class T>
-caf::error write_as(caf::binary_serializer& out, const T& what, const form_part& as) {
-  if (as.text == form_of<T>()->text()) return out(const_cast<T&>(what));
-  return detail::form_writer{out}.follow(const_cast<T&>(what), as);
+[[nodiscard]] bool write_as(std::string& out, const T& what, const form_part* as,
+                            caf::actor_system* system = nullptr) {
+  if (as && as->text == form_of<T>()->text()) as = nullptr;
+  return detail::form_writer{out, system}.follow(const_cast<T&>(what), as);
 }
 
 enum class reading {
@@ -332,31 +303,28 @@ enum class reading {
   with_losses,  ///< it had fields that this program does not know, and they were not blank
 };
 
-/// Reads what a program wrote that knew the fields of `as`. What they lack, `what` keeps.
+/// Reads what a program wrote that knew the fields of `as`; null: this one. What they lack, `what` keeps.
 template <class T>
-reading read_as(caf::binary_deserializer& in, T& what, const form_part& as) {
-  if (as.text == form_of<T>()->text())
-    return in(what) || in.remaining() != 0 ? reading::failed : reading::whole;
-  detail::form_reader reader{in};
-  if (reader.follow(what, as) || in.remaining() != 0) return reading::failed;
+reading read_as(std::string_view in, T& what, const form_part* as, caf::actor_system* system = nullptr) {
+  if (as && as->text == form_of<T>()->text()) as = nullptr;
+  detail::form_reader reader{in, system};
+  if (!reader.follow(what, as) || !reader.is_over()) return reading::failed;
   return reader.loses() ? reading::with_losses : reading::whole;
 }
 
 /// Reads bytes whose form was not written down: those of this program, or of one before fields were added.
 /// False if they are neither.
 template <class T>
-bool read_unmarked(caf::execution_unit* context, std::string_view in, T& what) {
-  const auto read_by = [&](const form_part& as) {
+bool read_unmarked(std::string_view in, T& what, caf::actor_system* system = nullptr) {
+  const auto read_by = [&](const form_part* as) {
     T read{};
-    caf::binary_deserializer source{context, in.data(), in.size()};
-    if (read_as(source, read, as) != reading::whole) return false;
+    if (read_as(in, read, as, system) != reading::whole) return false;
     what = std::move(read);
     return true;
   };
-  const auto& own = form_of<T>()->root();
-  if (read_by(own)) return true;
-  static const auto all_shorter = shorter_forms(own);
-  return std::ranges::any_of(all_shorter, [&](const auto& shorter) { return read_by(shorter->root()); });
+  if (read_by(nullptr)) return true;
+  static const auto all_shorter = shorter_forms(form_of<T>()->root());
+  return std::ranges::any_of(all_shorter, [&](const auto& shorter) { return read_by(&shorter->root()); });
 }
 
 }  // namespace bulwark

@@ -29,7 +29,6 @@ class own_turn {
 
  private:
   friend class prompt_actor;
-  struct host;
 
   caf::actor_system& system_;
   const std::size_t turns_max_;
@@ -49,7 +48,7 @@ class prompt_actor : public service_actor {
   }
 
   using service_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override;
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override;
 
  protected:
   /// For a constructor: in an own_turn this actor runs before the others, in case one of them stalls after

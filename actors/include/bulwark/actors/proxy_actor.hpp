@@ -3,17 +3,17 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/monitorable_actor.hpp>
 #include <utility>
 
 #include "bulwark/actors/actor_as.hpp"
+#include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/core/invariant.hpp"
 
 namespace bulwark {
 
 /// An actor without mailbox and thread that stands for others, such as a stable reference or a router. It
 /// overrides enqueue(), which runs in the thread of each sender, and can be monitored like any actor.
-class proxy_actor : public caf::monitorable_actor {
+class proxy_actor : public detail::actor_without_mailbox {
  public:
   /// Tells whoever monitors it or is linked to it, the first time.
   void end(caf::error reason) {
@@ -21,18 +21,13 @@ class proxy_actor : public caf::monitorable_actor {
     cleanup(std::move(reason), nullptr);
   }
 
-  void on_destroy() final {
-    on_unreachable();
-    caf::monitorable_actor::on_destroy();
-  }
-
  protected:
-  explicit proxy_actor(caf::actor_config& config) : caf::monitorable_actor{config} {}
+  explicit proxy_actor(caf::actor_config& config) : actor_without_mailbox{config} {}
 
   /// Before each end(): gives up what it stands for, and answers those who wait.
   virtual void let_go() {}
   /// Nobody holds it any more. Must end() it.
-  virtual void on_unreachable() { end(caf::make_error(caf::exit_reason::unreachable)); }
+  void on_unreachable() override { end(caf::make_error(caf::exit_reason::unreachable)); }
 };
 
 template <class Proxy, class... Arguments>

@@ -14,6 +14,7 @@ struct scheduler_stats {
   std::size_t waiting = 0;     ///< actors that have messages and no thread
   std::uint64_t replaced = 0;  ///< turns so far that held others up until their thread was replaced
   std::uint64_t wakeups = 0;   ///< how often an idle thread was called
+  std::size_t width = 0;       ///< actors of users that run side by side
 };
 
 }  // namespace bulwark

@@ -12,11 +12,13 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/core/exit_status.hpp"
 #include "bulwark/actors/watched_handler.hpp"
 
 namespace bulwark {
 
+class element_in_hand;
 class turnstile;
 class worker_slot;
 
@@ -35,7 +37,7 @@ class mailbox_gauge {
 /// The gauge of a local actor; nullptr if it has none. Valid as long as the handle's actor is.
 [[nodiscard]] const mailbox_gauge* gauge_of(const caf::actor& whom) noexcept;
 
-/// The base of every actor in bulwark: counts its mailbox and survives what CAF 0.17 lets kill an actor by
+/// The base of every actor in bulwark: counts its mailbox and survives what CAF lets kill an actor by
 /// accident.
 ///
 /// Differs from caf::event_based_actor in nine ways:
@@ -48,12 +50,12 @@ class mailbox_gauge {
 /// the messages that it did not handle to somebody; (8) an exception that leaves on_exit() is logged, where
 /// CAF would end the process; (9) it says in the log whose it is, see label(). Works as the base of stateful
 /// actors: `caf::stateful_actor<state, bulwark::service_actor>`.
-class service_actor : public caf::event_based_actor, public mailbox_gauge {
+class service_actor : public detail::mailbox_actor, public mailbox_gauge {
  public:
   explicit service_actor(caf::actor_config& config);
 
-  using caf::event_based_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override;
+  using mailbox_actor::enqueue;
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override;
   caf::invoke_message_result consume(caf::mailbox_element& element) override;
 
   [[nodiscard]] std::int64_t depth() const noexcept final;
@@ -95,8 +97,9 @@ class service_actor : public caf::event_based_actor, public mailbox_gauge {
   /// What its handler is at, and for how long. Any thread.
   [[nodiscard]] watched_handler& handler_watch() noexcept { return handler_watch_; }
 
-  bool cleanup(caf::error&& reason, caf::execution_unit* host) override;
-  caf::resumable::resume_result resume(caf::execution_unit* host, std::size_t throughput) override;
+  bool cleanup(caf::error&& reason, actor_host host) override;
+  using mailbox_actor::resume;
+  caf::resumable::resume_result resume(actor_host host, std::size_t throughput) override;
 
   /// What people know it by: the id of the child that it was made for, in quotes, or else its name and
   /// number.
@@ -128,7 +131,7 @@ class service_actor : public caf::event_based_actor, public mailbox_gauge {
 
   /// Takes an asynchronous message that counts for the slot. False if a class that overrides enqueue did
   /// something else with it: then this actor tells nothing of it.
-  [[nodiscard]] bool enqueue_tallied(caf::mailbox_element_ptr element, caf::execution_unit* host);
+  [[nodiscard]] bool enqueue_tallied(caf::mailbox_element_ptr element, actor_host host);
 
   caf::invoke_message_result hear(caf::mailbox_element& answer);
 
@@ -136,7 +139,7 @@ class service_actor : public caf::event_based_actor, public mailbox_gauge {
   caf::invoke_message_result handle(caf::mailbox_element& element, bool counts, bool& well);
   [[nodiscard]] bool admit_tallied(caf::mailbox_element& element);
 
-  void keep_poison(caf::mailbox_element& element);
+  void keep_poison(caf::mailbox_element& element, const element_in_hand& in_hand);
   bool passes_over(caf::mailbox_element& element, const std::exception_ptr& thrown);
 
   const std::string child_;                            ///< that it was made for; may be empty
@@ -147,6 +150,7 @@ class service_actor : public caf::event_based_actor, public mailbox_gauge {
   std::atomic<const worker_slot*> tallying_{nullptr};  ///< the same, for others; last to be set
   std::atomic<std::shared_ptr<const failure_filter>> filter_{};
   std::atomic<std::shared_ptr<const will>> will_{};
+  std::atomic<bool> keeps_poison_{false};  ///< what the will says, but cheap to ask
   std::atomic<bool> ending_{false};
   caf::mailbox_element_ptr failed_on_;    ///< used by the actor's own thread only
   std::atomic<bool> is_given_up_{false};  ///< while another thread takes its mail

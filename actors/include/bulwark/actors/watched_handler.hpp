@@ -6,7 +6,6 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/fwd.hpp>
 #include <caf/message_id.hpp>
-#include <caf/rtti_pair.hpp>
 #include <cstdint>
 #include <functional>
 #include <list>
@@ -63,6 +62,9 @@ class watched_handler {
   void enter(const caf::mailbox_element& element, bool is_timed) noexcept;
   void leave();
 
+  /// Of the request that it is at, whatever its handler has done to that. For the actor.
+  [[nodiscard]] const asker& present_asker() const noexcept { return asker_; }
+
   /// For reply_promise: one that waits beyond the handler of its request, until it is forgotten.
   [[nodiscard]] promise_note note_promise(asker to);
   void forget_promise(promise_note which);
@@ -96,8 +98,8 @@ class watched_handler {
   bool is_answer_ = false;
   bool is_reported_ = false;
   asker asker_;
-  caf::rtti_pair type_{};  ///< of the first part of the message
-  duration began_{};       ///< zero: not timed
+  detail::part_type type_{};  ///< of the first part of the message
+  duration began_{};          ///< zero: not timed
   duration quiet_until_{};
   duration reported_{};  ///< how long the last message took that was
 

@@ -35,7 +35,7 @@ class sender {
       : workers_{workers} {
     if (subject == caf_direct) return;
     if (subject == caf_pool) {
-      target_ = caf::actor_pool::make(system.dummy_execution_unit(), caf::actor_pool::round_robin());
+      target_ = make_caf_pool(system);
       for (const auto& one : workers) caf::anon_send(target_, caf::sys_atom_v, caf::put_atom_v, one);
       return;
     }
@@ -102,7 +102,7 @@ class distant_worker final : public proxy_actor {
   distant_worker(caf::actor_config& config, caf::actor target)
       : proxy_actor{config}, target_{std::move(target)} {}
   using proxy_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
     target_->enqueue(std::move(element), host);
   }
 

@@ -43,7 +43,7 @@ void work(sleeper_state& state, const worker_tally& tally, std::int64_t service)
 caf::behavior sleeper_behavior(sleeper* self, shared_tally tally) {
   ::prctl(PR_SET_TIMERSLACK, 1000UL, 0UL, 0UL, 0UL);  // of this worker's own thread; 50 us by default
   return {[self, tally](std::int64_t intended, std::int64_t service) {
-    work(self->state, *tally, service);
+    work(state_of(self), *tally, service);
     tally->latencies_ms.push_back(static_cast<double>(clock_ns() - intended) / 1e6);
     tally->jobs.push_back(intended);
     tally->handled.fetch_add(1);

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "bulwark/actors/compat.hpp"
+#include "bulwark/actors/node_config.hpp"
 #include "bulwark/actors/router.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "open_loop.hpp"
@@ -89,7 +90,7 @@ const std::vector<std::string> overhead_subjects = {"direct", "router p2c", "rou
 
 caf::actor way_to(caf::actor_system& system, const std::string& subject, const idle_workers& workers) {
   if (subject == "caf actor_pool") {
-    auto pool = caf::actor_pool::make(system.dummy_execution_unit(), caf::actor_pool::round_robin());
+    auto pool = make_caf_pool(system);
     for (const auto& one : workers.actors) caf::anon_send(pool, caf::sys_atom_v, caf::put_atom_v, one);
     return pool;
   }
@@ -187,7 +188,7 @@ void measure_overhead(caf::actor_system& system, const router_effort& effort, ro
         if (subject != "forwarding actor")  // it would have to run
           measure("send", [&](const idle_workers& workers, const caf::actor& through) {
             const auto cost = send_many(workers.actors, through, effort.messages, workers,
-                                        system.scheduler().num_workers());
+                                        scheduler_stats_of(system).width);
             if (run > 0) into.add("S1", setup, subject, "handle", "ns", cost.handle);
             if (run > 0) into.add("S1", setup, subject, "send + handle", "ns", cost.send + cost.handle);
             return cost.send;

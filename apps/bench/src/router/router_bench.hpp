@@ -2,7 +2,7 @@
 #pragma once
 
 #include <algorithm>
-#include <caf/fwd.hpp>
+#include <caf/all.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -76,5 +76,14 @@ void measure_slow(caf::actor_system& system, const router_effort& effort, router
 void measure_churn(caf::actor_system& system, const router_effort& effort, router_results& into);     // S4
 void measure_overload(caf::actor_system& system, const router_effort& effort, router_results& into);  // S5
 void measure_stale(caf::actor_system& system, const router_effort& effort, router_results& into);     // S6
+
+/// CAF's own router, without workers.
+template <class System>
+caf::actor make_caf_pool(System& system) {
+  if constexpr (requires { system.dummy_execution_unit(); })
+    return caf::actor_pool::make(system.dummy_execution_unit(), caf::actor_pool::round_robin());
+  else
+    return caf::actor_pool::make(system, caf::actor_pool::round_robin());
+}
 
 }  // namespace bulwark::bench

@@ -3,12 +3,13 @@
 
 #include <caf/config.hpp>
 #include <caf/fwd.hpp>
-#include <caf/meta/type_name.hpp>
 #include <caf/type_id.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
+
+#include "bulwark/actors/compat.hpp"
 
 namespace bulwark::consensus {
 
@@ -86,49 +87,27 @@ struct group_change_result {
   std::uint32_t leader = 0;  ///< not the leader: who is, as seen here; 0 if none is known
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, change_group& x) {
-  return f(caf::meta::type_name("change_group"), x.kind, x.node, x.by, x.address);
-}
+/// A log_error as a caf::error: one more than its number, as CAF takes 0 for none.
+enum class log_error_code : std::uint8_t {};
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, group_change_result& x) {
-  return f(caf::meta::type_name("group_change_result"), x.outcome, x.leader);
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, transfer_leadership& x) {
-  return f(caf::meta::type_name("transfer_leadership"), x.to);
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, transfer_result& x) {
-  return f(caf::meta::type_name("transfer_result"), x.outcome, x.leader);
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, submit& x) {
-  return f(caf::meta::type_name("submit"), x.kind, x.payload, x.at_most_ms);
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, submit_result& x) {
-  return f(caf::meta::type_name("submit_result"), x.outcome, x.reply, x.age_ms);
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, get_replica_status&) {
-  return f(caf::meta::type_name("get_replica_status"));
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, replica_report& x) {
-  return f(caf::meta::type_name("replica_report"), x.role, x.leader, x.ballot, x.promised, x.chosen,
-           x.applied, x.last, x.in_flight, x.waiting, x.elections, x.quorum, x.storage_writable, x.configured,
-           x.voters, x.learners, x.quiet, x.accept_votes, x.prepare_votes, x.node);
-}
+BULWARK_OBJECT(change_group, BULWARK_FIELD(kind), BULWARK_FIELD(node), BULWARK_FIELD(by),
+               BULWARK_FIELD(address))
+BULWARK_OBJECT(group_change_result, BULWARK_FIELD(outcome), BULWARK_FIELD(leader))
+BULWARK_OBJECT(transfer_leadership, BULWARK_FIELD(to))
+BULWARK_OBJECT(transfer_result, BULWARK_FIELD(outcome), BULWARK_FIELD(leader))
+BULWARK_OBJECT(submit, BULWARK_FIELD(kind), BULWARK_FIELD(payload), BULWARK_FIELD(at_most_ms))
+BULWARK_OBJECT(submit_result, BULWARK_FIELD(outcome), BULWARK_FIELD(reply), BULWARK_FIELD(age_ms))
+BULWARK_EMPTY_OBJECT(get_replica_status)
+BULWARK_OBJECT(replica_report, BULWARK_FIELD(role), BULWARK_FIELD(leader), BULWARK_FIELD(ballot),
+               BULWARK_FIELD(promised), BULWARK_FIELD(chosen), BULWARK_FIELD(applied), BULWARK_FIELD(last),
+               BULWARK_FIELD(in_flight), BULWARK_FIELD(waiting), BULWARK_FIELD(elections),
+               BULWARK_FIELD(quorum), BULWARK_FIELD(storage_writable), BULWARK_FIELD(configured),
+               BULWARK_FIELD(voters), BULWARK_FIELD(learners), BULWARK_FIELD(quiet),
+               BULWARK_FIELD(accept_votes), BULWARK_FIELD(prepare_votes), BULWARK_FIELD(node))
 
 }  // namespace bulwark::consensus
+
+BULWARK_ERROR_CODES(bulwark::consensus::log_error_code, "log_store")
 
 CAF_BEGIN_TYPE_ID_BLOCK(bulwark_consensus, caf::first_custom_type_id + 100)
 CAF_ADD_TYPE_ID(bulwark_consensus, (bulwark::consensus::submit))
@@ -139,7 +118,9 @@ CAF_ADD_TYPE_ID(bulwark_consensus, (bulwark::consensus::transfer_leadership))
 CAF_ADD_TYPE_ID(bulwark_consensus, (bulwark::consensus::transfer_result))
 CAF_ADD_TYPE_ID(bulwark_consensus, (bulwark::consensus::change_group))
 CAF_ADD_TYPE_ID(bulwark_consensus, (bulwark::consensus::group_change_result))
+CAF_ADD_TYPE_ID(bulwark_consensus, (bulwark::consensus::log_error_code))
 CAF_END_TYPE_ID_BLOCK(bulwark_consensus)
+BULWARK_DECLARE_BLOCK(bulwark_consensus)
 
 namespace bulwark::consensus {
 

@@ -34,10 +34,11 @@ BULWARK_OBJECT(at_most, BULWARK_FIELD(age))
 
 }  // namespace bulwark::consensus
 
-CAF_ERROR_CODE_ENUM(bulwark::consensus::replicated_error, "replicated")
+BULWARK_ERROR_CODES(bulwark::consensus::replicated_error, "replicated")
 
 CAF_BEGIN_TYPE_ID_BLOCK(bulwark_replicated, caf::first_custom_type_id + 120)
 CAF_ADD_TYPE_ID(bulwark_replicated, (bulwark::consensus::replicated_error))
 CAF_ADD_TYPE_ID(bulwark_replicated, (bulwark::consensus::session_key))
 CAF_ADD_TYPE_ID(bulwark_replicated, (bulwark::consensus::at_most))
 CAF_END_TYPE_ID_BLOCK(bulwark_replicated)
+BULWARK_DECLARE_BLOCK(bulwark_replicated)

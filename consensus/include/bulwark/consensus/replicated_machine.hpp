@@ -2,8 +2,6 @@
 #pragma once
 
 #include <caf/allowed_unsafe_message_type.hpp>
-#include <caf/binary_deserializer.hpp>
-#include <caf/binary_serializer.hpp>
 #include <chrono>
 #include <concepts>
 #include <cstddef>
@@ -95,27 +93,22 @@ template <class X>
 void append_inspected(std::string& out, const X& what, const form_part* as = nullptr) {
   static_assert(!caf::allowed_unsafe_message_type<X>::value,
                 "CAF writes nothing of a type with CAF_ALLOW_UNSAFE_MESSAGE_TYPE: give it a type id");
-  std::vector<char> buffer;
-  caf::binary_serializer sink{static_cast<caf::execution_unit*>(nullptr), buffer};
-  // Only containers beyond 2^32 elements and types that refuse to be written fail.
-  if (auto problem = as ? write_as(sink, what, *as) : sink(what))
-    throw std::length_error{"a message or state that cannot be serialized"};
-  out.append(buffer.data(), buffer.size());
+  std::string whole;  // `out` gets nothing of one that throws half-way
+  if (!write_as(whole, what, as)) throw std::length_error{"a message or state that cannot be serialized"};
+  out += whole;
 }
 
 /// False if the bytes are not exactly one X.
 template <class X>
 bool read_inspected(std::string_view in, X& what) {
-  caf::binary_deserializer source{static_cast<caf::execution_unit*>(nullptr), in.data(), in.size()};
-  return !source(what) && source.remaining() == 0;
+  return read_as(in, what, nullptr) == reading::whole;
 }
 
 /// `as`: null if nobody wrote down which form it has.
 template <class X>
 reading read_inspected_as(std::string_view in, X& what, const form_part* as) {
-  if (!as) return read_unmarked(nullptr, in, what) ? reading::whole : reading::failed;
-  caf::binary_deserializer source{static_cast<caf::execution_unit*>(nullptr), in.data(), in.size()};
-  return read_as(source, what, *as);
+  if (as) return read_as(in, what, as);
+  return read_unmarked(in, what) ? reading::whole : reading::failed;
 }
 
 template <class T, class... Commands>

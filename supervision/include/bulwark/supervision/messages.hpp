@@ -3,7 +3,6 @@
 
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
-#include <caf/make_message.hpp>
 #include <caf/message.hpp>
 #include <cstdint>
 #include <string>
@@ -175,7 +174,7 @@ BULWARK_OBJECT(failure_passed_over, BULWARK_FIELD(id), BULWARK_FIELD(generation)
 
 }  // namespace bulwark
 
-CAF_ERROR_CODE_ENUM(bulwark::supervision_error, "supervise")
+BULWARK_ERROR_CODES(bulwark::supervision_error, "supervise")
 
 CAF_BEGIN_TYPE_ID_BLOCK(bulwark_supervision, caf::first_custom_type_id + 50)
 CAF_ADD_TYPE_ID(bulwark_supervision, (bulwark::get_tree))
@@ -199,6 +198,7 @@ CAF_ADD_TYPE_ID(bulwark_supervision, (bulwark::stop_report))
 CAF_ADD_TYPE_ID(bulwark_supervision, (bulwark::failure_passed_over))
 CAF_ADD_TYPE_ID(bulwark_supervision, (bulwark::supervision_error))
 CAF_END_TYPE_ID_BLOCK(bulwark_supervision)
+BULWARK_DECLARE_BLOCK(bulwark_supervision)
 
 namespace bulwark {
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <caf/binary_deserializer.hpp>
-#include <caf/binary_serializer.hpp>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -21,7 +19,7 @@ class recoverable_base : public service_actor {
   recoverable_base(caf::actor_config& config, recovery_ptr points);
 
   caf::invoke_message_result consume(caf::mailbox_element& element) override;
-  bool cleanup(caf::error&& reason, caf::execution_unit* host) override;
+  bool cleanup(caf::error&& reason, actor_host host) override;
 
   /// Has the state saved, whatever the rules say, once the message at hand is done with. One that fails
   /// leaves no trace in a point.
@@ -81,14 +79,14 @@ class recoverable_actor : public recoverable_base {
 
  private:
   std::string save_state() override {
-    std::vector<char> bytes;
-    caf::binary_serializer sink{this->system(), bytes};
-    if (sink(state)) throw std::runtime_error{"the state cannot be saved: its inspect reports an error"};
-    return {bytes.begin(), bytes.end()};
+    std::string bytes;
+    if (!write_as(bytes, state, nullptr, &this->system()))
+      throw std::runtime_error{"the state cannot be saved: its inspect reports an error"};
+    return bytes;
   }
 
   caf::error load_state(const std::string& saved) override {
-    if (read_unmarked(this->system().dummy_execution_unit(), saved, state)) return {};
+    if (read_unmarked(saved, state, &this->system())) return {};
     return caf::make_error(caf::sec::runtime_error,
                            std::string{"it is none of this program or an earlier one"});
   }
@@ -98,8 +96,7 @@ class recoverable_actor : public recoverable_base {
   caf::error load_state_as(const std::string& saved, const std::string& form, std::string& note) override {
     const auto as = object_form::parse(form);
     State read{};
-    caf::binary_deserializer source{this->system(), saved.data(), saved.size()};
-    const auto how = as ? read_as(source, read, as->root()) : reading::failed;
+    const auto how = as ? read_as(saved, read, &as->root(), &this->system()) : reading::failed;
     if (how == reading::failed)
       return caf::make_error(caf::sec::runtime_error,
                              std::string{"fields have changed, not only been added"});

@@ -197,3 +197,4 @@ void add_services_messages(caf::actor_system_config& config);
 CAF_BEGIN_TYPE_ID_BLOCK(bulwark_services, caf::first_custom_type_id + 80)
 CAF_ADD_TYPE_ID(bulwark_services, (bulwark::service_ended))
 CAF_END_TYPE_ID_BLOCK(bulwark_services)
+BULWARK_DECLARE_BLOCK(bulwark_services)

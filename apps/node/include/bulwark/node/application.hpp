@@ -36,7 +36,7 @@ struct application {
   /// Changes bounds and times of the services, as in `options.anomalous_weight = 0.5`. What a node knows by
   /// itself, such as `self` and `group`, is filled in later.
   std::function<void(services_options& options)> services{};
-  /// Registers the message types of the application: `config.add_message_types<caf::id_block::shop>()`.
+  /// Registers the message types of the application: `add_messages<caf::id_block::shop>(config)`.
   std::function<void(caf::actor_system_config& config)> configure{};
   std::vector<program_command> commands{};
 };

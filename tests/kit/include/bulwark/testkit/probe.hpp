@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "bulwark/actors/compat.hpp"
 #include "bulwark/testkit/deterministic_system.hpp"
 
 namespace bulwark::testkit {
@@ -29,7 +30,7 @@ class probe {
   /// Sends a message in the probe's name; what comes back to it can be expected.
   template <class... Values>
   void send(const caf::actor& whom, Values&&... values) {
-    caf::send_as(actor_, whom, std::forward<Values>(values)...);
+    send_from(actor_, whom, std::forward<Values>(values)...);
   }
 
   /// Runs the system and takes the oldest message, which has to be one Value that fits. A failure of the test

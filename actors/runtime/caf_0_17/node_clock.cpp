@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
-#include "actor_flags.hpp"
-#include "worker_pool.hpp"
+#include "runtime/actor_flags.hpp"
+#include "runtime/worker_pool.hpp"
 
 namespace bulwark {
 

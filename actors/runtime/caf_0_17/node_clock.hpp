@@ -10,7 +10,7 @@
 #include <optional>
 #include <tuple>
 
-#include "alarm_timer.hpp"
+#include "runtime/alarm_timer.hpp"
 
 namespace bulwark {
 

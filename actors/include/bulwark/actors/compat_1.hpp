@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+// The half of compat.hpp for CAF 1. What both halves have is explained in compat_0_17.hpp.
+
+#include <caf/actor_registry.hpp>
+#include <caf/all.hpp>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "bulwark/actors/compat_1_types.hpp"
+#include "bulwark/actors/object_being_read.hpp"
+
+// NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types
+
+#define BULWARK_OBJECT(Type, ...)                                          \
+  template <class Inspector>                                               \
+  bool inspect(Inspector& f, Type& x) {                                    \
+    if constexpr (::std::is_same_v<Inspector, ::caf::binary_deserializer>) \
+      return ::bulwark::detail::read_fields(f, __VA_ARGS__);               \
+    else                                                                   \
+      return f.object(x).pretty_name(#Type).fields(__VA_ARGS__);           \
+  }
+
+#define BULWARK_FIELD(name) f.field(#name, x.name)
+
+#define BULWARK_EMPTY_OBJECT(Type)                  \
+  template <class Inspector>                        \
+  bool inspect(Inspector& f, Type& x) {             \
+    return f.object(x).pretty_name(#Type).fields(); \
+  }
+
+#define BULWARK_ERROR_CODES(Enum, name) \
+  CAF_ERROR_CODE_ENUM(Enum)             \
+  template <>                           \
+  inline constexpr std::string_view bulwark::detail::category_name<Enum> = name;
+
+#define BULWARK_DECLARE_BLOCK(name)                \
+  namespace bulwark::detail {                      \
+  bool learn_##name();                             \
+  inline const bool knows_##name = learn_##name(); \
+  }
+#define BULWARK_DEFINE_BLOCK(name) \
+  bool bulwark::detail::learn_##name() { return learn_block<::caf::id_block::name>(); }
+
+// NOLINTEND(bugprone-macro-parentheses)
+
+namespace bulwark {
+
+/// A class of its own, so that what overrides enqueue() with it need not return anything.
+class actor_host {
+ public:
+  actor_host(caf::scheduler* scheduler) noexcept : scheduler_{scheduler} {}
+  operator caf::scheduler*() const noexcept { return scheduler_; }
+
+ private:
+  caf::scheduler* scheduler_;
+};
+
+using message_content = caf::message;
+using error_category = caf::type_id_t;
+using unknown_message = caf::message;
+using unknown_result = caf::skippable_result;
+template <class Reply, class... Words>
+using replies_with = caf::result<Reply>(Words...);
+
+/// CAF 1 knows types for the whole process, and needs that also for those that stay within it.
+template <class Block>
+void add_messages(caf::actor_system_config&) {
+  detail::learn_block<Block>();
+}
+
+template <class Value>
+void set_option(caf::actor_system_config& config, const std::string& name, Value value) {
+  caf::put(config.content, "caf." + name, std::move(value));
+}
+
+template <class Actor>
+auto& state_of(Actor* self) {
+  return self->state();
+}
+
+template <class... Values>
+void send_from(const caf::actor& sender, const caf::actor& receiver, Values&&... values) {
+  caf::detail::send_as(sender, receiver, std::forward<Values>(values)...);
+}
+
+template <class Enum>
+inline constexpr error_category category_of = caf::type_id_v<Enum>;
+
+template <class Enum>
+[[nodiscard]] caf::error error_with(Enum code, caf::message context) {
+  return {code, std::move(context)};
+}
+
+[[nodiscard]] inline caf::message copy_content(const caf::mailbox_element& element) {
+  return element.payload;
+}
+[[nodiscard]] inline caf::message take_content(caf::mailbox_element& element) {
+  return std::move(element.payload);
+}
+
+[[nodiscard]] inline bool is_exit(const message_content& content) {
+  return content.match_elements<caf::exit_msg>();
+}
+
+namespace detail {
+
+using host_of_caf = caf::scheduler;
+using part_type = caf::type_id_t;
+
+/// By which has_virtual_time() knows a system that a test runs.
+class virtual_clock : public caf::actor_clock {};
+
+// -- actors -----------------------------------------------------------------------------------------------
+
+/// CAF 1 lets nobody override how a message is taken, and tells of an actor's end before its on_exit(). So
+/// this one takes its turns by itself.
+class mailbox_actor : public caf::event_based_actor {
+ public:
+  virtual void enqueue(caf::mailbox_element_ptr element, actor_host host);
+  virtual resume_result resume(actor_host host, std::size_t throughput);
+  virtual caf::invoke_message_result consume(caf::mailbox_element& element);
+  virtual bool cleanup(caf::error&& reason, actor_host host);
+
+  bool enqueue(caf::mailbox_element_ptr element, caf::scheduler* host) final;
+  resume_result resume(caf::scheduler* host, std::size_t throughput) final;
+  void on_cleanup(const caf::error& reason) final;
+
+ protected:
+  explicit mailbox_actor(caf::actor_config& config);
+
+  void on_unreachable() final;
+
+  [[nodiscard]] std::vector<caf::mailbox_element_ptr> take_mail(
+      bool (*is_wanted)(const caf::mailbox_element&), bool for_good);
+
+ private:
+  void begin();
+  /// False if nobody was interested, or not yet.
+  bool handle(caf::mailbox_element_ptr& element);
+  void take_back_skipped();
+  bool ends_if_done();
+  void exit_once();
+
+  std::vector<caf::mailbox_element_ptr> skipped_;
+  bool has_exited_ = false;
+};
+
+class actor_without_mailbox : public caf::abstract_actor {
+ public:
+  virtual void enqueue(caf::mailbox_element_ptr element, actor_host host) = 0;
+
+  bool enqueue(caf::mailbox_element_ptr element, caf::scheduler* host) final {
+    enqueue(std::move(element), actor_host{host});
+    return true;
+  }
+  const char* name() const override { return "bulwark.proxy"; }
+  void setup_metrics() {}
+
+ protected:
+  explicit actor_without_mailbox(caf::actor_config& config) : caf::abstract_actor{config} {}
+
+ private:
+  void force_close_mailbox() final {}
+};
+
+// -- objects ----------------------------------------------------------------------------------------------
+
+template <class First, class... Others>
+bool read_fields(caf::binary_deserializer& in, First first, Others... others) {
+  const object_being_read object;
+  [[maybe_unused]] const auto is_over = [&] { return object.is_outermost() && in.remaining() == 0; };
+  return first(in) && ((is_over() || others(in)) && ...);
+}
+
+/// Of all that an `inspect` of CAF 1 may say, it understands object(), pretty_name(), on_load(), fields(),
+/// and field() and apply() of a member or of a pair of functions.
+template <class Self, bool Loads>
+class field_visitor {
+  template <class Afterwards>
+  struct object_of {
+    field_visitor& by;
+    Afterwards afterwards;
+
+    object_of&& pretty_name(std::string_view) && { return std::move(*this); }
+    template <class Function>
+    object_of<Function> on_load(Function then) && {
+      return {by, std::move(then)};
+    }
+    template <class... Fields>
+    bool fields(Fields... each) {  // NOLINT(misc-no-recursion)
+      return (each(by) && ...) && (!Loads || went_well(afterwards));
+    }
+  };
+
+ public:
+  static constexpr bool is_loading = Loads;
+  static constexpr bool has_human_readable_format() { return false; }
+
+  template <class T>
+  auto object(T&) {
+    return object_of<bool (*)()>{*this, [] { return true; }};
+  }
+  template <class T>
+  static auto field(std::string_view, T& member) {
+    return [&member](field_visitor& by) { return by.apply(member); };  // NOLINT(misc-no-recursion)
+  }
+  template <class Get, class Set>
+  static auto field(std::string_view, Get get, Set set) {
+    return [get, set](field_visitor& by) { return by.apply(get, set); };
+  }
+  template <class T>
+  bool apply(T& member) {  // NOLINT(misc-no-recursion)
+    if constexpr (caf::is_allowed_unsafe_message_type_v<std::remove_const_t<T>>)
+      return true;
+    else
+      return static_cast<Self*>(this)->take(const_cast<std::remove_const_t<T>&>(member));
+  }
+  template <class Get, class Set>
+  bool apply(Get get, Set set) {
+    auto value = get();
+    return apply(value) && (!Loads || went_well([&] { return set(std::move(value)); }));
+  }
+
+ protected:
+  template <class T>
+  bool take_fields_of(T& object) {  // NOLINT(misc-no-recursion)
+    return inspect(static_cast<Self&>(*this), object);
+  }
+
+ private:
+  /// Of a function that returns nothing, true, or an empty error if it did.
+  template <class Function>
+  static bool went_well(Function&& call) {
+    if constexpr (std::is_void_v<decltype(call())>)
+      return call(), true;
+    else if constexpr (std::is_same_v<decltype(call()), bool>)
+      return call();
+    else
+      return !call();
+  }
+};
+
+template <class T>
+inline constexpr bool is_written_by_itself = caf::detail::is_complete<caf::inspector_access<T>>;
+
+template <class T>
+bool append_by_caf(caf::actor_system*, std::string& out, T& what) {
+  caf::byte_buffer bytes;
+  if (!caf::binary_serializer{bytes}.apply(what)) return false;
+  out.append(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+  return true;
+}
+template <class T>
+bool take_by_caf(caf::actor_system* system, std::string_view& in, T& what) {
+  auto source = system ? caf::binary_deserializer{*system, in.data(), in.size()}
+                       : caf::binary_deserializer{in.data(), in.size()};
+  if (!source.apply(what)) return false;
+  in.remove_prefix(in.size() - source.remaining());
+  return true;
+}
+
+}  // namespace detail
+
+}  // namespace bulwark

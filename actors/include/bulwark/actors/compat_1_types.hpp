@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+// What CAF 0.17 does with types by itself, and CAF 1 is taught here: enums and times are written as their
+// numbers, and a type with CAF_ALLOW_UNSAFE_MESSAGE_TYPE needs no id.
+
+#include <caf/all.hpp>
+#include <chrono>
+#include <cstddef>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+namespace bulwark::detail {
+
+/// Makes CAF's own types known, once; true.
+bool learn_types_of_caf();
+inline const bool knows_types_of_caf = learn_types_of_caf();
+
+/// Before a block is added that ends here.
+void make_room_for_types(caf::type_id_t end);
+void name_category(caf::type_id_t category, std::string_view name);
+
+/// See BULWARK_ERROR_CODES.
+template <class Enum>
+inline constexpr std::string_view category_name{};
+
+template <class Block>
+bool learn_block() {
+  static const bool done = []<std::size_t... Each>(std::index_sequence<Each...>) {
+    make_room_for_types(Block::end);
+    caf::init_global_meta_objects<Block>();
+    (name_category(Block::begin + Each, category_name<caf::type_by_id_t<Block::begin + Each>>), ...);
+    return true;
+  }
+  (std::make_index_sequence<Block::end - Block::begin>{});
+  return done;
+}
+
+/// A number that means this type in this process, and nothing in others.
+caf::type_id_t add_local_type(const caf::detail::meta_object& type);
+
+template <class T>
+consteval std::string_view name_of_type() {
+  const std::string_view whole = __PRETTY_FUNCTION__;  // "... [with T = shop::order; ...]"
+  const auto from = whole.substr(whole.find("T = ") + 4);
+  return from.substr(0, std::min(from.find(';'), from.size() - 1));
+}
+
+/// Stands where CAF expects a constant. It is asked as the program starts, for each message that it has.
+template <class T>
+struct local_type_id {
+  operator caf::type_id_t() const {
+    static const auto id = add_local_type(caf::detail::make_meta_object<T>(name_of_type<T>()));
+    return id;
+  }
+};
+
+template <class T>
+concept may_have_local_id = caf::allowed_unsafe_message_type<T>::value;
+
+template <class T>
+concept has_local_id = may_have_local_id<T> && requires {
+  typename caf::type_id<T>::is_local;
+};
+
+template <class T>
+concept enum_without_inspect = std::is_enum_v<T> && !requires(caf::binary_serializer & f, T& x) {
+  inspect(f, x);
+};
+
+}  // namespace bulwark::detail
+
+namespace caf {
+
+template <bulwark::detail::may_have_local_id T>
+struct type_id<T> {
+  using is_local = void;
+  static constexpr bulwark::detail::local_type_id<T> value{};
+};
+
+template <bulwark::detail::has_local_id T>
+inline constexpr bulwark::detail::local_type_id<T> type_id_v<T>{};
+
+template <bulwark::detail::may_have_local_id T>
+struct type_name<T> {
+  static constexpr std::string_view value = bulwark::detail::name_of_type<T>();
+};
+
+template <bulwark::detail::enum_without_inspect T>
+struct inspector_access<T> : inspector_access_base<T> {
+  template <class Inspector>
+  static bool apply(Inspector& f, T& x) {
+    using number = std::underlying_type_t<T>;
+    return f.apply([&x] { return static_cast<number>(x); }, [&x](number read) { x = static_cast<T>(read); });
+  }
+};
+
+template <class Duration>
+struct inspector_access<std::chrono::time_point<std::chrono::steady_clock, Duration>>
+    : inspector_access_base<std::chrono::time_point<std::chrono::steady_clock, Duration>> {
+  template <class Inspector>
+  static bool apply(Inspector& f, std::chrono::time_point<std::chrono::steady_clock, Duration>& x) {
+    return f.apply(
+        [&x] { return x.time_since_epoch(); },
+        [&x](Duration read) { x = std::chrono::time_point<std::chrono::steady_clock, Duration>{read}; });
+  }
+};
+
+}  // namespace caf

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "basp.hpp"
+
+#include <algorithm>
+#include <array>
+#include <caf/io/basp/header.hpp>
+#include <caf/io/basp/instance.hpp>
+#include <caf/io/basp/version.hpp>
+#include <caf/io/basp_broker.hpp>
+#include <cstdint>
+#include <vector>
+
+#include "bulwark/actors/core/plain_bytes.hpp"
+
+namespace bulwark {
+
+namespace {
+
+/// Who listens greets with the version of BASP, who dials only with the id of its node.
+struct release_of_caf {
+  std::string_view name;
+  std::uint64_t basp_version;
+  std::uint32_t node_id_bytes;
+};
+constexpr std::array releases_of_caf{release_of_caf{"0.17", 3, 32}, release_of_caf{"1", 8, 25}};
+constexpr const auto& own_release = releases_of_caf[CAF_MAJOR_VERSION];
+
+}  // namespace
+
+std::optional<caf::io::connection_handle> connection_to(const caf::node_id& node, const caf::actor& basp) {
+  auto* const broker = dynamic_cast<caf::io::basp_broker*>(caf::actor_cast<caf::abstract_actor*>(basp));
+  constexpr auto over = caf::abstract_actor::is_shutting_down_flag | caf::abstract_actor::is_terminated_flag;
+  if (!broker || broker->getf(over)) return std::nullopt;
+  const auto found = broker->instance.tbl().lookup_direct(node);
+  return found ? std::optional{*found} : std::nullopt;
+}
+
+std::string objection_to_greeting(std::string_view header) {
+  constexpr std::uint8_t of_listener = 0;
+  constexpr std::uint8_t of_dialler = 1;
+  std::uint32_t kind_and_flags = 0;
+  std::uint32_t length = 0;
+  std::uint64_t version = 0;
+  using plain_bytes::take;
+  if (!take(header, kind_and_flags) || !take(header, length) || !take(header, version)) return {};
+  const auto kind = kind_and_flags >> 24;
+  const auto other = std::ranges::find_if(releases_of_caf, [&](const release_of_caf& one) {
+    return kind == of_listener ? version == one.basp_version
+                               : kind == of_dialler && length == one.node_id_bytes;
+  });
+  if (other == releases_of_caf.end() || other->name == own_release.name) return {};
+  return "it is built on CAF " + std::string{other->name} + " and this node on CAF " +
+         std::string{own_release.name} +
+         ", which cannot talk to each other. Build all nodes on the same one; to change it, stop them all "
+         "and "
+         "start them on their data, or on a backup";
+}
+
+#if CAF_MAJOR_VERSION == 0
+
+caf::actor basp_of(caf::actor_system& system) {
+  return system.middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP"));
+}
+
+void append_frame(caf::actor_system& system, network_bytes& out, caf::actor_id from, caf::actor_id to,
+                  const caf::message& content) {
+  using namespace caf::io::basp;
+  std::vector<caf::strong_actor_ptr> no_stack;
+  auto payload =
+      caf::make_callback([&](caf::serializer& sink) -> caf::error { return sink(no_stack, content); });
+  header head{message_type::direct_message, 0, 0, caf::make_message_id().integer_value(), from, to};
+  instance::write(system.dummy_execution_unit(), out, head, &payload);
+}
+
+#else
+
+caf::actor basp_of(caf::actor_system& system) { return system.middleman().get_named_broker("BASP"); }
+
+void append_frame(caf::actor_system& system, network_bytes& out, caf::actor_id from, caf::actor_id to,
+                  const caf::message& content) {
+  using namespace caf::io::basp;
+  auto payload = caf::make_callback([&](caf::binary_serializer& sink) { return sink.apply(content); });
+  header head{message_type::direct_message, 0, 0, caf::make_message_id().integer_value(), from, to};
+  instance::write(system, nullptr, out, head, &payload);
+}
+
+#endif
+
+}  // namespace bulwark

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "node_clock.hpp"
+
+#include <algorithm>
+#include <caf/disposable.hpp>
+#include <utility>
+
+namespace bulwark {
+
+void node_clock::run() {
+  for (;;) {
+    alarm_.wait();
+    while (const auto due = take_due()) due.mapped().run();
+    const std::lock_guard guard{mutex_};
+    if (stops_) return;
+    rings_at_ = timers_.empty() ? time_point::max() : timers_.begin()->first;
+    if (!timers_.empty()) alarm_.ring_at(rings_at_);
+  }
+}
+
+void node_clock::stop() {
+  const std::lock_guard guard{mutex_};
+  stops_ = true;
+  alarm_.ring_in({});
+}
+
+void node_clock::cancel_all() {
+  timers cancelled;
+  const std::lock_guard guard{mutex_};
+  cancelled.swap(timers_);
+}
+
+/// One that was cancelled counts as due, so that nobody is woken for it.
+node_clock::timers::node_type node_clock::take_due() {
+  const auto present = now();
+  const std::lock_guard guard{mutex_};
+  if (timers_.empty()) return {};
+  const auto first = timers_.begin();
+  return first->first <= present || first->second.disposed() ? timers_.extract(first) : timers::node_type{};
+}
+
+caf::disposable node_clock::schedule(time_point when, caf::action what) {
+  auto handle = what.as_disposable();
+  timers cancelled;
+  const std::lock_guard guard{mutex_};
+  if (stops_) return handle;
+  if (timers_.size() >= sweep_at_) sweep_into(cancelled);
+  timers_.emplace(when, std::move(what));
+  if (when < rings_at_) {
+    rings_at_ = when;
+    alarm_.ring_at(when);
+  }
+  return handle;
+}
+
+void node_clock::sweep_into(timers& cancelled) {
+  for (auto next = timers_.begin(); next != timers_.end();)
+    if (const auto one = next++; one->second.disposed())
+      cancelled.insert(cancelled.end(), timers_.extract(one));
+  sweep_at_ = std::max(first_sweep_at, 2 * timers_.size());
+}
+
+}  // namespace bulwark
