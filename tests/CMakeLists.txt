@@ -23,3 +23,5 @@ add_test(NAME layers.check_finds_violations COMMAND ${CMAKE_COMMAND} -D "SCRATCH
 add_test(NAME setup COMMAND "${PROJECT_SOURCE_DIR}/cmake/setup_test.sh")
 add_test(NAME mutants.plant COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/mutants/plant_test")
 add_test(NAME mutants.every_bug_has_its_place COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/mutants/run" --check)
+add_test(NAME mutants.every_shortcut_has_its_place WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
+  COMMAND sh -c "tests/mutants/plant --dry-run . apps/bench/shortcuts/*.without")

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include <array>
+#include <caf/all.hpp>
 #include <cmath>
 #include <limits>
 #include <map>
@@ -54,6 +55,33 @@ BULWARK_OBJECT(everything, BULWARK_FIELD(yes), BULWARK_FIELD(tiny), BULWARK_FIEL
                BULWARK_FIELD(share), BULWARK_FIELD(price), BULWARK_FIELD(paint), BULWARK_FIELD(span),
                BULWARK_FIELD(rough), BULWARK_FIELD(when), BULWARK_FIELD(bytes), BULWARK_FIELD(wide),
                BULWARK_FIELD(both), BULWARK_FIELD(pair), BULWARK_FIELD(all), BULWARK_FIELD(some))
+
+/// Has an `inspect` as each CAF wants it written, which computes a member when it has read the others.
+struct by_hand {
+  std::uint8_t first = 0;
+  std::string second;
+  std::size_t length = 0;
+};
+#if CAF_MAJOR_VERSION == 0
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, by_hand& x) {
+  return f(caf::meta::type_name("by_hand"), x.first, x.second, caf::meta::load_callback([&] {
+             x.length = x.second.size();
+             return caf::error{};
+           }));
+}
+#else
+template <class Inspector>
+bool inspect(Inspector& f, by_hand& x) {
+  const auto count = [&] {
+    x.length = x.second.size();
+    return true;
+  };
+  const auto get = [&] { return x.first; };
+  const auto set = [&](std::uint8_t read) { x.first = read; };
+  return f.object(x).on_load(count).fields(f.field("first", get, set), f.field("second", x.second));
+}
+#endif
 
 template <class T>
 std::string bytes_of(const T& what) {
@@ -136,6 +164,14 @@ TEST(object_bytes, are_read_again_and_none_that_is_cut_within_a_field) {
               reading::failed)
         << round;
   }
+}
+
+TEST(object_bytes, follow_an_inspect_that_is_written_by_hand) {
+  const auto bytes = bytes_of(by_hand{7, "ab", 0});
+  EXPECT_EQ(hex_of(bytes), "07026162");
+  by_hand read;
+  ASSERT_EQ(read_as(bytes, read, nullptr), reading::whole);
+  EXPECT_EQ(std::tuple(read.first, read.second, read.length), std::tuple(7, "ab", 2U));
 }
 
 TEST(object_bytes, keep_numbers_without_end_and_the_smallest) {
