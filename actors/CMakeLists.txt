@@ -26,8 +26,11 @@ elseif(CAF_VERSION VERSION_GREATER_EQUAL 1.1 AND CAF_VERSION VERSION_LESS 2 AND 
     runtime/caf_1/scheduler.cpp
     runtime/caf_1/types.cpp)
 else()
-  message(FATAL_ERROR "CAF ${CAF_VERSION} was found, but bulwark needs 0.17, or 1 from 1.1 on (BULWARK_CAF is \"${BULWARK_CAF}\"). "
-    "Name the prefix of another one in CMAKE_PREFIX_PATH")
+  set(wanted "0.17, or 1 from 1.1 on")
+  if(BULWARK_CAF)
+    set(wanted "${BULWARK_CAF}, as BULWARK_CAF says")
+  endif()
+  message(FATAL_ERROR "CAF ${CAF_VERSION} was found, but bulwark needs ${wanted}. Name the prefix of such a one in CMAKE_PREFIX_PATH")
 endif()
 message(STATUS "bulwark is built on CAF ${CAF_VERSION}")
 find_package(OpenSSL 3.0 REQUIRED)

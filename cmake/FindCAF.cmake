@@ -10,7 +10,7 @@ if(CAF_FOUND)
 endif()
 
 find_package(Threads REQUIRED)
-find_path(CAF_INCLUDE_DIR caf/config.hpp)
+find_path(CAF_INCLUDE_DIR caf/atom.hpp)  # which a newer one that CMAKE_PREFIX_PATH names does not have
 if(CAF_INCLUDE_DIR)
   file(STRINGS "${CAF_INCLUDE_DIR}/caf/config.hpp" _caf_version_line REGEX "define CAF_VERSION [0-9]+")
   if(_caf_version_line MATCHES "CAF_VERSION ([0-9]+)")
@@ -26,7 +26,8 @@ set(_caf_core_needs Threads::Threads)
 set(_caf_io_needs CAF::core)
 set(_caf_openssl_needs CAF::io)
 foreach(_component core io openssl)
-  find_library(CAF_${_component}_LIBRARY caf_${_component})
+  find_library(CAF_${_component}_LIBRARY caf_${_component}
+    HINTS "${CAF_INCLUDE_DIR}/.." PATH_SUFFIXES "lib/${CMAKE_LIBRARY_ARCHITECTURE}" lib lib64 NO_CMAKE_PATH NO_CMAKE_ENVIRONMENT_PATH)
   mark_as_advanced(CAF_${_component}_LIBRARY)
   if(CAF_${_component}_LIBRARY)
     if(NOT TARGET CAF::${_component})  # a second search in the same directory, or below it
