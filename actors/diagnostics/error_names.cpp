@@ -67,11 +67,18 @@ std::string find_meaning(const explained<Code> (&all)[Count], std::uint8_t code)
   return found == std::end(all) ? std::string{} : std::string{found->text};
 }
 
+template <class Reason>
+std::string meaning_of_exit(Reason code) {
+  if constexpr (requires { Reason::unhandled_exception; })  // not every CAF has it
+    if (code == Reason::unhandled_exception) return "an exception ended it";
+  return find_meaning(exit_meanings, static_cast<std::uint8_t>(code));
+}
+
 }  // namespace
 
 std::string meaning_of_code(error_category category, std::uint8_t code) {
   if (category == category_of<caf::sec>) return find_meaning(system_meanings, code);
-  if (category == category_of<caf::exit_reason>) return find_meaning(exit_meanings, code);
+  if (category == category_of<caf::exit_reason>) return meaning_of_exit(static_cast<caf::exit_reason>(code));
   error_names meanings = nullptr;
   {
     auto& all = all_known();
@@ -79,6 +86,13 @@ std::string meaning_of_code(error_category category, std::uint8_t code) {
     if (const auto found = all.meanings.find(category); found != all.meanings.end()) meanings = found->second;
   }
   return meanings ? meanings(code) : std::string{};
+}
+
+bool is_explained(error_category category) {
+  if (category == category_of<caf::sec> || category == category_of<caf::exit_reason>) return true;
+  auto& all = all_known();
+  const std::lock_guard guard{all.mutex};
+  return all.meanings.contains(category);
 }
 
 void explain_errors(error_category category, error_names meanings) {

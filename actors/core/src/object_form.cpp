@@ -7,6 +7,8 @@
 #include <set>
 #include <utility>
 
+#include "bulwark/actors/core/plain_bytes.hpp"
+
 namespace bulwark {
 
 namespace {
@@ -234,17 +236,11 @@ class passer {
   }
 
   bool length(std::uint64_t& count) {
-    count = 0;
-    for (unsigned shift = 0; shift < 35 && !left_.empty(); shift += 7) {
-      const auto byte = static_cast<unsigned char>(left_.front());
-      left_.remove_prefix(1);
-      count |= static_cast<std::uint64_t>(byte & 0x7f) << shift;
-      if (byte < 0x80) {
-        is_blank_ = is_blank_ && count == 0;
-        return true;
-      }
-    }
-    return false;
+    std::size_t read = 0;
+    if (!plain_bytes::take_length(left_, read)) return false;
+    count = read;
+    is_blank_ = is_blank_ && count == 0;
+    return true;
   }
 
   std::string_view left_;

@@ -40,9 +40,7 @@ void learn_errors_of(const caf::actor_system_config& config) {
   for (const auto& [category, renderer] : config.error_renderers) {
     const auto* plain = renderer.target<decltype(&render_error)>();
     const bool is_ours = plain && *plain == &render_error;  // it would ask for itself
-    const bool is_known = category == category_of<caf::sec> || category == category_of<caf::exit_reason> ||
-                          !meaning_of_code(category, 1).empty();
-    if (is_ours || is_known) continue;
+    if (is_ours || is_explained(category)) continue;
     const std::lock_guard guard{all_learnt().mutex};
     all_learnt().renderers[category] = renderer;
   }

@@ -26,8 +26,7 @@ bool is_quickly_served(const caf::strong_actor_ptr& receiver) {
 }  // namespace
 
 void node_clock::run() {
-  for (;;) {
-    alarm_.wait();
+  serve_until_stopped([this] {
     std::optional<worker_pool::gathering> ticks;
     while (const auto due = take_due()) {
       if (!is_quickly_served(due.mapped().receiver))
@@ -36,17 +35,7 @@ void node_clock::run() {
         ticks.emplace();
       deliver(due.mapped());
     }
-    const std::lock_guard guard{mutex_};
-    if (stops_) return;
-    rings_at_ = timers_.empty() ? time_point::max() : timers_.begin()->first;
-    if (!timers_.empty()) alarm_.ring_at(rings_at_);
-  }
-}
-
-void node_clock::stop() {
-  const std::lock_guard guard{mutex_};
-  stops_ = true;
-  alarm_.ring_in({});
+  });
 }
 
 node_clock::timers::node_type node_clock::take_due() {
@@ -57,7 +46,7 @@ node_clock::timers::node_type node_clock::take_due() {
   return timers_.extract(timers_.begin());
 }
 
-void node_clock::deliver(timer& what) {
+void node_clock::deliver(clock_timer& what) {
   if (!what.message)
     what.message = caf::make_mailbox_element(what.receiver, caf::make_message_id(*what.key->id), {},
                                              caf::make_error(caf::sec::request_timeout));
@@ -68,18 +57,15 @@ void node_clock::deliver(timer& what) {
                               what.message->move_content_to_message(), nullptr);
 }
 
-void node_clock::add(time_point when, timer what) {
+void node_clock::add(time_point when, clock_timer what) {
   timers::node_type replaced;
   const std::lock_guard guard{mutex_};
   if (stops_) return;
-  const auto added = timers_.emplace(when, std::move(what));
+  const auto added = insert(when, std::move(what));
   if (const auto& key = added->second.key) {
     const auto [known, is_new] = timeouts_.try_emplace(*key, added);
     if (!is_new) replaced = timers_.extract(std::exchange(known->second, added));
   }
-  if (when >= rings_at_) return;
-  rings_at_ = when;
-  alarm_.ring_at(when);
 }
 
 void node_clock::cancel(const timeout_key& key) {

@@ -6,21 +6,36 @@
 #include <caf/mailbox_element.hpp>
 #include <cstdint>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <tuple>
 
-#include "runtime/alarm_timer.hpp"
+#include "runtime/timer_queue.hpp"
 
 namespace bulwark {
 
+/// By which a timeout is cancelled or replaced.
+struct timeout_key {
+  caf::actor_id actor = 0;
+  caf::atom_value type{};             ///< none: of a request
+  std::optional<std::uint64_t> id{};  ///< none: an actor has only one of this type
+  friend bool operator<(const timeout_key& a, const timeout_key& b) {
+    return std::tie(a.actor, a.type, a.id) < std::tie(b.actor, b.type, b.id);
+  }
+};
+
+struct clock_timer {
+  caf::strong_actor_ptr receiver{};
+  caf::mailbox_element_ptr message{};  ///< null: the timeout of a request, which seldom comes
+  std::optional<timeout_key> key{};
+  caf::group group{};  ///< instead of the receiver
+};
+
 /// Timeouts and delayed messages. CAF's own clock wakes its thread for each one that is set or cancelled,
 /// and for each actor that ends; this one wakes it only when something is due. Thread-safe.
-class node_clock final : public caf::actor_clock {
+class node_clock final : public caf::actor_clock, public timer_queue<clock_timer> {
  public:
   /// Delivers what is due, in the calling thread, until stop().
   void run();
-  void stop();
 
   void set_ordinary_timeout(time_point when, caf::abstract_actor* self, caf::atom_value type,
                             std::uint64_t id) override;
@@ -37,38 +52,14 @@ class node_clock final : public caf::actor_clock {
   void cancel_all() override;
 
  private:
-  /// By which a timeout is cancelled or replaced.
-  struct timeout_key {
-    caf::actor_id actor = 0;
-    caf::atom_value type{};             ///< none: of a request
-    std::optional<std::uint64_t> id{};  ///< none: an actor has only one of this type
-    friend bool operator<(const timeout_key& a, const timeout_key& b) {
-      return std::tie(a.actor, a.type, a.id) < std::tie(b.actor, b.type, b.id);
-    }
-  };
-
-  /// Never destroyed under the lock: it may hold the last handle of an actor, whose end comes here again.
-  struct timer {
-    caf::strong_actor_ptr receiver{};
-    caf::mailbox_element_ptr message{};  ///< null: the timeout of a request, which seldom comes
-    std::optional<timeout_key> key{};
-    caf::group group{};  ///< instead of the receiver
-  };
-  using timers = std::multimap<time_point, timer>;
-
   void set_timeout(time_point when, caf::abstract_actor& self, const timeout_key& key,
                    caf::mailbox_element_ptr message);
-  void add(time_point when, timer what);
+  void add(time_point when, clock_timer what);
   void cancel(const timeout_key& key);
   [[nodiscard]] timers::node_type take_due();
-  static void deliver(timer& what);
+  static void deliver(clock_timer& what);
 
-  alarm_timer alarm_;
-  std::mutex mutex_;
-  timers timers_;
   std::map<timeout_key, timers::iterator> timeouts_;
-  time_point rings_at_ = time_point::max();  ///< in the past while the thread delivers
-  bool stops_ = false;
 };
 
 }  // namespace bulwark

@@ -46,7 +46,7 @@ std::string learnt_error_text(const caf::error& reason) {
   if (!reason || reason.category() < caf::first_custom_type_id) return {};
   const auto* type = caf::detail::global_meta_object_or_null(reason.category());
   // Only a peer with other types could name one here that is no enum.
-  if (!type || type->simple_size != 1 || !meaning_of_code(reason.category(), 1).empty()) return {};
+  if (!type || type->simple_size != 1 || is_explained(reason.category())) return {};
   const auto code = reason.code();
   std::string text;
   type->stringify(text, &code);

@@ -8,20 +8,9 @@
 namespace bulwark {
 
 void node_clock::run() {
-  for (;;) {
-    alarm_.wait();
+  serve_until_stopped([this] {
     while (const auto due = take_due()) due.mapped().run();
-    const std::lock_guard guard{mutex_};
-    if (stops_) return;
-    rings_at_ = timers_.empty() ? time_point::max() : timers_.begin()->first;
-    if (!timers_.empty()) alarm_.ring_at(rings_at_);
-  }
-}
-
-void node_clock::stop() {
-  const std::lock_guard guard{mutex_};
-  stops_ = true;
-  alarm_.ring_in({});
+  });
 }
 
 void node_clock::cancel_all() {
@@ -45,11 +34,7 @@ caf::disposable node_clock::schedule(time_point when, caf::action what) {
   const std::lock_guard guard{mutex_};
   if (stops_) return handle;
   if (timers_.size() >= sweep_at_) sweep_into(cancelled);
-  timers_.emplace(when, std::move(what));
-  if (when < rings_at_) {
-    rings_at_ = when;
-    alarm_.ring_at(when);
-  }
+  insert(when, std::move(what));
   return handle;
 }
 

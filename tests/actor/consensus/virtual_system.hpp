@@ -32,12 +32,7 @@ class virtual_system {
 
   /// Lets time pass, timer by timer.
   void advance(duration by) {
-    const auto end = now() + by;
-    for (settle(); scheduler().next_timer().value_or(instant::max()) <= end; settle()) {
-      scheduler().time() = std::max(now(), *scheduler().next_timer());
-      scheduler().ring();
-    }
-    scheduler().time() = end;
+    scheduler().advance(by, [this] { settle(); });
   }
 
   /// Asks and lets the answer come without time passing; none if there is no answer yet. `Answer` may be

@@ -137,13 +137,7 @@ std::size_t deterministic_system::drain_shuffled(std::uint64_t seed, std::size_t
 }
 
 void deterministic_system::advance(duration length) {
-  const auto& clock = *parts_->scheduler;
-  const auto end = clock.time() + length;
-  for (drain(); clock.next_timer().value_or(instant::max()) <= end; drain()) {
-    clock.time() = std::max(clock.time(), *clock.next_timer());
-    clock.ring();
-  }
-  clock.time() = std::max(clock.time(), end);
+  parts_->scheduler->advance(length, [this] { drain(); });
 }
 
 }  // namespace bulwark::testkit

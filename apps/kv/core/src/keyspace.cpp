@@ -162,7 +162,7 @@ bool keyspace::restore(std::string_view saved) {
   for (; count > 0; --count) {
     std::string_view key;
     entry one;
-    if (!get_entry(in, key, one) || !made.restore_entry(key, std::move(one))) return false;
+    if (!get_entry(in, saved_version, key, one) || !made.restore_entry(key, std::move(one))) return false;
   }
   if (!in.complete()) return false;
   *this = std::move(made);

@@ -5,7 +5,6 @@
 
 #include "bulwark/kv/core/batch.hpp"
 #include "execute.hpp"
-#include "saved_machine.hpp"
 
 namespace bulwark::kv {
 
@@ -73,33 +72,6 @@ consensus::bytes machine::query(const consensus::bytes& batch) const {
     else
       reply.error("ERR a write came as a read");
   });
-}
-
-std::optional<consensus::bytes> machine::save() const {
-  consensus::bytes saved(1, saved_version);
-  consensus::wire_writer{saved}.put(keys_.saved_bytes());
-  keys_.save(saved);
-  sessions_.save(saved);
-  return saved;
-}
-
-bool machine::restore(std::string_view saved) {
-  if (saved.empty()) return false;
-  const auto version = saved.front();
-  saved.remove_prefix(1);
-  auto keys = saved;
-  consensus::session_table sessions;
-  if (version != 1) {
-    std::uint64_t keys_size = 0;
-    consensus::wire_reader in{saved};
-    if (version != saved_version || !in.get(keys_size) || in.left() < keys_size) return false;
-    keys = saved.substr(saved_size_bytes, keys_size);
-    if (!sessions.restore(saved.substr(saved_size_bytes + keys_size))) return false;
-  }
-  if (!keys_.restore(keys)) return false;
-  sessions_ = std::move(sessions);
-  if (changed_) changed_(totals());
-  return true;
 }
 
 }  // namespace bulwark::kv

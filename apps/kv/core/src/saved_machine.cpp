@@ -10,9 +10,18 @@
 
 namespace bulwark::kv {
 
+namespace {
+
+std::string ahead_of(const keyspace& keys) {
+  std::string ahead;
+  consensus::wire_writer{ahead}.write(saved_version, keys.saved_bytes());
+  return ahead;
+}
+
+}  // namespace
+
 machine_cursor::machine_cursor(keyspace& keys, const consensus::session_table& sessions)
-    : ahead_(1, saved_version), keys_{keys.begin_walk()} {
-  consensus::wire_writer{ahead_}.put(keys.saved_bytes());
+    : ahead_{ahead_of(keys)}, keys_{keys.begin_walk()} {
   sessions.save(sessions_);
 }
 
@@ -50,14 +59,11 @@ bool machine_restorer::read(std::string_view& from) {
     return true;
   };
   switch (next_) {
-    case part::version: {
-      std::uint8_t version = 0;
-      if (!in.get(version)) return false;
-      has_sessions_ = version != 1;
-      good_ = !has_sessions_ || version == static_cast<std::uint8_t>(saved_version);
+    case part::version:
+      if (!in.get(version_)) return false;
+      good_ = version_ >= 1 && version_ <= saved_version;
       keys_bytes_ = std::numeric_limits<std::uint64_t>::max();
-      return advance(has_sessions_ ? part::size : part::beginning);
-    }
+      return advance(has_sessions() ? part::size : part::beginning);
     case part::size: return in.get(keys_bytes_) && advance(part::beginning);
     case part::beginning: {
       std::uint64_t revision = 0;
@@ -69,11 +75,11 @@ bool machine_restorer::read(std::string_view& from) {
     }
     case part::keys:
       if (keys_ > 0) return read_key(from);
-      good_ = !has_sessions_ || keys_bytes_ == 0;
+      good_ = !has_sessions() || keys_bytes_ == 0;
       return advance(part::rest);
     case part::rest: break;
   }
-  if (has_sessions_)
+  if (has_sessions())
     sessions_ += std::exchange(from, {});
   else
     good_ = from.empty();
@@ -84,7 +90,7 @@ bool machine_restorer::read_key(std::string_view& from) {
   consensus::wire_reader in{from};
   std::string_view key;
   keyspace::entry entry;
-  if (!get_entry(in, key, entry)) {
+  if (!get_entry(in, version_, key, entry)) {
     good_ = from.size() < keys_bytes_;
     return false;
   }
@@ -99,9 +105,29 @@ bool machine_restorer::read_key(std::string_view& from) {
 bool machine_restorer::finish() {
   if (!good_ || next_ != part::rest || !left_.empty()) return false;
   consensus::session_table sessions;
-  if (has_sessions_ && !sessions.restore(sessions_)) return false;
+  if (has_sessions() && !sessions.restore(sessions_)) return false;
   to_.sessions_ = std::move(sessions);
   if (to_.changed_) to_.changed_(to_.totals());
+  return true;
+}
+
+std::optional<consensus::bytes> machine::save() const {
+  auto saved = ahead_of(keys_);
+  keys_.save(saved);
+  sessions_.save(saved);
+  return saved;
+}
+
+bool machine::restore(std::string_view saved) {
+  constexpr std::size_t piece_bytes = 1u << 20;  // the restorer copies each
+  machine made;
+  machine_restorer restorer{made};
+  for (std::size_t at = 0; at < saved.size(); at += piece_bytes)
+    if (!restorer.take(saved.substr(at, piece_bytes))) return false;
+  if (!restorer.finish()) return false;
+  keys_ = std::move(made.keys_);
+  sessions_ = std::move(made.sessions_);
+  if (changed_) changed_(totals());
   return true;
 }
 

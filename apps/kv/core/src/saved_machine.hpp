@@ -12,11 +12,6 @@
 
 namespace bulwark::kv {
 
-/// The first byte of a saved machine. Version 1 had no sessions: only keys follow. Since version 2: the size
-/// of the saved keys, the keys, the sessions.
-inline constexpr char saved_version = 2;
-inline constexpr std::size_t saved_size_bytes = 8;
-
 /// A machine piece by piece.
 class machine_cursor final : public consensus::state_cursor {
  public:
@@ -45,12 +40,13 @@ class machine_restorer final : public consensus::state_restorer {
   /// One more thing, if all of it is there: then true.
   bool read(std::string_view& from);
   bool read_key(std::string_view& from);
+  [[nodiscard]] bool has_sessions() const { return version_ > 1; }
 
   machine& to_;
   part next_ = part::version;
   std::string left_;  ///< not read yet, less than one thing
   bool good_ = true;
-  bool has_sessions_ = true;
+  std::uint8_t version_ = 0;
   std::uint64_t keys_bytes_ = 0;  ///< still to come, by the size in front; not known without sessions
   std::uint64_t keys_ = 0;        ///< still to come
   std::string sessions_;

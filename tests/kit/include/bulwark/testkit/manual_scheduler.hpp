@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <algorithm>
 #include <caf/fwd.hpp>
 #include <deque>
 #include <optional>
@@ -29,6 +30,17 @@ class manual_scheduler {
   [[nodiscard]] std::optional<instant> next_timer() const;
   /// Delivers what is due at that time.
   void ring() const;
+
+  /// Lets time pass, timer by timer; `drain` runs the actors before the first and after each.
+  template <class Drain>
+  void advance(duration length, Drain drain) const {
+    const auto end = time() + length;
+    for (drain(); next_timer().value_or(instant::max()) <= end; drain()) {
+      time() = std::max(time(), *next_timer());
+      ring();
+    }
+    time() = std::max(time(), end);
+  }
 
  private:
   caf::actor_system* system_;
