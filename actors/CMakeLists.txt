@@ -51,12 +51,17 @@ bulwark_library(actors
   HEADERS
     ${caf_headers}
     include/bulwark/actors/actor_as.hpp
+    include/bulwark/actors/ask.hpp
     include/bulwark/actors/child_end.hpp
     include/bulwark/actors/child_name.hpp
     include/bulwark/actors/compat.hpp
     include/bulwark/actors/complaints.hpp
+    include/bulwark/actors/declared_messages.hpp
     include/bulwark/actors/error_names.hpp
+    include/bulwark/actors/handlers.hpp
+    include/bulwark/actors/json_value.hpp
     include/bulwark/actors/last_heard.hpp
+    include/bulwark/actors/later.hpp
     include/bulwark/actors/link.hpp
     include/bulwark/actors/listening.hpp
     include/bulwark/actors/mandate.hpp
@@ -67,9 +72,12 @@ bulwark_library(actors
     include/bulwark/actors/object_being_read.hpp
     include/bulwark/actors/object_bytes.hpp
     include/bulwark/actors/own_turn.hpp
+    include/bulwark/actors/packed.hpp
     include/bulwark/actors/proxy_actor.hpp
+    include/bulwark/actors/relay.hpp
     include/bulwark/actors/remote_gate.hpp
     include/bulwark/actors/reply_promise.hpp
+    include/bulwark/actors/request_outcome.hpp
     include/bulwark/actors/router.hpp
     include/bulwark/actors/router_messages.hpp
     include/bulwark/actors/scheduler_stats.hpp
@@ -82,6 +90,10 @@ bulwark_library(actors
     include/bulwark/actors/unhandled_request.hpp
     include/bulwark/actors/watched_handler.hpp
   SOURCES
+    asking/declared_messages.cpp
+    asking/json_value.cpp
+    asking/later.cpp
+    asking/request_outcome.cpp
     diagnostics/complaints.cpp
     diagnostics/error_names.cpp
     diagnostics/node_warnings.cpp
@@ -105,6 +117,7 @@ bulwark_library(actors
     links/tls/tls_session.cpp
     links/tls/tls_stream.cpp
     refs/answer_way.cpp
+    refs/relay.cpp
     refs/remote_gate.cpp
     refs/service_fence.cpp
     refs/stable_ref.cpp

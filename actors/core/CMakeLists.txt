@@ -9,13 +9,16 @@ bulwark_library(actors_core
     include/bulwark/actors/core/exit_status.hpp
     include/bulwark/actors/core/invariant.hpp
     include/bulwark/actors/core/mail_policy.hpp
+    include/bulwark/actors/core/name_of_type.hpp
     include/bulwark/actors/core/one_line.hpp
     include/bulwark/actors/core/outage_log.hpp
+    include/bulwark/actors/core/packed_value.hpp
     include/bulwark/actors/core/object_form.hpp
     include/bulwark/actors/core/peak_ewma.hpp
     include/bulwark/actors/core/pending_table.hpp
     include/bulwark/actors/core/peer_address.hpp
     include/bulwark/actors/core/plain_bytes.hpp
+    include/bulwark/actors/core/plain_fields.hpp
     include/bulwark/actors/core/pool_size.hpp
     include/bulwark/actors/core/random.hpp
     include/bulwark/actors/core/routing_policy.hpp

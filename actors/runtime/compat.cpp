@@ -76,7 +76,7 @@ void add_bases(const std::type_info& type, std::vector<std::string>& names) {
   }
 }
 
-caf::error error_of_exception(const std::type_info& type, std::string words) {
+caf::error error_of_thrown(const std::type_info& type, std::string words) {
   std::vector<std::string> bases;
   add_bases(type, bases);
   caf::message_builder context;
@@ -149,10 +149,10 @@ caf::error error_of_exception(const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (const std::exception& problem) {
-    return error_of_exception(typeid(problem), problem.what());
+    return error_of_thrown(typeid(problem), problem.what());
   } catch (...) {
     const std::string words = "no std::exception";
-    if (const auto* type = abi::__cxa_current_exception_type()) return error_of_exception(*type, words);
+    if (const auto* type = abi::__cxa_current_exception_type()) return error_of_thrown(*type, words);
     return caf::make_error(caf::sec::runtime_error, std::string{"exception"}, words);
   }
 }

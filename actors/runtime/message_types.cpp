@@ -34,7 +34,8 @@ std::string find_unregistered(const caf::actor_system& system, const message_con
 
 caf::error unregistered_error(const std::string& type) {
   return caf::make_error(caf::sec::unknown_type,
-                         "no other node understands " + type + ": add CAF_ADD_TYPE_ID(…, (" + type +
+                         "no other node understands " + type +
+                             ": name it in BULWARK_MESSAGES, or add CAF_ADD_TYPE_ID(…, (" + type +
                              ")) to a type id block, and that block to the messages of all nodes (in "
                              "`configure` of a program)");
 }

@@ -4,6 +4,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/pec.hpp>
 
+#include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/router_messages.hpp"
 
@@ -19,6 +20,7 @@ std::string to_string(service_error error) {
     case service_error::not_handled: return "not_handled";
     case service_error::fenced: return "fenced";
     case service_error::hung: return "hung";
+    case service_error::partly_done: return "partly_done";
   }
   return "unknown";
 }
@@ -38,6 +40,7 @@ std::string service_meaning(std::uint8_t code) {
       return "its node may not serve it any more, and did not handle it; asking again is safe";
     case service_error::hung:
       return "its handler did not return in time, and was given up; it may have been done, or may be yet";
+    case service_error::partly_done: return "some of its steps were done, and one was not";
   }
   return {};
 }
@@ -49,6 +52,7 @@ std::string service_name(std::uint8_t code) { return to_string(static_cast<servi
 void add_actors_messages(caf::actor_system_config& config) {
   add_messages<caf::id_block::bulwark_actors>(config);
   add_messages<caf::id_block::bulwark_routing>(config);
+  add_declared_messages(config);
   describe_errors(config, category_of<service_error>, service_name, service_meaning);
   name_errors(category_of<caf::pec>,
               [](std::uint8_t code) { return caf::to_string(static_cast<caf::pec>(code)); });

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
+add_subdirectory(asking)
 add_subdirectory(routing)
 add_subdirectory(supervision)
 add_subdirectory(links)

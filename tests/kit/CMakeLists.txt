@@ -4,6 +4,7 @@ bulwark_library(testkit
   HEADERS
     include/bulwark/testkit/cluster_matchers.hpp
     include/bulwark/testkit/deterministic_system.hpp
+    include/bulwark/testkit/enum_names.hpp
     include/bulwark/testkit/event_recorder.hpp
     include/bulwark/testkit/eventually.hpp
     include/bulwark/testkit/expected_events.hpp
@@ -13,6 +14,8 @@ bulwark_library(testkit
     include/bulwark/testkit/probe.hpp
     include/bulwark/testkit/reply.hpp
     include/bulwark/testkit/router_matchers.hpp
+    include/bulwark/testkit/slow_child.hpp
+    include/bulwark/testkit/started.hpp
     include/bulwark/testkit/witness.hpp
   SOURCES
     src/deterministic_system.cpp
@@ -22,6 +25,7 @@ bulwark_library(testkit
     src/probe.cpp
     src/cluster_matchers.cpp
     src/router_matchers.cpp
+    src/slow_child.cpp
     src/witness.cpp
     src/group_matchers.cpp)
 if(BULWARK_CAF_FOUND STREQUAL "0.17")

@@ -62,7 +62,7 @@ TEST_F(error_names_test, no_error_is_a_number) {
       EXPECT_THAT(text, AllOf(ContainsRegex("[a-z]{3}"), Not(ContainsRegex("error\\([0-9]")),
                               Not(HasSubstr("unknown")), Not(ContainsRegex("error [0-9]"))));
   };
-  for (int code = 1; code <= static_cast<int>(service_error::hung); ++code)
+  for (int code = 1; code <= static_cast<int>(service_error::partly_done); ++code)
     check(static_cast<service_error>(code));
   for (int code = 1; code <= static_cast<int>(supervision_error::gave_up); ++code)
     check(static_cast<supervision_error>(code));
@@ -72,12 +72,12 @@ TEST_F(error_names_test, no_error_is_a_number) {
 
 TEST_F(error_names_test, each_of_the_library_means_something_of_its_own) {
   std::set<std::string> meanings;
-  for (int code = 1; code <= static_cast<int>(service_error::hung); ++code)
+  for (int code = 1; code <= static_cast<int>(service_error::partly_done); ++code)
     meanings.insert(error_sentence(static_cast<service_error>(code)));
   for (int code = 1; code <= static_cast<int>(supervision_error::gave_up); ++code)
     meanings.insert(error_sentence(static_cast<supervision_error>(code)));
   for (const auto& one : meanings) EXPECT_THAT(one, ContainsRegex("^[a-z_]+: .{15}"));
-  EXPECT_EQ(meanings.size(), static_cast<std::size_t>(service_error::hung) +
+  EXPECT_EQ(meanings.size(), static_cast<std::size_t>(service_error::partly_done) +
                                  static_cast<std::size_t>(supervision_error::gave_up));
 }
 

@@ -50,6 +50,7 @@ observed_tree::observed_tree(deterministic_system& world, supervisor_options opt
     : world_{world}, running_before_{world.system().registry().running()}, since_{world.now()} {
   options.sink = recorder_.sink();
   root_ = spawn_supervisor(world_.system(), std::move(options));
+  root_->attach_functor([into = exit_reason_](const caf::error& reason) { *into = reason; });
   world_.drain();
 }
 
@@ -100,6 +101,19 @@ void crash(const child_path& victim, std::string_view what) {
   caf::anon_send<caf::message_priority::high>(
       handle, caf::exit_msg{caf::actor_cast<caf::actor_addr>(handle), std::move(reason)});
   victim.tree->drain();
+}
+
+void end_normally(const child_path& whom) { end_with(whom, {}); }
+
+void end_with(const child_path& whom, caf::error reason) {
+  const auto handle = incarnation_of(whom);
+  auto* actor = actor_as<caf::scheduled_actor>(handle);
+  if (!actor) return;
+  // CAF passes over an order to end without a reason. No actor runs at the moment, so its handler may be set.
+  actor->set_exit_handler(
+      [reason = std::move(reason)](caf::scheduled_actor* self, caf::exit_msg&) { self->quit(reason); });
+  caf::anon_send<caf::message_priority::high>(handle, caf::exit_msg{handle.address(), shutdown_reason()});
+  whom.tree->drain();
 }
 
 void kill(const child_path& victim) {

@@ -178,6 +178,21 @@ caf::error read_fields(Source& in, First& first, Others&... others) {
   return problem;
 }
 
+/// What `inspect` returns, and how the name of a type is held.
+template <class Inspector>
+using inspect_result = typename Inspector::result_type;
+using type_name_text = const char*;
+
+/// The body of an `inspect` for these fields of `x`, as BULWARK_OBJECT writes it. `Names::of(n)` is the name
+/// of the nth.
+template <class Names, class Inspector, class T, class... Fields>
+inspect_result<Inspector> inspect_fields(Inspector& f, T&, type_name_text name, Fields&... all) {
+  if constexpr (std::is_same_v<Inspector, caf::deserializer> && sizeof...(all) > 0)
+    return read_fields(f, all...);
+  else
+    return f(caf::meta::type_name(name), all...);
+}
+
 /// What CAF expects of whoever is given to an `inspect`. `bool Self::take(x)` gets one field after the other.
 template <class Self, bool Loads>
 class field_visitor {

@@ -177,6 +177,21 @@ bool read_fields(caf::binary_deserializer& in, First first, Others... others) {
   return first(in) && ((is_over() || others(in)) && ...);
 }
 
+template <class Inspector>
+using inspect_result = bool;
+using type_name_text = std::string_view;
+
+template <class Names, class Inspector, class T, class... Fields>
+bool inspect_fields(Inspector& f, T& x, type_name_text name, Fields&... all) {
+  return [&]<std::size_t... Each>(std::index_sequence<Each...>) {
+    if constexpr (std::is_same_v<Inspector, caf::binary_deserializer> && sizeof...(all) > 0)
+      return read_fields(f, f.field(Names::of(Each), all)...);
+    else
+      return f.object(x).pretty_name(name).fields(f.field(Names::of(Each), all)...);
+  }
+  (std::index_sequence_for<Fields...>{});
+}
+
 /// Of all that an `inspect` of CAF 1 may say, it understands object(), pretty_name(), on_load(), fields(),
 /// and field() and apply() of a member or of a pair of functions.
 template <class Self, bool Loads>

@@ -11,6 +11,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "bulwark/actors/core/name_of_type.hpp"
+
 namespace bulwark::detail {
 
 /// Makes CAF's own types known, once; true.
@@ -39,13 +41,6 @@ bool learn_block() {
 
 /// A number that means this type in this process, and nothing in others.
 caf::type_id_t add_local_type(const caf::detail::meta_object& type);
-
-template <class T>
-consteval std::string_view name_of_type() {
-  const std::string_view whole = __PRETTY_FUNCTION__;  // "... [with T = shop::order; ...]"
-  const auto from = whole.substr(whole.find("T = ") + 4);
-  return from.substr(0, std::min(from.find(';'), from.size() - 1));
-}
 
 /// Stands where CAF expects a constant. It is asked as the program starts, for each message that it has.
 template <class T>

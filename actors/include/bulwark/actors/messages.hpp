@@ -27,6 +27,8 @@ enum class service_error : std::uint8_t {
   fenced = 6,
   /// Its actor did not return from a handler, and was abandoned. It may have been handled, or may be yet.
   hung = 7,
+  /// Of several steps some were done, and one was not; see later.
+  partly_done = 8,
 };
 
 [[nodiscard]] std::string to_string(service_error error);

@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/testkit/enum_names.hpp"
+
 /// What is expected of events, whatever they are of: supervisors (matchers.hpp), nodes, names and members of
 /// a group (cluster_matchers.hpp), workers of a router (router_matchers.hpp).
 ///

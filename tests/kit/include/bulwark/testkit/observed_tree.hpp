@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <functional>
 #include <iosfwd>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -47,6 +49,9 @@ class observed_tree {
   [[nodiscard]] const caf::actor& root() const noexcept { return root_; }
   [[nodiscard]] std::vector<supervision_event> events() const { return recorder_.events(); }
 
+  /// Why the root has ended; nothing while it runs. An empty error is a normal end.
+  [[nodiscard]] const std::optional<caf::error>& exit_reason() const noexcept { return *exit_reason_; }
+
   /// Forgets what happened so far.
   void forget() { recorder_.clear(); }
 
@@ -72,6 +77,8 @@ class observed_tree {
   event_recorder recorder_;
   instant since_;
   caf::actor root_;
+  const std::shared_ptr<std::optional<caf::error>> exit_reason_ =
+      std::make_shared<std::optional<caf::error>>();
 };
 
 [[nodiscard]] inline child_path operator/(observed_tree& tree, std::string_view id) {
@@ -86,6 +93,10 @@ class observed_tree {
 /// Ends the current incarnation with a failure, ahead of its backlog, as if one of its handlers had thrown.
 /// Its exit reason reads "injected: " + `what`. A path without incarnation is a failure of the test.
 void crash(const child_path& victim, std::string_view what = "crash");
+
+/// Ends the current incarnation ahead of its backlog, as if it had called `quit()` or `quit(reason)`.
+void end_normally(const child_path& whom);
+void end_with(const child_path& whom, caf::error reason);
 
 /// Ends the current incarnation by force.
 void kill(const child_path& victim);

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+namespace bulwark {
+
+/// A value of an application as it is kept by who does not know its type. Other versions of the program read
+/// it by its form.
+struct packed {
+  std::string form{};
+  std::string bytes{};
+
+  [[nodiscard]] std::size_t size() const noexcept { return form.size() + bytes.size(); }
+  friend bool operator==(const packed&, const packed&) = default;
+};
+
+}  // namespace bulwark

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: an answer that needs others is one expression, whose errors, limits and repetitions are what the
+// manual says, and which never calls "not done" what may have been done.
+// Method: in virtual time, against a clerk that answers as each request tells it to.
+#include <gmock/gmock.h>
+
+#include "bulwark/actors/handlers.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/testkit/deterministic_system.hpp"
+#include "bulwark/testkit/enum_names.hpp"
+#include "bulwark/testkit/started.hpp"
+
+namespace counter_desk {
+
+/// Answered with `value` after `wait`; the first `failures` times with that error instead.
+struct fetch {
+  using answer = int;
+  int value = 0;
+  std::chrono::milliseconds wait{};
+  int failures = 0;
+  bulwark::service_error error = bulwark::service_error::overloaded;
+};
+struct poke {};
+struct twice {
+  using answer = std::string;
+};
+
+}  // namespace counter_desk
+
+BULWARK_MESSAGES(counter_desk, 1200, fetch, poke, twice)
+
+namespace bulwark {
+namespace {
+
+using namespace std::chrono_literals;
+using counter_desk::fetch;
+
+caf::behavior fetching(service_actor* self, int* asked) {
+  return handlers(
+      self,
+      [asked](const fetch& what) -> later<int> {
+        if (++*asked <= what.failures) return caf::make_error(what.error);
+        return wait_for(what.wait).then([what] { return what.value; });
+      },
+      [asked](counter_desk::poke) { return wait_for(1ms).then([asked] { ++*asked; }); });
+}
+
+caf::behavior fetching_twice(service_actor* self, const caf::actor& clerk, bool to_the_end) {
+  return handlers(self, [=](counter_desk::twice) {
+    const auto both = ask(clerk, 5s, fetch{1, 100ms})
+                          .then([=](int one) { return ask(clerk, 5s, fetch{one + 1}); })
+                          .then([](int two) { return std::to_string(two); });
+    return to_the_end ? both.to_the_end() : both;
+  });
+}
+
+class later_test : public testing::Test {
+ protected:
+  ~later_test() override {
+    for (const auto& one : {clerk, middle}) kill_now(one);
+    world.drain();
+  }
+
+  later<int> get(fetch what, duration limit = 5s) const { return ask(clerk, limit, what); }
+
+  template <class T>
+  testkit::reply<T> run(const later<T>& what, duration length = 1min) {
+    const auto got = testkit::started(world.system(), what);
+    world.advance(length);
+    return *got;
+  }
+
+  /// Somebody asks the one in the middle, and ends while that waits for the first of two answers.
+  void ask_and_end(const caf::actor& whom) {
+    const auto asker = world.system().spawn(
+        [](service_actor* self, const caf::actor& to) {
+          self->request(to, 5s, counter_desk::twice{}).then([](const std::string&) {});
+        },
+        whom);
+    world.advance(50ms);
+    kill_now(asker);
+    world.advance(1s);
+  }
+
+  testkit::deterministic_system world;
+  int asked = 0;
+  caf::actor clerk = world.system().spawn(fetching, &asked);
+  caf::actor middle = world.system().spawn(fetching_twice, clerk, false);
+};
+
+TEST_F(later_test, a_handler_answers_with_what_others_answer) {
+  EXPECT_EQ(run(ask(middle, 5s, counter_desk::twice{})).value, "2");
+}
+
+TEST_F(later_test, nothing_is_sent_before_it_is_started_and_each_start_sends_anew) {
+  const auto poke = ask(clerk, 1s, counter_desk::poke{});
+  world.advance(1s);
+  EXPECT_EQ(asked, 0);
+  EXPECT_TRUE(run(poke).value);
+  EXPECT_TRUE(run(poke).value);
+  EXPECT_EQ(asked, 2);
+}
+
+TEST_F(later_test, an_error_skips_what_follows_and_may_be_made_up_for) {
+  const auto failing = get({.failures = 9}).then([](int) -> int { throw std::logic_error{"not skipped"}; });
+  EXPECT_EQ(*run(failing).error, service_error::overloaded);
+  EXPECT_EQ(run(failing.otherwise([](const caf::error&) { return 7; })).value, 7);
+}
+
+TEST_F(later_test, a_name_that_is_not_found_and_an_answer_of_another_type_are_errors) {
+  const caf::expected<caf::actor> nobody = caf::make_error(service_error::no_worker);
+  EXPECT_EQ(*run(ask(nobody, 1s, fetch{})).error, service_error::no_worker);
+  EXPECT_EQ(*run(ask<std::string>(clerk, 1s, fetch{})).error, caf::sec::unexpected_response);
+}
+
+TEST_F(later_test, the_asker_is_told_when_the_actor_in_the_middle_ends) {
+  const auto got = testkit::started(world.system(), ask(middle, 5s, counter_desk::twice{}));
+  world.advance(50ms);
+  kill_now(middle);
+  world.drain();
+  EXPECT_EQ(outcome_of(got->error.value()), request_outcome::unknown);
+}
+
+TEST_F(later_test, no_further_step_is_taken_for_an_asker_that_has_ended) {
+  ask_and_end(middle);
+  EXPECT_EQ(asked, 1);
+  kill_now(std::exchange(middle, world.system().spawn(fetching_twice, clerk, true)));
+  ask_and_end(middle);
+  EXPECT_EQ(asked, 3) << "unless it is to go to the end";
+}
+
+TEST_F(later_test, one_limit_holds_for_all_steps) {
+  const auto both = get({1, 300ms}).then([this](int) { return get({2, 300ms}); });
+  EXPECT_EQ(*run(both.within(500ms), 501ms).error, caf::sec::request_timeout);
+  EXPECT_EQ(run(both.within(700ms)).value, 2);
+  EXPECT_EQ(*run(get({}, 0s)).error, service_error::expired) << "zero is not for ever";
+}
+
+TEST_F(later_test, what_was_not_done_is_tried_again_with_growing_delays) {
+  const auto got = testkit::started(
+      world.system(), get({.value = 4, .failures = 2}).retry({.delays = {.initial = 100ms, .jitter = 0}}));
+  world.advance(299ms);
+  EXPECT_EQ(asked, 2);
+  world.advance(2ms);
+  EXPECT_EQ(got->value, 4);
+}
+
+TEST_F(later_test, tries_end_by_their_number_or_by_the_limit) {
+  EXPECT_EQ(*run(get({.failures = 99}).retry({.tries = 3})).error, service_error::overloaded);
+  EXPECT_EQ(asked, 3);
+  EXPECT_EQ(*run(get({.failures = 99}).retry({.tries = 99}).within(1s), 1s).error, service_error::overloaded);
+}
+
+TEST_F(later_test, what_may_have_been_done_is_repeated_only_if_that_is_safe) {
+  const auto doubtful = get({.value = 4, .failures = 2, .error = service_error::hung});
+  EXPECT_EQ(*run(doubtful.retry()).error, service_error::hung);
+  EXPECT_EQ(asked, 1);
+  EXPECT_EQ(run(doubtful.retry({.is_repeatable = true})).value, 4);
+  asked = 0;
+  EXPECT_EQ(run(doubtful.reads_only().retry()).value, 4);
+}
+
+TEST_F(later_test, a_whole_whose_first_step_was_done_is_not_called_not_done) {
+  const auto second = [this](int) { return get({.failures = 99}); };
+  EXPECT_EQ(*run(get({}).then(second).retry()).error, service_error::partly_done);
+  EXPECT_EQ(asked, 2) << "it was not repeated";
+  EXPECT_EQ(*run(get({}).reads_only().then(second)).error, service_error::overloaded);
+  EXPECT_EQ(*run(when_all(get({}), second(0))).error, service_error::partly_done);
+  const auto timed_out = get({1, 1s}, 1ms).otherwise([=](const caf::error&) { return second(0); });
+  EXPECT_EQ(outcome_of(*run(timed_out).error), request_outcome::unknown);
+  EXPECT_EQ(
+      outcome_of(*run(when_first(get({1, 1s}, 1ms), wait_for(1s).then([=] { return second(0); }))).error),
+      request_outcome::unknown);
+}
+
+TEST_F(later_test, several_run_at_once_and_keep_their_order) {
+  EXPECT_THAT(
+      run(when_all(std::vector{get({1, 300ms}), get({2, 100ms}), get({3, 200ms})}), 301ms).value.value(),
+      testing::ElementsAre(1, 2, 3));
+  const auto both = when_all(get({1, 5ms}), ask(middle, 5s, counter_desk::twice{}));
+  EXPECT_EQ(run(both.then([](int one, const std::string& two) { return std::to_string(one) + two; })).value,
+            "12");
+  EXPECT_TRUE(run(when_all(std::vector<later<int>>{})).value);
+}
+
+TEST_F(later_test, the_first_value_wins_over_earlier_errors) {
+  EXPECT_EQ(run(when_first(get({.failures = 1}), get({1, 300ms}), get({2, 100ms})), 101ms).value, 2);
+  EXPECT_EQ(*run(when_first(std::vector<later<int>>{})).error, caf::sec::invalid_argument);
+}
+
+}  // namespace
+}  // namespace bulwark
