@@ -7,7 +7,7 @@ include(CMakePackageConfigHelpers)
 # Dependencies first: the linker wants them in the opposite order.
 set(libraries "")
 set(link_line "")
-foreach(name IN ITEMS actors_core supervision_core consensus_core consensus_store certificates actors supervision consensus testkit)
+foreach(name IN ITEMS actors_core supervision_core consensus_core consensus_store certificates actors supervision consensus durable testkit)
   if(TARGET bulwark_${name})
     list(APPEND libraries bulwark_${name})
     get_target_property(type bulwark_${name} TYPE)
@@ -17,7 +17,7 @@ foreach(name IN ITEMS actors_core supervision_core consensus_core consensus_stor
   endif()
 endforeach()
 # What bulwark::program consists of; by the CMake package only.
-foreach(name IN ITEMS kv_core kv cluster node command_line program)
+foreach(name IN ITEMS kv_core kv cluster node parts command_line program)
   if(TARGET bulwark_${name})
     list(APPEND libraries bulwark_${name})
   endif()

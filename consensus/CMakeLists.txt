@@ -48,6 +48,8 @@ bulwark_library(consensus
   DEPENDS bulwark::consensus_store bulwark::supervision CAF::core
   PRIVATE_DEPENDS spdlog::spdlog
   HEADERS
+    include/bulwark/consensus/application_option.hpp
+    include/bulwark/consensus/application_part.hpp
     include/bulwark/consensus/cluster_node.hpp
     include/bulwark/consensus/group_exchange.hpp
     include/bulwark/consensus/group_host.hpp
@@ -106,4 +108,28 @@ bulwark_library(consensus
     replicated/replicated_machine.cpp
     replicated/replicated_payloads.cpp
     replicated/replicated_recovery_store.cpp
+  PCH <caf/all.hpp>)
+
+# Jobs and keyed services.
+bulwark_library(durable
+  DEPENDS bulwark::consensus
+  HEADERS
+    include/bulwark/consensus/ask_once.hpp
+    include/bulwark/consensus/job_kind.hpp
+    include/bulwark/consensus/job_queue.hpp
+    include/bulwark/consensus/keyed_actor.hpp
+    include/bulwark/consensus/keyed_service.hpp
+    include/bulwark/consensus/node_ties.hpp
+    include/bulwark/consensus/replicated_jobs.hpp
+    include/bulwark/consensus/replicated_keys.hpp
+    include/bulwark/consensus/unreplicated.hpp
+  SOURCES
+    holders/holder_actor.cpp
+    jobs/job_queue.cpp
+    jobs/job_runner.cpp
+    jobs/job_workers.cpp
+    keyed/ask_once.cpp
+    keyed/key_host.cpp
+    keyed/key_residents.cpp
+    keyed/keyed_service.cpp
   PCH <caf/all.hpp>)

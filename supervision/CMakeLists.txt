@@ -18,6 +18,8 @@ bulwark_library(supervision
     include/bulwark/supervision/failure_rules.hpp
     include/bulwark/supervision/group_port.hpp
     include/bulwark/supervision/heartbeat_monitor.hpp
+    include/bulwark/supervision/keyed_letter.hpp
+    include/bulwark/supervision/keyed_ref.hpp
     include/bulwark/supervision/messages.hpp
     include/bulwark/supervision/process_meter.hpp
     include/bulwark/supervision/recoverable_actor.hpp
@@ -44,6 +46,7 @@ bulwark_library(supervision
     recovery/recovery_store_file.cpp
     services/distributed_child.cpp
     services/export_table.cpp
+    services/keyed_ref.cpp
     services/retry_queue.cpp
     services/services.cpp
     services/services_actor.cpp

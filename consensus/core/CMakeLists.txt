@@ -7,10 +7,14 @@ bulwark_library(consensus_core
     include/bulwark/consensus/core/command.hpp
     include/bulwark/consensus/core/configuration.hpp
     include/bulwark/consensus/core/ids.hpp
+    include/bulwark/consensus/core/job_board.hpp
+    include/bulwark/consensus/core/job_messages.hpp
+    include/bulwark/consensus/core/key_table.hpp
     include/bulwark/consensus/core/messages.hpp
     include/bulwark/consensus/core/named_machines.hpp
     include/bulwark/consensus/core/replica.hpp
     include/bulwark/consensus/core/replica_options.hpp
+    include/bulwark/consensus/core/roll_call.hpp
     include/bulwark/consensus/core/saved_header.hpp
     include/bulwark/consensus/core/session_table.hpp
     include/bulwark/consensus/core/snapshot.hpp
@@ -24,6 +28,8 @@ bulwark_library(consensus_core
     src/configuration.cpp
     src/disks.cpp
     src/election.cpp
+    src/job_board.cpp
+    src/key_table.cpp
     src/leader.cpp
     src/leases.cpp
     src/named_machines.cpp
@@ -37,6 +43,7 @@ bulwark_library(consensus_core
     src/replica_messages.cpp
     src/replica_requests.cpp
     src/requests.cpp
+    src/roll_call.cpp
     src/roster.cpp
     src/saved_header.cpp
     src/seen_requests.cpp

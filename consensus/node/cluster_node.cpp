@@ -114,10 +114,13 @@ std::shared_ptr<const membership_group> cluster_node::group() const { return imp
 node_life cluster_node::life() const { return impl_->parts.life(); }
 void cluster_node::drain() {
   impl_->phase->store(member_phase::draining);
+  services().begin_drain();
   caf::anon_send(replica(), transfer_leadership{});
 }
 
-bool cluster_node::has_handed_over() const { return impl_->parts.has_handed_over(); }
+bool cluster_node::has_handed_over() const {
+  return impl_->parts.has_handed_over() && !services().is_drain_held();
+}
 const caf::actor& cluster_node::replica() const { return impl_->parts.replica(); }
 const caf::actor& cluster_node::heartbeats() const { return impl_->parts.heartbeats(); }
 const caf::actor& cluster_node::supervisor() const { return impl_->root; }

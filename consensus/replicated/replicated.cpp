@@ -5,6 +5,7 @@
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/node_config.hpp"
+#include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/consensus/replicated_recovery_store.hpp"
 #include "bulwark/supervision/messages.hpp"
@@ -50,6 +51,21 @@ std::string meaning_of(replicated_error error) {
   return "this program does not know the error";
 }
 
+namespace {
+
+request_outcome outcome_of_code(std::uint8_t code) {
+  switch (replicated_error{code}) {
+    case replicated_error::not_done:
+    case replicated_error::no_leader:
+    case replicated_error::overloaded: return request_outcome::not_done;
+    case replicated_error::refused:
+    case replicated_error::too_large: return request_outcome::refused;
+    default: return request_outcome::unknown;
+  }
+}
+
+}  // namespace
+
 void add_replicated_messages(caf::actor_system_config& config) {
   add_supervision_messages(config);
   add_consensus_messages(config);
@@ -57,6 +73,7 @@ void add_replicated_messages(caf::actor_system_config& config) {
       config, category_of<replicated_error>,
       [](std::uint8_t code) { return to_string(replicated_error{code}); },
       [](std::uint8_t code) { return meaning_of(replicated_error{code}); });
+  tell_outcomes(category_of<replicated_error>, outcome_of_code);
   add_messages<caf::id_block::bulwark_replicated>(config);
   add_messages<caf::id_block::bulwark_recovery_points>(config);
 }

@@ -60,8 +60,34 @@ void services::withdraw_all() const {
 
 bool services::is_used() const { return state_->is_used(); }
 
+void services::begin_drain() const { state_->is_draining = true; }
+bool services::is_draining() const { return state_->is_draining; }
+std::shared_ptr<const void> services::hold_drain() const { return state_->drain_hold; }
+bool services::is_drain_held() const { return state_->drain_hold.use_count() > 1; }
+
+caf::actor services::own_state(const std::string& name) const {
+  const auto& all = state_->options().everywhere;
+  const auto found = all.find(name);
+  return found == all.end() ? caf::actor{} : found->second;
+}
+
+caf::actor services::local(const std::string& name) const {
+  return state_->locals().find_or_make(state_->system(), name);
+}
+
+keyed_ref services::keyed(const std::string& name) const {
+  if (auto host = state_->locals().find(keyed_ref::host_name(name))) return keyed_ref{std::move(host)};
+  throw std::invalid_argument{"there is no keyed service \"" + name +
+                              "\"; expected keyed_service() of that name among the parts of the application"};
+}
+
 caf::expected<caf::actor> services::whereis(const std::string& name) const {
   return state_->reference(name, true);
+}
+
+bool services::is_served(const std::string& name) const {
+  const auto group = state_->options().group.latest();
+  return group && group->names().whereis(name);
 }
 
 std::uint32_t services::node() const { return state_->options().self; }
@@ -85,7 +111,10 @@ void services::set_anomalous(std::uint32_t node, bool on) const { state_->set_an
 
 std::uint64_t services::fenced() const { return state_->exports().refused(); }
 
-void services::close() const { state_->close(); }
+void services::close() const {
+  state_->locals().clear();
+  state_->close();
+}
 
 child published(const services& where, std::string name, child one) {
   const bool is_template = one.start_with || one.ref_of_each;

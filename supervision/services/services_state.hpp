@@ -14,6 +14,7 @@
 
 #include "bulwark/supervision/services.hpp"
 #include "export_table.hpp"
+#include "local_refs.hpp"
 #include "retry_queue.hpp"
 #include "services_gates.hpp"
 
@@ -151,6 +152,12 @@ class services_state {
   void remove_keeper(const std::string& child);
   [[nodiscard]] bool has_keeper(const std::string& child) const;
 
+  [[nodiscard]] local_refs& locals() noexcept { return locals_; }
+
+  // -- draining
+  std::atomic<bool> is_draining{false};
+  const std::shared_ptr<const void> drain_hold = std::make_shared<bool>();  ///< held by whoever has a copy
+
   void close();
 
  private:
@@ -170,6 +177,7 @@ class services_state {
   export_table exports_;
   leaving_gates gates_left_;
   retry_queue refused_;
+  local_refs locals_;
   std::atomic<std::uint64_t> gate_numbers_{0};
   std::atomic<bool> look_pending_{false};
   mutable std::mutex mutex_;

@@ -22,6 +22,8 @@ bulwark_test(consensus_core_test LABELS fast
     quiet_test.cpp
     append_pace_test.cpp
     named_machines_test.cpp
+    job_board_test.cpp
+    key_table_test.cpp
     disks_test.cpp)
 # The roster is a part of the core that its users never see.
 target_include_directories(consensus_core_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus/core/src")

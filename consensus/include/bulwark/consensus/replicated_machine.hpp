@@ -219,8 +219,9 @@ class replicated_machine final : public replicated_machine_base {
   [[nodiscard]] const T& state() const { return state_; }
 
  private:
-  static_assert(has_form<T>,
-                "CAF cannot inspect the state: declare it with BULWARK_OBJECT, in its own namespace");
+  static_assert(
+      has_form<T>,
+      "CAF cannot inspect the state: declare it with BULWARK_OBJECT or BULWARK_FIELDS, in its own namespace");
 
   outcome_of_run run(std::size_t kind, std::string_view body, laid_out as, const apply_context& around,
                      std::string& reply) override {

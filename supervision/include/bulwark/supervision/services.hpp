@@ -22,6 +22,7 @@
 #include "bulwark/supervision/core/service_claims.hpp"
 #include "bulwark/supervision/core/service_lookup.hpp"
 #include "bulwark/supervision/group_port.hpp"
+#include "bulwark/supervision/keyed_ref.hpp"
 #include "bulwark/supervision/supervisor.hpp"
 
 /// Services across nodes: published under a name, found from any node, followed wherever they go.
@@ -125,6 +126,20 @@ class services {
   /// another one does not answer: wait for its end with a limit.
   [[nodiscard]] bool is_used() const;
 
+  /// The node is about to stop. This comes before withdraw_all(), and all still works.
+  void begin_drain() const;
+  [[nodiscard]] bool is_draining() const;
+  /// While somebody keeps what this returns, a node that drains waits before it goes on, for at most half of
+  /// its time to drain. Who has something to finish looks at is_draining() now and then, and lets go.
+  [[nodiscard]] std::shared_ptr<const void> hold_drain() const;
+  [[nodiscard]] bool is_drain_held() const;
+
+  /// What services_options::everywhere has under this name, such as a replicated state; null if nothing.
+  [[nodiscard]] caf::actor own_state(const std::string& name) const;
+
+  /// A stable reference of this node alone, which nobody publishes: the same one for all who give this name.
+  [[nodiscard]] caf::actor local(const std::string& name) const;
+
   /// A stable reference to whoever serves the name, on whichever node: the same one for all who ask here.
   /// While nobody does, it holds up to hold_max messages; after `patience` of the lookup_options it refuses
   /// them with `sec::request_receiver_down`, until somebody serves again. What is under way to a service when
@@ -133,11 +148,18 @@ class services {
   /// serves the name next, and answers `service_error::fenced` only if that fails or takes too long.
   [[nodiscard]] caf::expected<caf::actor> whereis(const std::string& name) const;
 
-  /// The same with a typed interface, `caf::typed_actor<...>`. Nobody checks that the service has it.
+  /// Whether somebody has the name, as far as this node has heard.
+  [[nodiscard]] bool is_served(const std::string& name) const;
+
+  /// whereis() with a typed interface, `caf::typed_actor<...>`. Nobody checks that the service has it.
   template <class Handle>
   [[nodiscard]] caf::expected<Handle> whereis_typed(const std::string& name) const {
     return typed<Handle>(whereis(name));
   }
+
+  /// The actors of a keyed service, see keyed_service.hpp: `names.keyed("cart")["user-42"]`. Throws
+  /// std::invalid_argument if this node has no such service.
+  [[nodiscard]] keyed_ref keyed(const std::string& name) const;
 
   /// The number of this node, to give its instances of a service names of their own.
   [[nodiscard]] std::uint32_t node() const;

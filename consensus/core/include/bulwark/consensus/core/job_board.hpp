@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "bulwark/consensus/core/job_messages.hpp"
+
+namespace bulwark::consensus::jobs {
+
+/// The jobs of a cluster: which there are, who runs which, and what came of them.
+///
+///     submit --> waiting --> ready --> running --> done --> forgotten
+///                   ^          ^        | | |
+///                   +----------|--------+ | +--> put_aside --retry--> ready
+///                      failed  +----------+ its runner is dismissed, or leaves
+///
+/// Owner:         one replica; not thread-safe
+/// Invariants:    (1) an id is one job, until that is forgotten or cancelled
+///                (2) only the report with the token of a running job changes it, so it is done at most once
+///                (3) tokens grow
+/// Deterministic: depends on `kept` and the commands alone. A wrong time in one moves jobs, and loses none
+/// Bounds:        bytes_max; jobs that are done make room for new ones, those to be forgotten first
+class job_board {
+ public:
+  /// Counted for each job besides its texts: about what it takes in memory.
+  static constexpr std::size_t overhead_bytes = 512;
+
+  /// The bound must be the same at all replicas.
+  explicit job_board(std::size_t bytes_max) : bytes_max_{bytes_max} {}
+  job_board() : job_board{512u << 20} {}
+  job_board(job_board&&) = default;
+  job_board& operator=(job_board&&) = default;
+
+  submitted apply(const submit& what);
+  handout apply(const exchange& what);
+  std::uint64_t apply(const steer& what);
+
+  [[nodiscard]] outlook answer(const look& what) const;
+  [[nodiscard]] listing answer(const find& what) const;
+  [[nodiscard]] listing answer(const list& what) const;
+  [[nodiscard]] counts answer(const count&) const;
+
+  /// To be set from outside only before the first call.
+  records kept;
+
+ private:
+  using entry = std::pair<const std::string, job>;
+  /// Jobs in the order in which they are taken; the last part of each key is the job's number.
+  using queue = std::map<std::tuple<std::int64_t, std::int64_t, std::uint64_t>, entry*>;
+
+  struct kind_queues {
+    queue waiting, ready, put_aside;
+    std::uint64_t running = 0;
+  };
+
+  /// Follows from `kept`.
+  struct index {
+    std::map<std::string, kind_queues> kinds;
+    std::map<std::uint64_t, queue> held;  ///< by the id of a runner that holds any
+    queue done;
+    std::size_t bytes = 0;
+
+    void add(entry& one);
+    void remove(entry& one);
+    queue& queue_of(const job& one);
+  };
+
+  index& indexed() const;
+  template <class Change>
+  void change(entry& one, Change how);
+  void forget(entry& one);
+
+  void take(const report& what, std::int64_t now_ms);
+  void end_try(job& one, const report& how, std::int64_t now_ms);
+  void give_back_all(std::uint64_t runner, bool counts, std::int64_t now_ms);
+  void hand_out(const want& wanted, const exchange& to, std::size_t& bytes);
+  /// How many of that kind may begin now.
+  [[nodiscard]] std::uint64_t room_for(const want& wanted) const;
+  [[nodiscard]] std::vector<holder> busy() const;
+
+  std::size_t bytes_max_;
+  mutable std::optional<index> index_;
+};
+
+}  // namespace bulwark::consensus::jobs

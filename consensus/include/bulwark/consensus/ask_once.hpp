@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <caf/message.hpp>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "bulwark/actors/ask.hpp"
+#include "bulwark/actors/packed.hpp"
+
+namespace bulwark::consensus::once {
+
+struct kept_answer {
+  packed value{};
+};
+
+/// To a key, whose host hands `content` on unless it knows the request.
+struct named_call {
+  using answer = kept_answer;
+  std::string request{};
+  caf::message content{};
+};
+
+/// Nothing if the answer is of another type.
+using answer_packer = std::optional<packed> (*)(const caf::message&);
+
+/// While the program starts; true.
+bool note_packer(answer_packer one);
+/// By whichever packer takes it: one is there for each answer that this program awaits by ask_once().
+[[nodiscard]] std::optional<packed> pack_answer(const caf::message& answer);
+
+template <class Answer>
+inline const bool has_packer = note_packer([](const caf::message& got) -> std::optional<packed> {
+  if constexpr (!std::is_same_v<Answer, done>)
+    if (got.match_elements<Answer>()) return pack(got.get_as<Answer>(0));
+  return std::nullopt;
+});
+
+}  // namespace bulwark::consensus::once
+
+BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::once, 170, named_call, kept_answer)
+
+namespace bulwark {
+
+/// Asks the actor of a key so that it is safe to ask again: a `request` of 1 to 255 bytes that is among the
+/// last 16 of that key, within a day, is not handled again, and gets the answer of then. Errors are not
+/// remembered.
+template <class Message>
+later<answer_to<Message>> ask_once(const caf::actor& key, duration limit, std::string request, Message what) {
+  using answer = answer_to<Message>;
+  static_assert(detail::check_declared<Message>::value);
+  static_cast<void>(consensus::once::has_packer<answer>);
+  return ask(key, limit, consensus::once::named_call{std::move(request), caf::make_message(std::move(what))})
+      .then([](const consensus::once::kept_answer& got) { return detail::read_result<answer>(got.value); });
+}
+
+}  // namespace bulwark

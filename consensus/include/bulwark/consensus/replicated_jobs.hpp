@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include "bulwark/actors/declared_messages.hpp"
+#include "bulwark/actors/packed.hpp"
+#include "bulwark/consensus/core/job_board.hpp"
+#include "bulwark/consensus/node_ties.hpp"
+#include "bulwark/consensus/replicated_machine.hpp"
+
+namespace bulwark::consensus::jobs {
+
+BULWARK_FIELDS(job)
+BULWARK_FIELDS(want)
+BULWARK_FIELDS(report)
+BULWARK_FIELDS(history)
+BULWARK_FIELDS(kind_counts)
+BULWARK_FIELDS(records)
+
+/// The board as a replicated state.
+struct replicated_board : job_board {
+  using commands = message_list<submit, exchange, steer>;
+  using queries = message_list<look, find, list, count>;
+};
+BULWARK_OBJECT(replicated_board, BULWARK_FIELD(kept))
+
+/// Of that state in the log.
+inline constexpr const char* state_name = "bulwark.jobs";
+
+/// Every program that has this header has the messages.
+bool declare_messages();
+inline const bool knows_messages = declare_messages();
+
+}  // namespace bulwark::consensus::jobs
+
+BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::jobs, 140, submit, submitted, exchange, handout, steer,
+                              look, outlook, find, list, listing, count, counts)

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/job_queue.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
+#include "job_runner.hpp"
+
+namespace bulwark {
+
+namespace {
+
+using namespace std::chrono_literals;
+namespace jobs = consensus::jobs;
+
+constexpr duration board_limit = 10s;
+
+void add_job_messages(caf::actor_system_config& config) {
+  add_messages<jobs::bulwark_messages>(config);
+  add_messages<caf::id_block::bulwark_job_errors>(config);
+  describe_errors(
+      config, category_of<job_error>, [](std::uint8_t code) { return to_string(job_error{code}); },
+      [](std::uint8_t) { return std::string{}; });
+}
+
+/// All that asks the board is safe to repeat, or says that it is not.
+template <class Message>
+auto ask_board(const caf::actor& board, Message what, bool is_repeatable = true) {
+  return ask(board, board_limit, std::move(what))
+      .retry({.tries = 100, .is_repeatable = is_repeatable})
+      .within(board_limit);
+}
+
+template <class Duration>
+std::int64_t ms_of(Duration length) {
+  return std::chrono::ceil<std::chrono::milliseconds>(length).count();
+}
+
+caf::error invalid_job(const std::string& problem) {
+  return caf::make_error(caf::sec::invalid_argument, problem);
+}
+
+caf::error no_such_job(const std::string& id) {
+  return caf::make_error(job_error::no_such_job, "there is no job \"" + id + '"');
+}
+
+/// Looks more and more seldom. Each look is a start of its own, so that a long wait builds no long chain.
+void await_result(const later<jobs::job>& find, const asking& around, duration pause,
+                  const later<packed>::taker& take) {
+  find.start(around, [=](caf::expected<jobs::job> found) {
+    if (!found) return take(std::move(found.error()));
+    if (found->state == jobs::job_state::done) return take(std::move(found->output));
+    if (found->state == jobs::job_state::put_aside)
+      return take(caf::make_error(job_error::put_aside, found->problem));
+    wait_for(pause).start(around, [=](const caf::expected<done>& waited) {
+      if (!waited)
+        return take(caf::make_error(caf::sec::request_timeout, std::string{"the job is not done yet"}));
+      await_result(find, around, std::min<duration>(2 * pause, 200ms), take);
+    });
+  });
+}
+
+}  // namespace
+
+bool jobs::declare_messages() {
+  return bulwark::detail::note_block(
+      {"bulwark's jobs", bulwark_messages::begin, bulwark_messages::end, &add_job_messages});
+}
+
+std::string to_string(job_error error) {
+  switch (error) {
+    case job_error::none: return "none";
+    case job_error::no_such_job: return "no_such_job";
+    case job_error::put_aside: return "put_aside";
+  }
+  return "unknown";
+}
+
+job_queue::job_queue(const services& names)
+    : board_{consensus::ties_of(names, jobs::state_name).state}, runner_{names.local(jobs::runner_name)} {}
+
+later<bool> job_queue::submit_packed(const std::string& id, std::string kind, packed input,
+                                     const submit_options& options) const {
+  if (id.empty() || id.size() > jobs::id_bytes_max)
+    return invalid_job("the id of a job takes " + std::to_string(id.size()) + " bytes; expected 1 to 255");
+  if (input.size() > jobs::value_bytes_max)
+    return invalid_job("the job takes " + std::to_string(input.size()) + " bytes; expected at most " +
+                       std::to_string(jobs::value_bytes_max));
+  if (options.every < duration::zero()) return invalid_job("`every` is below zero");
+  const auto now_ms = consensus::time_of_day_ms(board_->home_system());
+  const auto due_ms = std::max(now_ms + ms_of(std::max(options.after, duration::zero())),
+                               options.at ? ms_of(options.at->time_since_epoch()) : 0);
+  jobs::submit what{id,     std::move(kind),      std::move(input), now_ms,
+                    due_ms, ms_of(options.every), options.priority};
+  // To submit is to see to it that it is there: that is not half done when it is refused.
+  return ask_board(board_, std::move(what))
+      .reads_only()
+      .then([id, runner = due_ms == now_ms ? runner_ : nullptr](jobs::submitted got) -> caf::expected<bool> {
+        switch (got.how) {
+          case jobs::admission::taken: break;
+          case jobs::admission::known: return false;
+          case jobs::admission::of_another_kind:
+            return invalid_job("\"" + id + "\" is the id of a job of another kind");
+          case jobs::admission::full:
+            return caf::make_error(service_error::overloaded, std::string{"too many jobs are not done yet"});
+          case jobs::admission::invalid: return invalid_job("the time of the job is out of range");
+        }
+        if (runner) caf::anon_send(runner, jobs::job_news{});
+        return true;
+      });
+}
+
+later<jobs::job> job_queue::find(const std::string& id) const {
+  return ask_board(board_, jobs::find{id})
+      .reads_only()
+      .then([id](jobs::listing found) -> caf::expected<jobs::job> {
+        if (found.jobs.empty()) return no_such_job(id);
+        return std::move(found.jobs.front());
+      })
+      .reads_only();
+}
+
+later<packed> job_queue::packed_result(const std::string& id, std::string kind, duration limit) const {
+  const auto of_kind = find(id).then([kind = std::move(kind)](jobs::job one) -> caf::expected<jobs::job> {
+    if (one.kind != kind) return invalid_job("\"" + one.id + "\" is a job of the kind " + one.kind);
+    return one;
+  });
+  const auto wait = [of_kind](const asking& around, const later<packed>::taker& take) {
+    await_result(of_kind, around, 2ms, take);
+  };
+  return later<packed>{wait, false}.within(limit);
+}
+
+later<jobs::listing> job_queue::list(jobs::list which) const {
+  return ask_board(board_, std::move(which)).reads_only();
+}
+
+later<jobs::counts> job_queue::counts() const { return ask_board(board_, jobs::count{}).reads_only(); }
+
+later<std::uint64_t> job_queue::steer(jobs::order what, std::string whom) const {
+  return ask_board(
+      board_, jobs::steer{what, std::move(whom), consensus::time_of_day_ms(board_->home_system())}, false);
+}
+
+}  // namespace bulwark
+
+BULWARK_DEFINE_BLOCK(bulwark_job_errors)

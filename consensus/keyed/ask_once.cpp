@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/ask_once.hpp"
+
+#include <vector>
+
+namespace bulwark::consensus::once {
+
+namespace {
+
+[[maybe_unused]] const bool knows_messages =
+    bulwark::detail::declare_block<bulwark_messages>("bulwark's ask_once");
+
+std::vector<answer_packer>& all_packers() {
+  static std::vector<answer_packer> all;
+  return all;
+}
+
+}  // namespace
+
+bool note_packer(answer_packer one) {
+  all_packers().push_back(one);
+  return true;
+}
+
+std::optional<packed> pack_answer(const caf::message& answer) {
+  if (answer.empty()) return packed{};
+  for (const auto one : all_packers())
+    if (auto made = one(answer)) return made;
+  return std::nullopt;
+}
+
+}  // namespace bulwark::consensus::once

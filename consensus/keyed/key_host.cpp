@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
+#include <list>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/request_outcome.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
+#include "bulwark/supervision/keyed_letter.hpp"
+#include "holders/holder_actor.hpp"
+#include "key_residents.hpp"
+
+namespace bulwark::consensus::keys {
+
+namespace {
+
+/// Between two searches for where a key lives now; the longer, the more messages the last was for.
+constexpr duration view_pause = std::chrono::milliseconds{10};
+constexpr duration view_pause_each = std::chrono::microseconds{10};
+/// By then each other host has heard that this one has no shard.
+constexpr duration news_time = 2 * holder_renewal;
+
+class key_host final : public holder_actor {
+ public:
+  key_host(caf::actor_config& config, node_ties given, keyed_kind kind, host_finder host_on)
+      : holder_actor{config, std::move(given)}, options_{kind.options}, host_on_{std::move(host_on)} {
+    residents_.emplace(*this, std::move(kind), permit_, [this](visit one) { wait_for_view(std::move(one)); });
+  }
+
+  const char* name() const override { return "bulwark.key_host"; }
+
+  caf::behavior make_behavior() override {
+    begin();
+    return {[this](turn_report& report) { residents_->take(report), speak_soon(); },
+            [this](const key_ended& end) { residents_->take(end), speak_soon(); }};
+  }
+
+  void on_exit() override {
+    permit_->end();
+    residents_->abandon();
+    residents_.reset();
+    for (const auto& one : std::exchange(parked_, {}))
+      one.refuse(caf::make_error(service_error::not_handled));
+    for (const auto& one : std::exchange(forwarded_, {}))
+      one.refuse(caf::make_error(caf::sec::request_receiver_down));
+    host_on_ = nullptr;
+    holder_actor::on_exit();
+  }
+
+ private:
+  bool takes(caf::mailbox_element& element) override {
+    const auto& content = std::as_const(element).content();
+    if (content.match_elements<keyed_letter>()) {
+      const auto& got = content.get_as<keyed_letter>(0);
+      welcome({got.key, got.what});
+    } else if (content.match_elements<key_call>()) {
+      const auto& got = content.get_as<key_call>(0);
+      welcome({.key = got.key, .what = {element.sender, element.mid, got.content}, .is_forwarded = true});
+    } else {
+      return holder_actor::takes(element);
+    }
+    return true;
+  }
+
+  // -- the way of a message
+
+  void welcome(visit one) {
+    if (one.key.empty() || one.key.size() > key_bytes_max)
+      return one.refuse(
+          caf::make_error(caf::sec::invalid_argument,
+                          "a key of " + std::to_string(one.key.size()) + " bytes; expected 1 to 255"));
+    if (std::cmp_greater(waiting_.use_count(), options_.waiting_max))
+      return one.refuse(caf::make_error(service_error::overloaded));
+    one.until = clock().now() + options_.patience;
+    one.counted = waiting_;
+    route(std::move(one));
+  }
+
+  [[nodiscard]] bool is_mine(std::uint32_t shard) const { return grants_[shard].host == self_on_roll_.id; }
+
+  void route(visit one) {
+    const auto shard = shard_of(one.key);
+    const auto& owner = grants_[shard];
+    if (is_mine(shard) && !residents_->is_vacating(shard)) {
+      residents_->admit(std::move(one), owner.token);
+      if (residents_->has_news()) speak_soon();
+    } else if (one.is_forwarded || owner.host == 0 || owner.node == ties_.node) {
+      wait_for_view(std::move(one));
+    } else {
+      forward(std::move(one), owner.node);
+    }
+  }
+
+  void forward(visit one, std::uint32_t node) {
+    const auto asked = ask(host_on_(node), options_.patience + options_.turn_limit + holder_lease,
+                           key_call{one.key, one.what.content});
+    const auto place = forwarded_.insert(forwarded_.end(), std::move(one));
+    asked.start(this, [this, place](caf::expected<key_answer> got) {
+      auto back = std::move(*place);
+      forwarded_.erase(place);
+      if (got)
+        back.answer(std::move(got->content));
+      else if (outcome_of(got.error()) == request_outcome::not_done)
+        wait_for_view(std::move(back));
+      else
+        back.refuse(std::move(got.error()));
+    });
+  }
+
+  /// One of the two hosts has not heard yet where the key lives. The one that was asked first tries again.
+  void wait_for_view(visit one) {
+    if (one.is_forwarded)
+      one.refuse(caf::make_error(service_error::not_handled));
+    else
+      parked_.push_back(std::move(one));
+    if (!std::exchange(wants_view_, true))
+      bulwark::detail::wait_then(this, view_pause + rerouted_ * view_pause_each, [this] {
+        is_view_due_ = true;
+        speak_soon();
+      });
+  }
+
+  // -- exchanges
+
+  void on_tick() override {
+    const auto now = clock().now();
+    residents_->tick();
+    parked_.remove_if([now](const visit& one) {
+      if (now > one.until) one.refuse(caf::make_error(service_error::expired));
+      return now > one.until;
+    });
+    if (relieved_at_ && now >= *relieved_at_) drain_hold_.reset();
+  }
+
+  void on_stop() override {
+    for (std::uint32_t shard = 0; shard < shard_count; ++shard) residents_->vacate(shard);
+  }
+
+  void speak() override {
+    keys::exchange what{.known_version = version_, .drains = stops_for_ || ties_.is_draining()};
+    what.leaves = stops_for_.has_value();
+    for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
+      const bool is_vacant = residents_->is_vacant(shard);
+      if (is_vacant && is_mine(shard)) what.given_up.push_back(shard);
+      what.leaves = what.leaves && is_vacant;
+    }
+    const bool has_news =
+        residents_->has_news() || !what.given_up.empty() || what.leaves || what.drains != drains_;
+    if (!has_news && !is_view_due_ && !is_renewal_due()) return;
+    reroutes_ = std::exchange(is_view_due_, false);
+    if (reroutes_) wants_view_ = false;
+    drains_ = what.drains;
+    what.host = next_turn();
+    what.now_ms = time_of_day_ms(home_system());
+    what.silent = others_.silent();
+    residents_->fill(what);
+    const auto given_up = what.given_up;
+    exchange(std::move(what), [this, given_up](view& seen) { take(seen, given_up); });
+  }
+
+  void take(view& seen, const std::vector<std::uint32_t>& given_up) {
+    if (seen.is_dismissed)
+      return quit(caf::make_error(service_error::fenced,
+                                  std::string{"its keys have gone to other nodes, as this one was silent"}));
+    permit_->extend(spoke_at_ + holder_lease);
+    others_.saw(seen.hosts, clock().now());
+    reroutes_ = std::exchange(version_, seen.version) != seen.version || reroutes_;
+    if (!seen.grants.empty()) grants_ = std::move(seen.grants);
+    if (!stops_for_)
+      for (const auto shard : given_up) residents_->reopen(shard);
+    residents_->settle(seen);
+    for (const auto shard : seen.to_give_up) residents_->vacate(shard);
+    for (auto& key : seen.due)
+      if (const auto shard = shard_of(key); !residents_->is_vacating(shard))
+        residents_->admit({.key = std::move(key), .is_reminder = true}, grants_[shard].token);
+    if (reroutes_) {
+      rerouted_ = std::ssize(parked_);
+      for (auto& one : std::exchange(parked_, {})) route(std::move(one));
+    }
+    if (drains_ && seen.to_give_up.empty() && !relieved_at_) {
+      const bool is_last =
+          std::ranges::none_of(grants_, [&](const grant& one) { return one.node != ties_.node; });
+      relieved_at_ = clock().now() + (is_last ? duration::zero() : news_time);
+    }
+  }
+
+  const keyed_options options_;
+  host_finder host_on_;
+  const permit_ptr permit_ = std::make_shared<run_permit>(0);
+  std::optional<key_residents> residents_;
+  std::vector<grant> grants_ = std::vector<grant>(shard_count);
+  std::uint64_t version_ = 0;
+  const std::shared_ptr<const void> waiting_ = std::make_shared<bool>();  ///< each visit has a copy
+  std::list<visit> parked_;                                               ///< for the next view
+  std::list<visit> forwarded_;
+  bool wants_view_ = false;
+  bool is_view_due_ = false;
+  bool reroutes_ = false;  ///< with the answer to the present exchange
+  std::ptrdiff_t rerouted_ = 0;
+  bool drains_ = false;  ///< it has said so
+  std::optional<instant> relieved_at_;
+};
+
+}  // namespace
+
+caf::actor spawn_key_host(caf::actor_system& system, node_ties ties, keyed_kind kind, host_finder host_on) {
+  return system.spawn<key_host>(std::move(ties), std::move(kind), std::move(host_on));
+}
+
+}  // namespace bulwark::consensus::keys

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <array>
+#include <caf/allowed_unsafe_message_type.hpp>
+#include <deque>
+#include <functional>
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "bulwark/actors/relay.hpp"
+#include "bulwark/consensus/keyed_service.hpp"
+#include "bulwark/consensus/replicated_keys.hpp"
+
+namespace bulwark::consensus::keys {
+
+/// To the actor of a key: it has given this answer.
+struct turn_over {
+  caf::message answer;
+};
+/// From it to its host.
+struct turn_report {
+  std::string key;
+  caf::message answer;
+  packed state;
+  std::vector<alarm> alarms;  ///< that it has set; with time 0: forgotten
+};
+/// To the host: the actor of this key has ended.
+struct key_ended {
+  std::string key;
+  caf::actor_id actor;
+  caf::error reason;
+};
+
+/// A message for a key, from when a host gets it until it is answered.
+struct visit {
+  std::string key;
+  letter what{};
+  instant until{};  ///< its turn begins by then, or never
+  bool is_forwarded = false;
+  bool is_reminder = false;
+  std::shared_ptr<const void> counted{};  ///< among those that wait on this node
+
+  void answer(caf::message with) const;
+  /// A host that forwarded it gets the error as it is, and so may try elsewhere.
+  void refuse(caf::error why) const { answer_letter(what, caf::make_message(std::move(why))); }
+};
+
+/// The keys that are awake on a node, each with its actor, its messages and what is yet to be saved.
+///
+///     loading --> turn --> (answer held until saved) --> turn ... --> idle --> stopping --> gone
+///
+/// Owner:      one host; used within it
+/// Invariants: (1) a key has at most one actor, and the next only once that has ended; but one that is
+///                 stuck does not keep its shard from moving
+///             (2) a turn begins only under the lease
+///             (3) an answer leaves only once the state behind it is saved
+///             (4) a key is forgotten only when nothing of it is unsaved
+class key_residents {
+ public:
+  /// `turn_away` gets what waited for a key of a shard that is given up.
+  key_residents(service_actor& host, keyed_kind kind, permit_ptr permit,
+                std::function<void(visit)> turn_away);
+
+  /// @pre its shard is this host's under that token, and is not being given up
+  void admit(visit one, std::uint64_t token);
+  void take(turn_report& report);
+  void take(const key_ended& end);
+  /// Ends turns that take too long, and stops actors that are idle.
+  void tick();
+
+  /// No further turn begins in that shard, until it is_vacant().
+  void vacate(std::uint32_t shard);
+  [[nodiscard]] bool is_vacating(std::uint32_t shard) const { return vacating_[shard]; }
+  [[nodiscard]] bool is_vacant(std::uint32_t shard) const { return vacating_[shard] && all_[shard].empty(); }
+  void reopen(std::uint32_t shard) { vacating_[shard] = false; }
+
+  [[nodiscard]] bool has_news() const { return !unsaved_.empty() || !unloaded_.empty(); }
+  /// Adds saves and loads; settle() follows with the answer, when the lease is renewed.
+  void fill(exchange& what);
+  void settle(view& seen);
+
+  /// Kills all actors, and answers all who wait.
+  void abandon();
+
+ private:
+  struct held_answer {
+    visit to;
+    caf::message answer;
+  };
+
+  struct resident {
+    const std::string* key = nullptr;
+    std::uint64_t token = 0;
+    std::optional<kept_key> kept;  ///< as of its last turn; nothing while it is loaded
+    caf::actor actor;
+    std::list<visit> waiting;
+    std::unique_ptr<visit> turn;
+    std::vector<held_answer> held;  ///< for a save that is not sent yet
+    bool is_unsaved = false;        ///< it stands in unsaved_
+    bool is_saving = false;         ///< it stands in saving_
+    bool is_stopping = false;
+    bool is_stuck = false;  ///< it was killed, and does not return from its handler
+    bool expects_reminder = false;
+    std::list<resident*>* line = nullptr;  ///< busy_, idle_, stalled_, stopping_ or none
+    std::list<resident*>::iterator place;
+    instant since{};  ///< in that line
+  };
+
+  [[nodiscard]] resident* find(const std::string& key);
+  void line_up(resident& one, std::list<resident*>* line);
+  /// Does what is next for it, which may be to forget it.
+  void advance(resident& one);
+  /// False if the message is not to be handled any more.
+  bool begin_turn(resident& one, visit next);
+  /// False unless it was answered before; then it is again.
+  bool repeats(resident& one, visit& next, const std::string& request);
+  /// The answer leaves at once, unless something is to be saved.
+  void conclude(resident& one, visit over, caf::message answer, kept_key now);
+  void fail_turn(resident& one, caf::error why);
+  void stop(resident& one);
+  void save(resident& one, kept_key now);
+
+  service_actor& host_;
+  const keyed_kind kind_;
+  const permit_ptr permit_;
+  const std::function<void(visit)> turn_away_;
+  std::array<std::unordered_map<std::string, resident>, shard_count> all_;
+  std::array<bool, shard_count> vacating_{};
+  std::list<resident*> busy_, idle_, stalled_,
+      stopping_;  ///< the longest there first; stalled: for the lease
+  std::deque<resident*> unsaved_, unloaded_;
+  std::vector<resident*> saving_;
+  std::vector<held_answer> answers_;  ///< for the exchange that is under way
+  std::size_t awake_ = 0;             ///< actors that are not being stopped
+  bool is_full_ = false;
+};
+
+/// Finds the way for each message, and speaks for the keys of its node.
+[[nodiscard]] caf::actor spawn_key_host(caf::actor_system& system, node_ties ties, keyed_kind kind,
+                                        host_finder host_on);
+
+}  // namespace bulwark::consensus::keys
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::turn_over)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::turn_report)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::key_ended)

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/keyed_service.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
+#include "holders/holder_actor.hpp"
+#include "key_residents.hpp"
+
+namespace bulwark {
+
+namespace {
+
+[[maybe_unused]] const bool knows_key_messages =
+    detail::declare_block<consensus::keys::bulwark_messages>("bulwark's keyed services");
+
+}  // namespace
+
+std::string keyed_options::validate() const {
+  const auto is_time = [](duration one) {
+    return one > duration::zero() && one <= std::chrono::hours{24 * 365};
+  };
+  if (!is_time(idle) || !is_time(turn_limit) || !is_time(patience))
+    return "idle, turn_limit or patience is out of range; expected above zero, and at most a year";
+  if (waiting_max == 0 || waiting_for_key_max == 0) return "no message may wait; expected room for 1 or more";
+  return {};
+}
+
+void keyed_actor_base::remind(std::string name, duration after) {
+  if (name.empty()) throw std::invalid_argument{"a reminder has no name"};
+  const auto after_ms = std::chrono::ceil<std::chrono::milliseconds>(std::max(after, duration{1})).count();
+  alarms_.push_back({std::move(name), consensus::time_of_day_ms(home_system()) + after_ms});
+}
+
+void keyed_actor_base::forget_reminder(std::string name) {
+  if (!name.empty()) alarms_.push_back({std::move(name), 0});
+}
+
+bool keyed_actor_base::takes(caf::mailbox_element& element) {
+  const auto& content = std::as_const(element).content();
+  if (content.match_elements<consensus::keys::turn_over>()) {
+    if (const auto host = caf::actor_cast<caf::actor>(given_.host))
+      caf::anon_send(host,
+                     consensus::keys::turn_report{key(), content.get_as<consensus::keys::turn_over>(0).answer,
+                                                  state_to_save(), std::exchange(alarms_, {})});
+    return true;
+  }
+  if (is_exit(content) || given_.permit->may_act(clock().now())) return false;
+  quit(caf::make_error(service_error::fenced, std::string{"its node has lost the group"}));
+  return true;
+}
+
+namespace consensus {
+
+child key_host_child(node_ties ties, keyed_kind kind, host_finder host_on) {
+  if (const auto problem = kind.options.validate(); !problem.empty())
+    throw std::invalid_argument{"the keyed service " + kind.name + ": " + problem};
+  child host;
+  host.spec.id = "host";
+  host.start = [ties = std::move(ties), kind = std::move(kind), host_on = std::move(host_on)](
+                   caf::actor_system& system, const caf::actor&) {
+    return keys::spawn_key_host(system, ties, kind, host_on);
+  };
+  return host;
+}
+
+application_part keyed_part(const std::string& name, std::function<keyed_kind(const services&)> kind) {
+  const auto local_name = keyed_ref::host_name(name);
+  const auto children = [name, local_name, kind = std::move(kind)](const services& names) {
+    const auto name_on = [local_name](std::uint32_t node) { return local_name + '/' + std::to_string(node); };
+    // A reference would hold messages for a node that is gone, and they could not go to the next host then.
+    const auto host_on = [names, name_on](std::uint32_t node) -> caf::expected<caf::actor> {
+      const auto its = name_on(node);
+      return names.is_served(its) ? names.whereis(its) : caf::make_error(service_error::not_handled);
+    };
+    auto host = key_host_child(ties_of(names, keys::state_name(name)), kind(names), host_on);
+    host.ref = names.local(local_name);
+    return std::vector{
+        patient_supervisor("keyed-" + name, {published(names, name_on(names.node()), std::move(host))})};
+  };
+  return {.states = {replicate<keys::replicated_table>(keys::state_name(name))},
+          .prepare = [local_name](const services& names) { static_cast<void>(names.local(local_name)); },
+          .children = children};
+}
+
+}  // namespace consensus
+
+}  // namespace bulwark

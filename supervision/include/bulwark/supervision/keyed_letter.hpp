@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <caf/allowed_unsafe_message_type.hpp>
+#include <string>
+
+#include "bulwark/actors/relay.hpp"
+
+namespace bulwark {
+
+/// What was sent to the actor of a key, on its way to the host of this node.
+struct keyed_letter {
+  std::string key;
+  letter what;
+};
+
+}  // namespace bulwark
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::keyed_letter)
