@@ -46,3 +46,10 @@ bulwark_program(bulwark-log-bench
   DEPENDS bulwark::consensus_store bulwark::kv_core CLI11::CLI11
   SOURCES src/log_main.cpp)
 bulwark_use_jemalloc(bulwark-log-bench) # as the program whose log it measures
+
+# The nodes that parts/run measures; tests/cluster/parts breaks them.
+bulwark_program(bulwark-parts DEPENDS bulwark::program SOURCES parts/nodes.cpp PCH <caf/all.hpp>)
+bulwark_use_jemalloc(bulwark-parts)
+find_package(Boost 1.81 REQUIRED)
+bulwark_program(bulwark-plain-http DEPENDS Boost::headers SOURCES parts/plain_http.cpp)
+bulwark_use_jemalloc(bulwark-plain-http)

@@ -10,9 +10,9 @@ target_compile_definitions(bulwark_command_line PRIVATE "BULWARK_VERSION=\"${PRO
 
 # What makes a program of an application; `bulwark` is one without.
 bulwark_library(program
-  DEPENDS bulwark::node
+  DEPENDS bulwark::node bulwark::parts
   PRIVATE_DEPENDS bulwark::cluster bulwark::command_line
-  HEADERS include/bulwark/program.hpp
+  HEADERS include/bulwark/parts.hpp include/bulwark/program.hpp
   SOURCES src/program.cpp)
 
 bulwark_program(bulwark

@@ -7,9 +7,11 @@ bulwark_program(example_routed_service DEPENDS bulwark::supervision SOURCES src/
 bulwark_program(example_replicated_counter DEPENDS bulwark::consensus SOURCES src/replicated_counter.cpp PCH <caf/all.hpp>)
 bulwark_program(example_replicated_lock DEPENDS bulwark::consensus SOURCES src/replicated_lock.cpp PCH <caf/all.hpp>)
 bulwark_program(example_replicated_queue DEPENDS bulwark::consensus SOURCES src/replicated_queue.cpp PCH <caf/all.hpp>)
-bulwark_program(example_cluster_service DEPENDS bulwark::consensus bulwark::checked_load SOURCES src/cluster_service.cpp PCH <caf/all.hpp>)
+bulwark_program(example_cluster_service DEPENDS bulwark::consensus SOURCES src/cluster_service.cpp PCH <caf/all.hpp>)
 # tests/cluster/application_test.cpp runs it.
 bulwark_program(example_shop DEPENDS bulwark::program SOURCES src/shop.cpp PCH <caf/all.hpp>)
+# tests/cluster/parts runs it.
+bulwark_program(example_jobs DEPENDS bulwark::program SOURCES src/jobs.cpp PCH <caf/all.hpp>)
 
 if(BULWARK_BUILD_TESTS)
   add_test(NAME examples.cluster_service COMMAND example_cluster_service)
@@ -27,4 +29,13 @@ if(BULWARK_BUILD_TESTS)
     DEPENDS bulwark::testkit
     SOURCES src/restart_test.cpp
     PCH <gmock/gmock.h> <caf/all.hpp>)
+  bulwark_test(tutorial_3_test DEPENDS bulwark::testkit SOURCES tutorial/3_test.cpp PCH <caf/all.hpp>)
+  set_target_properties(tutorial_3_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 endif()
+
+# The steps of docs/tutorial.md; tests/docs types its commands.
+foreach(source IN ITEMS tutorial/1_service.cpp tutorial/2_tree.cpp tutorial/4_cluster.cpp tutorial/5_jobs.cpp tutorial/6_front.cpp
+                        tutorial/7_upgrade.cpp)
+  cmake_path(GET source STEM step)
+  bulwark_program(tutorial_${step} DEPENDS bulwark::program SOURCES ${source} PCH <caf/all.hpp>)
+endforeach()

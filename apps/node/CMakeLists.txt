@@ -13,11 +13,15 @@ bulwark_library(node
     tomlplusplus::tomlplusplus
   HEADERS
     include/bulwark/node/application.hpp
+    include/bulwark/node/application_log.hpp
+    include/bulwark/node/application_metrics.hpp
     include/bulwark/node/event_ring.hpp
     include/bulwark/node/node_status.hpp
     include/bulwark/node/options.hpp
     include/bulwark/node/run_node.hpp
   SOURCES
+    src/application.cpp
+    src/application_metrics.cpp
     src/control.cpp
     src/control_socket.cpp
     src/end_cause.cpp

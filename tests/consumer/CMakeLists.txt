@@ -13,6 +13,12 @@ target_link_libraries(user_test PRIVATE bulwark::testkit GTest::gmock_main)
 add_executable(consumer_cluster cluster.cpp)
 target_link_libraries(consumer_cluster PRIVATE bulwark::program)
 
+# Examples that people copy need nothing but the package.
+add_executable(cluster_service ../../apps/examples/src/cluster_service.cpp)
+target_link_libraries(cluster_service PRIVATE bulwark::consensus)
+add_executable(last_of_tutorial ../../apps/examples/tutorial/7_upgrade.cpp)
+target_link_libraries(last_of_tutorial PRIVATE bulwark::program)
+
 if(BULWARK_CAF STREQUAL "0.17")  # it speaks to CAF as that one wants it
   add_executable(older_program older_program.cpp)
   target_link_libraries(older_program PRIVATE bulwark::consensus)

@@ -32,20 +32,21 @@ namespace bulwark {
 
 namespace {
 
-node::node_options read(std::vector<std::string> node_line) {
+node::node_options read(const application& app, std::vector<std::string> node_line) {
   std::vector<char*> words;
   for (auto& word : node_line) words.push_back(word.data());
   // Without the name of the program, as run_node() gets it.
-  return node::parse_options(static_cast<int>(words.size()) - 1, words.data() + 1);
+  return node::parse_options(static_cast<int>(words.size()) - 1, words.data() + 1, app.name, app.options);
 }
 
 /// The launcher tells its nodes who decides, so what their file says of that goes unheard. Whoever wrote it
 /// there has to know: an earlier version heard it. Errors: throws std::invalid_argument.
-void refuse_unheard(std::vector<std::string> node_line, const node::node_options& heard) {
+void refuse_unheard(const application& app, std::vector<std::string> node_line,
+                    const node::node_options& heard) {
   for (const auto* told : {"--voters", "--accept-quorum"})
     if (const auto at = std::find(node_line.begin(), node_line.end(), told); at != node_line.end())
       node_line.erase(at, at + 2);
-  auto by_file = read(std::move(node_line));
+  auto by_file = read(app, std::move(node_line));
   std::ranges::sort(by_file.voters);
   const auto refuse = [](const std::string& setting, const std::string& option, const std::string& so_far) {
     throw std::invalid_argument{"their file says " + setting + ", and the cluster does not; expected " +
@@ -63,9 +64,9 @@ void refuse_unheard(std::vector<std::string> node_line, const node::node_options
          are_first ? "\"voters\" in cluster.json" : "`bulwark node --voters " + voters + "` for each node");
 }
 
-std::chrono::milliseconds drain_time(std::vector<std::string> node_line) {
-  const auto options = read(node_line);
-  refuse_unheard(std::move(node_line), options);
+std::chrono::milliseconds drain_time(const application& app, std::vector<std::string> node_line) {
+  const auto options = read(app, node_line);
+  refuse_unheard(app, std::move(node_line), options);
   for (const auto& doubt : options.doubts())
     std::fprintf(stderr, "%s: %s\n", cluster::program_name().c_str(), doubt.c_str());
   return options.drain;
@@ -108,11 +109,11 @@ application patient(application app) {
   return app;
 }
 
-std::string node_help(const std::string& program) {
-  std::string name = program, help = "--help";
+std::string node_help(const application& app) {
+  std::string name = app.name, help = "--help";
   std::array<char*, 2> words{name.data(), help.data()};
   try {
-    node::parse_options(static_cast<int>(words.size()), words.data(), program);
+    node::parse_options(static_cast<int>(words.size()), words.data(), app.name, app.options);
   } catch (const node::options_exit& end) {
     return end.what();
   }
@@ -136,7 +137,8 @@ void fill_closed_descriptors(bool is_node) {
 
 }  // namespace
 
-int run_program(int argc, char** argv, const application& app) {
+int run_program(int argc, char** argv, const application& given) {
+  const auto app = with_parts_taken_in(given);
   cluster::set_program_name(app.name);
   const std::string_view command = argc > 1 ? argv[1] : "";
   fill_closed_descriptors(command == "node");
@@ -151,7 +153,8 @@ int run_program(int argc, char** argv, const application& app) {
     if (command == one.name) return with_output(app.name, one.run(argc - 1, argv + 1));
     others.emplace_back(one.name, one.help);
   }
-  return run_command_line(argc, argv, drain_time, others, {{"node", [&] { return node_help(app.name); }}});
+  const auto read_line = [&](std::vector<std::string> line) { return drain_time(app, std::move(line)); };
+  return run_command_line(argc, argv, read_line, others, {{"node", [&] { return node_help(app); }}});
 }
 
 }  // namespace bulwark

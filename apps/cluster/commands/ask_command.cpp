@@ -50,8 +50,8 @@ std::optional<nlohmann::json> ask_in_turn(const cluster_directory& directory,
 
 }  // namespace
 
-exit_code run_ask(const common_options& common, const std::string& service, const std::string& text,
-                  const std::string& node) {
+std::string ask_service(const common_options& common, const std::string& service, const std::string& text,
+                        const std::string& node) {
   const auto directory = resolve_directory(common.directory);
   const auto config = require_config(directory);
   if (!node.empty()) require_node(config, node);
@@ -71,9 +71,15 @@ exit_code run_ask(const common_options& common, const std::string& service, cons
                   "see `bulwark ps`; `bulwark up` starts the cluster");
   if (!field<bool>(*told, "ok").value_or(false))
     throw failure(exit_code::unhealthy, refusal_in(*told), "`bulwark services` lists what can be asked");
-  const auto answered = field<std::string>(*told, "answer").value_or("");
+  return field<std::string>(*told, "answer").value_or("");
+}
+
+exit_code run_ask(const common_options& common, const std::string& service, const std::string& text,
+                  const std::string& node) {
+  const auto answered = ask_service(common, service, text, node);
+  const nlohmann::json told{{"ok", true}, {"answer", answered}};
   const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
-  std::cout << (common.json ? compact(*told) : is_terminal ? harmless(answered) : answered) << std::endl;
+  std::cout << (common.json ? compact(told) : is_terminal ? harmless(answered) : answered) << std::endl;
   return exit_code::ok;
 }
 

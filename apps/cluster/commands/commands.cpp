@@ -142,7 +142,9 @@ exit_code run_metrics(const common_options& common) {
   const auto directory = resolve_directory(common.directory);
   const auto told = told_by_all(common, directory, R"({"do":"status"})");
   const auto trees = told_by_all(common, directory, R"({"do":"tree"})");
-  std::cout << metrics_text(told) << handler_metrics_text(trees) << std::flush;
+  const auto own = told_by_all(common, directory, R"({"do":"application_metrics"})");
+  std::cout << metrics_text(told) << handler_metrics_text(trees) << application_metrics_text(own)
+            << std::flush;
   const bool any = std::ranges::any_of(told, [](const auto& one) { return !one.second.empty(); });
   return any ? exit_code::ok : exit_code::unreachable;
 }

@@ -3,6 +3,7 @@
 
 #include <cstdio>
 #include <functional>
+#include <map>
 #include <optional>
 
 #include "control/json_fields.hpp"
@@ -164,7 +165,44 @@ std::string all_samples(const std::vector<metric>& metrics,
   return text;
 }
 
+/// Of a counter or a histogram; nothing if it makes no sense.
+std::string application_samples(const std::string& name, const std::string& label, const json& of) {
+  const auto bounds = of.value("bounds", json{});
+  const auto counts = of.value("counts", json{});
+  if (!bounds.is_array() || !counts.is_array() || counts.size() != bounds.size() + 1) return {};
+  std::string text;
+  double so_far = 0;
+  for (std::size_t at = 0; at < counts.size(); ++at) {
+    so_far += counts[at].is_number() ? counts[at].get<double>() : 0;
+    const std::string bound = at < bounds.size() ? bounds[at].dump() : "+Inf";
+    text += sample((name + "_bucket").c_str(), label + ",le=" + quoted(bound), so_far);
+  }
+  if (bounds.empty()) return sample(name.c_str(), label, so_far);
+  return text + sample((name + "_sum").c_str(), label, field<double>(of, "sum").value_or(0)) +
+         sample((name + "_count").c_str(), label, so_far);
+}
+
 }  // namespace
+
+std::string application_metrics_text(const std::vector<std::pair<std::string, std::string>>& told) {
+  std::map<std::string, std::string> by_name;
+  for (const auto& [id, line] : told) {
+    const auto all = parse_object(line).value("metrics", json::object());
+    for (const auto& [name, one] : all.items()) {
+      if (!one.is_object()) continue;
+      auto samples = application_samples(name, "node=" + quoted(id), one);
+      auto& text = by_name[name];
+      std::string help;
+      for (const char c : field<std::string>(one, "help").value_or(""))
+        help += c == '\n' ? "\\n" : c == '\\' ? "\\\\" : std::string(1, c);
+      const auto* type = one.value("bounds", json{}).empty() ? "counter" : "histogram";
+      text += text.empty() ? with_heading({name.c_str(), type, help.c_str(), {}}, samples) : samples;
+    }
+  }
+  std::string text;
+  for (const auto& [name, its] : by_name) text += its;
+  return text;
+}
 
 std::string handler_metrics_text(const std::vector<std::pair<std::string, std::string>>& trees) {
   std::vector<std::pair<std::string, json>> children;

@@ -10,7 +10,6 @@
 #include <filesystem>
 #include <functional>
 #include <iostream>
-#include <map>
 #include <memory>
 #include <queue>
 #include <string>
@@ -20,9 +19,8 @@
 #include "bulwark/actors/router.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
-#include "bulwark/load/port_block.hpp"
-#include "bulwark/load/process.hpp"
 #include "bulwark/supervision/distributed_child.hpp"
+#include "node_processes.hpp"
 
 namespace {
 
@@ -37,18 +35,15 @@ struct config : bulwark::node_config {
   config() : bulwark::node_config{{.threads = 2}} { bulwark::consensus::add_cluster_messages(*this); }
 };
 
-cluster_node_options node_options(std::uint32_t self, const std::filesystem::path& root, int base_port) {
+cluster_node_options node_options(std::uint32_t self, const std::filesystem::path& root, std::uint16_t port) {
   cluster_node_options options;
   options.cluster = "example";
   options.self = self;
   options.voters = {1, 2, 3};
   options.directory = root / std::to_string(self);
-  const auto port = [&](std::uint32_t node) {
-    return static_cast<std::uint16_t>(base_port + static_cast<int>(node));
-  };
-  options.listen = {"127.0.0.1", port(self)};
+  options.listen = {"127.0.0." + std::to_string(self), port};
   for (std::uint32_t node = 1; node <= asker; ++node)
-    if (node != self) options.peers[node] = {"127.0.0.1", port(node)};
+    if (node != self) options.peers[node] = {"127.0.0." + std::to_string(node), port};
   return options;
 }
 
@@ -79,14 +74,14 @@ std::vector<bulwark::child> children_of(std::uint32_t node, const bulwark::servi
 }
 
 /// A process with a node: serves until it is told to stop, then drains.
-int serve(std::uint32_t node, const std::filesystem::path& root, int base_port) {
+int serve(std::uint32_t node, const std::filesystem::path& root, std::uint16_t port) {
   sigset_t stop;
   sigemptyset(&stop);
   sigaddset(&stop, SIGTERM);
   pthread_sigmask(SIG_BLOCK, &stop, nullptr);  // before there are threads
   config settings;
   caf::actor_system system{settings};
-  auto options = node_options(node, root, base_port);
+  auto options = node_options(node, root, port);
   options.roles = {"worker"};
   options.children = [node](const bulwark::services& names) { return children_of(node, names); };
   cluster_node member{system, std::move(options)};
@@ -169,19 +164,12 @@ bool find_ledger(caf::actor_system& system, const bulwark::services& names) {
 }
 
 int run(const std::string& program) {
-  const bulwark::load::temporary_directory root{"bulwark-example"};
-  const bulwark::load::port_block ports;
-  std::map<std::uint32_t, bulwark::load::process> nodes;
-  const auto start = [&](std::uint32_t node) {
-    nodes.insert_or_assign(node, bulwark::load::process{{program, std::to_string(node), root.path(),
-                                                         std::to_string(ports.base())},
-                                                        root.path() / (std::to_string(node) + ".log")});
-  };
-  for (std::uint32_t node = 1; node <= 3; ++node) start(node);
+  node_processes nodes{program};
+  for (std::uint32_t node = 1; node <= 3; ++node) nodes.start(node);
 
   config settings;
   caf::actor_system system{settings};
-  cluster_node member{system, node_options(asker, root.path(), ports.base())};
+  cluster_node member{system, node_options(asker, nodes.root(), nodes.port())};
   const auto pricers = member.services().router("pricer");
   if (!pricers || !await_workers(*pricers, 3)) return 1;
   std::cout << "three nodes serve" << std::endl;
@@ -190,14 +178,14 @@ int run(const std::string& program) {
   client one{system, *pricers};
   one.ask_all([&](std::int32_t number) {
     if (number == 300) {
-      nodes.at(2).signal(SIGKILL);
+      nodes.signal(2, SIGKILL);
       std::cout << "node 2 is killed" << std::endl;
     } else if (number == 500) {
-      start(2);
+      nodes.start(2);
       good = await_workers(*pricers, 3) && good;
       std::cout << "node 2 serves again" << std::endl;
     } else if (number == 700) {
-      nodes.at(3).signal(SIGTERM);
+      nodes.signal(3, SIGTERM);
       std::cout << "node 3 drains" << std::endl;
     }
   });
@@ -211,7 +199,8 @@ int main(int count, char** words) {
   const std::vector<std::string> given(words, words + count);
   try {
     if (given.size() == 4)
-      return serve(static_cast<std::uint32_t>(std::stoul(given[1])), given[2], std::stoi(given[3]));
+      return serve(static_cast<std::uint32_t>(std::stoul(given[1])), given[2],
+                   static_cast<std::uint16_t>(std::stoi(given[3])));
     const auto failed = run(std::filesystem::canonical("/proc/self/exe"));
     std::cout << (failed ? "example: FAILED" : "example: ok") << std::endl;
     return failed;

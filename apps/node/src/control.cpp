@@ -105,6 +105,8 @@ class control_actor final : public system_actor {
   void take(control_request& request) {
     const auto what = request.what["do"].get<std::string>();
     if (what == "status") return status(std::move(request.reply));
+    if (what == "application_metrics")
+      return request.reply({{"ok", true}, {"metrics", application_metrics_json()}});
     if (what == "members") return request.reply(members_json(options_.board->latest().get()));
     if (what == "tree") return tree(std::move(request.reply));
     if (what == "events")
@@ -123,7 +125,7 @@ class control_actor final : public system_actor {
     request.reply(failure(
         "\"" + what +
         "\" is not understood; expected status, members, tree, events, ask, kill, move_leader, change_group, "
-        "remove_member, hash, save_state or drain"));
+        "remove_member, hash, save_state, application_metrics or drain"));
   }
 
   // -- status: the replica's part, then the peers', each left out if its actor does not answer in time

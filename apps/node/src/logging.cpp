@@ -17,7 +17,17 @@
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/cluster/output_relay.hpp"
 #include "bulwark/cluster/plain_text.hpp"
+#include "bulwark/node/application_log.hpp"
 #include "end_cause.hpp"
+
+namespace bulwark {
+
+void log_debug(std::string_view text) { spdlog::debug("{}", text); }
+void log_info(std::string_view text) { spdlog::info("{}", text); }
+void log_warning(std::string_view text) { spdlog::warn("{}", text); }
+void log_error(std::string_view text) { spdlog::error("{}", text); }
+
+}  // namespace bulwark
 
 namespace bulwark::node {
 

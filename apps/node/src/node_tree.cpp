@@ -175,6 +175,7 @@ node_tree::~node_tree() {
 }
 
 const caf::actor& node_tree::root() const { return impl_->root; }
+const services& node_tree::services() const { return impl_->branches.services(); }
 std::string node_tree::resp() const { return impl_->resp(); }
 void node_tree::leave(duration patience) {
   if (impl_->parts.app->children) {

@@ -45,6 +45,7 @@ class node_tree {
 
   /// The root supervisor; it ends when it is asked to, or when it gives up.
   [[nodiscard]] const caf::actor& root() const;
+  [[nodiscard]] const bulwark::services& services() const;
 
   /// Where clients are served, "host:port" with the real port.
   [[nodiscard]] std::string resp() const;

@@ -97,6 +97,25 @@ std::vector<std::uint32_t> parse_voters(const std::string& text) {
   return voters;
 }
 
+void add_own(CLI::App& to, const application_option& one) {
+  const auto name = "--" + one.name;
+  if (to.get_option_no_throw(name))
+    throw options_exit{
+        usage, "the application has an option " + name + ", which is there already; expected another name"};
+  // Without the value: that may be a secret.
+  const auto set = [name, &one](const std::string& value) {
+    try {
+      one.set(value);
+    } catch (const std::invalid_argument& problem) {
+      throw std::invalid_argument{name + ": " + problem.what()};
+    }
+  };
+  auto* added = one.is_flag ? to.add_flag_function(
+                                  name, [set](std::int64_t on) { set(on > 0 ? "true" : "false"); }, one.help)
+                            : to.add_option_function<std::string>(name, set, one.help)->type_name("VALUE");
+  added->default_str(one.shown_default)->group("Options of the application");
+}
+
 }  // namespace
 
 endpoint parse_endpoint(const std::string& text) {
@@ -167,6 +186,11 @@ std::string node_options::validate() const {
 }
 
 node_options parse_options(int argc, char** argv, const std::string& program) {
+  return parse_options(argc, argv, program, {});
+}
+
+node_options parse_options(int argc, char** argv, const std::string& program,
+                           const std::vector<application_option>& more) {
   node_options options;
   std::string resp = to_string(options.resp);
   std::string listen = to_string(options.listen);
@@ -225,6 +249,7 @@ node_options parse_options(int argc, char** argv, const std::string& program) {
   app.add_option("--log-level", options.log_level, "least level to log")
       ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}));
   app.add_option("--log-format", format, "form of the log")->check(CLI::IsMember({"text", "json"}));
+  for (const auto& one : more) add_own(app, one);
 
   std::vector<std::string> arguments{argv + 1, argv + argc};
   if (const auto path = config_of(arguments); !path.empty()) {

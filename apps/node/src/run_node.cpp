@@ -183,8 +183,11 @@ class node_run {
     // then.
     if (before == node::node_phase::up) tree_->hand_leadership_over();
     const auto drained_by = clock::now() + options_.drain;
+    tree_->services().begin_drain();
     // Before the names go: a question that was just taken may not have reached its service yet.
-    while (tree_->is_asked() && clock::now() < drained_by - options_.drain / 2) rest_for(2ms);
+    while ((tree_->is_asked() || tree_->services().is_drain_held()) &&
+           clock::now() < drained_by - options_.drain / 2)
+      rest_for(2ms);
     tree_->drain_services();
     while (!tree_->is_relieved() && clock::now() < drained_by) rest_for(10ms);
     if (app_.children && tree_->has_successor()) rest_for(hand_over_grace);
@@ -271,9 +274,10 @@ int run(const node::node_options& options, const application& app) {
 
 }  // namespace
 
-int run_node(int argc, char** argv, const application& app) {
+int run_node(int argc, char** argv, const application& given) {
+  const auto app = with_parts_taken_in(given);
   try {
-    return run(node::parse_options(argc, argv, app.name), app);
+    return run(node::parse_options(argc, argv, app.name, app.options), app);
   } catch (const node::options_exit& end) {
     if (end.code == 0)
       std::fputs(end.what(), stdout);

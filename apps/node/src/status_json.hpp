@@ -17,4 +17,7 @@ nlohmann::json to_json(const scheduler_stats& threads);
 /// A peer as this node sees it.
 nlohmann::json to_json(const peer_entry& peer);
 
+/// By their names; see application_metrics.hpp.
+[[nodiscard]] nlohmann::json application_metrics_json();
+
 }  // namespace bulwark::node

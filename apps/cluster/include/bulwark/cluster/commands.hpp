@@ -35,6 +35,9 @@ exit_code run_services(const common_options& common);
 /// answer. Errors: throws failure if nobody serves the name, or if the service does not answer with a text.
 exit_code run_ask(const common_options& common, const std::string& service, const std::string& text,
                   const std::string& node);
+/// The same, but returns the answer.
+std::string ask_service(const common_options& common, const std::string& service, const std::string& text,
+                        const std::string& node);
 /// `node` is "n2", or empty for all nodes.
 exit_code run_tree(const common_options& common, const std::string& node);
 /// `target` is "n2" for a process, or "n2/clients/session1" for an actor in it. `signal` is a name with or

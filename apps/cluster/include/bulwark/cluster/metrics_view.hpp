@@ -16,4 +16,8 @@ namespace bulwark::cluster {
 /// The same of the children whose handlers have blocked; `trees` has the answers to `tree`.
 [[nodiscard]] std::string handler_metrics_text(const std::vector<std::pair<std::string, std::string>>& trees);
 
+/// The same of what the application measures; `told` has the answers to `application_metrics`.
+[[nodiscard]] std::string application_metrics_text(
+    const std::vector<std::pair<std::string, std::string>>& told);
+
 }  // namespace bulwark::cluster

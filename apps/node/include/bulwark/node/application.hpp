@@ -6,20 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/consensus/application_part.hpp"
 #include "bulwark/consensus/replicated.hpp"
 #include "bulwark/supervision/core/child_spec.hpp"
 #include "bulwark/supervision/services.hpp"
 #include "bulwark/supervision/supervisor.hpp"
 
 namespace bulwark {
-
-/// A further command of a program: `NAME ...`. `run` gets the command line from its name on, and returns the
-/// exit code.
-struct program_command {
-  std::string name;
-  std::string help;
-  std::function<int(int argc, char** argv)> run;
-};
 
 /// What runs on each node of a cluster, beside what a node consists of anyway.
 struct application {
@@ -39,6 +32,13 @@ struct application {
   /// Registers the message types of the application: `add_messages<caf::id_block::shop>(config)`.
   std::function<void(caf::actor_system_config& config)> configure{};
   std::vector<program_command> commands{};
+  /// Its own, which nodes take on the command line and in their file as they take bulwark's.
+  std::vector<application_option> options{};
+  /// Services, jobs, keyed services and fronts. Their children start before `children`, those of fronts last.
+  std::vector<application_part> parts{};
 };
+
+/// The same without parts: what those had stands in the other fields.
+[[nodiscard]] application with_parts_taken_in(application app);
 
 }  // namespace bulwark

@@ -13,6 +13,7 @@
 
 #include "bulwark/actors/certificates.hpp"
 #include "bulwark/actors/core/peer_address.hpp"
+#include "bulwark/consensus/application_option.hpp"
 #include "bulwark/supervision/core/failure_detector.hpp"
 
 namespace bulwark::node {
@@ -73,5 +74,8 @@ struct options_exit : std::runtime_error {
 /// The file has the names of the command line: `resp = "127.0.0.1:7101"`, `peers = ["2=127.0.0.1:7002"]`.
 /// `program` is who reads them, for the help.
 node_options parse_options(int argc, char** argv, const std::string& program = "bulwark");
+/// The same with those of an application, which are set by it.
+node_options parse_options(int argc, char** argv, const std::string& program,
+                           const std::vector<application_option>& more);
 
 }  // namespace bulwark::node

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// A cluster that does jobs, whatever crashes or hangs:
+//
+//     example_jobs up --nodes 3                                        in one terminal; in another:
+//     printf 'SUBMIT j1 plain hello\nCOUNTS\n' | nc 127.0.0.1 25201    or 25202, 25203
+//     example_jobs jobs show j1
+#include <chrono>
+#include <sstream>
+#include <stdexcept>
+#include <string>
+#include <thread>
+
+#include "bulwark/parts.hpp"
+
+namespace office {
+struct task {
+  using answer = std::string;
+  std::string kind{}, payload{};
+};
+}  // namespace office
+BULWARK_MESSAGES(office, 1000, task)
+
+using namespace bulwark;
+using namespace std::chrono_literals;
+
+/// "flaky" fails on its first try, "poison" always; "hang" hangs once.
+std::string work(const office::task& what, const job_try& at) {
+  if (what.kind == "poison" || (what.kind == "flaky" && at.number == 1))
+    throw std::runtime_error{"cannot digest " + at.id};
+  std::this_thread::sleep_for(what.kind == "hang" && at.number == 1 ? 20s : 5ms);
+  return "done:" + what.payload;
+}
+
+later<std::string> count(const services& names) {
+  return job_queue{names}.counts().then([](consensus::jobs::counts all) {
+    const auto& its = all.kinds["task"];
+    std::ostringstream out;
+    out << "queued=" << its.waiting + its.ready << " running=" << its.running << " done=" << its.so_far.done
+        << " dead=" << its.put_aside << " retries=" << its.so_far.retries << " late=" << its.so_far.late;
+    return out.str();
+  });
+}
+
+/// SUBMIT ID KIND PAYLOAD; AFTER MS ID KIND PAYLOAD; COUNTS.
+later<std::string> obey(const services& names, const std::string& line) {
+  std::istringstream words{line};
+  std::string verb, id;
+  office::task what;
+  std::uint32_t after_ms = 0;
+  words >> verb;
+  if (verb == "COUNTS") return count(names);
+  if (verb != "SUBMIT" && verb != "AFTER") return "ERROR expected SUBMIT, AFTER or COUNTS";
+  if (verb == "AFTER") words >> after_ms;
+  std::getline(words >> id >> what.kind >> std::ws, what.payload);
+  if (what.kind.empty()) return "ERROR expected SUBMIT ID KIND PAYLOAD";
+  return job_queue{names}.submit(id, what, {.after = after_ms * 1ms}).then([id](bool is_new) {
+    return (is_new ? "OK " : "KNOWN ") + id;
+  });
+}
+
+/// For `example_jobs ask counts`.
+caf::behavior counting(service_actor* self, const services& names) {
+  return handlers(self, [names](const std::string&) { return count(names); });
+}
+
+int main(int argc, char** argv) {
+  const job_options rules{.workers = 3, .tries = 5, .delays = {.initial = 50ms}, .time_limit = 2s};
+  return run_program(argc, argv,
+                     {.name = "example_jobs",
+                      .parts = {durable_jobs({worker_for<office::task>(work, rules)}),
+                                service("counts", counting), line_front(obey, {.base_port = 25200})}});
+}

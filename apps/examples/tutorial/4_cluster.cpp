@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// docs/tutorial.md, step 4: a cluster of it.
+#include "till.hpp"
+
+int main(int argc, char** argv) {
+  return run_program(argc, argv,
+                     {.name = "shop", .parts = {service("pricer", pricing, 25), service("till", selling)}});
+}

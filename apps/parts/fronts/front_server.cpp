@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "front_server.hpp"
+
+#include <spdlog/spdlog.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <caf/all.hpp>
+#include <fstream>
+#include <stdexcept>
+#include <vector>
+
+#include "bulwark/actors/complaints.hpp"
+
+namespace bulwark::fronts {
+namespace {
+
+struct front_task {
+  std::function<void(service_actor*)> run;
+};
+
+}  // namespace
+}  // namespace bulwark::fronts
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::fronts::front_task)
+
+namespace bulwark::fronts {
+
+namespace {
+
+using namespace std::chrono_literals;
+using boost::system::error_code;
+
+constexpr duration server_tick = 100ms;
+constexpr duration sweep_every = 1s;
+/// For a client that is at work to get an answer that tells it to go elsewhere.
+constexpr duration drain_grace = 1s;
+constexpr duration parting_limit = 1s;
+
+instant steady_now() { return std::chrono::steady_clock::now(); }
+
+/// The last descriptors of the process are kept for its log and its peers. It gets the lowest that is free.
+bool is_reserved(int descriptor) {
+  constexpr rlim_t reserved = 256;
+  rlimit files{};
+  return ::getrlimit(RLIMIT_NOFILE, &files) == 0 &&
+         static_cast<rlim_t>(descriptor) + std::min(reserved, files.rlim_cur / 2) >= files.rlim_cur;
+}
+
+std::string read_token(const std::string& file) {
+  if (file.empty()) return {};
+  std::ifstream in{file};
+  if (!in) throw std::runtime_error{"the token file " + file + " cannot be read"};
+  std::string token(1100, '\0');
+  token.resize(static_cast<std::size_t>(in.read(token.data(), std::ssize(token)).gcount()));
+  if (token.starts_with("\xEF\xBB\xBF")) token.erase(0, 3);
+  token.erase(token.find_last_not_of(" \t\r\n") + 1);
+  if (token.size() < 16 || token.size() > 1024 ||
+      !std::ranges::all_of(token, [](char one) { return one > ' ' && one <= '~'; }))
+    throw std::runtime_error{"the token file " + file +
+                             " holds no token; expected 16 to 1024 letters, digits and signs"};
+  return token;
+}
+
+class front_actor final : public service_actor {
+ public:
+  front_actor(caf::actor_config& config, std::shared_ptr<server> sockets)
+      : service_actor{config}, sockets_{std::move(sockets)} {}
+
+  const char* name() const override { return "bulwark.front"; }
+
+  caf::behavior make_behavior() override {
+    sockets_->start(caf::actor{this});
+    return {[this](const front_task& task) { task.run(this); }};
+  }
+
+  void on_exit() override {
+    if (sockets_) std::exchange(sockets_, nullptr)->stop();
+  }
+
+ private:
+  std::shared_ptr<server> sockets_;
+};
+
+/// Throws std::invalid_argument.
+tcp::endpoint endpoint_of(const std::string& name, const front_options& options, std::uint32_t node) {
+  const std::uint64_t port = options.port != 0 ? options.port : std::uint64_t{options.base_port} + node;
+  if (port > 65535)
+    throw std::invalid_argument{"--" + name + "-base-port plus the number of this node is no port"};
+  error_code problem;
+  const auto address = boost::asio::ip::make_address(options.host, problem);
+  if (problem)
+    throw std::invalid_argument{"--" + name + "-host is \"" + options.host + "\"; expected an IP address"};
+  if (!address.is_loopback() && options.token_file.empty())
+    throw std::invalid_argument{"--" + name + "-host is " + options.host +
+                                ", which other machines can reach; expected 127.0.0.1, or --" + name +
+                                "-token-file"};
+  return {address, static_cast<std::uint16_t>(port)};
+}
+
+}  // namespace
+
+// -- connection ---------------------------------------------------------------------------------------------
+
+void connection::close() {
+  error_code ignored;
+  socket_.close(ignored);
+  holds(0);
+  home_->connections_.erase(shared_from_this());
+}
+
+void connection::part() {
+  if (std::exchange(is_parting_, true)) return;
+  error_code ignored;
+  socket_.cancel(ignored);
+  socket_.shutdown(tcp::socket::shutdown_send, ignored);
+  closes_at = steady_now() + parting_limit;
+  drop_input();
+}
+
+void connection::drop_input() {
+  socket_.async_read_some(boost::asio::buffer(home_->dropped_),
+                          [self = shared_from_this()](error_code problem, std::size_t) {
+                            problem ? self->close() : self->drop_input();
+                          });
+}
+
+bool connection::holds(std::size_t bytes) {
+  const bool grows = bytes > held_;
+  home_->held_bytes_ += bytes - std::exchange(held_, bytes);
+  return !grows || home_->held_bytes_ <= home_->options.buffered_bytes_max;
+}
+
+void connection::expect_request() { closes_at = steady_now() + home_->options.idle_limit; }
+
+// -- server -------------------------------------------------------------------------------------------------
+
+server::server(front_options given, const tcp::endpoint& at, services names, connection_maker make)
+    : options{std::move(given)},
+      token_{read_token(options.token_file)},
+      names_{std::move(names)},
+      make_{std::move(make)} {
+  try {
+    acceptor_ = tcp::acceptor{io_, at};
+    acceptor_.non_blocking(true);
+  } catch (const boost::system::system_error& problem) {
+    throw std::runtime_error{"cannot listen at " + at.address().to_string() + ':' +
+                             std::to_string(at.port()) + ": " + problem.code().message()};
+  }
+}
+
+void server::start(const caf::actor& actor) {
+  actor_ = actor.address();
+  drain_hold_ = names_.hold_drain();
+  tick();
+  thread_ = std::thread{[this] { io_.run(); }};
+}
+
+void server::stop() {
+  if (!thread_.joinable()) return;
+  boost::asio::post(io_, [this] {
+    stops_ = true;
+    error_code ignored;
+    acceptor_.close(ignored);
+    timer_.cancel();
+    while (!connections_.empty()) std::shared_ptr {
+        *connections_.begin()
+        } -> close();
+  });
+  thread_.join();
+  drain_hold_.reset();
+}
+
+bool server::is_token(std::string_view shown) const {
+  auto differs = static_cast<unsigned>(shown.size() != token_.size());
+  for (std::size_t at = 0; at < shown.size() && has_token(); ++at)
+    differs |= static_cast<unsigned char>(shown[at] ^ token_[at % token_.size()]);
+  return differs == 0;
+}
+
+void server::run_in_actor(std::function<void(service_actor*)> task) const {
+  if (const auto actor = caf::actor_cast<caf::actor>(actor_))
+    caf::anon_send(actor, front_task{std::move(task)});
+}
+
+/// While it is full, clients wait in the kernel's queue; tick() goes on.
+void server::accept() {
+  is_accepting_ = acceptor_.is_open() && connections_.size() < options.connections_max;
+  if (!is_accepting_) return;
+  acceptor_.async_accept([this](error_code problem, tcp::socket socket) {
+    is_accepting_ = false;
+    if (stops_ || problem == boost::asio::error::operation_aborted) return;
+    if (problem) return complain("front", "a front cannot take a connection: " + problem.message());
+    take(std::move(socket));
+    accept();
+  });
+}
+
+void server::take(tcp::socket socket) {
+  if (is_reserved(socket.native_handle()))
+    return complain("front", "a front closes new connections, as the process is short of descriptors");
+  error_code ignored;
+  socket.set_option(tcp::no_delay{true}, ignored);
+  (*connections_.insert(make_(shared_from_this(), std::move(socket))).first)->start();
+}
+
+/// Those that the kernel has taken already would be reset.
+void server::begin_drain() {
+  drains_since_ = steady_now();
+  for (error_code problem; !problem;)
+    if (auto waited = acceptor_.accept(problem); !problem) take(std::move(waited));
+  error_code ignored;
+  acceptor_.close(ignored);
+}
+
+void server::tick() {
+  const auto now = steady_now();
+  if (!drains() && names_.is_draining()) begin_drain();
+  if (!is_accepting_) accept();
+  if (drains() || now >= swept_at_ + sweep_every) {
+    swept_at_ = now;
+    for (const auto& one : std::vector(connections_.begin(), connections_.end()))
+      if (now >= one->closes_at)
+        one->close();
+      else if (drains())
+        one->on_drain(now >= drains_since_ + drain_grace);
+  }
+  if (drains() && connections_.empty()) drain_hold_.reset();
+  timer_.expires_after(server_tick);
+  timer_.async_wait([this](error_code) {
+    if (!stops_) tick();
+  });
+}
+
+application_part front_part(const std::string& name, front_options given,
+                            std::function<connection_maker(const services&)> connections) {
+  const auto options = std::make_shared<front_options>(std::move(given));
+  const auto children = [name, options, connections = std::move(connections)](const services& names) {
+    if (options->port == 0 && options->base_port == 0) return std::vector<child>{};
+    child front;
+    front.spec.id = name + "-front";
+    front.start = [name, options, names, at = endpoint_of(name, *options, names.node()),
+                   make = connections(names)](caf::actor_system& system, const caf::actor&) {
+      auto sockets = std::make_shared<server>(*options, at, names, make);
+      spdlog::info("the {} front listens at {}:{}", name, options->host, at.port());
+      return caf::actor{system.spawn<front_actor>(std::move(sockets))};
+    };
+    return std::vector{std::move(front)};
+  };
+  return {
+      .children = children,
+      .is_front = true,
+      .options = {
+          bind_option(name + "-port", options->port, "where the " + name + " front listens; 0: see the next"),
+          bind_option(name + "-base-port", options->base_port, "node N listens at this plus N; 0: it is off"),
+          bind_option(name + "-host", options->host, "its IP address; any but loopback takes a token"),
+          bind_option(name + "-token-file", options->token_file,
+                      "file with the token that clients must show")}};
+}
+
+}  // namespace bulwark::fronts

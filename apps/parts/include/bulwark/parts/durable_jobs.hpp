@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "bulwark/consensus/application_part.hpp"
+#include "bulwark/consensus/job_kind.hpp"
+
+namespace bulwark {
+
+/// Jobs that a majority keeps and the workers of all nodes do, and the command `jobs`; see docs/jobs.md. An
+/// application has at most one, with all its kinds; job_queue submits to it.
+///
+///     .parts = {durable_jobs({worker_for<send_mail>(deliver), worker_for<resize>(shrink, {.workers = 2})})}
+[[nodiscard]] application_part durable_jobs(std::vector<job_kind> kinds);
+/// For workers that need the services of their node, or the values of options.
+[[nodiscard]] application_part durable_jobs(std::function<std::vector<job_kind>(const services&)> make_kinds);
+
+}  // namespace bulwark

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "bulwark/actors/json_value.hpp"
+#include "bulwark/actors/later.hpp"
+
+namespace bulwark {
+
+/// A request, taken apart.
+struct http_call {
+  std::string key{};  ///< what stands for {key} in the path
+  std::string idempotency_key{};
+  std::map<std::string, std::string> query{};
+  json_value body{};
+};
+
+/// One thing that can be called.
+struct http_route {
+  std::string method = "POST";
+  std::string path{};           ///< "/keyed/cart/{key}/add"
+  json_value request_schema{};  ///< null: it takes no body
+  json_value answer_schema{};
+  std::vector<std::string> query_names{};
+  bool takes_idempotency_key = false;
+  /// May throw json_mismatch. Must not block.
+  std::function<later<json_value>(const http_call&)> call{};
+};
+
+struct http_request {
+  std::string method = "POST";
+  std::string target{};  ///< path and query, as they were sent
+  std::string body{};
+  std::string idempotency_key{};
+};
+
+struct http_answer {
+  unsigned status = 200;
+  std::string body{};  ///< JSON
+};
+
+/// All of an HTTP front but its sockets, so that it can be tested in virtual time. Thread-safe.
+class http_routes {
+ public:
+  /// Adds GET /openapi.json. Throws std::invalid_argument if two have the same method and path.
+  explicit http_routes(std::vector<http_route> all, const std::string& title = "bulwark");
+
+  /// Never an error: those are answers with their status.
+  [[nodiscard]] later<http_answer> answer(const http_request& what) const;
+
+  /// `{"outcome": "refused", "error": ...}` with a status of 4xx.
+  [[nodiscard]] static http_answer refusal(unsigned status, const std::string& why,
+                                           const std::string& field = {});
+  /// 503 if it was not done, 504 if nobody knows, else 4xx.
+  [[nodiscard]] static http_answer failure(const caf::error& why);
+
+ private:
+  std::vector<http_route> all_;
+};
+
+}  // namespace bulwark

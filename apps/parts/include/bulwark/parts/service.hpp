@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "bulwark/consensus/application_part.hpp"
+#include "bulwark/supervision/actor_child.hpp"
+
+namespace bulwark {
+
+/// An actor with this behaviour on each node, published as "NAME/1", "NAME/2" …: `names.router(name)` spreads
+/// requests over them. Behind the arguments the behaviour may take `const services&`.
+///
+///     caf::behavior pricing(service_actor* self, int cents_each);
+///     .parts = {service("pricer", pricing, 25)}
+///
+/// The arguments are copied when the node starts; `std::ref(variable)` gives the value of an option.
+template <class Self, class... Parameters, class... Arguments>
+[[nodiscard]] application_part service(std::string name, caf::behavior (*behaviour)(Self*, Parameters...),
+                                       Arguments... arguments) {
+  return {.children = [=](const services& names) {
+    const auto instance = name + '/' + std::to_string(names.node());
+    if constexpr (sizeof...(Parameters) == sizeof...(Arguments))
+      return std::vector{published(names, instance, actor_child(name, behaviour, arguments...))};
+    else
+      return std::vector{published(names, instance, actor_child(name, behaviour, arguments..., names))};
+  }};
+}
+
+/// A T that all nodes keep in common, see consensus::replicate(); `names.whereis(name)` finds it.
+template <consensus::replicable T>
+[[nodiscard]] application_part shared_state(std::string name) {
+  return {.states = {consensus::replicate<T>(std::move(name))}};
+}
+
+}  // namespace bulwark

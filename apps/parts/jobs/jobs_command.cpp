@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "jobs_command.hpp"
+
+#include <CLI/CLI.hpp>
+#include <cctype>
+#include <iostream>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+#include "bulwark/cluster/commands.hpp"
+#include "bulwark/cluster/plain_text.hpp"
+#include "bulwark/cluster/program_name.hpp"
+#include "bulwark/cluster/table.hpp"
+
+namespace bulwark {
+
+namespace {
+
+using cluster::exit_code;
+using desk_json = nlohmann::ordered_json;
+
+struct jobs_line {
+  cluster::common_options common;
+  std::string format = "table";
+  std::string what = "counts";
+  std::string whom;
+  std::vector<std::string> states;
+  std::string after;
+  std::uint32_t count = 100;
+  bool is_for_all = false;
+};
+
+void describe_jobs_line(CLI::App& app, jobs_line& into) {
+  app.fallthrough()->require_subcommand(0, 1);
+  app.add_option("--dir", into.common.directory, "Directory of the cluster");
+  app.add_option("-o,--output", into.format, "table (default) or json")
+      ->check(CLI::IsMember({"table", "json"}));
+  app.add_flag("--no-color", into.common.no_colour, "No colours");
+  const auto add = [&](const std::string& name, const std::string& help, const char* takes) {
+    auto* one = app.add_subcommand(name, help)->callback([&into, name] { into.what = name; });
+    if (takes) one->add_option(takes, into.whom)->required();
+    return one;
+  };
+  add("counts", "How many of each kind are in which state (default)", nullptr);
+  auto* list = add("list", "List jobs by their ids", nullptr);
+  list->add_option("--kind", into.whom, "Only of this kind");
+  list->add_option("--state", into.states, "Only in these states")
+      ->check(CLI::IsMember({"waiting", "ready", "running", "done", "put_aside"}));
+  list->add_option("--after", into.after, "Begin behind this id");
+  list->add_option("-n,--lines", into.count, "At most so many (default 100)")->check(CLI::Range(1, 1000));
+  add("show", "Print one job with its message and its result", "ID");
+  add("pause", "Hand out no job of this kind; those that run go on", "KIND");
+  add("resume", "Hand them out again", "KIND");
+  add("retry", "Run a job now that waits or was put aside, with all its tries", "ID")
+      ->add_flag("--all", into.is_for_all, "ID is a kind: all of it that were put aside");
+  add("cancel", "Forget a job; a try that runs is not stopped, and does not count", "ID");
+}
+
+std::string text_of_cell(const desk_json& value) {
+  return value.is_string() ? value.get<std::string>() : value.is_null() ? "-" : value.dump();
+}
+
+void print_rows(const desk_json& rows, const std::vector<std::string>& fields) {
+  std::vector<cluster::table::column> columns;
+  for (auto title : fields) {
+    for (auto& letter : title) letter = static_cast<char>(std::toupper(letter));
+    columns.push_back({title});
+  }
+  cluster::table shown{columns};
+  for (const auto& row : rows) {
+    std::vector<cluster::table::cell> cells;
+    cells.reserve(fields.size());
+    for (const auto& one : fields) cells.push_back({text_of_cell(row.at(one))});
+    shown.add(std::move(cells));
+  }
+  std::cout << shown.render(false);
+}
+
+void print_for_people(const jobs_line& line, const desk_json& told) {
+  if (line.what == "counts") {
+    print_rows(told.at("kinds"),
+               {"kind", "paused", "waiting", "ready", "running", "put_aside", "done", "retries", "late"});
+  } else if (line.what == "list") {
+    print_rows(told.at("jobs"), {"id", "kind", "state", "tries", "node", "problem"});
+    if (const auto next = text_of_cell(told.at("next")); !next.empty())
+      std::cout << "there may be more: --after " << cluster::one_line(next) << '\n';
+  } else if (line.what == "show") {
+    for (const auto& [name, value] : told.at("job").items())
+      std::cout << name << ": " << cluster::one_line(text_of_cell(value)) << '\n';
+  } else {
+    std::cout << told.at("changed") << " changed\n";
+  }
+}
+
+void obey_jobs_line(const jobs_line& line) {
+  const desk_json question{{"what", line.is_for_all ? "retry_all" : line.what},
+                           {"whom", line.whom},
+                           {"states", line.states},
+                           {"after", line.after},
+                           {"count", line.count}};
+  const auto told = desk_json::parse(cluster::ask_service(line.common, job_desk_name, question.dump(), {}));
+  if (told.contains("error")) throw cluster::failure{exit_code::unhealthy, told.at("error")};
+  if (!line.is_for_all && (line.what == "retry" || line.what == "cancel") && told.at("changed") == 0)
+    throw cluster::failure{
+        exit_code::unhealthy,
+        "there is no job \"" + line.whom + (line.what == "retry" ? "\" that waits or was put aside" : "\""),
+        "see `bulwark jobs list`"};
+  if (line.common.json)
+    std::cout << told.dump(-1, ' ', true) << '\n';
+  else
+    print_for_people(line, told);
+}
+
+}  // namespace
+
+int run_jobs_command(int argc, char** argv) {
+  CLI::App app{"Looks at the jobs of a cluster, and works on them.", cluster::program_name() + " jobs"};
+  jobs_line line;
+  describe_jobs_line(app, line);
+  const auto fail = [&](const cluster::failure& why) {
+    cluster::show_failure(why, line.format == "json", line.common.no_colour, line.common.directory);
+    return number(why.code());
+  };
+  try {
+    app.parse(argc, argv);
+    line.common.json = line.format == "json";
+    obey_jobs_line(line);
+    std::cout.flush();
+    return 0;
+  } catch (const CLI::Success& help) {
+    return app.exit(help);
+  } catch (const CLI::ParseError& problem) {
+    return fail({exit_code::usage, problem.what(), "see `bulwark jobs --help`"});
+  } catch (const cluster::failure& why) {
+    return fail(why);
+  } catch (const std::exception& problem) {
+    return fail({exit_code::unhealthy, problem.what()});
+  }
+}
+
+}  // namespace bulwark

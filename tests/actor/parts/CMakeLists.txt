@@ -1,0 +1,5 @@
+# SPDX-License-Identifier: BSD-3-Clause
+bulwark_test(parts_test LABELS fast
+  DEPENDS bulwark::parts bulwark::testkit
+  SOURCES http_routes_test.cpp jobs_test.cpp keyed_test.cpp
+  PCH <caf/all.hpp>)

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: runners and workers do what the board hands out, and jobs outlive failures, hangs and lost nodes.
+// Method: the real runner, workers and board of two nodes in virtual time.
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/consensus/job_queue.hpp"
+#include "bulwark/consensus/replicated_jobs.hpp"
+#include "post_office.hpp"
+#include "virtual_nodes.hpp"
+
+namespace bulwark::test {
+namespace {
+
+using namespace std::chrono_literals;
+using post_office::parcel;
+using testing::ElementsAre;
+using testing::HasSubstr;
+namespace jobs = consensus::jobs;
+
+class jobs_test : public virtual_nodes<jobs::replicated_board> {
+ protected:
+  void start_node(std::uint32_t node) {
+    const auto deliver = [this, node](const parcel& what, const job_try& at) {
+      began.push_back(at.id + '@' + std::to_string(node));
+      if (what.to == "nowhere") throw job_refused{"no such address"};
+      if (at.number <= what.failures) throw std::runtime_error{"nobody at home"};
+      return wait_for(what.takes).then([=] { return what.to + " by n" + std::to_string(node); });
+    };
+    start(node,
+          consensus::jobs_child(ties(node), {worker_for<parcel>(deliver, rules),
+                                             worker_for<post_office::sweep>([this](auto) { ++sweeps; })}));
+  }
+  void submit(const std::string& id, const parcel& what, const submit_options& options = {}) {
+    ASSERT_EQ(await(queue.submit(id, what, options)).value, true);
+  }
+  testkit::reply<std::string> result(const std::string& id) { return await(queue.result<parcel>(id, 50s)); }
+
+  job_options rules{.workers = 2, .tries = 3, .delays = {.initial = 1s, .jitter = 0}, .time_limit = 20s};
+  job_queue queue{state};
+  std::vector<std::string> began;
+  int sweeps = 0;
+};
+
+TEST_F(jobs_test, one_that_is_submitted_twice_runs_once_and_its_result_can_be_awaited) {
+  start_node(1);
+  submit("j", {"Ada", 3s});
+  EXPECT_EQ(await(queue.submit("j", parcel{"other"})).value, false);
+  EXPECT_EQ(*await(queue.result<parcel>("j", 1s)).error, caf::sec::request_timeout);
+  EXPECT_EQ(result("j").value, "Ada by n1");
+  EXPECT_THAT(began, ElementsAre("j@1"));
+  EXPECT_EQ(*result("never").error, job_error::no_such_job);
+}
+
+TEST_F(jobs_test, what_cannot_be_taken_is_refused_with_its_cause) {
+  EXPECT_THAT(error_text(*await(queue.submit("", parcel{})).error), HasSubstr("expected 1 to 255"));
+  EXPECT_THAT(error_text(*await(queue.submit("j", parcel{std::string(1 << 20, 'x')})).error),
+              HasSubstr("at most 262144"));
+  submit("j", {});
+  EXPECT_THAT(error_text(*await(queue.submit("j", post_office::sweep{})).error), HasSubstr("another kind"));
+  rules.tries = 0;
+  EXPECT_THROW(start_node(1), std::invalid_argument);
+}
+
+TEST_F(jobs_test, tries_are_further_and_further_apart_and_then_it_is_put_aside) {
+  start_node(1);
+  submit("j", {.failures = 9});
+  world.advance(2900ms);
+  EXPECT_EQ(began.size(), 2u);
+  EXPECT_THAT(error_text(*result("j").error),
+              testing::AllOf(HasSubstr("put_aside"), HasSubstr("nobody at home")));
+  EXPECT_EQ(began.size(), 3u);
+  submit("k", {"nowhere"});
+  EXPECT_THAT(error_text(*result("k").error), HasSubstr("no such address"));
+  EXPECT_EQ(began.size(), 4u) << "that one at once";
+}
+
+TEST_F(jobs_test, each_node_takes_as_many_as_it_has_free_workers) {
+  start_node(1), start_node(2);
+  for (const auto* id : {"a", "b", "c", "d", "e"}) submit(id, {"Ada", 5s});
+  world.advance(1s);
+  EXPECT_EQ(began.size(), 4u);
+  EXPECT_TRUE(result("e").value);
+}
+
+TEST_F(jobs_test, a_try_ends_with_its_time_or_its_worker) {
+  start_node(1);
+  submit("j", {"Ada", 1h});
+  world.advance(22s);
+  EXPECT_EQ(began.size(), 2u);
+  for (const auto* worker : {"parcel-1", "parcel-2"}) testkit::kill(*trees[1] / "jobs" / worker);
+  world.advance(3s);
+  EXPECT_EQ(began.size(), 3u);
+}
+
+TEST_F(jobs_test, a_long_job_stays_where_it_is_until_its_node_falls_silent) {
+  start_node(1);
+  submit("j", {"Ada", 15s});
+  world.advance(100ms);
+  start_node(2);
+  world.advance(10s);
+  EXPECT_THAT(began, ElementsAre("j@1"));
+  cut_off = {1};
+  world.advance(6s);
+  cut_off = {};
+  EXPECT_EQ(result("j").value, "Ada by n2") << "n1 was done earlier, but too late";
+  EXPECT_EQ(await(queue.counts()).value->kinds.at("parcel").so_far.done, 1u);
+}
+
+TEST_F(jobs_test, nothing_runs_twice_because_all_have_lost_the_board) {
+  start_node(1), start_node(2);
+  submit("j", {"Ada", 15s});
+  world.advance(1s);
+  cut_off = {1, 2};
+  world.advance(1min);
+  cut_off = {};
+  EXPECT_TRUE(result("j").value);
+  EXPECT_EQ(began.size(), 1u);
+}
+
+TEST_F(jobs_test, a_node_that_drains_finishes_what_it_has_and_takes_no_more) {
+  start_node(1);
+  submit("j", {"Ada", 1s});
+  world.advance(100ms);
+  draining = {1};
+  submit("k", {"Bob"});
+  world.advance(500ms);
+  EXPECT_TRUE(holds_drain(1));
+  world.advance(1s);
+  EXPECT_FALSE(holds_drain(1));
+  EXPECT_THAT(began, ElementsAre("j@1"));
+}
+
+TEST_F(jobs_test, a_node_that_stops_gives_its_jobs_back_without_using_up_a_try) {
+  start_node(1);
+  submit("j", {"Ada", 10s});
+  world.advance(100ms);
+  stop(1);
+  const auto left = await(queue.find("j")).value.value();
+  EXPECT_EQ(left.state, jobs::job_state::ready);
+  EXPECT_EQ(left.tries, 0u);
+}
+
+TEST_F(jobs_test, runs_at_its_time_and_every_so_often) {
+  start_node(1), start_node(2);
+  await(queue.submit("s", post_office::sweep{}, {.after = 10s, .every = 2s}));
+  world.advance(9900ms);
+  EXPECT_EQ(sweeps, 0);
+  world.advance(5s);
+  EXPECT_EQ(sweeps, 3);
+  await(queue.steer(jobs::order::cancel, "s"));
+  world.advance(5s);
+  EXPECT_EQ(sweeps, 3);
+}
+
+}  // namespace
+}  // namespace bulwark::test

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: a key has one actor at a time, keeps what it has acknowledged, and loses no request when it moves.
+// Method: the real hosts, actors and table of up to three nodes in virtual time.
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/handlers.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/consensus/keyed_service.hpp"
+#include "bulwark/consensus/replicated_keys.hpp"
+#include "virtual_nodes.hpp"
+
+namespace tallies {
+
+struct tally {
+  int value = 0;
+  std::string ballast{};
+};
+BULWARK_FIELDS(tally)
+
+struct raise {
+  using answer = int;
+  int by = 1;
+  std::chrono::milliseconds takes{};
+  bool fails = false;
+  std::uint32_t ballast = 0;
+};
+struct raise_later {
+  std::chrono::milliseconds after{};  ///< 0: not at all
+};
+
+}  // namespace tallies
+
+BULWARK_MESSAGES(tallies, 1400, raise, raise_later)
+
+namespace bulwark::test {
+namespace {
+
+using namespace std::chrono_literals;
+using tallies::raise;
+namespace keys = consensus::keys;
+
+/// Who has been at work.
+struct tally_book {
+  int alive = 0;
+  int started = 0;
+  std::map<std::string, std::uint64_t> tokens;
+  bool reminders_fail = false;
+};
+
+caf::behavior tallying(keyed_actor<tallies::tally>* self, tally_book* book) {
+  ++book->alive, ++book->started;
+  self->attach_functor([book](const caf::error&) { --book->alive; });
+  return handlers(
+      self,
+      [=](const raise& what) {
+        EXPECT_GE(self->token(), std::exchange(book->tokens[self->key()], self->token()))
+            << "a later one was at work";
+        const int before = self->kept().value;
+        self->kept().ballast.resize(what.ballast);
+        if (what.fails) self->kept().value = -1, throw std::runtime_error{"bad luck"};
+        return wait_for(what.takes).then([=] { return self->kept().value = before + what.by; });
+      },
+      [=](tallies::raise_later what) {
+        what.after > 0ms ? self->remind("raise", what.after) : self->forget_reminder("raise");
+      },
+      [=](int by) {
+        self->kept().value += by;
+        return caf::make_error(service_error::overloaded);
+      },
+      [=](const reminder&) {
+        if (book->reminders_fail) throw std::runtime_error{"not now"};
+        self->kept().value += 100;
+      });
+}
+
+class keyed_test : public virtual_nodes<keys::replicated_table> {
+ protected:
+  ~keyed_test() override { stop_all(); }
+
+  void start_node(std::uint32_t node) {
+    auto host = consensus::key_host_child(ties(node), keyed_kind_of("tally", rules, tallying, &book),
+                                          [this](std::uint32_t other) { return hosts.at(other); });
+    host.ref = hosts[node] = make_stable_ref(world.system());
+    start(node, std::move(host));
+  }
+  later<int> at(std::uint32_t node, const std::string& key, raise what = {}) {
+    return ask(keyed_ref{hosts.at(node)}[key], 30s, what);
+  }
+  void remind(std::chrono::milliseconds after) {
+    ASSERT_TRUE(await(ask(keyed_ref{hosts.at(1)}["k"], 5s, tallies::raise_later{after})).value);
+  }
+  std::map<std::uint32_t, std::uint32_t> shards() {
+    std::map<std::uint32_t, std::uint32_t> all;
+    const auto told = await(ask(state, 1s, keys::count{}));
+    for (const auto& one : told.value->hosts) all[one.node] = one.shards;
+    return all;
+  }
+
+  /// Each node that is named raises each of 40 keys, without waiting.
+  void load(const std::vector<std::uint32_t>& nodes, duration length) {
+    for (const auto end = world.now() + length; world.now() < end; world.advance(130ms))
+      for (const auto node : nodes)
+        for (int key = 0; key < 40; ++key)
+          sent[std::to_string(key)].push_back(
+              testkit::started(world.system(), at(node, std::to_string(key), {1, 7ms})));
+  }
+  /// Returns how many have failed.
+  int expect_each_acknowledged_once(std::uint32_t node) {
+    world.advance(40s);
+    int failed = 0;
+    for (const auto& [key, all] : sent) {
+      std::set<int> values;
+      int in_doubt = 0;
+      for (const auto& one : all) {
+        EXPECT_TRUE(!one->value || values.insert(*one->value).second) << key << ": two were told the same";
+        failed += one->value ? 0 : 1;
+        in_doubt += one->error && outcome_of(*one->error) == request_outcome::unknown ? 1 : 0;
+      }
+      const auto known = static_cast<int>(values.size());
+      EXPECT_THAT(await(at(node, key, {0})).value.value(),
+                  testing::AllOf(testing::Ge(known), testing::Le(known + in_doubt)));
+    }
+    return failed;
+  }
+
+  keyed_options rules{.idle = 5s};
+  tally_book book;
+  std::map<std::uint32_t, caf::actor> hosts;
+  std::map<std::string, std::vector<std::shared_ptr<const testkit::reply<int>>>> sent;
+};
+
+TEST_F(keyed_test, starts_with_its_first_message_stops_when_idle_and_finds_its_state_again) {
+  start_node(1);
+  EXPECT_EQ(book.alive, 0);
+  EXPECT_EQ(await(at(1, "k")).value, 1);
+  EXPECT_EQ(await(at(1, "k")).value, 2);
+  EXPECT_EQ(await(at(1, "other", {0})).value, 0);
+  EXPECT_EQ(book.started, 2);
+  world.advance(6s);
+  EXPECT_EQ(book.alive, 0);
+  EXPECT_EQ(await(at(1, "k")).value, 3);
+  EXPECT_EQ(await(ask(state, 1s, keys::count{})).value->hosts.at(0).keys, 1u)
+      << "to be looked at takes no room";
+}
+
+TEST_F(keyed_test, takes_one_message_at_a_time_also_while_a_handler_waits) {
+  start_node(1);
+  EXPECT_THAT(await(when_all(std::vector{at(1, "k", {1, 1s}), at(1, "k"), at(1, "k")})).value.value(),
+              testing::ElementsAre(1, 2, 3));
+}
+
+TEST_F(keyed_test, answers_only_once_its_state_is_saved) {
+  start_node(1);
+  await(at(1, "k"));
+  cut_off = {1};
+  const auto changed = testkit::started(world.system(), at(1, "k"));
+  const auto read = testkit::started(world.system(), at(1, "k", {0}));
+  world.advance(2s);
+  EXPECT_TRUE(changed->pending() && read->pending());
+  cut_off = {};
+  world.advance(2s);
+  EXPECT_EQ(changed->value, 2);
+  EXPECT_EQ(read->value, 2);
+}
+
+TEST_F(keyed_test, goes_on_from_its_last_answer_after_a_crash_a_hang_or_a_state_that_is_too_large) {
+  start_node(1);
+  await(at(1, "k"));
+  EXPECT_THAT(error_text(*await(at(1, "k", {.fails = true})).error), testing::HasSubstr("bad luck"));
+  EXPECT_EQ(*await(at(1, "k", {1, 1h})).error, service_error::hung);
+  EXPECT_THAT(error_text(*await(at(1, "k", {.ballast = 1 << 20})).error),
+              testing::HasSubstr("at most 262144"));
+  EXPECT_EQ(await(at(1, "k")).value, 2);
+}
+
+TEST_F(keyed_test, a_message_that_has_changed_the_state_is_not_called_not_done) {
+  start_node(1);
+  EXPECT_EQ(*await(ask(keyed_ref{hosts.at(1)}["k"], 5s, 0)).error, service_error::overloaded);
+  EXPECT_EQ(*await(ask(keyed_ref{hosts.at(1)}["k"], 5s, 1)).error, service_error::partly_done);
+}
+
+TEST_F(keyed_test, refuses_what_is_beyond_its_bounds) {
+  rules.waiting_for_key_max = 1;
+  rules.awake_max = 2;
+  start_node(1);
+  EXPECT_EQ(*await(at(1, "")).error, caf::sec::invalid_argument);
+  for (const auto* key : {"a", "b", "c", "k"}) await(at(1, key));
+  world.advance(100ms);
+  EXPECT_EQ(book.alive, 2);
+  for (int left = 2; left > 0; --left) testkit::started(world.system(), at(1, "k", {1, 1s}));
+  EXPECT_EQ(*await(at(1, "k")).error, service_error::overloaded);
+  world.advance(3s);
+}
+
+TEST_F(keyed_test, a_named_request_is_handled_once_wherever_it_is_repeated) {
+  start_node(1);
+  const auto once = [this](std::uint32_t node, const std::string& name, int by) {
+    return ask_once(keyed_ref{hosts.at(node)}["k"], 30s, name, raise{by});
+  };
+  EXPECT_THAT(await(when_all(std::vector{once(1, "a", 1), once(1, "a", 1), once(1, "b", -1)})).value.value(),
+              testing::ElementsAre(1, 1, 0));
+  stop(1);
+  start_node(2);
+  EXPECT_EQ(await(once(2, "a", 1)).value, 1);
+  EXPECT_EQ(await(at(2, "k", {0})).value, 0);
+  EXPECT_EQ(*await(once(2, "", 1)).error, caf::sec::invalid_argument);
+  stop(2);
+  world.advance(24h);
+  start_node(3);
+  world.advance(2s);
+  EXPECT_EQ(await(ask(state, 1s, keys::count{})).value->bytes, 0u)
+      << "its answers are forgotten, and so is the key";
+}
+
+TEST_F(keyed_test, a_reminder_outlives_its_actor_and_its_node_and_comes_once) {
+  start_node(1);
+  remind(2min);
+  stop(1);
+  start_node(2);
+  world.advance(110s);
+  EXPECT_EQ(book.started, 1);
+  world.advance(1min);
+  EXPECT_EQ(await(at(2, "k", {0})).value, 100);
+}
+
+TEST_F(keyed_test, a_reminder_can_be_forgotten_and_comes_again_if_its_handler_fails) {
+  start_node(1);
+  remind(1s), remind(0s);
+  world.advance(3s);
+  book.reminders_fail = true;
+  remind(1s);
+  world.advance(3s);
+  book.reminders_fail = false;
+  EXPECT_EQ(await(at(1, "k", {0})).value, 0);
+  world.advance(20s);
+  EXPECT_EQ(await(at(1, "k", {0})).value, 100);
+}
+
+TEST_F(keyed_test, loses_no_request_while_nodes_join_and_drain) {
+  start_node(1);
+  load({1}, 500ms);
+  start_node(2), start_node(3);
+  load({1, 2, 3}, 1500ms);
+  EXPECT_THAT(shards(), testing::Each(testing::Pair(testing::_, testing::AnyOf(21, 22))));
+  draining = {1};
+  load({2, 3}, 2s);
+  EXPECT_FALSE(holds_drain(1));
+  EXPECT_FALSE(shards().contains(1));
+  stop(1);
+  load({2, 3}, 500ms);
+  EXPECT_EQ(expect_each_acknowledged_once(2), 0);
+}
+
+TEST_F(keyed_test, a_node_that_is_cut_off_stops_before_others_begin) {
+  for (const std::uint32_t node : {1, 2, 3}) start_node(node);
+  for (const std::uint32_t node : {1, 2}) {
+    world.shuffle(node);
+    load({1, 2, 3}, 500ms);
+    cut_off = {node};
+    load({1, 2, 3}, 5s);
+    EXPECT_FALSE(shards().contains(node));
+    cut_off = {};
+    world.advance(5s);
+  }
+  testkit::crash(*trees[3] / "host");
+  load({1, 2, 3}, 500ms);
+  EXPECT_GT(expect_each_acknowledged_once(1), 0);
+  EXPECT_EQ(shards().size(), 3u);
+}
+
+}  // namespace
+}  // namespace bulwark::test

@@ -1,0 +1,172 @@
+# SPDX-License-Identifier: BSD-3-Clause
+"""Goal: the fronts serve real clients, name what is wrong, stay bounded and fail nobody in a planned restart; an
+application's options, log lines and metrics are where the node's are. Method: real nodes and Python's own clients."""
+import contextlib
+import http.client
+import json
+import os
+import pathlib
+import re
+import resource
+import socket
+import subprocess
+import tempfile
+import threading
+import unittest
+
+from nodes import Launched, free_base, say, until
+
+PROGRAM = os.environ["PARTS"]
+
+
+def call(port, path, body=None, headers=None):
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=20)) as client:
+        client.request("GET" if body is None else "POST", path, body, headers or {})
+        answer = client.getresponse()
+        return answer.status, json.load(answer)
+
+
+def raw(port, data):
+    with socket.create_connection(("127.0.0.1", port), 20) as one, one.makefile("rb") as replies:
+        one.sendall(data)
+        one.shutdown(socket.SHUT_WR)
+        return replies.read().decode()
+
+
+class OpenFronts(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(Launched(PROGRAM, 3, "--log-format", "json"))
+        cls.port = cls.cluster.http(1)
+
+    def test_services_keys_states_and_jobs_are_called_by_their_fields(self):
+        self.assertEqual(call(self.port, "/services/echo/add", '{"amount": 4}'), (200, 4))
+        for node in (1, 2, 3):
+            self.assertEqual(call(self.cluster.http(node), "/keyed/sum/a%2Fb%20%C3%A9/add", '{"amount": 5}'), (200, 5 * node))
+            once = {"Idempotency-Key": "k1"}
+            self.assertEqual(call(self.cluster.http(node), "/keyed/sum/once/add", '{"amount": 7}', once), (200, 7))
+            self.assertEqual(call(self.cluster.http(node), "/states/ledger/add", '{"amount": 7}', once), (200, 7))
+        self.assertEqual(call(self.port, "/states/ledger/total", ""), (200, 7))
+        job = call(self.port, "/jobs/doubling", '{"number": 21}')[1]["id"]
+        self.assertEqual(call(self.cluster.http(2), f"/jobs/doubling/{job}?wait_ms=5000")[1]["result"], 42)
+        self.assertIn("/keyed/sum/{key}/add", call(self.port, "/openapi.json")[1]["paths"])
+
+    def test_bad_requests_get_a_status_that_names_the_cause(self):
+        status, told = call(self.port, "/services/echo/add", '{"amount": "4"}')
+        self.assertEqual((status, told["field"]), (400, "amount"))
+        status, told = call(self.port, "/services/echo/add", " " * (3 << 20))
+        self.assertEqual((status, told["field"]), (413, "body"))
+        self.assertEqual(call(self.port, "/services/echo/add", iter([b" " * (1 << 19)] * 3))[0], 413)
+        self.assertEqual(call(self.port, "/services/echo/add", "{")[0], 400)
+        self.assertEqual(call(self.port, f"/keyed/sum/{'k' * 256}/add", "{}")[0], 400)
+        self.assertEqual(call(self.port, "/openapi.json", headers={"X": "x" * 9000})[0], 431)
+        self.assertEqual(call(self.port, "/services/echo/add", "{}", {"Origin": "http://page.example"})[0], 403)
+        self.assertTrue(raw(self.port, b"\x16\x03\x01 hello\r\n\r\n").startswith("HTTP/1.1 400"))
+
+    def test_requests_may_follow_each_other_come_in_chunks_or_ask_first(self):
+        head = b"POST /services/echo/add HTTP/1.1\r\nHost: a\r\n"
+        told = raw(self.port, head + b'Content-Length: 12\r\n\r\n{"amount":1}' +
+                   head + b'Transfer-Encoding: chunked\r\n\r\n5\r\n{"amo\r\n7\r\nunt":2}\r\n0\r\n\r\n' +
+                   head + b'Expect: 100-continue\r\nContent-Length: 12\r\n\r\n{"amount":3}')
+        self.assertEqual(re.findall(r"^(\d)$|(100) Continue", told, re.M), [("1", ""), ("2", ""), ("", "100"), ("3", "")])
+
+    def test_lines_are_answered_in_their_order_and_a_long_one_is_refused(self):
+        port = self.cluster.lines(1)
+        self.assertEqual(raw(port, b"K o\r\nR\n" * 100).split(), [text for at in range(100) for text in (str(at + 1), "1")])
+        self.assertRegex(raw(port, b"J\nR\n"), r"^ERROR unknown .*out_of_range.*\n1\n$")
+        self.assertRegex(raw(port, b"R\n" + b"x" * (2 << 20)), r"^1\nERROR refused .*too long.*\n$")
+
+    def test_ten_thousand_connections_may_rest(self):
+        most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        if most < 10_500:
+            self.skipTest(f"a process may have {most} descriptors here")
+        resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+        with contextlib.ExitStack() as all_open:
+            idle = [all_open.enter_context(socket.create_connection(("127.0.0.1", self.port), 20)) for _ in range(10_000)]
+            self.assertEqual(call(self.port, "/services/echo/add", '{"amount": 4}'), (200, 4))
+            for one in idle[::1000]:
+                one.sendall(b"GET /openapi.json HTTP/1.1\r\n\r\n")
+                self.assertEqual(one.recv(12), b"HTTP/1.1 200")
+
+    def test_a_planned_restart_fails_no_request(self):
+        is_over, done, failed = threading.Event(), [], []
+
+        def customer(node):
+            client = http.client.HTTPConnection("127.0.0.1", self.cluster.http(node), timeout=20)
+            while not is_over.wait(0.002):
+                try:
+                    client.request("POST", "/keyed/sum/drained/add", '{"amount": 1}')
+                    answer = client.getresponse()
+                    (done if answer.status == 200 else failed).append(json.load(answer))
+                except ConnectionRefusedError:  # nothing was sent: the next node takes it
+                    node = node % 3 + 1
+                    client = http.client.HTTPConnection("127.0.0.1", self.cluster.http(node), timeout=20)
+                except (OSError, http.client.HTTPException) as problem:
+                    failed.append(problem)
+                    client.close()
+            client.close()
+
+        customers = [threading.Thread(target=customer, args=(node,)) for node in (1, 2, 3)]
+        for one in customers:
+            one.start()
+        restarted = self.cluster.run("rolling-restart")
+        is_over.set()
+        for one in customers:
+            one.join()
+        self.assertEqual(restarted.returncode, 0, restarted.stderr)
+        self.assertEqual(failed, [])
+        self.assertGreater(len(done), 100)
+        self.assertEqual(sorted(done), list(range(1, len(done) + 1)))
+
+    def test_log_lines_and_metrics_of_the_application_stand_beside_the_nodes(self):
+        say(self.cluster.lines(2), ['? "a" {} \x1b[2J', "K measured"])
+        logged = until(lambda: [one for one in self.cluster.run("logs", "n2").stdout.splitlines() if "understood" in one], "a line")
+        self.assertIn('"level":"warning","node":"n2"', logged[0])
+        self.assertNotIn("\x1b", logged[0])
+        metrics = self.cluster.run("metrics").stdout
+        self.assertEqual(metrics.count("# TYPE parts_amounts histogram\n"), 1)
+        self.assertRegex(metrics, r'parts_amounts_bucket\{node="n\d",le="\+Inf"\} [1-9]')
+        self.assertRegex(metrics, r'parts_tries_total\{node="n3"\} \d')
+
+
+class Options(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def refusal(self, *words):
+        done = subprocess.run([PROGRAM, "node", "--id", "1", "--data", self.folder / "d", *words], capture_output=True,
+                              text=True, timeout=30, check=False)
+        self.assertEqual(done.returncode, 2, done.stderr)
+        return done.stderr
+
+    def test_those_of_the_application_are_read_and_refused_as_the_nodes(self):
+        self.assertIn("--workers: expected a whole number", self.refusal("--workers", "-1"))
+        (self.folder / "n.toml").write_text('faulty = true\nworkers = "many"\n')
+        self.assertIn("--workers: expected a whole number", self.refusal("--config", self.folder / "n.toml"))
+        self.assertRegex(subprocess.check_output([PROGRAM, "node", "--help"], text=True), r"--workers VALUE\W+32")
+
+    def test_other_machines_are_not_served_without_a_token(self):
+        # An address that is kept for documents, and that no machine has.
+        self.assertIn("--http-token-file", self.refusal("--http-port", str(free_base()), "--http-host", "192.0.2.1"))
+
+    def test_a_token_is_asked_of_everybody_and_never_shown(self):
+        token = "0123456789-not-for-logs"
+        (self.folder / "token").write_bytes(b"\xef\xbb\xbf" + token.encode() + b"\r\n")
+        files = [word for front in ("http", "lines") for word in (f"--{front}-token-file", self.folder / "token")]
+        with Launched(PROGRAM, 1, *files) as cluster:
+            for shown in ("", "Bearer", "Bearer " + token[:-1], "Bearer " + token * 2, token):
+                self.assertEqual(call(cluster.http(1), "/openapi.json", headers={"Authorization": shown})[0], 401)
+            self.assertEqual(call(cluster.http(1), "/openapi.json", headers={"Authorization": "bearer " + token})[0], 200)
+            self.assertRegex(raw(cluster.lines(1), b"TOKEN guess\nR\n"), r"^ERROR refused [^\n]*\n$")
+            self.assertEqual(say(cluster.lines(1), ["TOKEN " + token, "R"])[0], ["OK", "1"])
+            self.assertNotIn(token, cluster.run("logs").stdout)
+
+    def test_a_front_is_off_unless_it_is_asked_for(self):
+        with Launched(PROGRAM, 1, http=False) as cluster:
+            tree = cluster.run("tree").stdout
+        self.assertIn("lines-front", tree)
+        self.assertNotIn("http-front", tree)
+
+
+if __name__ == "__main__":
+    unittest.main()

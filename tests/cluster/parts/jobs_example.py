@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: BSD-3-Clause
+"""Goal: the example does what it says in at most 75 lines, and its jobs are listed, paused and retried by commands.
+Method: a real cluster of it."""
+import json
+import os
+import pathlib
+import unittest
+
+from nodes import Launched, say, until
+
+SOURCE = pathlib.Path(__file__).resolve().parents[3] / "apps/examples/src/jobs.cpp"
+
+
+class Example(unittest.TestCase):
+    def test_is_short(self):
+        lines = [one.strip() for one in SOURCE.read_text(encoding="utf-8").splitlines()]
+        self.assertLessEqual(sum(bool(one) and not one.startswith("//") for one in lines), 75)
+
+    def test_does_its_jobs_and_obeys_commands(self):
+        with Launched(os.environ["EXAMPLE_JOBS"], 3, http=False) as cluster:
+            def tell(*lines):
+                return say(cluster.lines(1), lines)[0]
+
+            def jobs(*words):
+                done = cluster.run("jobs", *words, "-o", "json")
+                self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+                return json.loads(done.stdout)
+
+            def await_counts(text):
+                until(lambda: text in tell("COUNTS")[0], text)
+
+            self.assertEqual(tell("SUBMIT a plain two words", "SUBMIT a plain again", "SUBMIT b flaky x", "SUBMIT c poison x",
+                                  "SUBMIT d hang x", "AFTER 3600000 e plain x", "SUBMIT f"),
+                             ["OK a", "KNOWN a", "OK b", "OK c", "OK d", "OK e", "ERROR expected SUBMIT ID KIND PAYLOAD"])
+            await_counts("queued=1 running=0 done=3 dead=1")
+            self.assertIn("done=3", cluster.run("ask", "counts").stdout)
+            self.assertEqual(jobs("show", "a")["job"]["result"], "done:two words")
+            self.assertIn("hung", jobs("show", "d")["job"]["problem"])
+            self.assertRegex(cluster.run("jobs", "list", "--state", "put_aside").stdout, r"\nc +task +put_aside +5 .*cannot digest c\n$")
+
+            jobs("pause", "task")
+            jobs("retry", "e")
+            self.assertEqual(jobs("retry", "--all", "task")["changed"], 1)
+            self.assertEqual(cluster.run("rolling-restart").returncode, 0)
+            self.assertRegex(cluster.run("jobs").stdout, r"\ntask +true +0 +2 +0 +0 +3 ")
+            jobs("cancel", "c")
+            jobs("resume", "task")
+            await_counts("queued=0 running=0 done=4 dead=0")
+
+            for words, code, said in ((["show", "c"], 1, 'there is no job "c"'), (["retry", "a"], 1, "that waits or was put aside"),
+                                      (["pause", "tusk"], 1, "expected one of: task"), (["list", "--state", "dead"], 2, "put_aside")):
+                done = cluster.run("jobs", *words)
+                self.assertEqual(done.returncode, code)
+                self.assertIn(said, done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
