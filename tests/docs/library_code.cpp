@@ -25,18 +25,6 @@
 using namespace bulwark;
 using namespace std::chrono_literals;
 
-namespace readme {
-
-caf::behavior pricing(service_actor*, int cents_each) {
-  return {[=](int pieces) { return pieces * cents_each; }};
-}
-std::vector<child> shop(const services& names) {
-  return {published(names, "pricer/" + std::to_string(names.node()), actor_child("pricer", pricing, 25))};
-}
-int main(int argc, char** argv) { return run_program(argc, argv, {.name = "shop", .children = shop}); }
-
-}  // namespace readme
-
 namespace scheduling {
 
 caf::behavior booking(service_actor*, const std::string& file) {

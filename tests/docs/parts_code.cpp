@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// The code of docs/asking.md, jobs.md, keyed.md and of the parts in other pages; code_is_compiled looks for
+// it.
+#include <gmock/gmock.h>
+
+#include "bulwark/consensus/replicated_jobs.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
+#include "bulwark/parts.hpp"
+#include "bulwark/testkit/observed_tree.hpp"
+#include "bulwark/testkit/started.hpp"
+
+namespace depot {
+struct item {
+  std::string name{};
+  int pieces = 1;
+};
+BULWARK_FIELDS(item)
+
+struct reserve {
+  using answer = bool;
+  std::vector<item> items{};
+};
+struct stock {
+  using answer = int;
+  std::string name{};
+};
+}  // namespace depot
+BULWARK_MESSAGES(depot, 1000, reserve, stock, std::vector<item>)
+
+namespace post {
+struct parcel {
+  using answer = std::string;
+  std::string order{};
+};
+}  // namespace post
+BULWARK_MESSAGES(post, 1100, parcel)
+
+namespace carts {
+struct cart {
+  int pieces = 0;
+};
+struct add {
+  int pieces = 1;
+};
+}  // namespace carts
+BULWARK_MESSAGES(carts, 1200, cart, add)
+
+namespace parts_code {
+
+using namespace bulwark;
+using namespace bulwark::testkit;
+using namespace std::chrono_literals;
+
+caf::behavior reserving(service_actor* self, const caf::actor& shelves, const caf::actor& book) {
+  return handlers(self, [=](const depot::reserve& what) {
+    std::vector<later<int>> each;
+    // NOLINTNEXTLINE(performance-inefficient-vector-operation)
+    for (const auto& one : what.items)
+      each.push_back(ask(shelves, 1s, depot::stock{one.name}).reads_only().retry());
+    return when_all(each)
+        .then([=](const std::vector<int>& counts) -> later<bool> {
+          if (std::ranges::count(counts, 0) > 0) return false;
+          return ask(book, 5s, what);
+        })
+        .within(8s);
+  });
+}
+
+std::string ship(const post::parcel&);
+
+application_part shipping() {
+  return durable_jobs({worker_for<post::parcel>(ship, {.workers = 8, .tries = 5, .time_limit = 30s})});
+}
+
+auto submitting(const services& names, std::chrono::system_clock::time_point midnight) {
+  const job_queue jobs{names};
+  return when_all(jobs.submit("o-17", post::parcel{"o-17"}, {.priority = 5}),
+                  jobs.submit("o-18", post::parcel{"o-18"}, {.after = 10min}),
+                  jobs.submit("nightly", post::parcel{"all"}, {.at = midnight, .every = 24h}));
+}
+
+caf::behavior shopping(keyed_actor<carts::cart>* self) {
+  return handlers(
+      self,
+      [self](const carts::add& what) {
+        self->remind("abandoned", 24h);
+        return self->kept().pieces += what.pieces;
+      },
+      [self](const reminder&) { self->kept() = {}; });
+}
+
+void in_virtual_time() {
+  deterministic_system world;
+  const auto board = consensus::spawn_unreplicated<consensus::jobs::replicated_board>(world.system());
+  {
+    auto tree = observe(
+        world, {.children = {consensus::jobs_child({.state = board}, {worker_for<post::parcel>(ship)})}});
+    const job_queue jobs{board};
+    started(world.system(), jobs.submit("o-17", post::parcel{}, {.after = 1min}));
+    const auto result = started(world.system(), jobs.result<post::parcel>("o-17", 2min));
+    tree.advance(2min);
+    EXPECT_TRUE(result->value);
+  }
+  kill_now(board);
+  world.drain();
+}
+
+int cents_each = 25;
+const metric_counter sold{"shop_sold_total", "Pieces that were sold."};
+
+caf::behavior pricing(service_actor* self, int cents) {
+  log_info("a piece costs " + std::to_string(cents));
+  return handlers(self, [cents](int pieces) {
+    sold.add(pieces);
+    return pieces * cents;
+  });
+}
+
+int main(int argc, char** argv) {
+  return run_program(argc, argv,
+                     {.name = "shop",
+                      .options = {bind_option("cents-each", cents_each, "the price of a piece")},
+                      .parts = {service("pricer", pricing, std::ref(cents_each))}});
+}
+
+}  // namespace parts_code
