@@ -72,7 +72,9 @@ class OpenFronts(unittest.TestCase):
 
     def test_lines_are_answered_in_their_order_and_a_long_one_is_refused(self):
         port = self.cluster.lines(1)
-        self.assertEqual(raw(port, b"K o\r\nR\n" * 100).split(), [text for at in range(100) for text in (str(at + 1), "1")])
+        told = raw(port, b"".join(b"K o%d\r\nR\nK o%d\nK o%d\n" % (at, at, at) for at in range(100))).split()
+        # Two messages for a key may pass each other while that moves.
+        self.assertEqual([(told[at + 1], sorted(told[at:at + 4])) for at in range(0, 400, 4)], [("1", ["1", "1", "2", "3"])] * 100)
         self.assertRegex(raw(port, b"J\nR\n"), r"^ERROR unknown .*out_of_range.*\n1\n$")
         self.assertRegex(raw(port, b"R\n" + b"x" * (2 << 20)), r"^1\nERROR refused .*too long.*\n$")
 
