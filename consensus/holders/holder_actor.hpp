@@ -56,9 +56,6 @@ class holder_actor : public system_actor {
     is_speaking_ = true;
     spoke_at_ = clock().now();
     const bool leaves = what.leaves;
-    constexpr retry_options for_ever{.tries = std::numeric_limits<std::uint32_t>::max(),
-                                     .delays = {.initial = tick_length / 5, .max = 4 * tick_length},
-                                     .is_repeatable = true};
     ask(ties_.state, holder_lease, std::move(what))
         .retry(for_ever)
         .start(this, [this, take, leaves](auto got) {
@@ -77,6 +74,10 @@ class holder_actor : public system_actor {
   std::optional<caf::error> stops_for_;
 
  private:
+  static constexpr retry_options for_ever{.tries = std::numeric_limits<std::uint32_t>::max(),
+                                          .delays = {.initial = tick_length / 5, .max = 4 * tick_length},
+                                          .is_repeatable = true};
+
   bool is_speaking_ = false;
   bool will_speak_ = false;
 };
