@@ -9,6 +9,7 @@ import pathlib
 import re
 import resource
 import socket
+import struct
 import subprocess
 import tempfile
 import threading
@@ -85,6 +86,8 @@ class OpenFronts(unittest.TestCase):
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
         with contextlib.ExitStack() as all_open:
             idle = [all_open.enter_context(socket.create_connection(("127.0.0.1", self.port), 20)) for _ in range(10_000)]
+            for one in idle:  # so that their ports are free again at once
+                one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             self.assertEqual(call(self.port, "/services/echo/add", '{"amount": 4}'), (200, 4))
             for one in idle[::1000]:
                 one.sendall(b"GET /openapi.json HTTP/1.1\r\n\r\n")
