@@ -57,6 +57,7 @@ bulwark_library(actors
     include/bulwark/actors/compat.hpp
     include/bulwark/actors/complaints.hpp
     include/bulwark/actors/declared_messages.hpp
+    include/bulwark/actors/errand.hpp
     include/bulwark/actors/error_names.hpp
     include/bulwark/actors/handlers.hpp
     include/bulwark/actors/json_value.hpp
@@ -91,6 +92,7 @@ bulwark_library(actors
     include/bulwark/actors/watched_handler.hpp
   SOURCES
     asking/declared_messages.cpp
+    asking/errand.cpp
     asking/json_value.cpp
     asking/later.cpp
     asking/request_outcome.cpp

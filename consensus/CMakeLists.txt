@@ -83,6 +83,7 @@ bulwark_library(consensus
     membership/membership_actor.cpp
     membership/vantage_actor.cpp
     membership/voter_keeper_actor.cpp
+    node/application_part.cpp
     node/cluster_node.cpp
     node/group_host.cpp
     node/group_member.cpp
@@ -119,6 +120,7 @@ bulwark_library(durable
     include/bulwark/consensus/job_queue.hpp
     include/bulwark/consensus/keyed_actor.hpp
     include/bulwark/consensus/keyed_service.hpp
+    include/bulwark/consensus/node_in_memory.hpp
     include/bulwark/consensus/node_ties.hpp
     include/bulwark/consensus/replicated_jobs.hpp
     include/bulwark/consensus/replicated_keys.hpp
@@ -132,4 +134,6 @@ bulwark_library(durable
     keyed/key_host.cpp
     keyed/key_residents.cpp
     keyed/keyed_service.cpp
+    keyed/lease_watchdog.cpp
+    node/node_in_memory.cpp
   PCH <caf/all.hpp>)

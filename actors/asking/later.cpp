@@ -12,7 +12,6 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/actors/request_outcome.hpp"
-#include "runtime/actor_flags.hpp"
 
 namespace bulwark {
 
@@ -65,16 +64,32 @@ caf::error detail::graver_of(caf::error earlier, caf::error latest) {
 }
 
 caf::expected<duration> detail::time_for_step(const asking& around, duration limit) {
-  if (around.asker && around.asker->get()->getf(has_ended_flags))
+  if (around.above && around.above->is_abandoned())
     return caf::make_error(service_error::expired, std::string{"whoever asked has ended"});
   // CAF adds it to the time of day, and takes zero for no limit.
   constexpr duration longest = std::chrono::hours{24 * 365};
   limit = std::min(limit, longest);
-  if (around.deadline != instant::max())
-    limit = std::min(limit, around.deadline - around.self->clock().now());
+  const auto deadline = around.above ? std::min(around.deadline, around.above->deadline) : around.deadline;
+  if (deadline != instant::max()) limit = std::min(limit, deadline - around.self->clock().now());
   if (limit <= duration::zero())
     return caf::make_error(service_error::expired, std::string{"no time was left to ask"});
   return std::max<duration>(limit, std::chrono::microseconds{1});
+}
+
+errand_note detail::note_next_request(const asking& around, duration limit) {
+  // The note must be there before the request is, so its id is needed beforehand: CAF counts them.
+  const auto last = around.self->new_request_id(caf::message_priority::normal);
+  const auto self = around.self->address();
+  return {self, caf::message_id{last.integer_value() + 1},
+          std::make_shared<const errand>(errand{around.self->clock().now() + limit, self, around.above})};
+}
+
+asking detail::for_present_request(service_actor* self) {
+  const auto& request = *self->current_mailbox_element();
+  auto above = errand_of(request.sender, request.mid);
+  if (!above && request.sender && request.mid.is_request())
+    above = std::make_shared<const errand>(errand{.asker = caf::actor_cast<caf::actor_addr>(request.sender)});
+  return {.self = self, .above = std::move(above)};
 }
 
 /// A request that nobody answers is the one timer with a function that both CAFs have. Its receiver lives as

@@ -8,6 +8,7 @@ bulwark_library(actors_core
     include/bulwark/actors/core/event.hpp
     include/bulwark/actors/core/exit_status.hpp
     include/bulwark/actors/core/invariant.hpp
+    include/bulwark/actors/core/limited_id.hpp
     include/bulwark/actors/core/mail_policy.hpp
     include/bulwark/actors/core/name_of_type.hpp
     include/bulwark/actors/core/one_line.hpp

@@ -6,6 +6,8 @@
 
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/core/limited_id.hpp"
+#include "bulwark/actors/errand.hpp"
 #include "runtime/elements.hpp"
 #include "runtime/message_types.hpp"
 #include "runtime/stand_in.hpp"
@@ -37,15 +39,22 @@ class answer_way final : public stand_in {
   const char* name() const override { return "bulwark.answer_way"; }
 
   const std::optional<delivery_id> delivery;
+  errand_note note;
 };
 
 }  // namespace
 
 void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name) {
   if (!request.mid.is_request() || !request.sender) return;
-  if (!name && request.sender->node() == system.node()) return;
+  const auto limit = limited_id::limit_in(request.mid.integer_value());
+  if (!name && !limit && request.sender->node() == system.node()) return;
   const auto way = make_proxy<answer_way>(system, std::move(request.sender), std::move(name));
-  proxy_behind<answer_way>(way).follow_original();
+  auto& its = proxy_behind<answer_way>(way);
+  its.follow_original();
+  if (limit) {
+    const errand from_afar{system.clock().now() + *limit, caf::actor_cast<caf::actor_addr>(its.original())};
+    its.note = {way.address(), request.mid, std::make_shared<const errand>(from_afar)};
+  }
   request.sender = caf::actor_cast<caf::strong_actor_ptr>(way);
 }
 

@@ -11,6 +11,7 @@ namespace bulwark {
 
 /// Has the answer to a request from another node go by way of this one, which notices when its type is not
 /// registered: CAF would drop it, and who asked would wait until its time is over. Then that gets an error.
+/// If its id tells how long that waits, it gets an errand.
 ///
 /// `name`: what a router called the request. A gate sends it in a name of its own, by which nobody could tell
 /// that it comes again.

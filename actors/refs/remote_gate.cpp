@@ -9,7 +9,9 @@
 
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/core/limited_id.hpp"
 #include "bulwark/actors/core/pending_table.hpp"
+#include "bulwark/actors/errand.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router_messages.hpp"
@@ -106,6 +108,7 @@ class remote_gate final : public proxy_actor {
   /// request that goes to another node.
   void remember(caf::mailbox_element_ptr& element, instant deadline, bool keeps,
                 const std::optional<delivery_id>& named) {
+    const auto its_errand = errand_of(element->sender, element->mid);
     open_request one{{std::move(element->sender), element->mid, take_stages(*element)}, deadline};
     if (keeps || named) {
       auto content = take_content(*element);
@@ -115,8 +118,9 @@ class remote_gate final : public proxy_actor {
             caf::message::concat(caf::make_message(delivery_name{named->router, named->number}), content);
       element = new_element(nullptr, element->mid, std::move(content));
     }
-    element->mid =
-        caf::message_id{waiting_.put(std::move(one))}.with_category(caf::message_id::normal_message_category);
+    auto id = waiting_.put(std::move(one));
+    if (its_errand) id = limited_id::with_limit(id, its_errand->deadline - home_system().clock().now());
+    element->mid = caf::message_id{id}.with_category(caf::message_id::normal_message_category);
     element->sender = caf::strong_actor_ptr{ctrl()};
   }
 
@@ -126,7 +130,7 @@ class remote_gate final : public proxy_actor {
     bool is_refused = false;
     {
       const std::lock_guard guard{mutex_};
-      one = waiting_.take(response->mid.request_id().integer_value() & number_mask);
+      one = waiting_.take(limited_id::number_in(response->mid.integer_value()) & number_mask);
       is_refused = one && !one->kept.empty() && response->sender == remote_ && is_fenced(*response);
     }
     if (is_refused)

@@ -171,18 +171,21 @@ router_hub::handoff router_hub::prepare(waiting_message&& one, worker_slot& slot
   pending_answer answer{
       slot.shared_from_this(), {nullptr, element.mid, {}}, when, when + options_.answer_limit};
   answer.key = one.key;
+  auto its_errand = errand_of(element.sender, element.mid);
   if (asks) answer.whom = {std::move(element.sender), element.mid, take_stages(element)};
   if (keeps_) answer.kept = take_content(element);
   arm(answer.deadline);
   const auto like = element.mid;
   auto self = caf::actor_cast<caf::strong_actor_ptr>(self_);
   handoff out{slot.worker, nullptr};
+  auto kept = answer.kept;
+  const auto number = pending_.put(std::move(answer));
+  const auto id = id_of(number, 1, like);
+  if (its_errand) pending_.find(number)->note = {self_, id, std::move(its_errand)};
   if (keeps_) {
-    auto kept = answer.kept;
-    const auto number = pending_.put(std::move(answer));
-    out.element = new_element(std::move(self), id_of(number, 1, like), std::move(kept));
+    out.element = new_element(std::move(self), id, std::move(kept));
   } else {
-    element.mid = id_of(pending_.put(std::move(answer)), 1, like);
+    element.mid = id;
     element.sender = std::move(self);
     take_stages(element);
     out.element = std::move(one.element);

@@ -2,12 +2,13 @@
 find_package(Boost 1.81 REQUIRED)  # Asio and Beast, headers only
 find_package(CLI11 2.1 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
+find_package(OpenSSL 3.0 REQUIRED)
 find_package(spdlog REQUIRED)
 
 bulwark_library(parts
   DEPENDS bulwark::durable
   PRIVATE_DEPENDS
-    bulwark::cluster spdlog::spdlog
+    bulwark::cluster OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
     $<BUILD_INTERFACE:Boost::headers> $<BUILD_INTERFACE:CLI11::CLI11> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
   HEADERS
     include/bulwark/parts/durable_jobs.hpp
@@ -17,7 +18,9 @@ bulwark_library(parts
     include/bulwark/parts/line_front.hpp
     include/bulwark/parts/service.hpp
   SOURCES
+    fronts/client_stream.cpp
     fronts/front_server.cpp
+    fronts/given_answers.cpp
     fronts/http_front.cpp
     fronts/http_offers.cpp
     fronts/http_routes.cpp

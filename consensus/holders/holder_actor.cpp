@@ -6,13 +6,13 @@
 #include <stdexcept>
 
 #include "bulwark/consensus/unreplicated.hpp"
+#include "replicated/replicated_envelope.hpp"
 
 namespace bulwark::consensus {
 
 std::int64_t time_of_day_ms(caf::actor_system& system) {
-  const auto since = has_virtual_time(system) ? system.clock().now().time_since_epoch()
-                                              : std::chrono::system_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
+  if (!has_virtual_time(system)) return static_cast<std::int64_t>(unix_ms());
+  return std::chrono::floor<std::chrono::milliseconds>(system.clock().now().time_since_epoch()).count();
 }
 
 node_ties ties_of(const services& names, const std::string& state) {

@@ -82,6 +82,11 @@ class holder_actor : public system_actor {
   bool will_speak_ = false;
 };
 
+/// Rounded up.
+[[nodiscard]] inline std::int64_t whole_ms(duration length) {
+  return std::chrono::ceil<std::chrono::milliseconds>(length).count();
+}
+
 /// Above such an actor: what it fails on is the network's or an application's fault, so it never gives up.
 [[nodiscard]] child patient_supervisor(std::string name, std::vector<child> children);
 

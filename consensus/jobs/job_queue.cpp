@@ -7,6 +7,7 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
+#include "holders/holder_actor.hpp"
 #include "job_runner.hpp"
 
 namespace bulwark {
@@ -34,9 +35,11 @@ auto ask_board(const caf::actor& board, Message what, bool is_repeatable = true)
       .within(board_limit);
 }
 
-template <class Duration>
-std::int64_t ms_of(Duration length) {
-  return std::chrono::ceil<std::chrono::milliseconds>(length).count();
+/// `make(now_ms)` is called with each start, not before.
+template <class Make>
+auto as_of_its_start(const caf::actor& board, Make make) {
+  return later<done>{done{}}.then(
+      [board, make] { return make(consensus::time_of_day_ms(board->home_system())); });
 }
 
 caf::error invalid_job(const std::string& problem) {
@@ -45,6 +48,26 @@ caf::error invalid_job(const std::string& problem) {
 
 caf::error no_such_job(const std::string& id) {
   return caf::make_error(job_error::no_such_job, "there is no job \"" + id + '"');
+}
+
+/// `runner` is told if the job is new; may be null.
+later<bool> submit_to(const caf::actor& board, const jobs::submit& what, const caf::actor& runner) {
+  // To submit is to see to it that it is there: that is not half done when it is refused.
+  return ask_board(board, what)
+      .reads_only()
+      .then([id = what.id, runner](jobs::submitted got) -> caf::expected<bool> {
+        switch (got.how) {
+          case jobs::admission::taken: break;
+          case jobs::admission::known: return false;
+          case jobs::admission::of_another_kind:
+            return invalid_job("\"" + id + "\" is the id of a job of another kind");
+          case jobs::admission::full:
+            return caf::make_error(service_error::overloaded, std::string{"too many jobs are not done yet"});
+          case jobs::admission::invalid: return invalid_job("the time of the job is out of range");
+        }
+        if (runner) caf::anon_send(runner, jobs::job_news{});
+        return true;
+      });
 }
 
 /// Looks more and more seldom. Each look is a start of its own, so that a long wait builds no long chain.
@@ -90,27 +113,15 @@ later<bool> job_queue::submit_packed(const std::string& id, std::string kind, pa
     return invalid_job("the job takes " + std::to_string(input.size()) + " bytes; expected at most " +
                        std::to_string(jobs::value_bytes_max));
   if (options.every < duration::zero()) return invalid_job("`every` is below zero");
-  const auto now_ms = consensus::time_of_day_ms(board_->home_system());
-  const auto due_ms = std::max(now_ms + ms_of(std::max(options.after, duration::zero())),
-                               options.at ? ms_of(options.at->time_since_epoch()) : 0);
-  jobs::submit what{id,     std::move(kind),      std::move(input), now_ms,
-                    due_ms, ms_of(options.every), options.priority};
-  // To submit is to see to it that it is there: that is not half done when it is refused.
-  return ask_board(board_, std::move(what))
-      .reads_only()
-      .then([id, runner = due_ms == now_ms ? runner_ : nullptr](jobs::submitted got) -> caf::expected<bool> {
-        switch (got.how) {
-          case jobs::admission::taken: break;
-          case jobs::admission::known: return false;
-          case jobs::admission::of_another_kind:
-            return invalid_job("\"" + id + "\" is the id of a job of another kind");
-          case jobs::admission::full:
-            return caf::make_error(service_error::overloaded, std::string{"too many jobs are not done yet"});
-          case jobs::admission::invalid: return invalid_job("the time of the job is out of range");
-        }
-        if (runner) caf::anon_send(runner, jobs::job_news{});
-        return true;
-      });
+  const jobs::submit timeless{
+      id, std::move(kind), std::move(input), 0, 0, consensus::whole_ms(options.every), options.priority};
+  return as_of_its_start(board_, [*this, timeless, options](std::int64_t now_ms) {
+    auto what = timeless;
+    what.now_ms = now_ms;
+    what.due_ms = std::max(now_ms + consensus::whole_ms(std::max(options.after, duration::zero())),
+                           options.at ? consensus::whole_ms(options.at->time_since_epoch()) : 0);
+    return submit_to(board_, what, what.due_ms == now_ms ? runner_ : nullptr);
+  });
 }
 
 later<jobs::job> job_queue::find(const std::string& id) const {
@@ -141,8 +152,9 @@ later<jobs::listing> job_queue::list(jobs::list which) const {
 later<jobs::counts> job_queue::counts() const { return ask_board(board_, jobs::count{}).reads_only(); }
 
 later<std::uint64_t> job_queue::steer(jobs::order what, std::string whom) const {
-  return ask_board(
-      board_, jobs::steer{what, std::move(whom), consensus::time_of_day_ms(board_->home_system())}, false);
+  return as_of_its_start(board_, [board = board_, what, whom = std::move(whom)](std::int64_t now_ms) {
+    return ask_board(board, jobs::steer{what, whom, now_ms}, false);
+  });
 }
 
 }  // namespace bulwark

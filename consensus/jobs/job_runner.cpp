@@ -20,10 +20,6 @@ using namespace std::chrono_literals;
 /// Beyond the limit of a try: its worker may be restarting, and is found hung a moment late.
 constexpr duration worker_slack = 2s;
 
-std::int64_t whole_ms(duration length) {
-  return std::chrono::ceil<std::chrono::milliseconds>(length).count();
-}
-
 class job_runner final : public holder_actor {
  public:
   job_runner(caf::actor_config& config, node_ties given, std::vector<crew> crews)

@@ -37,7 +37,7 @@ try_result result_of(packed output) {
               std::to_string(jobs::value_bytes_max)};
 }
 
-/// A function has no state that an exception could leave broken, so its worker goes on.
+/// A function has no state that an exception could leave broken, so its worker need not end.
 caf::behavior doing_jobs(service_actor* self, const std::shared_ptr<const job_kind>& kind) {
   return handlers(self, [kind](const jobs::try_order& order) -> later<try_result> {
     const auto failed = [](const caf::error& why) {
@@ -51,6 +51,7 @@ caf::behavior doing_jobs(service_actor* self, const std::shared_ptr<const job_ki
     } catch (const job_refused& refusal) {
       return try_result{try_end::failed_for_good, {}, refusal.what()};
     } catch (...) {
+      if (kind->options.crashes_worker) throw;
       return failed(error_of_exception(std::current_exception()));
     }
   });

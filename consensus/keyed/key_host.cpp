@@ -5,12 +5,14 @@
 #include <optional>
 #include <utility>
 
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "bulwark/supervision/keyed_letter.hpp"
 #include "holders/holder_actor.hpp"
 #include "key_residents.hpp"
+#include "lease_watchdog.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -26,7 +28,10 @@ class key_host final : public holder_actor {
  public:
   key_host(caf::actor_config& config, node_ties given, keyed_kind kind, host_finder host_on)
       : holder_actor{config, std::move(given)}, options_{kind.options}, host_on_{std::move(host_on)} {
-    residents_.emplace(*this, std::move(kind), permit_, [this](visit one) { wait_for_view(std::move(one)); });
+    if (options_.kills_process && !has_virtual_time(home_system()))
+      watchdog_ = std::make_shared<lease_watchdog>();
+    residents_.emplace(*this, std::move(kind), permit_, watchdog_,
+                       [this](visit one) { wait_for_view(std::move(one)); });
   }
 
   const char* name() const override { return "bulwark.key_host"; }
@@ -66,6 +71,8 @@ class key_host final : public holder_actor {
 
   // -- the way of a message
 
+  static instant deadline_of(const visit& one) { return one.above ? one.above->deadline : instant::max(); }
+
   void welcome(visit one) {
     if (one.key.empty() || one.key.size() > key_bytes_max)
       return one.refuse(
@@ -73,7 +80,8 @@ class key_host final : public holder_actor {
                           "a key of " + std::to_string(one.key.size()) + " bytes; expected 1 to 255"));
     if (std::cmp_greater(waiting_.use_count(), options_.waiting_max))
       return one.refuse(caf::make_error(service_error::overloaded));
-    one.until = clock().now() + options_.patience;
+    one.above = errand_of(one.what.sender, one.what.id);
+    one.until = std::min(clock().now() + options_.patience, deadline_of(one));
     one.counted = waiting_;
     route(std::move(one));
   }
@@ -97,7 +105,7 @@ class key_host final : public holder_actor {
     const auto asked = ask(host_on_(node), options_.patience + options_.turn_limit + holder_lease,
                            key_call{one.key, one.what.content});
     const auto place = forwarded_.insert(forwarded_.end(), std::move(one));
-    asked.start(this, [this, place](caf::expected<key_answer> got) {
+    asked.start({this, deadline_of(*place)}, [this, place](caf::expected<key_answer> got) {
       auto back = std::move(*place);
       forwarded_.erase(place);
       if (got)
@@ -126,6 +134,10 @@ class key_host final : public holder_actor {
 
   void on_tick() override {
     const auto now = clock().now();
+    if (watchdog_ && watchdog_->is_overdue(now))
+      complain("keyed overdue",
+               "the lease of this node's keys is over, and a handler is still at work: unless that returns "
+               "at once the process is killed (keyed_options::kills_process)");
     residents_->tick();
     parked_.remove_if([now](const visit& one) {
       if (now > one.until) one.refuse(caf::make_error(service_error::expired));
@@ -164,6 +176,7 @@ class key_host final : public holder_actor {
     if (seen.is_dismissed)
       return quit(caf::make_error(service_error::fenced,
                                   std::string{"its keys have gone to other nodes, as this one was silent"}));
+    if (watchdog_) watchdog_->extend(spoke_at_ + holder_lease);
     permit_->extend(spoke_at_ + holder_lease);
     others_.saw(seen.hosts, clock().now());
     reroutes_ = std::exchange(version_, seen.version) != seen.version || reroutes_;
@@ -189,6 +202,7 @@ class key_host final : public holder_actor {
   const keyed_options options_;
   host_finder host_on_;
   const permit_ptr permit_ = std::make_shared<run_permit>(0);
+  std::shared_ptr<lease_watchdog> watchdog_;  ///< may be null
   std::optional<key_residents> residents_;
   std::vector<grant> grants_ = std::vector<grant>(shard_count);
   std::uint64_t version_ = 0;

@@ -48,8 +48,12 @@ void visit::answer(caf::message with) const {
 }
 
 key_residents::key_residents(service_actor& host, keyed_kind kind, permit_ptr permit,
-                             std::function<void(visit)> turn_away)
-    : host_{host}, kind_{std::move(kind)}, permit_{std::move(permit)}, turn_away_{std::move(turn_away)} {}
+                             std::shared_ptr<lease_watchdog> watchdog, std::function<void(visit)> turn_away)
+    : host_{host},
+      kind_{std::move(kind)},
+      permit_{std::move(permit)},
+      watchdog_{std::move(watchdog)},
+      turn_away_{std::move(turn_away)} {}
 
 key_residents::resident* key_residents::find(const std::string& key) {
   auto& its = all_[shard_of(key)];
@@ -94,7 +98,6 @@ void key_residents::advance(resident& one) {
       waited.answer(caf::make_message(caf::make_error(
           service_error::not_handled, std::string{"the actor of this key does not return from a handler"})));
     one.expects_reminder = false;
-    if (leaves && !one.is_unsaved && !one.is_saving) its_shard.erase(its_shard.find(*one.key));
     return;
   }
   if (!one.kept || one.turn || one.is_stopping) return;
@@ -125,7 +128,8 @@ bool key_residents::begin_turn(resident& one, visit next) {
   const auto* named = named_call_in(next);
   if (named && repeats(one, next, named->request)) return false;
   if (!one.actor) {
-    one.actor = kind_.spawn(system, {*one.key, one.token, one.kept->state, permit_, host_.address()});
+    one.actor =
+        kind_.spawn(system, {*one.key, one.token, one.kept->state, permit_, watchdog_, host_.address()});
     one.actor->attach_functor(
         [host = host_.address(), key = *one.key, id = one.actor.id()](const caf::error& reason) {
           if (const auto there = caf::actor_cast<caf::actor>(host))
@@ -137,7 +141,9 @@ bool key_residents::begin_turn(resident& one, visit next) {
   const auto catcher = make_relay(system, [actor = one.actor](letter got) {
     if (got.id.is_response()) caf::anon_send(actor, turn_over{std::move(got.content)});
   });
-  post_letter(one.actor, {caf::actor_cast<caf::strong_actor_ptr>(catcher), caf::make_message_id(1),
+  const auto id = caf::make_message_id(1);
+  if (next.above) next.note = {catcher.address(), id, next.above};
+  post_letter(one.actor, {caf::actor_cast<caf::strong_actor_ptr>(catcher), id,
                           named ? named->content : next.what.content});
   one.turn = std::make_unique<visit>(std::move(next));
   line_up(one, &busy_);
@@ -219,7 +225,7 @@ void key_residents::take(const key_ended& end) {
   if (!one || !one->actor || one->actor.id() != end.actor) return;
   if (one->turn) fail_turn(*one, in_doubt("the actor of the key ended: " + error_text(end.reason)));
   if (!std::exchange(one->is_stopping, false)) --awake_;
-  one->is_stuck = false;
+  if (std::exchange(one->is_stuck, false)) --stuck_[shard_of(end.key)];
   one->actor = nullptr;
   advance(*one);
 }
@@ -234,6 +240,8 @@ void key_residents::tick() {
     auto& one = *stopping_.front();
     line_up(one, nullptr);
     one.is_stuck = true;
+    ++stuck_[shard_of(*one.key)];
+    reopen(shard_of(*one.key));
     advance(one);
   }
   for (auto left = stops_max; !idle_.empty(); left -= left > 0 ? 1 : 0) {
@@ -244,7 +252,7 @@ void key_residents::tick() {
 }
 
 void key_residents::vacate(std::uint32_t shard) {
-  if (std::exchange(vacating_[shard], true)) return;
+  if (stuck_[shard] > 0 || std::exchange(vacating_[shard], true)) return;
   for (auto next = all_[shard].begin(); next != all_[shard].end();) advance(next++->second);
 }
 

@@ -12,6 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "bulwark/actors/errand.hpp"
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
@@ -44,6 +45,8 @@ struct visit {
   bool is_forwarded = false;
   bool is_reminder = false;
   std::shared_ptr<const void> counted{};  ///< among those that wait on this node
+  errand_ptr above{};                     ///< of whoever asked; may be null
+  errand_note note{};                     ///< of that, during its turn
 
   void answer(caf::message with) const;
   /// A host that forwarded it gets the error as it is, and so may try elsewhere.
@@ -55,8 +58,8 @@ struct visit {
 ///     loading --> turn --> (answer held until saved) --> turn ... --> idle --> stopping --> gone
 ///
 /// Owner:      one host; used within it
-/// Invariants: (1) a key has at most one actor, and the next only once that has ended; but one that is
-///                 stuck does not keep its shard from moving
+/// Invariants: (1) a key has at most one actor, and the next only once that has ended; one that is stuck
+///                 keeps its shard from moving
 ///             (2) a turn begins only under the lease
 ///             (3) an answer leaves only once the state behind it is saved
 ///             (4) a key is forgotten only when nothing of it is unsaved
@@ -64,7 +67,7 @@ class key_residents {
  public:
   /// `turn_away` gets what waited for a key of a shard that is given up.
   key_residents(service_actor& host, keyed_kind kind, permit_ptr permit,
-                std::function<void(visit)> turn_away);
+                std::shared_ptr<lease_watchdog> watchdog, std::function<void(visit)> turn_away);
 
   /// @pre its shard is this host's under that token, and is not being given up
   void admit(visit one, std::uint64_t token);
@@ -73,7 +76,7 @@ class key_residents {
   /// Ends turns that take too long, and stops actors that are idle.
   void tick();
 
-  /// No further turn begins in that shard, until it is_vacant().
+  /// No further turn begins in that shard, until it is_vacant(), or one of its actors is stuck.
   void vacate(std::uint32_t shard);
   [[nodiscard]] bool is_vacating(std::uint32_t shard) const { return vacating_[shard]; }
   [[nodiscard]] bool is_vacant(std::uint32_t shard) const { return vacating_[shard] && all_[shard].empty(); }
@@ -128,11 +131,13 @@ class key_residents {
   service_actor& host_;
   const keyed_kind kind_;
   const permit_ptr permit_;
+  const std::shared_ptr<lease_watchdog> watchdog_;
   const std::function<void(visit)> turn_away_;
   std::array<std::unordered_map<std::string, resident>, shard_count> all_;
   std::array<bool, shard_count> vacating_{};
-  std::list<resident*> busy_, idle_, stalled_,
-      stopping_;  ///< the longest there first; stalled: for the lease
+  std::array<std::size_t, shard_count> stuck_{};
+  /// The longest there first; stalled: for the lease.
+  std::list<resident*> busy_, idle_, stalled_, stopping_;
   std::deque<resident*> unsaved_, unloaded_;
   std::vector<resident*> saving_;
   std::vector<held_answer> answers_;  ///< for the exchange that is under way

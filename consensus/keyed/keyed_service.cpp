@@ -9,6 +9,7 @@
 #include "bulwark/consensus/unreplicated.hpp"
 #include "holders/holder_actor.hpp"
 #include "key_residents.hpp"
+#include "lease_watchdog.hpp"
 
 namespace bulwark {
 
@@ -31,7 +32,7 @@ std::string keyed_options::validate() const {
 
 void keyed_actor_base::remind(std::string name, duration after) {
   if (name.empty()) throw std::invalid_argument{"a reminder has no name"};
-  const auto after_ms = std::chrono::ceil<std::chrono::milliseconds>(std::max(after, duration{1})).count();
+  const auto after_ms = consensus::whole_ms(std::max(after, duration{1}));
   alarms_.push_back({std::move(name), consensus::time_of_day_ms(home_system()) + after_ms});
 }
 
@@ -48,9 +49,22 @@ bool keyed_actor_base::takes(caf::mailbox_element& element) {
                                                   state_to_save(), std::exchange(alarms_, {})});
     return true;
   }
-  if (is_exit(content) || given_.permit->may_act(clock().now())) return false;
+  return !is_exit(content) && !may_work();
+}
+
+bool keyed_actor_base::may_work() {
+  if (!is_late_ && given_.permit->may_act(clock().now())) return true;
   quit(caf::make_error(service_error::fenced, std::string{"its node has lost the group"}));
-  return true;
+  return false;
+}
+
+caf::resumable::resume_result keyed_actor_base::resume(actor_host host, std::size_t throughput) {
+  const auto& watchdog = given_.watchdog;
+  const bool is_watched = watchdog && watchdog->enter(clock().now());
+  is_late_ = watchdog && !is_watched;
+  const auto result = service_actor::resume(host, throughput);
+  if (is_watched) watchdog->leave();
+  return result;
 }
 
 namespace consensus {

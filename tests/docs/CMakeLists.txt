@@ -5,9 +5,12 @@ target_link_libraries(docs_code PRIVATE bulwark::program bulwark::testkit GTest:
 target_compile_options(docs_code PRIVATE -O0 -Wno-unused -Wno-unused-result)
 set_target_properties(docs_code PROPERTIES UNITY_BUILD OFF)
 
+add_executable(wrong_dependency wrong_dependency.cpp)
+target_link_libraries(wrong_dependency PRIVATE bulwark::program)
+
 set(checks "code_is_compiled" "commands_run\;$<TARGET_FILE:bulwark>\;$<TARGET_FILE:example_shop>")
 if(CMAKE_EXPORT_COMPILE_COMMANDS)
-  list(APPEND checks "mistakes_are_named\;${CMAKE_BINARY_DIR}/compile_commands.json")
+  list(APPEND checks "mistakes_are_named\;${CMAKE_BINARY_DIR}/compile_commands.json\;$<TARGET_FILE:wrong_dependency>")
 endif()
 foreach(check IN LISTS checks)
   list(POP_FRONT check script)

@@ -4,6 +4,7 @@
 //     J ID N    submits the job ID, whose result is 2 N      C    counts of the jobs
 //     K KEY     raises that key, and tells its value         S    "NODE:SHARDS:KEYS" of each host
 //     G KEY     only tells it                                R    asks a router of plain actors
+//     B KEY     blocks its actor for 8 s
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -27,6 +28,9 @@ struct add {
   std::int64_t amount = 0;
 };
 struct total {};
+struct block {
+  using answer = std::int64_t;
+};
 
 /// Of a key, and also a replicated state.
 struct sum {
@@ -40,7 +44,7 @@ BULWARK_FIELDS(sum)
 
 }  // namespace measured
 
-BULWARK_MESSAGES(measured, 1000, doubling, add, total)
+BULWARK_MESSAGES(measured, 1000, doubling, add, total, block)
 
 namespace {
 
@@ -67,22 +71,33 @@ later<std::uint64_t> double_it(const doubling& what, const job_try& at) {
 
 std::int64_t nanoseconds_now() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
 
-/// The trace gets "KEY TOKEN NODE BEGAN ENDED" for each message; processes of a machine share that clock.
+/// The trace gets "KEY TOKEN NODE BEGAN ENDED"; processes of a machine share that clock.
+template <class Work>
+void traced(const keyed_actor_base& self, std::uint32_t node, Work work) {
+  static const int trace =
+      trace_file.empty() ? -1 : ::open(trace_file.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
+  if (trace < 0) return work();
+  const auto began = nanoseconds_now();
+  work();
+  std::ostringstream line;
+  line << self.key() << ' ' << self.token() << ' ' << node << ' ' << began << ' ' << nanoseconds_now()
+       << '\n';
+  if (::write(trace, line.view().data(), line.view().size()) < 0)
+    throw std::runtime_error{"the trace is lost"};
+}
+
 caf::behavior summing(keyed_actor<measured::sum>* self, const services& names) {
-  return handlers(self, [self, node = names.node()](const add& what) {
-    static const int trace =
-        trace_file.empty() ? -1 : ::open(trace_file.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
-    const auto began = trace < 0 ? 0 : nanoseconds_now();
-    amounts.observe(static_cast<double>(what.amount));
-    const auto value = self->kept().apply(what);
-    if (trace < 0) return value;
-    std::ostringstream line;
-    line << self->key() << ' ' << self->token() << ' ' << node << ' ' << began << ' ' << nanoseconds_now()
-         << '\n';
-    if (::write(trace, line.view().data(), line.view().size()) < 0)
-      throw std::runtime_error{"the trace is lost"};
-    return value;
-  });
+  return handlers(
+      self,
+      [self, node = names.node()](const add& what) {
+        amounts.observe(static_cast<double>(what.amount));
+        traced(*self, node, [&] { self->kept().apply(what); });
+        return self->kept().value;
+      },
+      [self, node = names.node()](measured::block) {
+        for (int left = 80; left > 0; --left) traced(*self, node, [] { std::this_thread::sleep_for(100ms); });
+        return self->kept().value;
+      });
 }
 
 caf::behavior echoing(service_actor* self) {
@@ -118,6 +133,7 @@ later<std::string> obey(const services& names, const std::string& line) {
           .then(as_text);
     case 'K': return ask(names.keyed("sum")[rest], 10s, add{1}).then(as_text);
     case 'G': return ask(names.keyed("sum")[rest], 10s, add{0}).then(as_text);
+    case 'B': return ask(names.keyed("sum")[rest], 10s, measured::block{}).then(as_text);
     case 'R': return ask(names.router("echo"), 10s, add{1}).then(as_text);
     case 'C': return tell_counts(names);
     case 'S': return tell_shares(names);

@@ -5,11 +5,13 @@
 //     printf 'SUBMIT j1 plain hello\nCOUNTS\n' | nc 127.0.0.1 25201    or 25202, 25203
 //     example_jobs jobs show j1
 #include <chrono>
+#include <cstdlib>
 #include <sstream>
 #include <stdexcept>
 #include <string>
 #include <thread>
 
+#include "bulwark/actors/error_names.hpp"
 #include "bulwark/parts.hpp"
 
 namespace office {
@@ -53,9 +55,10 @@ later<std::string> obey(const services& names, const std::string& line) {
   if (verb == "AFTER") words >> after_ms;
   std::getline(words >> id >> what.kind >> std::ws, what.payload);
   if (what.kind.empty()) return "ERROR expected SUBMIT ID KIND PAYLOAD";
-  return job_queue{names}.submit(id, what, {.after = after_ms * 1ms}).then([id](bool is_new) {
-    return (is_new ? "OK " : "KNOWN ") + id;
-  });
+  return job_queue{names}
+      .submit(id, what, {.after = after_ms * 1ms})
+      .then([id](bool is_new) { return (is_new ? "OK " : "KNOWN ") + id; })
+      .otherwise([id](const caf::error& why) { return "ERROR " + id + ' ' + error_sentence(why); });
 }
 
 /// For `example_jobs ask counts`.
@@ -64,9 +67,12 @@ caf::behavior counting(service_actor* self, const services& names) {
 }
 
 int main(int argc, char** argv) {
-  const job_options rules{.workers = 3, .tries = 5, .delays = {.initial = 50ms}, .time_limit = 2s};
+  const job_options rules{
+      .workers = 3, .tries = 5, .delays = {.initial = 50ms}, .time_limit = 2s, .crashes_worker = true};
+  const char* port = std::getenv("JOBS_FRONT_PORT");
+  const front_options front{.base_port = static_cast<std::uint16_t>(port ? std::stoi(port) : 25200)};
   return run_program(argc, argv,
                      {.name = "example_jobs",
                       .parts = {durable_jobs({worker_for<office::task>(work, rules)}),
-                                service("counts", counting), line_front(obey, {.base_port = 25200})}});
+                                service("counts", counting), line_front(obey, front)}});
 }

@@ -23,17 +23,7 @@ application with_parts_taken_in(application app) {
     append_all(app.options, one.options);
   }
   app.children = [parts = std::exchange(app.parts, {}), own = app.children](const services& names) {
-    std::vector<child> all;
-    const auto add_parts = [&](bool fronts) {
-      for (const auto& one : parts)
-        if (one.children && one.is_front == fronts) append_all(all, one.children(names));
-    };
-    for (const auto& one : parts)
-      if (one.prepare) one.prepare(names);
-    add_parts(false);
-    if (own) append_all(all, own(names));
-    add_parts(true);
-    return all;
+    return children_of(parts, names, own);
   };
   return app;
 }

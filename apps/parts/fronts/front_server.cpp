@@ -5,7 +5,9 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <caf/all.hpp>
+#include <climits>
 #include <fstream>
 #include <stdexcept>
 #include <vector>
@@ -15,14 +17,14 @@
 namespace bulwark::fronts {
 namespace {
 
-struct front_task {
-  std::function<void(service_actor*)> run;
+struct front_tasks {
+  std::vector<std::function<void(service_actor*)>> all;
 };
 
 }  // namespace
 }  // namespace bulwark::fronts
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::fronts::front_task)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::fronts::front_tasks)
 
 namespace bulwark::fronts {
 
@@ -36,15 +38,16 @@ constexpr duration sweep_every = 1s;
 /// For a client that is at work to get an answer that tells it to go elsewhere.
 constexpr duration drain_grace = 1s;
 constexpr duration parting_limit = 1s;
+constexpr duration handshake_limit = 10s;
 
 instant steady_now() { return std::chrono::steady_clock::now(); }
 
-/// The last descriptors of the process are kept for its log and its peers. It gets the lowest that is free.
-bool is_reserved(int descriptor) {
+/// A new socket gets the lowest that is free, so its number tells how many are in use.
+int descriptors_for_clients() {
   constexpr rlim_t reserved = 256;
   rlimit files{};
-  return ::getrlimit(RLIMIT_NOFILE, &files) == 0 &&
-         static_cast<rlim_t>(descriptor) + std::min(reserved, files.rlim_cur / 2) >= files.rlim_cur;
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return INT_MAX;
+  return static_cast<int>(std::min<rlim_t>(files.rlim_cur - std::min(reserved, files.rlim_cur / 2), INT_MAX));
 }
 
 std::string read_token(const std::string& file) {
@@ -71,7 +74,9 @@ class front_actor final : public service_actor {
 
   caf::behavior make_behavior() override {
     sockets_->start(caf::actor{this});
-    return {[this](const front_task& task) { task.run(this); }};
+    return {[this](const front_tasks& tasks) {
+      for (const auto& one : tasks.all) one(this);
+    }};
   }
 
   void on_exit() override {
@@ -91,10 +96,13 @@ tcp::endpoint endpoint_of(const std::string& name, const front_options& options,
   const auto address = boost::asio::ip::make_address(options.host, problem);
   if (problem)
     throw std::invalid_argument{"--" + name + "-host is \"" + options.host + "\"; expected an IP address"};
-  if (!address.is_loopback() && options.token_file.empty())
+  if (options.tls_cert.empty() != options.tls_key.empty() ||
+      (options.tls_cert.empty() && !options.tls_ca.empty()))
+    throw std::invalid_argument{"TLS takes both --" + name + "-tls-cert and --" + name + "-tls-key"};
+  if (!address.is_loopback() && options.token_file.empty() && options.tls_ca.empty())
     throw std::invalid_argument{"--" + name + "-host is " + options.host +
-                                ", which other machines can reach; expected 127.0.0.1, or --" + name +
-                                "-token-file"};
+                                ", which other machines can reach; expected 127.0.0.1, --" + name +
+                                "-token-file or --" + name + "-tls-ca"};
   return {address, static_cast<std::uint16_t>(port)};
 }
 
@@ -102,9 +110,17 @@ tcp::endpoint endpoint_of(const std::string& name, const front_options& options,
 
 // -- connection ---------------------------------------------------------------------------------------------
 
+void connection::open() {
+  if (!home_->credentials_) return start();
+  closes_at = steady_now() + handshake_limit;
+  stream_.begin_tls(*home_->credentials_, [self = shared_from_this()](error_code problem) {
+    problem ? self->close() : self->start();
+  });
+}
+
 void connection::close() {
   error_code ignored;
-  socket_.close(ignored);
+  stream_.socket.close(ignored);
   holds(0);
   home_->connections_.erase(shared_from_this());
 }
@@ -112,17 +128,23 @@ void connection::close() {
 void connection::part() {
   if (std::exchange(is_parting_, true)) return;
   error_code ignored;
-  socket_.cancel(ignored);
-  socket_.shutdown(tcp::socket::shutdown_send, ignored);
+  stream_.socket.cancel(ignored);
   closes_at = steady_now() + parting_limit;
+  if (!stream_.has_tls()) return end_output();
+  stream_.end_tls([self = shared_from_this()](error_code) { self->end_output(); });
+}
+
+void connection::end_output() {
+  error_code ignored;
+  stream_.socket.shutdown(tcp::socket::shutdown_send, ignored);
   drop_input();
 }
 
 void connection::drop_input() {
-  socket_.async_read_some(boost::asio::buffer(home_->dropped_),
-                          [self = shared_from_this()](error_code problem, std::size_t) {
-                            problem ? self->close() : self->drop_input();
-                          });
+  stream_.socket.async_read_some(boost::asio::buffer(home_->dropped_),
+                                 [self = shared_from_this()](error_code problem, std::size_t) {
+                                   problem ? self->close() : self->drop_input();
+                                 });
 }
 
 bool connection::holds(std::size_t bytes) {
@@ -138,8 +160,10 @@ void connection::expect_request() { closes_at = steady_now() + home_->options.id
 server::server(front_options given, const tcp::endpoint& at, services names, connection_maker make)
     : options{std::move(given)},
       token_{read_token(options.token_file)},
+      descriptors_max_{descriptors_for_clients()},
       names_{std::move(names)},
       make_{std::move(make)} {
+  if (!options.tls_cert.empty()) credentials_.emplace(options);
   try {
     acceptor_ = tcp::acceptor{io_, at};
     acceptor_.non_blocking(true);
@@ -163,11 +187,11 @@ void server::stop() {
     error_code ignored;
     acceptor_.close(ignored);
     timer_.cancel();
-    while (!connections_.empty()) std::shared_ptr {
-        *connections_.begin()
-        } -> close();
+    for (const auto& one : std::exchange(connections_, {})) one->close();
   });
   thread_.join();
+  const std::lock_guard guard{mutex_};
+  for_thread_.clear();
   drain_hold_.reset();
 }
 
@@ -178,9 +202,26 @@ bool server::is_token(std::string_view shown) const {
   return differs == 0;
 }
 
-void server::run_in_actor(std::function<void(service_actor*)> task) const {
-  if (const auto actor = caf::actor_cast<caf::actor>(actor_))
-    caf::anon_send(actor, front_task{std::move(task)});
+void server::run_in_actor(std::function<void(service_actor*)> task) {
+  for_actor_.push_back(std::move(task));
+  if (for_actor_.size() > 1) return;
+  boost::asio::post(io_, [this] {
+    front_tasks gathered{std::exchange(for_actor_, {})};
+    if (const auto actor = caf::actor_cast<caf::actor>(actor_)) caf::anon_send(actor, std::move(gathered));
+  });
+}
+
+void server::run_in_thread(std::function<void()> task) {
+  std::unique_lock guard{mutex_};
+  for_thread_.push_back(std::move(task));
+  if (for_thread_.size() > 1) return;
+  guard.unlock();
+  boost::asio::post(io_, [this] {
+    std::unique_lock taking{mutex_};
+    const auto gathered = std::exchange(for_thread_, {});
+    taking.unlock();
+    for (const auto& one : gathered) one();
+  });
 }
 
 /// While it is full, clients wait in the kernel's queue; tick() goes on.
@@ -197,11 +238,11 @@ void server::accept() {
 }
 
 void server::take(tcp::socket socket) {
-  if (is_reserved(socket.native_handle()))
+  if (socket.native_handle() >= descriptors_max_)
     return complain("front", "a front closes new connections, as the process is short of descriptors");
   error_code ignored;
   socket.set_option(tcp::no_delay{true}, ignored);
-  (*connections_.insert(make_(shared_from_this(), std::move(socket))).first)->start();
+  (*connections_.insert(make_(shared_from_this(), std::move(socket))).first)->open();
 }
 
 /// Those that the kernel has taken already would be reset.
@@ -219,6 +260,7 @@ void server::tick() {
   if (!is_accepting_) accept();
   if (drains() || now >= swept_at_ + sweep_every) {
     swept_at_ = now;
+    if (credentials_) credentials_->renew();
     for (const auto& one : std::vector(connections_.begin(), connections_.end()))
       if (now >= one->closes_at)
         one->close();
@@ -253,9 +295,14 @@ application_part front_part(const std::string& name, front_options given,
       .options = {
           bind_option(name + "-port", options->port, "where the " + name + " front listens; 0: see the next"),
           bind_option(name + "-base-port", options->base_port, "node N listens at this plus N; 0: it is off"),
-          bind_option(name + "-host", options->host, "its IP address; any but loopback takes a token"),
+          bind_option(name + "-host", options->host,
+                      "its IP address; any but loopback takes a token or an authority"),
           bind_option(name + "-token-file", options->token_file,
-                      "file with the token that clients must show")}};
+                      "file with the token that clients must show"),
+          bind_option(name + "-tls-cert", options->tls_cert, "its certificate, in PEM: clients speak TLS"),
+          bind_option(name + "-tls-key", options->tls_key, "the key of that"),
+          bind_option(name + "-tls-ca", options->tls_ca,
+                      "the authority of the certificates that clients must show")}};
 }
 
 }  // namespace bulwark::fronts

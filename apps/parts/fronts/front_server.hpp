@@ -4,35 +4,38 @@
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
 #include <unordered_set>
 #include <utility>
+#include <vector>
 
 #include "bulwark/actors/later.hpp"
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/parts/front_options.hpp"
+#include "client_stream.hpp"
 
 namespace bulwark::fronts {
 
-using tcp = boost::asio::ip::tcp;
 class server;
 
 /// One client. All of it runs in the thread of its server.
 class connection : public std::enable_shared_from_this<connection> {
  public:
   connection(std::shared_ptr<server> of, tcp::socket given)
-      : home_{std::move(of)}, socket_{std::move(given)} {}
+      : home_{std::move(of)}, stream_{std::move(given)} {}
   connection(const connection&) = delete;
   connection& operator=(const connection&) = delete;
   virtual ~connection() = default;
 
-  virtual void start() = 0;
+  /// Starts it, behind the handshake if there is one.
+  void open();
   /// Its server drains, and has done so for a while if `is_late`.
   virtual void on_drain(bool is_late) = 0;
   void close();
@@ -40,6 +43,8 @@ class connection : public std::enable_shared_from_this<connection> {
   instant closes_at = instant::max();
 
  protected:
+  virtual void start() = 0;
+  [[nodiscard]] bool is_open() const { return stream_.socket.is_open(); }
   /// Sends the end, and drops what still comes: to close at once could take unread answers from the client.
   void part();
   [[nodiscard]] bool is_parting() const noexcept { return is_parting_; }
@@ -52,9 +57,10 @@ class connection : public std::enable_shared_from_this<connection> {
   void work(Make make, Then then);
 
   const std::shared_ptr<server> home_;
-  tcp::socket socket_;
+  client_stream stream_;
 
  private:
+  void end_output();
   void drop_input();
 
   std::size_t held_ = 0;
@@ -87,17 +93,24 @@ class server : public std::enable_shared_from_this<server> {
   void take(tcp::socket socket);
   void tick();
   void begin_drain();
-  void run_in_actor(std::function<void(service_actor*)> task) const;
+  /// Both gather what comes at about the same time, so that the other thread is woken once.
+  void run_in_actor(std::function<void(service_actor*)> task);
+  void run_in_thread(std::function<void()> task);
 
   boost::asio::io_context io_{1};
   tcp::acceptor acceptor_{io_};
   boost::asio::steady_timer timer_{io_};
   std::thread thread_;
   const std::string token_;
+  std::optional<front_credentials> credentials_;
+  const int descriptors_max_;  ///< the rest is kept for the log and the peers
   const services names_;
   connection_maker make_;
   caf::actor_addr actor_;
   std::unordered_set<std::shared_ptr<connection>> connections_;
+  std::vector<std::function<void(service_actor*)>> for_actor_;
+  std::mutex mutex_;  ///< of the next
+  std::vector<std::function<void()>> for_thread_;
   std::size_t held_bytes_ = 0;
   std::array<char, 16'384> dropped_{};  ///< input of those that part
   std::shared_ptr<const void> drain_hold_;
@@ -120,8 +133,8 @@ void connection::work(Make make, Then then) {
           }
         }();
         made.within(self->home_->options.answer_limit).start(actor, [self, then](caf::expected<T> got) {
-          boost::asio::post(self->home_->io_, [self, then, got = std::move(got)]() mutable {
-            if (self->socket_.is_open()) then(std::move(got));
+          self->home_->run_in_thread([self, then, got = std::move(got)]() mutable {
+            if (self->is_open()) then(std::move(got));
           });
         });
       });

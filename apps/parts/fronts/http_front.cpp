@@ -36,15 +36,15 @@ class http_connection final : public fronts::connection {
 
   void on_drain(bool is_late) override {
     boost::system::error_code ignored;
-    if (is_late && parser_ && !parser_->got_some() && socket_.available(ignored) == 0) part();
+    if (is_late && parser_ && !parser_->got_some() && stream_.socket.available(ignored) == 0) part();
   }
 
  private:
   /// The header comes first: a body is neither waited for nor given room unless that is admitted.
   void read() {
-    http::async_read_some(socket_, input_, *parser_,
+    http::async_read_some(stream_, input_, *parser_,
                           [this, self = shared_from_this()](auto problem, std::size_t) {
-                            if (is_parting() || !socket_.is_open()) return;
+                            if (is_parting() || !is_open()) return;
                             if (problem) return fail(problem);
                             if (parser_->is_header_done() && !std::exchange(is_admitted_, true) && !admit())
                               return;
@@ -134,7 +134,7 @@ class http_connection final : public fronts::connection {
   template <class Then>
   void write(Then then) {
     boost::asio::async_write(
-        socket_, boost::asio::buffer(output_),
+        stream_, boost::asio::buffer(output_),
         [this, self = shared_from_this(), then](auto problem, std::size_t) { problem ? close() : then(); });
   }
 
@@ -151,15 +151,19 @@ class http_connection final : public fronts::connection {
 }  // namespace
 
 application_part http_front(std::vector<http_offer> offers, front_options options) {
-  return fronts::front_part("http", std::move(options), [offers = std::move(offers)](const services& names) {
-    std::vector<http_route> all;
-    for (const auto& one : offers)
-      for (auto& route : one(names)) all.push_back(std::move(route));
-    return [routes = std::make_shared<const http_routes>(std::move(all), cluster::program_name())](
-               std::shared_ptr<fronts::server> of, fronts::tcp::socket socket) {
-      return std::make_shared<http_connection>(std::move(of), std::move(socket), routes);
-    };
-  });
+  auto part =
+      fronts::front_part("http", std::move(options), [offers = std::move(offers)](const services& names) {
+        std::vector<http_route> all;
+        for (const auto& one : offers)
+          for (auto& route : one(names)) all.push_back(std::move(route));
+        return [routes = std::make_shared<const http_routes>(std::move(all), cluster::program_name(),
+                                                             names.own_state(given_answers_state().name))](
+                   std::shared_ptr<fronts::server> of, fronts::tcp::socket socket) {
+          return std::make_shared<http_connection>(std::move(of), std::move(socket), routes);
+        };
+      });
+  part.states = {given_answers_state()};
+  return part;
 }
 
 }  // namespace bulwark

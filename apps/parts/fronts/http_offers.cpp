@@ -21,9 +21,8 @@ std::int64_t number_in_query(const http_call& call, const std::string& name, std
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (code == std::errc{} && end == text.data() + text.size() && number >= least && number <= most)
     return number;
-  json_mismatch problem{"expected a whole number, " + std::to_string(least) + " to " + std::to_string(most)};
-  problem.within(name);
-  throw json_mismatch{problem};
+  throw json_mismatch{name,
+                      "expected a whole number, " + std::to_string(least) + " to " + std::to_string(most)};
 }
 
 std::string drawn_job_id() {

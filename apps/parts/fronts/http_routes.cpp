@@ -10,6 +10,7 @@
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/consensus/job_queue.hpp"
+#include "given_answers.hpp"
 #include "json_text.hpp"
 
 namespace bulwark {
@@ -55,15 +56,8 @@ std::optional<std::string_view> key_in(std::string_view path, std::string_view p
 /// Throws json_mismatch.
 http_call taken_apart(const http_request& what, const http_route& route, std::string_view key,
                       std::string_view query) {
-  const auto refuse = [](std::string_view field, const std::string& why) {
-    json_mismatch problem{why};
-    problem.within(field);
-    throw json_mismatch{problem};
-  };
-  if (!what.idempotency_key.empty() && route.method != "GET" && !route.takes_idempotency_key)
-    refuse("Idempotency-Key", "nothing here would keep a repetition from being done; expected none");
   if (what.idempotency_key.size() > idempotency_key_max)
-    refuse("Idempotency-Key", "expected at most 200 bytes");
+    throw json_mismatch{"Idempotency-Key", "expected at most 200 bytes"};
   http_call call{without_escapes(key, false),
                  what.idempotency_key,
                  {},
@@ -73,7 +67,8 @@ http_call taken_apart(const http_request& what, const http_route& route, std::st
     query.remove_prefix(std::min(query.size(), pair.size() + 1));
     const auto sign = std::min(pair.find('='), pair.size());
     const auto name = without_escapes(pair.substr(0, sign), true);
-    if (std::ranges::count(route.query_names, name) == 0) refuse(name, "there is no such parameter");
+    if (std::ranges::count(route.query_names, name) == 0)
+      throw json_mismatch{name, "there is no such parameter"};
     call.query[name] = without_escapes(pair.substr(std::min(sign + 1, pair.size())), true);
   }
   return call;
@@ -93,7 +88,7 @@ json_value operation_of(const http_route& one) {
   };
   if (one.path.find(key_place) != std::string::npos) add("key", "path");
   for (const auto& name : one.query_names) add(name, "query");
-  if (one.takes_idempotency_key) add("Idempotency-Key", "header");
+  if (one.method != "GET") add("Idempotency-Key", "header");
   const auto text = json_schema<std::string>();
   const auto problem = detail::schema_with(
       "object", {{"properties", {json_object{{"outcome", text}, {"error", text}, {"field", text}}}}});
@@ -137,7 +132,8 @@ http_answer told_as(unsigned status, request_outcome outcome, const std::string&
 
 }  // namespace
 
-http_routes::http_routes(std::vector<http_route> all, const std::string& title) : all_{std::move(all)} {
+http_routes::http_routes(std::vector<http_route> all, const std::string& title, caf::actor answers)
+    : all_{std::move(all)}, answers_{std::move(answers)} {
   auto show = [page = openapi_page(all_, title)](const http_call&) -> later<json_value> { return page; };
   all_.push_back({.method = "GET", .path = "/openapi.json", .call = std::move(show)});
 }
@@ -166,11 +162,16 @@ later<http_answer> http_routes::answer(const http_request& what) const {
     if (key && route.method != what.method) other_method = route.method;
     if (!key || route.method != what.method) continue;
     try {
-      return route.call(taken_apart(what, route, *key, query))
-          .then([](const json_value& got) {
-            return http_answer{200, json_text_of(got)};
-          })
-          .otherwise(failure);
+      auto work = route.call(taken_apart(what, route, *key, query))
+                      .then([](const json_value& got) {
+                        return http_answer{200, json_text_of(got)};
+                      })
+                      .otherwise(failure);
+      if (what.idempotency_key.empty() || route.takes_idempotency_key || route.method == "GET") return work;
+      if (answers_)
+        return fronts::answer_once(answers_, std::string{path} + ' ' + what.idempotency_key, work);
+      throw json_mismatch{"Idempotency-Key",
+                          "nothing here would keep a repetition from being done; expected none"};
     } catch (const json_mismatch& problem) {
       return refusal(400, problem.what(), problem.field());
     }

@@ -46,6 +46,8 @@ class line_connection final : public fronts::connection {
   static constexpr std::size_t open_max = 64;
   static constexpr std::size_t unwritten_max = 64u << 10;
 
+  using input_piece = std::array<char, 16'384>;
+
   struct open_line {
     std::size_t bytes = 0;
     std::optional<std::string> answer{};
@@ -56,7 +58,7 @@ class line_connection final : public fronts::connection {
   }
 
   void go_on() {
-    if (is_parting() || !socket_.is_open()) return;
+    if (is_parting() || !is_open()) return;
     for (; !open_.empty() && open_.front().answer; open_.pop_front()) {
       (unwritten_ += *open_.front().answer) += '\n';
       open_bytes_ -= open_.front().bytes;
@@ -73,7 +75,8 @@ class line_connection final : public fronts::connection {
   bool take_lines() {
     std::string_view left = input_;
     while (has_room()) {
-      const auto end = left.find('\n');
+      const auto end = left.find('\n', std::exchange(without_end_, 0));
+      if (end == std::string_view::npos) without_end_ = left.size();
       if (std::min(end, left.size()) > home_->options.request_bytes_max)
         refuse(caf::sec::invalid_argument, "the line is too long; expected at most " +
                                                std::to_string(home_->options.request_bytes_max) + " bytes");
@@ -112,24 +115,37 @@ class line_connection final : public fronts::connection {
     ends_ = true;
   }
 
-  /// Without a buffer of its own while it waits: most connections do.
   void read() {
     if (std::exchange(is_reading_, true)) return;
-    socket_.async_wait(fronts::tcp::socket::wait_read, [this, self = shared_from_this()](auto problem) {
-      is_reading_ = false;
-      if (is_parting() || !socket_.is_open()) return;
-      std::array<char, 16'384> piece;
-      if (!problem) socket_.non_blocking(true, problem);
-      if (!problem) input_.append(piece.data(), socket_.read_some(boost::asio::buffer(piece), problem));
-      has_ended_input_ = problem == boost::asio::error::eof;
-      problem && !has_ended_input_ && problem != boost::asio::error::would_block ? close() : go_on();
-    });
+    if (stream_.has_tls()) {
+      const auto piece = std::make_shared<input_piece>();
+      return stream_.async_read_some(boost::asio::buffer(*piece), [this, self = shared_from_this(), piece](
+                                                                      auto problem, std::size_t bytes) {
+        take(problem, {piece->data(), bytes});
+      });
+    }
+    // Without a buffer of its own while it waits: most connections do.
+    stream_.socket.async_wait(
+        fronts::tcp::socket::wait_read, [this, self = shared_from_this()](auto problem) {
+          input_piece piece;
+          if (!problem) stream_.socket.non_blocking(true, problem);
+          const auto bytes = problem ? 0 : stream_.socket.read_some(boost::asio::buffer(piece), problem);
+          take(problem, {piece.data(), bytes});
+        });
+  }
+
+  void take(boost::system::error_code problem, std::string_view piece) {
+    is_reading_ = false;
+    if (is_parting() || !is_open()) return;
+    input_ += piece;
+    has_ended_input_ = problem == boost::asio::error::eof;
+    problem && !has_ended_input_ && problem != boost::asio::error::would_block ? close() : go_on();
   }
 
   void write() {
     if (!output_.empty() || unwritten_.empty()) return;
     output_ = std::exchange(unwritten_, {});
-    boost::asio::async_write(socket_, boost::asio::buffer(output_),
+    boost::asio::async_write(stream_, boost::asio::buffer(output_),
                              [this, self = shared_from_this()](auto problem, std::size_t) {
                                std::string{}.swap(output_);
                                problem ? close() : go_on();
@@ -138,6 +154,7 @@ class line_connection final : public fronts::connection {
 
   const std::shared_ptr<const bound_line_handler> obey_;
   std::string input_;
+  std::size_t without_end_ = 0;  ///< so many of its first bytes are known to end no line
   std::deque<open_line> open_;
   std::size_t open_bytes_ = 0;
   std::string unwritten_;

@@ -36,6 +36,10 @@ void describe_jobs_line(CLI::App& app, jobs_line& into) {
   app.add_option("--dir", into.common.directory, "Directory of the cluster");
   app.add_option("-o,--output", into.format, "table (default) or json")
       ->check(CLI::IsMember({"table", "json"}));
+  app.add_option_function<int>(
+         "--timeout", [&into](int ms) { into.common.timeout = std::chrono::milliseconds{ms}; },
+         "How long a node may take to answer, in ms")
+      ->check(CLI::Range(1, 3600000));
   app.add_flag("--no-color", into.common.no_colour, "No colours");
   const auto add = [&](const std::string& name, const std::string& help, const char* takes) {
     auto* one = app.add_subcommand(name, help)->callback([&into, name] { into.what = name; });

@@ -3,7 +3,7 @@
 
 namespace bulwark {
 
-/// The service that the command `jobs` asks. It takes and gives JSON: docs/jobs.md#the-command-line.
+/// The service that the command `jobs` asks. It takes and gives JSON, which is no interface for others.
 inline constexpr const char* job_desk_name = "job-desk";
 
 /// Gets the command line from `jobs` on; returns the exit code.

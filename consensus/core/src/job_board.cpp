@@ -140,7 +140,7 @@ handout job_board::apply(const exchange& what) {
     for (const auto& one : what.wants) hand_out(one, what, bytes);
     if (what.leaves && kept.roll.dismiss(what.runner)) give_back_all(what.runner.id, false, what.now_ms);
   }
-  handout given{.busy = busy()};
+  handout given;
   if (const auto its = all.held.find(what.runner.id); its != all.held.end())
     for (const auto& [place, one] : its->second)
       if (one->second.runner == what.runner) given.jobs.push_back(with_id(*one));

@@ -4,8 +4,13 @@
 // Method: in virtual time, against a clerk that answers as each request tells it to.
 #include <gmock/gmock.h>
 
+#include "bulwark/actors/core/limited_id.hpp"
 #include "bulwark/actors/handlers.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/relay.hpp"
+#include "bulwark/actors/remote_gate.hpp"
+#include "bulwark/actors/router.hpp"
+#include "bulwark/actors/service_fence.hpp"
 #include "bulwark/testkit/deterministic_system.hpp"
 #include "bulwark/testkit/enum_names.hpp"
 #include "bulwark/testkit/started.hpp"
@@ -51,6 +56,12 @@ caf::behavior fetching_twice(service_actor* self, const caf::actor& clerk, bool 
                           .then([=](int one) { return ask(clerk, 5s, fetch{one + 1}); })
                           .then([](int two) { return std::to_string(two); });
     return to_the_end ? both.to_the_end() : both;
+  });
+}
+
+caf::behavior passing_on(service_actor* self, const caf::actor& next, duration before) {
+  return handlers(self, [=](counter_desk::twice what) {
+    return wait_for(before).then([=] { return ask(next, 5s, what); });
   });
 }
 
@@ -127,6 +138,56 @@ TEST_F(later_test, no_further_step_is_taken_for_an_asker_that_has_ended) {
   kill_now(std::exchange(middle, world.system().spawn(fetching_twice, clerk, true)));
   ask_and_end(middle);
   EXPECT_EQ(asked, 3) << "unless it is to go to the end";
+}
+
+TEST_F(later_test, the_end_of_an_asker_reaches_those_who_were_asked_for_it) {
+  const auto first = world.system().spawn(passing_on, middle, 0ms);
+  ask_and_end(first);
+  EXPECT_EQ(asked, 1);
+  kill_now(first);
+}
+
+TEST_F(later_test, a_limit_reaches_through_actors_routers_and_the_way_to_another_node) {
+  const auto router = make_router(world.system(), "between");
+  const auto fence = make_service_fence(world.system(), middle);
+  const auto gate = make_remote_gate(world.system(), fence);
+  add_worker(router, gate);
+  const auto first = world.system().spawn(passing_on, router, 30ms);
+  // The asker lives on, and so does not stop them by its end.
+  const auto asking_within = [&](duration limit) {
+    return ask(first, limit, counter_desk::twice{}).otherwise([](const caf::error&) {
+      return wait_for(1s).then([] { return "late"; });
+    });
+  };
+  EXPECT_EQ(run(asking_within(120ms)).value, "late");
+  EXPECT_EQ(asked, 1);
+  EXPECT_EQ(run(asking_within(140ms)).value, "2");
+  for (const auto& one : {first, router}) kill_now(one);
+}
+
+TEST_F(later_test, no_step_is_taken_for_a_request_that_was_given_up_before_it_was_handled) {
+  std::vector<letter> held;
+  const auto slow = make_relay(world.system(), [&](letter what) { held.push_back(std::move(what)); });
+  run(ask(slow, 1s, counter_desk::twice{}).otherwise([](const caf::error&) {
+    return wait_for(9s).then([] { return ""; });
+  }),
+      2s);
+  post_letter(middle, held.at(0));
+  world.advance(9s);
+  EXPECT_EQ(asked, 0);
+}
+
+TEST(limited_id, tells_a_limit_that_is_a_little_longer_and_keeps_the_number) {
+  constexpr std::uint64_t number = 0xffffffff'007fff;
+  for (duration limit = 1ns; limit < 24h * 366; limit += limit / 37 + 1ns) {
+    const auto id = limited_id::with_limit(number, limit);
+    ASSERT_THAT(limited_id::limit_in(id).value(),
+                testing::AllOf(testing::Ge(limit), testing::Le(limit + limit / 64 + 1ms)));
+    ASSERT_EQ(limited_id::number_in(id), number);
+    ASSERT_LT(id, std::uint64_t{1} << 60);
+  }
+  EXPECT_EQ(limited_id::with_limit(0x8000, 1s), 0x8000u);
+  EXPECT_FALSE(limited_id::limit_in(0xffffffff'ffffff));
 }
 
 TEST_F(later_test, one_limit_holds_for_all_steps) {

@@ -179,6 +179,15 @@ TEST_F(keyed_test, a_message_that_has_changed_the_state_is_not_called_not_done) 
   EXPECT_EQ(*await(ask(keyed_ref{hosts.at(1)}["k"], 5s, 1)).error, service_error::partly_done);
 }
 
+TEST_F(keyed_test, takes_no_step_for_an_asker_that_waits_no_longer) {
+  start_node(1);
+  const auto impatient = [this](raise what) { return ask(keyed_ref{hosts.at(1)}["k"], 1s, what); };
+  await(when_all(impatient({1, 2s}), impatient({})).otherwise([](const caf::error&) {
+    return wait_for(5s).then([] { return std::tuple{0, 0}; });
+  }));
+  EXPECT_EQ(await(at(1, "k", {0})).value, 0);
+}
+
 TEST_F(keyed_test, refuses_what_is_beyond_its_bounds) {
   rules.waiting_for_key_max = 1;
   rules.awake_max = 2;

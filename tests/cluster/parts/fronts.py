@@ -9,6 +9,7 @@ import pathlib
 import re
 import resource
 import socket
+import ssl
 import struct
 import subprocess
 import tempfile
@@ -47,6 +48,7 @@ class OpenFronts(unittest.TestCase):
             once = {"Idempotency-Key": "k1"}
             self.assertEqual(call(self.cluster.http(node), "/keyed/sum/once/add", '{"amount": 7}', once), (200, 7))
             self.assertEqual(call(self.cluster.http(node), "/states/ledger/add", '{"amount": 7}', once), (200, 7))
+            self.assertEqual(call(self.cluster.http(node), "/services/echo/add", f'{{"amount": {node}}}', once), (200, 1))
         self.assertEqual(call(self.port, "/states/ledger/total", ""), (200, 7))
         job = call(self.port, "/jobs/doubling", '{"number": 21}')[1]["id"]
         self.assertEqual(call(self.cluster.http(2), f"/jobs/doubling/{job}?wait_ms=5000")[1]["result"], 42)
@@ -165,6 +167,40 @@ class Options(unittest.TestCase):
             self.assertRegex(raw(cluster.lines(1), b"TOKEN guess\nR\n"), r"^ERROR refused [^\n]*\n$")
             self.assertEqual(say(cluster.lines(1), ["TOKEN " + token, "R"])[0], ["OK", "1"])
             self.assertNotIn(token, cluster.run("logs").stdout)
+
+    def certificate(self, name):
+        """Its own authority; the file of the certificate, and that of its key."""
+        files = self.folder / f"{name}.pem", self.folder / f"{name}.key"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}",
+                        "-addext", "subjectAltName=IP:127.0.0.1", "-out", files[0], "-keyout", files[1]], check=True, capture_output=True)
+        return files
+
+    def test_tls_serves_those_with_a_certificate_and_takes_up_a_new_one(self):
+        own, client, stranger = map(self.certificate, ("front", "client", "stranger"))
+
+        def told(port, data, shows=client):
+            context = ssl.create_default_context(cafile=own[0])
+            if shows:
+                context.load_cert_chain(*shows)
+            with contextlib.suppress(OSError), context.wrap_socket(socket.create_connection(("127.0.0.1", port), 20), server_hostname="127.0.0.1",
+                                                                   suppress_ragged_eofs=False) as one, one.makefile("rb") as replies:
+                one.sendall(data)
+                return replies.read().decode()
+            return ""
+
+        self.assertIn("--http-tls-key", self.refusal("--http-port", str(free_base()), "--http-tls-cert", own[0]))
+        files = [word for front in ("http", "lines") for what, file in zip(("cert", "key", "ca"), (*own, client[0]))
+                 for word in (f"--{front}-tls-{what}", file)]
+        body = b'{"amount": 4}'.ljust(100_000)
+        request = b"POST /services/echo/add HTTP/1.1\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body)
+        with Launched(PROGRAM, 1, *files) as cluster:
+            self.assertRegex(told(cluster.http(1), request), r"(?s)^HTTP/1.1 200.*\n4\n$")
+            self.assertRegex(told(cluster.lines(1), b"R\n" * 5000 + b"x" * ((1 << 20) + 1)), r"^(1\n){5000}ERROR refused .*too long.*\n$")
+            for shows in (None, stranger):
+                self.assertEqual(told(cluster.http(1), request, shows) + told(cluster.lines(1), b"R\n", shows), "")
+            self.assertNotIn("1", say(cluster.lines(1), ["R"] * 9)[0])
+            self.certificate("front")
+            until(lambda: told(cluster.http(1), request), "it has the new certificate", 10)
 
     def test_a_front_is_off_unless_it_is_asked_for(self):
         with Launched(PROGRAM, 1, http=False) as cluster:

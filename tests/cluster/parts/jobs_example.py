@@ -35,6 +35,7 @@ class Example(unittest.TestCase):
             await_counts("queued=1 running=0 done=3 dead=1")
             self.assertIn("done=3", cluster.run("ask", "counts").stdout)
             self.assertEqual(jobs("show", "a")["job"]["result"], "done:two words")
+            self.assertRegex(cluster.run("events").stdout, r"task-\d.*cannot digest b")
             self.assertIn("hung", jobs("show", "d")["job"]["problem"])
             self.assertRegex(cluster.run("jobs", "list", "--state", "put_aside").stdout, r"\nc +task +put_aside +5 .*cannot digest c\n$")
 

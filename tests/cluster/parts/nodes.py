@@ -1,13 +1,10 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Nodes of an application on loopback, with or without a launcher, and a client of their lines."""
+"""Nodes of an application on loopback, and a client of their lines."""
 import contextlib
-import pathlib
 import random
-import signal
 import socket
 import subprocess
 import tempfile
-import threading
 import time
 
 PEERS, CLIENTS, LINES, HTTP = 0, 100, 110, 120  # node N listens at a base plus one of these plus N
@@ -33,10 +30,11 @@ def until(is_true, what, seconds=60):
 
 
 def say(port, lines, seconds=15):
-    """The answers that came, and how the connection ended: "closed", "refused" or "broken"."""
+    """The answers that came, and how the connection ended: "closed", "refused" or "broken". `port` may be a Door."""
     answers = []
     try:
-        with socket.create_connection(("127.0.0.1", port), seconds) as one, one.makefile("rb") as replies:
+        one = socket.create_connection(("127.0.0.1", port), seconds) if isinstance(port, int) else port.connect(seconds)
+        with one, one.makefile("rb") as replies:
             one.sendall("".join(line + "\n" for line in lines).encode())
             while len(answers) < len(lines) and (reply := replies.readline()).endswith(b"\n"):
                 answers.append(reply[:-1].decode())
@@ -45,90 +43,6 @@ def say(port, lines, seconds=15):
     except OSError:
         return answers, "broken"
     return answers, "closed"
-
-
-class Cable:
-    """Passes bytes between two nodes, unless it is cut: then they wait, as in a network that loses packets."""
-
-    def __init__(self, port):
-        self.port, self.is_whole = port, threading.Event()
-        self.is_whole.set()
-        self.door = socket.create_server(("127.0.0.1", 0))
-        threading.Thread(target=self.accept, daemon=True).start()
-
-    def accept(self):
-        with contextlib.suppress(OSError):
-            while True:
-                threading.Thread(target=self.connect, args=(self.door.accept()[0],), daemon=True).start()
-
-    def connect(self, near):
-        with contextlib.suppress(OSError), near, socket.create_connection(("127.0.0.1", self.port)) as far:
-            for one in (near, far):
-                one.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            back = threading.Thread(target=self.carry, args=(far, near), daemon=True)
-            back.start()
-            self.carry(near, far)
-            back.join()
-
-    def carry(self, source, target):
-        with contextlib.suppress(OSError):
-            while data := source.recv(1 << 18):
-                self.is_whole.wait()
-                target.sendall(data)
-        self.is_whole.wait()
-        with contextlib.suppress(OSError):
-            target.shutdown(socket.SHUT_RDWR)
-
-
-class BareNodes(contextlib.AbstractContextManager):
-    """Without a launcher: what is killed stays dead until it is started. Each reaches each by a cable."""
-
-    def __init__(self, program, count, *extra):
-        self.program, self.numbers, self.extra, self.base = program, range(1, count + 1), extra, free_base()
-        self.folder = tempfile.TemporaryDirectory(prefix="bulwark-parts-")
-        self.cables = {(a, b): Cable(self.base + PEERS + b) for a in self.numbers for b in self.numbers if a != b}
-        self.processes = {}
-
-    def __enter__(self):
-        for node in self.numbers:
-            self.start(node)
-        return self
-
-    def __exit__(self, kind, *_):
-        for node in list(self.processes):
-            self.kill(node)
-        for one in self.cables.values():
-            one.is_whole.set()
-            one.door.close()
-        for node in self.numbers if kind else ():
-            print(f"--- n{node}\n{self.log(node)[-3000:]}")
-        self.folder.cleanup()
-
-    def log(self, node):
-        return pathlib.Path(self.folder.name, f"{node}.log").read_text(errors="replace")
-
-    def start(self, node):
-        peers = ",".join(f"{b}=127.0.0.1:{one.door.getsockname()[1]}" for (a, b), one in self.cables.items() if a == node)
-        line = [self.program, "node", "--id", node, "--listen", f"127.0.0.1:{self.base + PEERS + node}", "--peers", peers,
-                "--data", f"{self.folder.name}/{node}", "--lines-base-port", self.base + LINES, *self.extra]
-        with open(f"{self.folder.name}/{node}.log", "ab") as log:
-            self.processes[node] = subprocess.Popen(map(str, line), stdout=log, stderr=log)
-
-    def kill(self, node, how=signal.SIGKILL):
-        self.processes[node].send_signal(how)
-        return self.processes.pop(node).wait(30)
-
-    def cut(self, node, is_cut=True):
-        for ends, one in self.cables.items():
-            if node in ends:
-                one.is_whole.clear() if is_cut else one.is_whole.set()
-
-    def lines(self, node):
-        return self.base + LINES + node
-
-    def ask(self, node, line):
-        """Until that node answers it without an error."""
-        return until(lambda: [one for one in say(self.lines(node), [line])[0] if not one.startswith("ERROR")], line)[0]
 
 
 class Launched(contextlib.AbstractContextManager):

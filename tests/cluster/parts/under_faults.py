@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Goal: through kill -9, partitions, frozen nodes, handlers that hang and planned restarts, each of 100 000 jobs is
 counted once and none forgotten; a key holds each acknowledged increment once, and never has two actors at work.
-Method: three real nodes with cables that can be cut, and clients that never stop."""
+Method: real nodes in network namespaces, and clients that never stop."""
 import collections
 import contextlib
 import json
@@ -14,7 +14,8 @@ import threading
 import time
 import unittest
 
-from nodes import BareNodes, say, until
+from islands import Islands
+from nodes import say, until
 
 JOBS = 100_000
 KEYS = 500
@@ -94,7 +95,7 @@ class Jobs(unittest.TestCase):
             unsent.extend(one for at, one in enumerate(numbers) if answers[at:at + 1] not in (["0"], ["1"]))
             time.sleep(0.15)  # so that they last into the fault
 
-        with BareNodes(os.environ["PARTS"], 3, "--faulty") as nodes, clients(submit, 6):
+        with Islands(os.environ["PARTS"], 3, "--faulty") as nodes, clients(submit, 6):
             for fault, node in faults:
                 for one in nodes.numbers:
                     nodes.ask(one, "C")
@@ -122,7 +123,7 @@ class Jobs(unittest.TestCase):
 class Keys(unittest.TestCase):
     def setUp(self):
         self.trace = self.enterContext(tempfile.NamedTemporaryFile("r"))
-        self.nodes = self.enterContext(BareNodes(os.environ["PARTS"], 3, "--trace", self.trace.name, "--idle-ms", 300))
+        self.nodes = self.enterContext(Islands(os.environ["PARTS"], 3, "--trace", self.trace.name, "--idle-ms", 300, spare=2))
         self.told = collections.defaultdict(list)
         self.in_doubt = []
         self.errors = []
@@ -154,11 +155,14 @@ class Keys(unittest.TestCase):
             for fault, node in faults:
                 time.sleep(0.5)
                 fault(self.nodes, node)
-                for one in self.nodes.numbers:
+                if kills and self.nodes.processes[node].poll() == -signal.SIGKILL:  # as it was within a handler
+                    self.nodes.start(node)
+                for one in self.nodes.processes:
                     self.nodes.ask(one, "C")
-                self.await_shares(3)
+                self.await_shares(len(self.nodes.processes))
         in_doubt = collections.Counter(self.in_doubt)
         print(f"{sum(map(len, self.told.values()))} acknowledged, {len(self.in_doubt)} in doubt, {len(self.errors)} errors")
+        self.expect_one_at_work()
         self.assertEqual(len(self.told), KEYS)
         for key, values in self.told.items():
             final = int(self.nodes.ask(2, f"G {key}"))
@@ -177,28 +181,35 @@ class Keys(unittest.TestCase):
                 self.assertLessEqual(before[1], turn[0], f"{key}: two at work")
                 self.assertTrue(before[2] < turn[2] or before[2:] == turn[2:], f"{key}: an earlier one was at work again")
 
-    def test_planned_restarts_and_a_node_that_joins_fail_no_request(self):
-        def stay_away(nodes, node):
-            nodes.kill(node, signal.SIGTERM)
-            self.await_shares(2)
-            nodes.start(node)
-
-        self.go_through([(stay_away, 3), (restart, 1), (restart, 2), (restart, 3)], kills=False)
+    def test_planned_restarts_and_nodes_that_join_fail_no_request(self):
+        self.go_through([(Islands.start, 4), (Islands.start, 5), (restart, 1), (restart, 2), (restart, 3), (restart, 4)], kills=False)
         self.assertEqual((self.errors[:3], self.in_doubt[:3]), ([], []))
-        self.expect_one_at_work()
 
-    def test_kills_and_partitions_lose_nothing_and_double_nothing(self):
-        self.go_through([(kill, 2), (partition, 1), (partition, 3), (kill_all, 0)])
-        self.expect_one_at_work()
+    def test_kills_partitions_and_frozen_nodes_lose_nothing_and_double_nothing(self):
+        self.go_through([(kill, 2), (partition, 1), (freeze, 2), (Islands.start, 4), (partition, 3), (freeze, 1), (kill_all, 1)])
+
+    def test_a_handler_that_hangs_is_ended_before_its_key_is_at_work_elsewhere(self):
+        def while_handlers_hang(fault):
+            def both(nodes, node):
+                say(nodes.lines(node), [f"B k{one}" for one in range(30)], 0.5)
+                fault(nodes, node)
+                self.assertEqual(nodes.processes[node].wait(10), -signal.SIGKILL)
+                time.sleep(3)  # the others have returned
+            return both
+
+        self.go_through([(while_handlers_hang(partition), 2), (while_handlers_hang(freeze), 3), (restart, 1)])
+        self.assertIn("a handler is still at work", self.nodes.log(2))
+
+    def test_a_frozen_node_that_is_within_no_handler_lives_on(self):
+        say(self.nodes.lines(2), [f"K k{one}" for one in range(60)])
+        time.sleep(1)
+        freeze(self.nodes, 2)
+        self.assertEqual(self.nodes.ask(2, "G k1"), "1")
 
     def test_messages_for_the_keys_of_a_dead_node_wait_for_the_next(self):
         self.nodes.kill(3)
         time.sleep(1.5)
         self.assertEqual(say(self.nodes.lines(1), [f"K k{one}" for one in range(60)])[0], ["1"] * 60)
-
-    def test_a_node_that_wakes_too_late_changes_nothing(self):
-        """A handler that was frozen goes on, so here two may be at work; only one is heard."""
-        self.go_through([(freeze, 1), (freeze, 2)])
 
 
 if __name__ == "__main__":

@@ -58,8 +58,10 @@ observed_tree::~observed_tree() {
   const auto limit = std::chrono::minutes{1};
   const auto before = report();
   ask_to_stop(root_);
+  world_.advance(
+      limit);  // while it is held: an actor that nobody can reach ends without stopping its children
   root_ = nullptr;
-  world_.advance(limit);
+  world_.drain();
   const auto running = world_.system().registry().running();
   if (running > running_before_)
     ADD_FAILURE() << running - running_before_

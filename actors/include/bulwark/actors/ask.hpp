@@ -25,36 +25,69 @@ template <class Message>
 requires requires { typename Message::answer; }
 struct answer_to<Message> : brought<typename Message::answer> {};
 
-/// The compiler names the type above the text.
-template <class T>
-struct check_declared {
-  static constexpr bool value = sendable<T> || std::is_same_v<T, done>;
-  static_assert(value, "this type is not declared as a message: name it in BULWARK_MESSAGES");
-};
+template <class... Types>
+concept declared = ((sendable<Types> || std::is_same_v<Types, done>)&&...);
+
+template <class... Words>
+using last_word = std::tuple_element_t<sizeof...(Words), std::tuple<done, Words...>>;
+
+template <class Given, class... Words>
+using answer_awaited =
+    std::conditional_t<std::is_void_v<Given>, typename answer_to<last_word<Words...>>::type, Given>;
 
 /// How long the next step may wait; an error if it is not to be taken any more.
 [[nodiscard]] caf::expected<duration> time_for_step(const asking& around, duration limit);
 
+/// Of the request that the actor sends next, and for which it waits so long.
+[[nodiscard]] errand_note note_next_request(const asking& around, duration limit);
+
+/// On behalf of whoever has sent the message that the actor is at.
+[[nodiscard]] asking for_present_request(service_actor* self);
+
 template <class Answer>
 later<Answer> ask_with(caf::expected<caf::actor> whom, duration limit, const caf::message& what) {
   if (!whom) return std::move(whom.error());
-  return later<Answer>{[to = *whom, limit, what](const asking& around, typename later<Answer>::taker take) {
+  using taker = typename later<Answer>::taker;
+  return later<Answer>{[to = *whom, limit, what](const asking& around, taker take) {
     auto left = time_for_step(around, limit);
     if (!left) return take(std::move(left.error()));
-    const auto told = std::make_shared<const decltype(take)>(std::move(take));
-    const auto fail = [told](caf::error& why) { (*told)(std::move(why)); };
+    const auto open =
+        std::make_shared<std::pair<taker, errand_note>>(std::move(take), note_next_request(around, *left));
+    const auto fail = [open](caf::error& why) {
+      if (why == caf::sec::request_timeout) open->second.give_up();
+      open->first(std::move(why));
+    };
+    auto sent = around.self->request(to, *left, what);
     if constexpr (std::is_same_v<Answer, done>)
-      around.self->request(to, *left, what).then([told] { (*told)(done{}); }, fail);
+      std::move(sent).then([open] { open->first(done{}); }, fail);
     else
-      around.self->request(to, *left, what).then([told](Answer& value) { (*told)(std::move(value)); }, fail);
+      std::move(sent).then([open](Answer& value) { open->first(std::move(value)); }, fail);
   }};
 }
 
-/// Of several that ran side by side, and of which one has failed.
-template <class Taker>
-void fail_all(bool may_change, std::optional<Taker>& take, caf::error why) {
-  if (take) (*std::exchange(take, std::nullopt))(may_change ? after_a_change(std::move(why)) : why);
-}
+/// The values of several that run side by side.
+template <class Values>
+struct gathering : std::enable_shared_from_this<gathering<Values>> {
+  gathering(Values room, std::size_t count, bool changes, typename later<Values>::taker whole)
+      : values{std::move(room)}, open{count}, may_change{changes}, take{std::move(whole)} {}
+
+  /// `put(values, value)`. Nothing is started once one has failed.
+  template <class T, class Put>
+  void start(const asking& around, const later<T>& one, Put put) {
+    if (!take) return;
+    one.start(around, [this, held = this->shared_from_this(), put](caf::expected<T> got) {
+      if (!take) return;
+      if (!got) return std::exchange(take, nullptr)(may_change ? after_a_change(got.error()) : got.error());
+      put(values, std::move(*got));
+      if (--open == 0) take(std::move(values));
+    });
+  }
+
+  Values values;
+  std::size_t open;
+  bool may_change;
+  typename later<Values>::taker take;
+};
 
 /// Of two errors of the same request, the one that leaves most in doubt; else the later.
 [[nodiscard]] caf::error graver_of(caf::error earlier, caf::error latest);
@@ -69,12 +102,16 @@ using answer_to = typename detail::answer_to<Message>::type;
 /// name none. `whom` may be what services::whereis() or router() returns.
 template <class Answer = void, class... Words>
 auto ask(caf::expected<caf::actor> whom, duration limit, Words... words) {
-  using last = std::tuple_element_t<sizeof...(Words), std::tuple<done, Words...>>;
-  using answer = std::conditional_t<std::is_void_v<Answer>, answer_to<last>, Answer>;
-  if constexpr (std::conjunction_v<detail::check_declared<Words>..., detail::check_declared<answer>>)
-    return detail::ask_with<answer>(std::move(whom), limit, caf::make_message(std::move(words)...));
-  else
-    return later<answer>{caf::error{}};
+  return detail::ask_with<detail::answer_awaited<Answer, Words...>>(std::move(whom), limit,
+                                                                    caf::make_message(std::move(words)...));
+}
+
+// Unlike a static_assert, an overload that is unavailable is reported at the caller's line, and first.
+template <class Answer = void, class... Words>
+requires(!detail::declared<detail::answer_awaited<Answer, Words...>, Words...>)
+    [[gnu::unavailable("the message or its answer is not declared: name it in BULWARK_MESSAGES")]] auto ask(
+        caf::expected<caf::actor>, duration, Words...) {
+  return later<detail::answer_awaited<Answer, Words...>>{caf::error{}};
 }
 
 /// All at once. Their values in their order, or the first error; the others are not called back then.
@@ -83,20 +120,11 @@ later<std::vector<T>> when_all(std::vector<later<T>> all) {
   using whole = later<std::vector<T>>;
   if (all.empty()) return std::vector<T>{};
   const bool may_change = std::ranges::any_of(all, &later<T>::may_change);
-  struct gathered {
-    std::vector<T> values;
-    std::size_t open;
-    std::optional<typename whole::taker> take;
-  };
   auto start_all = [all = std::move(all), may_change](const asking& around, typename whole::taker take) {
-    const auto so_far =
-        std::make_shared<gathered>(gathered{std::vector<T>(all.size()), all.size(), std::move(take)});
-    for (std::size_t at = 0; at < all.size() && so_far->take; ++at)
-      all[at].start(around, [so_far, at, may_change](caf::expected<T> got) {
-        if (!got) return detail::fail_all(may_change, so_far->take, std::move(got.error()));
-        so_far->values[at] = std::move(*got);
-        if (--so_far->open == 0) (*so_far->take)(std::move(so_far->values));
-      });
+    const auto so_far = std::make_shared<detail::gathering<std::vector<T>>>(
+        std::vector<T>(all.size()), all.size(), may_change, std::move(take));
+    for (std::size_t at = 0; at < all.size(); ++at)
+      so_far->start(around, all[at], [at](std::vector<T>& values, T one) { values[at] = std::move(one); });
   };
   return whole{std::move(start_all), may_change};
 }
@@ -106,22 +134,13 @@ template <class... Each>
 later<std::tuple<Each...>> when_all(later<Each>... each) {
   using values = std::tuple<Each...>;
   const bool may_change = (each.may_change() || ...);
-  struct gathered {
-    values all;
-    std::size_t open;
-    std::optional<typename later<values>::taker> take;
-  };
   auto start_all = [each..., may_change](const asking& around, typename later<values>::taker take) {
-    const auto so_far = std::make_shared<gathered>(gathered{{}, sizeof...(Each), std::move(take)});
+    const auto so_far =
+        std::make_shared<detail::gathering<values>>(values{}, sizeof...(Each), may_change, std::move(take));
     const auto start_one = [&]<class T>(const later<T>& one, T& place) {
-      if (!so_far->take) return;
-      one.start(around, [so_far, &place, may_change](caf::expected<T> got) {
-        if (!got) return detail::fail_all(may_change, so_far->take, std::move(got.error()));
-        place = std::move(*got);
-        if (--so_far->open == 0) (*so_far->take)(std::move(so_far->all));
-      });
+      so_far->start(around, one, [&place](values&, T got) { place = std::move(got); });
     };
-    std::apply([&](auto&... places) { (start_one(each, places), ...); }, so_far->all);
+    std::apply([&](auto&... places) { (start_one(each, places), ...); }, so_far->values);
   };
   return later<values>{std::move(start_all), may_change};
 }

@@ -20,19 +20,28 @@ inline constexpr bool is_later = false;
 template <class T>
 inline constexpr bool is_later<later<T>> = true;
 
-/// The compiler names both types above the text.
-template <class Message, class Returned>
-struct check_answer {
-  static constexpr bool value = !requires { typename Message::answer; }
-  || std::is_same_v<bulwark::answer_to<Message>, Returned> || std::is_same_v<Returned, caf::error>;
-  static_assert(value, "this handler returns another type than its message names as `answer`");
+template <class Signature>
+struct handler_facts;
+template <class Result, class... Words>
+struct handler_facts<std::function<Result(Words...)>> {
+  using message = last_word<std::decay_t<Words>...>;
+  using returned = typename brought<Result>::type;
+  static constexpr bool is_declared = declared<returned, std::decay_t<Words>...>;
+  static constexpr bool answers_as_named = !requires { typename message::answer; }
+  || std::is_same_v<bulwark::answer_to<message>, returned> || std::is_same_v<returned, caf::error>;
 };
+template <class Handler>
+using signature_of = decltype(std::function{std::declval<Handler>()});
+
+template <class... Handlers>
+concept all_declared = (handler_facts<signature_of<Handlers>>::is_declared && ...);
+template <class... Handlers>
+concept all_answer_as_named = (handler_facts<signature_of<Handlers>>::answers_as_named && ...);
 
 /// Has it answer the request that the actor is at.
 template <class T>
 caf::delegated<caf::message> answer_with(service_actor* self, const later<T>& what) {
-  const auto& request = *self->current_mailbox_element();
-  const asking around{.self = self, .asker = request.mid.is_request() ? request.sender : nullptr};
+  const auto around = for_present_request(self);
   what.start(around, [promise = reply_promise{self}](caf::expected<T> got) mutable {
     if (!got)
       promise.deliver(std::move(got.error()));
@@ -45,13 +54,8 @@ caf::delegated<caf::message> answer_with(service_actor* self, const later<T>& wh
 }
 
 template <class Handler, class Result, class... Words>
-auto checked_handler(service_actor* self, Handler handler, std::function<Result(Words...)>*) {
-  using last = std::tuple_element_t<sizeof...(Words), std::tuple<done, std::decay_t<Words>...>>;
-  using returned = typename brought<Result>::type;
-  if constexpr (!std::conjunction_v<check_declared<std::decay_t<Words>>..., check_answer<last, returned>,
-                                    check_declared<returned>>)
-    return [](bool) {};
-  else if constexpr (is_later<Result>)
+auto answering(service_actor* self, Handler handler, std::function<Result(Words...)>*) {
+  if constexpr (is_later<Result>)
     return [self, handler](Words... words) mutable {
       return answer_with(self, handler(std::forward<Words>(words)...));
     };
@@ -69,7 +73,17 @@ auto checked_handler(service_actor* self, Handler handler, std::function<Result(
 ///     });
 template <class... Handlers>
 [[nodiscard]] caf::behavior handlers(service_actor* self, Handlers... each) {
-  return {detail::checked_handler(self, each, static_cast<decltype(std::function{each})*>(nullptr))...};
+  return {detail::answering(self, each, static_cast<detail::signature_of<Handlers>*>(nullptr))...};
 }
+
+template <class... Handlers>
+requires(!detail::all_declared<Handlers...>) [[gnu::unavailable(
+    "what a handler takes or returns is not declared: name it in BULWARK_MESSAGES")]] caf::behavior
+    handlers(service_actor* self, Handlers... each);
+
+template <class... Handlers>
+requires(detail::all_declared<Handlers...> && !detail::all_answer_as_named<Handlers...>)
+    [[gnu::unavailable("a handler returns another type than its message names as `answer`")]] caf::behavior
+    handlers(service_actor* self, Handlers... each);
 
 }  // namespace bulwark

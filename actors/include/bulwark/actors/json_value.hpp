@@ -34,6 +34,9 @@ struct json_member {
 class json_mismatch : public std::exception {
  public:
   explicit json_mismatch(std::string problem) : problem_{std::move(problem)}, text_{problem_} {}
+  json_mismatch(std::string_view field, std::string problem) : json_mismatch{std::move(problem)} {
+    within(field);
+  }
 
   /// The place is within this field, or this element of a list.
   void within(std::string_view outer);
@@ -137,9 +140,7 @@ void take_member(const json_member& one, T& into) {
   if (with_fields(into, take)) return;
   std::string known;
   for (at = 0; !field_names<T>::of(at).empty(); ++at) (known += at > 0 ? ", " : "") += field_names<T>::of(at);
-  json_mismatch unknown{"there is no such field; expected " + (known.empty() ? "none" : known)};
-  unknown.within(one.name);
-  throw unknown;
+  throw json_mismatch{one.name, "there is no such field; expected " + (known.empty() ? "none" : known)};
 }
 
 }  // namespace detail

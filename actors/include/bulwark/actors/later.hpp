@@ -13,6 +13,7 @@
 
 #include "bulwark/actors/core/backoff.hpp"
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/actors/errand.hpp"
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/actors/service_actor.hpp"
 
@@ -25,7 +26,7 @@ struct done {};
 struct asking {
   service_actor* self = nullptr;
   instant deadline = instant::max();
-  caf::strong_actor_ptr asker{};  ///< once it has ended nothing more is asked; may be null
+  errand_ptr above{};  ///< once that is over nothing more is asked; may be null
 };
 
 struct retry_options {
@@ -170,9 +171,9 @@ class [[nodiscard]] later {
     });
   }
 
-  /// Its steps are taken also if whoever asked has ended meanwhile.
+  /// Its steps are taken also if whoever asked has ended meanwhile, or waits no longer.
   later to_the_end() const {
-    return adjusted([](asking& around) { around.asker = nullptr; });
+    return adjusted([](asking& around) { around.above = nullptr; });
   }
 
   /// Says that it changes nothing: it is safe to repeat, and if a step behind it is not done, nothing is.

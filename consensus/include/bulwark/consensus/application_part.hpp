@@ -33,4 +33,9 @@ struct application_part {
   std::vector<application_option> options{};
 };
 
+/// Prepares all, and makes their children; those of `own`, which may be empty, come before the fronts'.
+[[nodiscard]] std::vector<child> children_of(
+    const std::vector<application_part>& parts, const services& names,
+    const std::function<std::vector<child>(const services&)>& own = {});
+
 }  // namespace bulwark

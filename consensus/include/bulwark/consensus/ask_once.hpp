@@ -49,7 +49,7 @@ namespace bulwark {
 template <class Message>
 later<answer_to<Message>> ask_once(const caf::actor& key, duration limit, std::string request, Message what) {
   using answer = answer_to<Message>;
-  static_assert(detail::check_declared<Message>::value);
+  static_assert(detail::declared<Message>, "this message is not declared: name it in BULWARK_MESSAGES");
   static_cast<void>(consensus::once::has_packer<answer>);
   return ask(key, limit, consensus::once::named_call{std::move(request), caf::make_message(std::move(what))})
       .then([](const consensus::once::kept_answer& got) { return detail::read_result<answer>(got.value); });

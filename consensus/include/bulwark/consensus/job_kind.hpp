@@ -28,6 +28,8 @@ struct job_options {
   duration time_limit = std::chrono::minutes{5};         ///< of one try
   std::uint32_t running_max = 0;                         ///< at a time in the whole cluster; 0: any number
   duration keep = std::chrono::hours{24};                ///< id and result of one that is done
+  /// An exception ends the worker, too, as it ends any actor: the tree and the events show its restart.
+  bool crashes_worker = false;
 
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;

@@ -16,8 +16,8 @@ namespace bulwark {
 struct submit_options {
   duration after{};                                           ///< not before so long from now
   std::optional<std::chrono::system_clock::time_point> at{};  ///< nor before this
-  /// Above zero: it runs again so often, until it is cancelled. Never twice at a time; what is missed is left
-  /// out.
+  /// Above zero: it runs again so often, until it is cancelled. A run begins when the one before has ended
+  /// or was given up; what is missed is left out.
   duration every{};
   std::int32_t priority = 0;  ///< of those of its kind that are due, the highest goes first
 };

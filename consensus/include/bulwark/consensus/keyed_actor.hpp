@@ -16,6 +16,10 @@
 
 namespace bulwark {
 
+namespace consensus {
+class lease_watchdog;
+}
+
 /// What the actor of a key gets when the time of remind() has come.
 struct reminder {
   std::string name;
@@ -27,6 +31,7 @@ struct key_start {
   std::uint64_t token = 0;
   packed state;
   permit_ptr permit;
+  std::shared_ptr<consensus::lease_watchdog> watchdog;  ///< may be null
   caf::actor_addr host;
 };
 
@@ -46,11 +51,16 @@ class keyed_actor_base : public service_actor {
 
   const char* name() const override { return "bulwark.keyed"; }
 
+  using service_actor::resume;
+  caf::resumable::resume_result resume(actor_host host, std::size_t throughput) override;
+
  protected:
   keyed_actor_base(caf::actor_config& config, key_start given)
       : service_actor{config}, given_{std::move(given)} {}
 
   bool takes(caf::mailbox_element& element) override;
+  /// If it may not, it ends.
+  [[nodiscard]] bool may_work();
 
   /// Once. Without a form if the key has none.
   [[nodiscard]] packed take_saved_state() { return std::exchange(given_.state, {}); }
@@ -59,6 +69,7 @@ class keyed_actor_base : public service_actor {
  private:
   key_start given_;
   std::vector<consensus::keys::alarm> alarms_;  ///< set since the last answer; with time 0: forgotten
+  bool is_late_ = false;                        ///< its present turn on a thread began without the lease
 };
 
 /// The actor of one key of a keyed service. It gets one message at a time, each behind the answer to the one
@@ -76,6 +87,7 @@ class keyed_actor : public keyed_actor_base {
   [[nodiscard]] State& kept() noexcept { return state_; }
 
   caf::behavior make_behavior() override {
+    if (!may_work()) return {};
     if (const auto saved = take_saved_state(); !saved.form.empty()) state_ = unpack<State>(saved);
     return (*begin_)(this);
   }

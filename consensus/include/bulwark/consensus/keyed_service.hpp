@@ -23,6 +23,9 @@ struct keyed_options {
   std::size_t awake_max = 200'000;   ///< on each node; beyond it those that were idle longest are stopped
   std::size_t waiting_max = 65'536;  ///< messages on each node that are not answered yet
   std::size_t waiting_for_key_max = 1024;
+  /// A process that is within a handler when its lease has ended is killed, before another node has the key.
+  /// Switch it off to stand at a breakpoint there.
+  bool kills_process = true;
 
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;

@@ -42,6 +42,11 @@ template <replicable T>
           }};
 }
 
+template <replicable T>
+requires(!has_form<T>)
+    [[gnu::unavailable("this state cannot be read and written: declare it with BULWARK_FIELDS, in its own "
+                       "namespace")]] replicated_state replicate(std::string name);
+
 /// A service whose state lives on several nodes, is the same on all of them, and outlives any minority.
 ///
 /// Each node makes one, with the same T and the same members. What ref() is sent is answered like by any

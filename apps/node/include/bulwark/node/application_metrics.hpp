@@ -8,10 +8,9 @@
 
 /// What an application measures; the command `metrics` prints it beside the node's, with the label `node`.
 ///
-/// Threads: all are thread-safe. Handles: those made with the same name count together, until the process
-/// ends Errors:  the constructors throw std::invalid_argument for a name that Prometheus does not take, that
-/// begins
-///          with "bulwark_" or is one of another kind, and beyond 256 names
+/// All are thread-safe handles: those made with the same name count together, until the process ends. The
+/// constructors throw std::invalid_argument for a name that Prometheus does not take, that begins with
+/// "bulwark_" or is one of another kind, and beyond 256 names.
 namespace bulwark {
 
 struct application_metric {

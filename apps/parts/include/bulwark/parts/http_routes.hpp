@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <caf/actor.hpp>
 #include <functional>
 #include <map>
 #include <string>
@@ -10,6 +11,10 @@
 #include "bulwark/actors/later.hpp"
 
 namespace bulwark {
+
+namespace consensus {
+struct replicated_state;
+}
 
 /// A request, taken apart.
 struct http_call {
@@ -26,7 +31,7 @@ struct http_route {
   json_value request_schema{};  ///< null: it takes no body
   json_value answer_schema{};
   std::vector<std::string> query_names{};
-  bool takes_idempotency_key = false;
+  bool takes_idempotency_key = false;  ///< `call` sees to that; else the front remembers its answers
   /// May throw json_mismatch. Must not block.
   std::function<later<json_value>(const http_call&)> call{};
 };
@@ -47,7 +52,10 @@ struct http_answer {
 class http_routes {
  public:
   /// Adds GET /openapi.json. Throws std::invalid_argument if two have the same method and path.
-  explicit http_routes(std::vector<http_route> all, const std::string& title = "bulwark");
+  /// `answers`: the actor of given_answers_state(); without, an idempotency key that no route takes is
+  /// refused.
+  explicit http_routes(std::vector<http_route> all, const std::string& title = "bulwark",
+                       caf::actor answers = {});
 
   /// Never an error: those are answers with their status.
   [[nodiscard]] later<http_answer> answer(const http_request& what) const;
@@ -60,6 +68,10 @@ class http_routes {
 
  private:
   std::vector<http_route> all_;
+  caf::actor answers_;
 };
+
+/// Where the fronts of all nodes remember what they answered to idempotency keys; http_front() brings it.
+[[nodiscard]] consensus::replicated_state given_answers_state();
 
 }  // namespace bulwark

@@ -36,4 +36,9 @@ template <consensus::replicable T>
   return {.states = {consensus::replicate<T>(std::move(name))}};
 }
 
+template <consensus::replicable T>
+requires(!has_form<T>)
+    [[gnu::unavailable("this state cannot be read and written: declare it with BULWARK_FIELDS, in its own "
+                       "namespace")]] application_part shared_state(std::string name);
+
 }  // namespace bulwark

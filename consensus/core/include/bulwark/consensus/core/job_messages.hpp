@@ -18,7 +18,6 @@ namespace bulwark::consensus::jobs {
 inline constexpr std::size_t id_bytes_max = 255;
 inline constexpr std::size_t value_bytes_max = 256u << 10;  ///< of a job's message, and of its result
 inline constexpr std::size_t problem_bytes_max = 1024;
-inline constexpr std::size_t batch_bytes_max = 2u << 20;  ///< a message takes no more once it has so many
 
 enum class job_state : std::uint8_t {
   waiting,  ///< for its time, or for its next try
@@ -90,7 +89,6 @@ struct report {
 struct handout {
   bool is_dismissed = false;  ///< nothing was done: its jobs have gone to others
   std::vector<job> jobs{};
-  std::vector<holder> busy{};  ///< runners that hold jobs
 };
 
 /// All that a runner has to say, at once.
@@ -122,8 +120,8 @@ struct steer {
 // -- queries ------------------------------------------------------------------------------------------------
 
 struct outlook {
-  bool has_work = false;  ///< an exchange would change something
-  std::vector<holder> busy{};
+  bool has_work = false;       ///< an exchange would change something
+  std::vector<holder> busy{};  ///< runners that hold jobs
 };
 
 /// For a runner that has nothing to report, and so writes nothing to the log.

@@ -21,7 +21,6 @@ namespace bulwark::consensus::keys {
 inline constexpr std::uint32_t shard_count = 64;
 inline constexpr std::size_t key_bytes_max = 255;
 inline constexpr std::size_t kept_bytes_max = 256u << 10;  ///< of one key, with its reminders
-inline constexpr std::size_t batch_bytes_max = 2u << 20;   ///< a message takes no more once it has so many
 
 /// FNV-1a, folded; never changes.
 [[nodiscard]] std::uint32_t shard_of(std::string_view key) noexcept;

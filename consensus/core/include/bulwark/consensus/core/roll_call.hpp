@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <vector>
@@ -19,6 +20,8 @@ namespace bulwark::consensus {
 inline constexpr duration holder_lease = std::chrono::seconds{3};
 inline constexpr duration holder_renewal = std::chrono::milliseconds{500};
 inline constexpr duration holder_silence = std::chrono::milliseconds{3500};
+/// An exchange or its answer takes no more once it has so many.
+inline constexpr std::size_t batch_bytes_max = 2u << 20;
 
 struct holder {
   std::uint64_t id = 0;  ///< drawn by each incarnation; never 0

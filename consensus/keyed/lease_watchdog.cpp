@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "lease_watchdog.hpp"
+
+#include <cerrno>
+#include <csignal>
+#include <system_error>
+
+#include "bulwark/actors/core/invariant.hpp"
+#include "bulwark/consensus/core/roll_call.hpp"
+
+namespace bulwark::consensus {
+
+static_assert(holder_lease + lease_watchdog::grace < holder_silence);
+
+lease_watchdog::lease_watchdog() {
+  sigevent kill{};
+  kill.sigev_notify = SIGEV_SIGNAL;
+  kill.sigev_signo = SIGKILL;
+  if (::timer_create(CLOCK_MONOTONIC, &kill, &timer_) != 0)
+    throw std::system_error{errno, std::generic_category(), "no timer for the lease of keys"};
+}
+
+lease_watchdog::~lease_watchdog() { ::timer_delete(timer_); }
+
+void lease_watchdog::extend(instant until) {
+  const std::lock_guard guard{mutex_};
+  until_ = until;
+  if (at_work_ > 0) set_timer();
+}
+
+bool lease_watchdog::enter(instant now) {
+  const std::lock_guard guard{mutex_};
+  if (now >= until_) return false;
+  if (++at_work_ == 1) set_timer();
+  return true;
+}
+
+void lease_watchdog::leave() {
+  const std::lock_guard guard{mutex_};
+  if (--at_work_ == 0) set_timer();
+}
+
+bool lease_watchdog::is_overdue(instant now) {
+  const std::lock_guard guard{mutex_};
+  return at_work_ > 0 && now >= until_;
+}
+
+void lease_watchdog::set_timer() {
+  const auto at = at_work_ > 0 ? (until_ + grace).time_since_epoch() : duration::zero();
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(at);
+  const itimerspec once{.it_interval = {}, .it_value = {seconds.count(), (at - seconds).count()}};
+  const auto is_set = ::timer_settime(timer_, TIMER_ABSTIME, &once, nullptr) == 0;
+  BULWARK_INVARIANT(is_set);
+}
+
+}  // namespace bulwark::consensus
