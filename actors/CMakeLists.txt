@@ -42,6 +42,7 @@ bulwark_library(certificates
   HEADERS
     include/bulwark/actors/certificates.hpp
   SOURCES
+    links/tls/certificate_holder.cpp
     links/tls/certificate_maker.cpp
     links/tls/certificates.cpp)
 
@@ -74,6 +75,7 @@ bulwark_library(actors
     include/bulwark/actors/object_bytes.hpp
     include/bulwark/actors/own_turn.hpp
     include/bulwark/actors/packed.hpp
+    include/bulwark/actors/peer_book.hpp
     include/bulwark/actors/proxy_actor.hpp
     include/bulwark/actors/relay.hpp
     include/bulwark/actors/remote_gate.hpp

@@ -23,7 +23,8 @@ function(bulwark_library name)
   if(arg_SOURCES)
     add_library(${target} STATIC ${arg_SOURCES})
     target_include_directories(${target} PRIVATE .) # a private header of another topic is "topic/name.hpp"
-    target_compile_options(${target} PRIVATE ${BULWARK_DIRECT_CALLS})
+    # Fit for shared libraries, too; within a program the linker makes that as quick as without.
+    target_compile_options(${target} PRIVATE ${BULWARK_DIRECT_CALLS} -fPIC -fno-semantic-interposition)
     set(scope PUBLIC)
   else()
     add_library(${target} INTERFACE)

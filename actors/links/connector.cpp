@@ -9,6 +9,7 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/link.hpp"
+#include "bulwark/actors/peer_book.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "hello_check.hpp"
 #include "link_messages.hpp"
@@ -85,8 +86,7 @@ class connector final : public system_actor {
         options_{std::move(options)},
         random_{std::random_device{}()},
         dialler_{{.connect_timeout = options_.connect_timeout}} {
-    for (const auto& [peer, address] : options_.addresses)
-      routes_.emplace(peer, route{backoff{options_.delays}, address});
+    follow_peers();
   }
 
   const char* name() const override { return "bulwark.connector"; }
@@ -95,13 +95,14 @@ class connector final : public system_actor {
     set_down_handler([this](caf::down_msg& down) { door_closed(down.source); });
     for (const auto& [peer, link] : options_.links) send(link, connector_ready{});
     return {[this](const dial& wish) { take(wish); },
+            [this](peers_changed) { follow_peers(); },
             [this](const peer_unheard& silent) {
               if (const auto* to = find(silent.peer)) troubles_.unheard(silent.peer, to->address, now());
             },
             [this](const dial_now& due) { connect(due.peer); },
             [this](dial_over& over) { connected(over.peer, std::move(*over.outcome)); },
             [this](const end_overdue& late) {
-              if (find(late.peer)->ending) ended(late.peer, *find(late.peer));
+              if (auto* to = find(late.peer); to && to->ending) ended(late.peer, *to);
             },
             [this](const dial_succeeded& peer) { succeeded(peer.peer); },
             [this](hands_shaken& over) { shaken(over.peer, *over.outcome); },
@@ -136,6 +137,23 @@ class connector final : public system_actor {
   }
 
   instant now() { return clock().now(); }
+
+  /// The connection to a peer that has moved or is gone is ended at once: it might only fall silent.
+  void follow_peers() {
+    if (const auto known = options_.book ? options_.book->latest() : nullptr) {
+      options_.addresses = known->addresses;
+      options_.links = known->links;
+    }
+    for (const auto& [peer, address] : options_.addresses) {
+      auto& to = routes_.try_emplace(peer, route{backoff{options_.delays}, address}).first->second;
+      if (std::exchange(to.address, address) == address) continue;
+      std::exchange(to.connection, {}).shut_down();
+      to.delays.reset();
+    }
+    for (auto& [peer, to] : routes_)
+      if (!options_.addresses.contains(peer)) std::exchange(to.connection, {}).shut_down();
+    std::erase_if(routes_, [this](const auto& one) { return !options_.addresses.contains(one.first); });
+  }
 
   // -- dialling
 
@@ -182,11 +200,11 @@ class connector final : public system_actor {
       if (const auto alive = caf::actor_cast<caf::actor>(self))
         caf::anon_send(alive, dial_over{peer, std::make_shared<dialled>(std::move(outcome))});
     };
-    const auto& to = *find(peer);
-    dialler_.dial(to.address, to.first, std::move(report));
+    if (const auto* to = find(peer)) dialler_.dial(to->address, to->first, std::move(report));
   }
 
   void connected(std::uint32_t peer, dialled outcome) {
+    if (!find(peer)) return;
     auto& to = *find(peer);
     auto [socket, problem, answered] = std::move(outcome);
     if (problem.empty() && !(to.connection = socket.duplicate())) problem = "no more descriptors";
@@ -209,6 +227,7 @@ class connector final : public system_actor {
   }
 
   void shaken(std::uint32_t peer, tls_outcome& outcome) {
+    if (!find(peer)) return;
     if (!outcome.session) return failed(peer, outcome.problem);
     const auto objection = std::make_shared<std::string>();
     hand_over(peer, make_tls_scribe(system(), std::move(outcome.session), objection), objection);
@@ -221,7 +240,7 @@ class connector final : public system_actor {
         .then(
             [this, peer](const caf::node_id&, caf::strong_actor_ptr& door, const std::set<std::string>&) {
               if (!door) return failed(peer, "something else than a node listens there");
-              found(*find(peer), caf::actor_cast<caf::actor>(door));
+              if (auto* to = find(peer)) found(*to, caf::actor_cast<caf::actor>(door));
             },
             [this, peer, objection](caf::error& why) {
               // After a timeout the network's thread may still write to it.
@@ -238,6 +257,7 @@ class connector final : public system_actor {
   }
 
   void failed(std::uint32_t peer, const std::string& why) {
+    if (!find(peer)) return;
     auto& to = *find(peer);
     std::exchange(to.connection, {}).shut_down();
     troubles_.unreached(peer, to.address, why, now());
@@ -279,7 +299,7 @@ class connector final : public system_actor {
     if (from_peer.link) caf::anon_send(from_peer.link, wire::refusal{from_peer.session, problem});
   }
 
-  const connector_options options_;
+  connector_options options_;
   random_stream random_;
   std::map<std::uint32_t, route> routes_;
   link_troubles troubles_;

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: BSD-3-Clause
 find_package(Boost 1.81 REQUIRED)           # Asio, headers only
 find_package(nlohmann_json 3.11 REQUIRED)
+find_package(OpenSSL 3.0 REQUIRED)
 
 bulwark_library(cluster
   DEPENDS bulwark::actors_core $<BUILD_INTERFACE:Boost::headers>
   PRIVATE_DEPENDS
-    bulwark::certificates bulwark::consensus_store bulwark::kv_core bulwark::supervision_core $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> Threads::Threads
+    bulwark::certificates bulwark::consensus_store bulwark::kv_core bulwark::supervision_core $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
+    OpenSSL::SSL OpenSSL::Crypto Threads::Threads
   HEADERS
     include/bulwark/cluster/checked_output.hpp
     include/bulwark/cluster/child_process.hpp
@@ -45,6 +47,7 @@ bulwark_library(cluster
     commands/commands.cpp
     commands/detached.cpp
     commands/events_command.cpp
+    commands/growing_commands.cpp
     commands/hash_command.cpp
     commands/leader_command.cpp
     commands/logs_command.cpp
@@ -64,6 +67,7 @@ bulwark_library(cluster
     directory/directory.cpp
     directory/directory_lock.cpp
     directory/node_disks.cpp
+    directory/whole_file.cpp
     launcher/certificate_renewal.cpp
     launcher/child_process.cpp
     launcher/launcher.cpp
@@ -81,6 +85,10 @@ bulwark_library(cluster
     output/plain_text.cpp
     output/program_name.cpp
     output/table.cpp
+    remote/cluster_contact.cpp
+    remote/node_file.cpp
+    remote/secure_line.cpp
+    remote/state_transfer.cpp
     views/cluster_view.cpp
     views/events_view.cpp
     views/health.cpp

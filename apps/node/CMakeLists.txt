@@ -20,6 +20,15 @@ bulwark_library(node
     include/bulwark/node/options.hpp
     include/bulwark/node/run_node.hpp
   SOURCES
+    growing/admin_door.cpp
+    growing/admin_requests.cpp
+    growing/enrol.cpp
+    growing/enrolling_options.cpp
+    growing/greeter.cpp
+    growing/join.cpp
+    growing/own_register.cpp
+    growing/register_machine.cpp
+    growing/steward.cpp
     src/application.cpp
     src/application_metrics.cpp
     src/control.cpp
@@ -30,8 +39,11 @@ bulwark_library(node
     src/group_json.cpp
     src/logging.cpp
     src/members_json.cpp
+    src/monitor_page.cpp
     src/node_tree.cpp
     src/options.cpp
     src/run_node.cpp
+    src/slow_port.cpp
     src/status_json.cpp)
 target_compile_definitions(bulwark_node PRIVATE "BULWARK_VERSION=\"${PROJECT_VERSION}\"")
+target_include_directories(bulwark_node PRIVATE ../cluster)

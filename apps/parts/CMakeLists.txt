@@ -28,3 +28,4 @@ bulwark_library(parts
     fronts/line_front.cpp
     jobs/job_desk.cpp
     jobs/jobs_command.cpp)
+target_include_directories(bulwark_parts PRIVATE ../cluster)

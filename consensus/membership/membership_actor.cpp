@@ -214,9 +214,8 @@ class membership_actor final : public system_actor {
   }
 
   void take(const peer_packet& packet) {
-    const auto link = options_.links.find(packet.peer);
     const auto what = decode_observer_message(packet.bytes);
-    if (packet.channel != membership_channel || link == options_.links.end() || !what) return;
+    if (packet.channel != membership_channel || !options_.link_to(packet.peer) || !what) return;
     switch (what->what) {
       case observer_message_kind::ask:
         return observe(observing::asked{packet.peer, what->subject, what->number});
@@ -247,8 +246,8 @@ class membership_actor final : public system_actor {
   }
 
   void say(std::uint32_t node, const observer_message& what) {
-    const auto link = options_.links.find(node);
-    if (link != options_.links.end()) send(link->second, peer_packet{node, membership_channel, encode(what)});
+    if (const auto link = options_.link_to(node))
+      send(link, peer_packet{node, membership_channel, encode(what)});
   }
 
   const membership_options options_;

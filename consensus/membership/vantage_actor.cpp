@@ -105,10 +105,10 @@ class vantage_actor final : public system_actor {
   }
 
   void perform(const vantage::ask& effect) {
-    const auto link = options_.links.find(effect.helper);
-    if (link == options_.links.end()) return;
+    const auto link = options_.link_to(effect.helper);
+    if (!link) return;
     const observer_message question{observer_message_kind::ask, effect.subject, effect.number, false};
-    send(link->second, peer_packet{effect.helper, membership_channel, encode(question)});
+    send(link, peer_packet{effect.helper, membership_channel, encode(question)});
   }
 
   void perform(const vantage::hand_over& effect) {

@@ -60,13 +60,11 @@ class voter_keeper_actor final : public system_actor {
 
   void weigh(const replica_report& report) {
     const auto group = options_.board->latest();
-    if (report.role != "leader" || !group) {
+    if (report.role != "leader" || !group || (options_.rests && options_.rests())) {
       keeper_.rest();
       return rest();
     }
-    voter_keeper::situation now_is{{}, report.voters, report.learners};
-    for (const auto& [node, one] : group->nodes().all()) now_is.nodes[node] = health_by(one.state);
-    const auto change = keeper_.next(now_is, clock().now());
+    const auto change = keeper_.next(situation_of(*group, report), clock().now());
     if (!change) return rest();
     const auto kind = change->gone == 0 ? change_kind::add : change_kind::replace;
     const auto node = change->gone == 0 ? change->newcomer : change->gone;
@@ -88,6 +86,12 @@ class voter_keeper_actor final : public system_actor {
 };
 
 }  // namespace
+
+voter_keeper::situation situation_of(const membership_group& group, const replica_report& report) {
+  voter_keeper::situation made{{}, report.voters, report.learners};
+  for (const auto& [node, one] : group.nodes().all()) made.nodes[node] = health_by(one.state);
+  return made;
+}
 
 caf::actor spawn_voter_keeper(caf::actor_system& system, voter_keeper_options options) {
   return system.spawn<voter_keeper_actor>(std::move(options));

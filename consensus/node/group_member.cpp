@@ -96,9 +96,7 @@ child links_branch(const caf::actor& connector, connector_options dialling,
     link.peer = peer;
     const auto hearing = heard.find(peer);
     link.heard = hearing == heard.end() ? nullptr : hearing->second;
-    branch.children.push_back(member_child(
-        "link-n" + std::to_string(peer), ref,
-        [link](caf::actor_system& system, const caf::actor&) { return spawn_link(system, link); }));
+    branch.children.push_back(link_child(link, ref));
   }
   return supervisor_child(std::move(branch));
 }

@@ -96,6 +96,14 @@ child replica_child(const caf::actor& ref, replica_actor_options settings) {
   return made;
 }
 
+std::string link_name(std::uint32_t peer) { return "link-n" + std::to_string(peer); }
+
+child link_child(const link_options& link, const caf::actor& ref) {
+  return member_child(link_name(link.peer), ref, [link](caf::actor_system& system, const caf::actor&) {
+    return spawn_link(system, link);
+  });
+}
+
 child front_child(std::string id, const caf::actor& ref, const caf::actor& replica,
                   group_member::front_factory make) {
   return member_child(std::move(id), ref,

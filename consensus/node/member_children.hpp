@@ -30,4 +30,8 @@ namespace bulwark::consensus {
 /// Asks the tree to stop, and waits; kills it if it takes too long.
 void stop_and_wait(caf::actor_system& system, const caf::actor& root);
 
+/// "link-n2".
+[[nodiscard]] std::string link_name(std::uint32_t peer);
+[[nodiscard]] child link_child(const link_options& link, const caf::actor& ref);
+
 }  // namespace bulwark::consensus

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "bulwark/actors/link.hpp"
+#include "bulwark/actors/peer_book.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
 #include "bulwark/supervision/supervisor.hpp"
 
@@ -23,8 +24,8 @@ namespace bulwark::consensus {
 class node_assembly {
  public:
   /// `tls`: null if peers talk without.
-  node_assembly(caf::actor_system& system, node_identity self, std::map<std::uint32_t, peer_address> peers,
-                std::shared_ptr<tls_endpoint> tls);
+  node_assembly(caf::actor_system& system, node_identity self,
+                const std::map<std::uint32_t, peer_address>& peers, std::shared_ptr<tls_endpoint> tls);
   ~node_assembly() { close_door(); }
   node_assembly(const node_assembly&) = delete;
   node_assembly& operator=(const node_assembly&) = delete;
@@ -38,20 +39,27 @@ class node_assembly {
   /// was one, as whoever made this gave up before.
   void close_door() const;
 
-  /// The branch "links"; see links_branch().
-  [[nodiscard]] child links_child(std::array<caf::actor, link_channels> subscribers,
-                                  const caf::actor& envoy = {}, const hearings& heard = {}) const;
+  /// The branch "links", with the peers that there are whenever it starts; see links_branch().
+  [[nodiscard]] child links_child(const std::array<caf::actor, link_channels>& subscribers,
+                                  const caf::actor& envoy = {}) const;
+  /// These are the peers from now on; the other arguments are those of links_child(). Waits for the links:
+  /// not within an actor that shares its thread, and by one caller at a time.
+  void set_peers(const std::map<std::uint32_t, peer_address>& wanted,
+                 const std::array<caf::actor, link_channels>& subscribers, const caf::actor& envoy) const;
   /// The branch "consensus" of a node with one group: log, replica, and `fronts`, which restart with it.
   [[nodiscard]] child consensus_child(const caf::actor& replica, const std::filesystem::path& log_directory,
                                       replica_actor_options settings, const std::vector<child>& fronts) const;
 
   /// Stable references.
   [[nodiscard]] const caf::actor& log() const { return log_; }
-  [[nodiscard]] const std::map<std::uint32_t, caf::actor>& links() const { return dialling_.links; }
+  [[nodiscard]] std::map<std::uint32_t, caf::actor> links() const { return book_->latest()->links; }
+  [[nodiscard]] std::shared_ptr<const peer_book> book() const { return book_; }
 
  private:
   caf::actor_system& system_;
+  const std::shared_ptr<peer_book> book_;
   connector_options dialling_;
+  const caf::actor links_ = make_ref("links");
   const caf::actor connector_ = make_ref("connector");
   const caf::actor log_ = make_ref("log");
 };

@@ -48,6 +48,11 @@ void require_names(const std::vector<replicated_state>& states) {
   }
 }
 
+std::vector<std::uint32_t> numbers_in(const std::map<std::uint32_t, peer_address>& peers) {
+  const auto all = std::views::keys(peers);
+  return {all.begin(), all.end()};
+}
+
 std::unique_ptr<state_machine> compose(const node_branches_options& node,
                                        const std::shared_ptr<member_board>& board) {
   std::map<std::string, named_machines::factory> named;
@@ -74,7 +79,6 @@ std::unique_ptr<state_machine> compose(const node_branches_options& node,
 struct node_branches::impl {
   impl(caf::actor_system& sys, node_branches_options given)
       : system{sys}, options{std::move(given)}, base{sys, options.self, options.peers, options.tls} {
-    for (const auto& [peer, link] : base.links()) heard.emplace(peer, std::make_shared<last_heard>());
     for (const auto& state : options.states) states.emplace(state.name, base.make_ref(state.name));
   }
 
@@ -97,11 +101,10 @@ struct node_branches::impl {
     };
     names.emplace(system, std::move(settings));
     status = std::make_shared<own_status>(options.self.node, board, options.phase);
+    watch = std::make_shared<own_watch>(options.self.node, numbers_in(options.peers), board);
   }
 
-  child links_part() const {
-    return base.links_child({replica, heartbeats, membership}, names->envoy(), heard);
-  }
+  child links_part() const { return base.links_child({replica, heartbeats, membership}, names->envoy()); }
 
   child heartbeats_part() const {
     heartbeat_options settings{.self = options.self.node,
@@ -109,16 +112,14 @@ struct node_branches::impl {
                                .detector = options.detector,
                                .links = base.links()};
     settings.started = options.started;
-    settings.heard = heard;
+    settings.heard = base.book()->latest()->heard;
+    settings.book = base.book();
     settings.prompt = options.prompt && !options.on_verdict && !options.on_anomaly;
     settings.status = [told = status] { return told->now(); };
     settings.serves_at = options.serves_at;
     settings.on_serves_at = options.on_serves_at;
     settings.load = load_that_is_told();
-    const auto peers = std::views::keys(options.peers);
-    const auto watch = std::make_shared<own_watch>(
-        options.self.node, std::vector<std::uint32_t>{peers.begin(), peers.end()}, board);
-    settings.watched = [watch] { return watch->now(); };
+    settings.watched = [list = watch] { return list->now(); };
     settings.on_watched = [shown = board](std::uint32_t peer, bool watched) {
       shown->set_watched(peer, watched);
     };
@@ -137,7 +138,8 @@ struct node_branches::impl {
                         [settings, shown = board, where = *names](caf::actor_system& sys, const caf::actor&) {
                           // A monitor that starts has no opinion yet, and does not take back those of the one
                           // before.
-                          for (const auto& [peer, link] : settings.links) where.set_anomalous(peer, false);
+                          const auto known = settings.book->latest();
+                          for (const auto& [peer, link] : known->links) where.set_anomalous(peer, false);
                           shown->begin_hearing(std::chrono::steady_clock::now());
                           return spawn_heartbeat_monitor(sys, settings);
                         });
@@ -182,7 +184,7 @@ struct node_branches::impl {
     settings.phase = options.phase;
     settings.board = board;
     settings.replica = replica;
-    settings.links = base.links();
+    settings.book = base.book();
     settings.interval = options.detector.interval;
     settings.timeout = options.detector.timeout;
     return member_child("membership", membership, [settings](caf::actor_system& sys, const caf::actor&) {
@@ -194,7 +196,8 @@ struct node_branches::impl {
     const voter_keeper_options settings{.replica = replica,
                                         .board = board,
                                         .look_every = std::max<duration>(options.detector.interval, 500ms),
-                                        .patience = options.replace_after};
+                                        .patience = options.replace_after,
+                                        .rests = options.has_chosen_voters};
     return member_child("voters", {}, [settings](caf::actor_system& sys, const caf::actor&) {
       return spawn_voter_keeper(sys, settings);
     });
@@ -235,7 +238,7 @@ struct node_branches::impl {
   const caf::actor heartbeats = base.make_ref("heartbeats");
   const caf::actor membership = base.make_ref("membership");
   const caf::actor speaker = base.make_ref("speaker");
-  hearings heard;
+  std::shared_ptr<own_watch> watch;
   std::map<std::string, caf::actor> states;
   std::shared_ptr<member_board> board;
   std::shared_ptr<own_status> status;
@@ -255,7 +258,8 @@ node_branches::~node_branches() { impl_->base.close_door(); }
 
 std::uint16_t node_branches::listen(const std::string& host, std::uint16_t port) {
   const auto chosen = impl_->base.listen({host, port});
-  impl_->address = to_string(peer_address{host, chosen});
+  const auto& told = impl_->options.announced;
+  impl_->address = told.empty() ? to_string(peer_address{host, chosen}) : told;
   return chosen;
 }
 
@@ -265,6 +269,13 @@ std::vector<child> node_branches::children() const {
                          it.speaker_part(), it.membership_part(), it.names->as_child()};
   if (it.options.replace_after > duration::zero()) all.push_back(it.voters_part());
   return all;
+}
+
+void node_branches::set_peers(const std::map<std::uint32_t, peer_address>& peers) const {
+  const auto& it = *impl_;
+  if (it.base.book()->latest()->addresses == peers) return;
+  it.watch->set_peers(numbers_in(peers));
+  it.base.set_peers(peers, {it.replica, it.heartbeats, it.membership}, it.names->envoy());
 }
 
 const services& node_branches::services() const { return *impl_->names; }

@@ -11,6 +11,12 @@ own_watch::own_watch(std::uint32_t self, std::vector<std::uint32_t> peers,
                      std::shared_ptr<const member_board> board)
     : self_{self}, peers_{std::move(peers)}, board_{std::move(board)} {}
 
+void own_watch::set_peers(std::vector<std::uint32_t> peers) {
+  const std::lock_guard guard{mutex_};
+  peers_ = std::move(peers);
+  list_ = nullptr;
+}
+
 std::shared_ptr<const std::vector<std::uint32_t>> own_watch::now() {
   const auto group = board_->latest();
   basis next{{}, {}, board_->incarnation(), board_->leads()};

@@ -86,6 +86,7 @@ class replica_actor final : public actor_base {
     options_.log = nullptr;
     quick_log_.reset();
     options_.links.clear();
+    options_.book.reset();
     options_.exchange = nullptr;
   }
 
@@ -138,8 +139,10 @@ class replica_actor final : public actor_base {
 
   caf::result<group_change_result> take(change_group& what) {
     auto promise = make_response_promise<group_change_result>();
-    step(change_members{open_.add(promise), change_kind{what.kind}, node_id{what.node}, node_id{what.by},
-                        std::move(what.address)});
+    change_members wanted{open_.add(promise), change_kind{what.kind}, node_id{what.node}, node_id{what.by},
+                          std::move(what.address)};
+    for (const auto one : what.voters) wanted.voters.push_back(node_id{one});
+    step(std::move(wanted));
     return promise;
   }
 
@@ -278,7 +281,10 @@ class replica_actor final : public actor_base {
   void send_packet(node_id peer, std::string packet) {
     if (options_.exchange)
       return caf::event_based_actor::send(options_.exchange, group_packet{peer, std::move(packet)});
-    const auto link = options_.links.find(peer);
+    auto link = options_.links.find(peer);
+    if (link == options_.links.end() && options_.book)
+      if (auto later = options_.book->link_to(number(peer)))
+        link = options_.links.emplace(peer, std::move(later)).first;
     if (link != options_.links.end())
       caf::event_based_actor::send(link->second, peer_packet{number(peer), 0, std::move(packet)});
   }

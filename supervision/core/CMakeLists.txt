@@ -39,6 +39,8 @@ bulwark_library(supervision_core
     include/bulwark/supervision/core/suspicion_codec.hpp
     include/bulwark/supervision/core/suspicion_health.hpp
     include/bulwark/supervision/core/vitals.hpp
+    include/bulwark/supervision/core/node_register.hpp
+    include/bulwark/supervision/core/register_keeper.hpp
     include/bulwark/supervision/core/voter_keeper.hpp
     include/bulwark/supervision/core/watch_list.hpp
   SOURCES
@@ -57,6 +59,8 @@ bulwark_library(supervision_core
     events/json_text.cpp
     events/storm_filter.cpp
     membership/membership.cpp
+    membership/node_register.cpp
+    membership/register_keeper.cpp
     membership/membership_codec.cpp
     membership/membership_group.cpp
     membership/membership_snapshot.cpp

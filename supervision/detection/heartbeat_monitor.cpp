@@ -15,6 +15,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
+#include "bulwark/actors/peer_book.hpp"
 #include "peer_opinions.hpp"
 
 namespace bulwark {
@@ -100,9 +101,9 @@ class heartbeat_monitor final : public prompt_actor {
 
   /// Asked with each round, so that a monitor which was restarted need not be told.
   void look_whom_to_watch() {
-    if (!options_.watched) return;
-    const auto wanted = options_.watched();
-    if (std::exchange(wanted_, wanted) == wanted) return;
+    const bool has_other_peers = follow_book();
+    const auto wanted = options_.watched ? options_.watched() : nullptr;
+    if (std::exchange(wanted_, wanted) == wanted && !has_other_peers) return;
     std::vector<std::uint32_t> watched;
     for (const auto& [peer, link] : options_.links) {
       const bool is_wanted = !wanted || std::binary_search(wanted->begin(), wanted->end(), peer);
@@ -110,6 +111,21 @@ class heartbeat_monitor final : public prompt_actor {
       if (is_wanted != detector_.watches(peer)) begin_or_cease(peer, is_wanted);
     }
     detector_.watch(watched, now());
+  }
+
+  bool follow_book() {
+    if (!options_.book) return false;
+    const auto known = options_.book->latest();
+    if (std::exchange(peers_, known) == known) return false;
+    for (const auto& [peer, link] : std::exchange(options_.links, known->links)) {
+      if (known->links.contains(peer)) continue;
+      if (detector_.watches(peer)) begin_or_cease(peer, false);
+      connected_.erase(peer);
+      said_.erase(peer);
+      listened_at_.erase(peer);
+    }
+    options_.heard = known->heard;
+    return true;
   }
 
   void begin_or_cease(std::uint32_t peer, bool watched) {
@@ -229,6 +245,7 @@ class heartbeat_monitor final : public prompt_actor {
   }
 
   void take(const peer_link_state& state) {
+    if (!options_.links.contains(state.peer)) look_whom_to_watch();  // it may be new
     const auto link = options_.links.find(state.peer);
     if (link == options_.links.end()) return;
     if (state.up) {
@@ -318,7 +335,8 @@ class heartbeat_monitor final : public prompt_actor {
     return heard_at ? std::optional{now() - *heard_at} : std::nullopt;
   }
 
-  const heartbeat_options options_;
+  heartbeat_options options_;
+  std::shared_ptr<const peer_list> peers_;  ///< as of the last look at the book
   failure_detector detector_;
   peer_opinions opinions_;
   std::shared_ptr<const std::vector<std::uint32_t>> wanted_;  ///< null: all are watched

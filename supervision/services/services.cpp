@@ -107,6 +107,8 @@ caf::expected<caf::actor> services::router(const std::string& service, router_op
   return state_->router(service, std::move(options));
 }
 
+std::map<std::string, caf::actor> services::routers() const { return state_->all_routers(); }
+
 void services::set_anomalous(std::uint32_t node, bool on) const { state_->set_anomalous(node, on); }
 
 std::uint64_t services::fenced() const { return state_->exports().refused(); }

@@ -206,6 +206,11 @@ class chaos {
                                        : consensus::change_kind::add;
       if (change.kind == consensus::change_kind::replace) change.by = other;
     }
+    if (dice.below(4) == 0) {
+      change.kind = consensus::change_kind::assign;
+      for (const auto& one : group.nodes)
+        if (one.id == cluster_.id_of(*leader) || dice.below(3) > 0) change.voters.push_back(one.id);
+    }
     cluster_.change_group(*leader, change);
   }
 

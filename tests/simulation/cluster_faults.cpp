@@ -125,6 +125,7 @@ void simulated_cluster::on_members_changed(member& by, const members_changed& wh
     case change_kind::add: return statistics_.count(happening::learner_added);
     case change_kind::promote: return statistics_.count(happening::learner_promoted);
     case change_kind::remove: return statistics_.count(happening::node_removed);
+    case change_kind::assign:
     case change_kind::replace: return statistics_.count(happening::voter_replaced);
   }
 }

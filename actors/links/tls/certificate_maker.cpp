@@ -81,9 +81,10 @@ void set_time(X509& of, const certificate_order& order, std::chrono::seconds val
   ASN1_TIME_set(X509_getm_notAfter(&of), std::chrono::system_clock::to_time_t(order.now + valid));
 }
 
-/// All but what tells an authority from a node.
-key_pair draft(const std::string& common_name, const certificate_order& order, std::chrono::seconds valid) {
-  key_pair made{x509_ptr{X509_new()}, key_ptr{EVP_EC_gen("P-256")}};
+/// All but what tells an authority from a node. `key`: null for a new one.
+key_pair draft(const std::string& common_name, const certificate_order& order, std::chrono::seconds valid,
+               key_ptr key = {}) {
+  key_pair made{x509_ptr{X509_new()}, key ? std::move(key) : key_ptr{EVP_EC_gen("P-256")}};
   if (!made.certificate || !made.key) fail("a key");
   auto* const certificate = made.certificate.get();
   X509_set_version(certificate, X509_VERSION_3);
@@ -117,8 +118,9 @@ key_pair make_authority(const certificate_order& order) {
   return made;
 }
 
-key_pair make_for_node(const std::string& name, const certificate_order& order, const key_pair& authority) {
-  auto made = draft(name.substr(0, name.find('.')), order, order.valid);
+key_pair make_for_node(const std::string& name, const certificate_order& order, const key_pair& authority,
+                       key_ptr key) {
+  auto made = draft(name.substr(0, name.find('.')), order, order.valid, std::move(key));
   auto& own = *made.certificate;
   auto& issuer = *authority.certificate;
   X509_set_issuer_name(&own, X509_get_subject_name(&issuer));
@@ -257,10 +259,20 @@ std::vector<path> make_certificates(const certificate_order& order) {
       continue;
     }
     if (!authority) authority = read_authority(authority_certificate, authority_key);
-    write(make_for_node(name, order, *authority), files.certificate, files.key);
+    const bool has_key = order.keeps_keys && std::filesystem::exists(files.key);
+    write(make_for_node(name, order, *authority, has_key ? read_pem_key(files.key) : nullptr),
+          files.certificate, files.key);
     written.insert(written.end(), {files.certificate, files.key});
   }
   return written;
+}
+
+void make_own_key(const path& certificate, const path& key) {
+  if (std::filesystem::exists(certificate) && std::filesystem::exists(key)) return;
+  const auto made = draft("own key", {.directory = {}, .cluster = "bulwark", .nodes = {}}, authority_valid);
+  X509_set_issuer_name(made.certificate.get(), X509_get_subject_name(made.certificate.get()));
+  sign(*made.certificate, *made.key);
+  write(made, certificate, key);
 }
 
 }  // namespace bulwark

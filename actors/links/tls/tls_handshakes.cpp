@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
-#include <charconv>
 #include <list>
 #include <mutex>
 #include <system_error>
@@ -27,16 +27,6 @@ using namespace std::chrono_literals;
 constexpr auto accept_pause = 100ms;
 constexpr int accepts_per_turn = 16;
 constexpr auto turn_max = 1s;
-
-/// "n12.CLUSTER", as certificate_name makes it.
-bool names_a_node(const std::string& name, const std::string& cluster) {
-  std::uint32_t number = 0;
-  if (!name.starts_with('n')) return false;
-  const auto* const end = name.data() + name.size();
-  const auto [rest, code] = std::from_chars(name.data() + 1, end, number);
-  return code == std::errc{} && number != 0 && rest != end && *rest == '.' &&
-         std::string_view{rest + 1, static_cast<std::size_t>(end - rest - 1)} == cluster;
-}
 
 std::string in_words(const std::vector<std::string>& names) {
   constexpr std::size_t shown_max = 3;
@@ -97,6 +87,7 @@ struct tls_handshakes::state {
 
   std::mutex admitting;  ///< held while `admitted` is called or changed; never inside `mutex`
   taker admitted;
+  std::atomic<std::shared_ptr<const tls_doorkeeper>> doorkeeper;
 
   std::list<handshake> under_way;  ///< the oldest first
   std::vector<pollfd> waits;       ///< the bell, the listener, and those under way, in their order
@@ -158,7 +149,7 @@ void tls_handshakes::state::advance(handshake& one) {
 std::string tls_handshakes::state::objection_to(const handshake& one,
                                                 const std::vector<std::string>& names) const {
   if (one.stranger) {
-    const auto fits = [&](const std::string& name) { return names_a_node(name, options.cluster); };
+    const auto fits = [&](const std::string& name) { return node_named(name, options.cluster) != 0; };
     if (std::any_of(names.begin(), names.end(), fits)) return {};
     return "its certificate is that of " + in_words(names) + "; expected a node of the cluster \"" +
            options.cluster + "\"";
@@ -171,8 +162,13 @@ void tls_handshakes::state::finish(handshake& one, std::string problem) {
   one.over = true;
   tls_outcome outcome{.session = std::move(one.session), .names = {}, .problem = std::move(problem)};
   if (outcome.problem.empty()) {
-    outcome.names = outcome.session->peer_names();
+    const auto peer = outcome.session->peer();
+    outcome.names = peer.names;
     outcome.problem = objection_to(one, outcome.names);
+    if (const auto keeper = doorkeeper.load())
+      for (const auto& name : peer.names)
+        if (const auto node = node_named(name, options.cluster); node != 0 && outcome.problem.empty())
+          outcome.problem = (*keeper)(node, peer.key);
   }
   if (!outcome.problem.empty()) {
     if (one.stranger) complain(one.host, outcome.problem, std::chrono::steady_clock::now());
@@ -281,6 +277,10 @@ void tls_handshakes::listen(tcp_listener listener, taker admitted) {
     state_->listener = std::move(listener);
   }
   state_->ring();
+}
+
+void tls_handshakes::set_doorkeeper(tls_doorkeeper keeper) {
+  state_->doorkeeper.store(std::make_shared<const tls_doorkeeper>(std::move(keeper)));
 }
 
 void tls_handshakes::close() {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/actors/tls.hpp"
 #include "links/tcp/tcp_listener.hpp"
 #include "tls_credentials.hpp"
 #include "tls_session.hpp"
@@ -51,6 +52,7 @@ class tls_handshakes {
   void listen(tcp_listener listener, taker admitted);
   /// Accepts no more. The callback may run once more while this is called, not after.
   void close();
+  void set_doorkeeper(tls_doorkeeper keeper);
 
  private:
   struct state;

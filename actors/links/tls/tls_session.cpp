@@ -140,9 +140,9 @@ void tls_session::renew_key() {
 
 std::size_t tls_session::pending() const { return static_cast<std::size_t>(SSL_pending(ssl_.get())); }
 
-std::vector<std::string> tls_session::peer_names() const {
+certificate_holder tls_session::peer() const {
   const x509_ptr certificate{SSL_get1_peer_certificate(ssl_.get())};
-  return certificate ? names_in(*certificate) : std::vector<std::string>{};
+  return certificate ? holder_of(*certificate) : certificate_holder{};
 }
 
 tls_progress tls_session::outcome_of(int result) {

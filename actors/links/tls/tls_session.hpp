@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/actors/certificates.hpp"
 #include "links/tcp/tcp_dial.hpp"
 #include "openssl_ptr.hpp"
 
@@ -47,7 +48,7 @@ class tls_session {
   [[nodiscard]] std::size_t pending() const;
 
   /// What the peer's certificate names it; after the handshake.
-  [[nodiscard]] std::vector<std::string> peer_names() const;
+  [[nodiscard]] certificate_holder peer() const;
   /// Why the last step failed, for people.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 

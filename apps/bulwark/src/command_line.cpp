@@ -14,6 +14,8 @@
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/own_command.hpp"
 #include "bulwark/cluster/program_name.hpp"
+#include "commands/common_line.hpp"
+#include "growing_line.hpp"
 #include "help_text.hpp"
 #include "up_line.hpp"
 
@@ -50,9 +52,13 @@ class command_line {
     add_up();
     add_looking();
     add_breaking();
+    growing_.add_to(
+        common_, [this](auto name, auto help, auto action) -> CLI::App& { return add(name, help, action); });
     add_rest();
     // Only listed here: they are told apart before, and read their own options.
     app_.add_subcommand("node", in_own_words("Run one node in the foreground; see `bulwark node --help`"));
+    app_.add_subcommand("create", "Found a cluster that other machines can join, and run its first node");
+    app_.add_subcommand("join", "Join a cluster by the line that `invite` has printed, and run the node");
     for (const auto& [name, help] : others) {
       const auto own = app_.get_subcommands([&](const CLI::App* one) { return one->get_name() == name; });
       for (auto* one : own) app_.remove_subcommand(one);  // the caller's comes first
@@ -75,7 +81,6 @@ class command_line {
     if (format_ != "table" && format_ != "json")
       throw failure(exit_code::usage, "-o " + format_ + ": unknown format", "expected table or json");
     common_.json = format_ == "json";
-    common_.timeout = std::chrono::milliseconds(timeout_ms_);
     if (wants_version_) return print_version();
     if (action_) return action_();
     std::cout << app_.help() << std::flush;
@@ -102,14 +107,7 @@ class command_line {
 
  private:
   void add_common(CLI::App& to) {
-    to.add_option("--dir", common_.directory,
-                  "Directory of the cluster (default: $XDG_STATE_HOME/" + program_name() +
-                      "/default, or ~/.local/state/" + program_name() + "/default)");
-    to.add_option("-o,--output", format_, "table (default) or json");
-    to.add_option("--timeout", timeout_ms_, "How long one process may take to answer, in ms (default 500)")
-        ->check(CLI::Range(1, 3600000));
-    to.add_flag("--no-color", common_.no_colour,
-                "No colours; they are off anyway if NO_COLOR is set or on a pipe");
+    cluster::add_common_options(to, common_, format_, to.get_name() == "ask" ? &node_ : nullptr);
   }
 
   CLI::App& add(const std::string& name, const std::string& help, std::function<exit_code()> action) {
@@ -144,7 +142,6 @@ class command_line {
                     [this] { return run_ask(common_, service_, text_, node_); });
     ask.add_option("SERVICE", service_, in_own_words("A name as `bulwark services` shows it"))->required();
     ask.add_option("TEXT", text_, "What the service gets, as a std::string; nothing if left out");
-    ask.add_option("--at", node_, "The node that asks it (default: the first that runs)");
     auto& tree = add("tree", "Draw the supervision tree of a node, or of all",
                      [this] { return run_tree(common_, node_); });
     tree.add_option("NODE", node_, "n1, n2, …");
@@ -306,7 +303,11 @@ class command_line {
     return run_member_change(common_, {wanted, node_, other_node_}, std::chrono::seconds(wait_s_));
   }
 
-  exit_code start_cluster() { return run_up(common_, up_.chosen(std::chrono::seconds(wait_s_))); }
+  exit_code start_cluster() {
+    if (!common_.at.empty() || !common_.context.empty())
+      throw failure(exit_code::usage, "`up` runs a cluster on this machine only");
+    return run_up(common_, up_.chosen(std::chrono::seconds(wait_s_)));
+  }
 
   exit_code print_version() const {
     std::cout << (common_.json ? R"({"name":"bulwark","version":")" BULWARK_VERSION "\"}"
@@ -330,9 +331,9 @@ class command_line {
   CLI::App app_;
   common_options common_;
   up_line up_;
+  growing_line growing_;
   cluster::certificate_options certificates_;
   std::string format_ = "table";
-  int timeout_ms_ = 500;
   int wait_s_ = 60;
   std::string node_;  ///< the positional argument of most commands
   std::string service_;

@@ -109,8 +109,8 @@ application patient(application app) {
   return app;
 }
 
-std::string node_help(const application& app) {
-  std::string name = app.name, help = "--help";
+std::string node_help(const application& app, std::string name) {
+  std::string help = "--help";
   std::array<char*, 2> words{name.data(), help.data()};
   try {
     node::parse_options(static_cast<int>(words.size()), words.data(), app.name, app.options);
@@ -141,10 +141,12 @@ int run_program(int argc, char** argv, const application& given) {
   const auto app = with_parts_taken_in(given);
   cluster::set_program_name(app.name);
   const std::string_view command = argc > 1 ? argv[1] : "";
-  fill_closed_descriptors(command == "node");
+  const bool is_own = std::ranges::count(app.commands, command, &program_command::name) > 0;
+  const bool runs_node = command == "node" || (!is_own && (command == "create" || command == "join"));
+  fill_closed_descriptors(runs_node);
   // What a node keeps and says is for its owner. Certificates are made for others, too.
   if (!command.starts_with("certificate")) ::umask(::umask(0) | S_IRWXG | S_IRWXO);
-  if (command == "node") {
+  if (runs_node) {
     cluster::launcher_link::of_process();  // first of all: it may be gone already
     return with_output(app.name, run_node(argc - 1, argv + 1, patient(app)));
   }
@@ -154,7 +156,11 @@ int run_program(int argc, char** argv, const application& given) {
     others.emplace_back(one.name, one.help);
   }
   const auto read_line = [&](std::vector<std::string> line) { return drain_time(app, std::move(line)); };
-  return run_command_line(argc, argv, read_line, others, {{"node", [&] { return node_help(app); }}});
+  command_helps helps;
+  for (const std::string name : {"node", "create", "join"})
+    if (std::ranges::count(app.commands, name, &program_command::name) == 0)
+      helps[name] = [&app, name] { return node_help(app, name); };
+  return run_command_line(argc, argv, read_line, others, std::move(helps));
 }
 
 }  // namespace bulwark

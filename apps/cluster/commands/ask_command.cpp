@@ -14,6 +14,7 @@
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "control/json_fields.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -39,7 +40,7 @@ std::optional<nlohmann::json> ask_in_turn(const cluster_directory& directory,
                                           std::chrono::milliseconds limit) {
   std::optional<nlohmann::json> told;
   for (const auto& id : nodes) {
-    const auto answer = ask({directory.node_data(id), request}, limit);
+    const auto answer = ask(to_node(directory, id, request), limit);
     if (answer.how == control_answer::outcome::absent) continue;
     if (!answer.ok()) throw failure(exit_code::unreachable, id + " cannot be reached: " + answer.error);
     told = parse_object(answer.line);
@@ -52,7 +53,7 @@ std::optional<nlohmann::json> ask_in_turn(const cluster_directory& directory,
 
 std::string ask_service(const common_options& common, const std::string& service, const std::string& text,
                         const std::string& node) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   const auto config = require_config(directory);
   if (!node.empty()) require_node(config, node);
   std::vector<std::string> nodes;

@@ -23,6 +23,7 @@
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/cluster/tree_view.hpp"
 #include "control/json_fields.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -42,8 +43,15 @@ ordered_json require_answer(const control_answer& answer, const std::string& who
   throw failure(exit_code::unhealthy, who + " refused: " + refusal_in(told));
 }
 
+void require_launcher(const cluster_directory& directory) {
+  if (!has_launcher(directory))
+    throw failure(exit_code::usage, "only the launcher of a cluster does that, on its own machine",
+                  "`bulwark drain NODE` stops a node from anywhere");
+}
+
 ordered_json ask_launcher(const cluster_directory& directory, const ordered_json& request,
                           std::chrono::milliseconds timeout) {
+  require_launcher(directory);
   return require_answer(ask({directory.root(), compact(request)}, timeout),
                         "the launcher of " + directory.root().string(),
                         "is the cluster up? `bulwark up` starts it");
@@ -52,10 +60,13 @@ ordered_json ask_launcher(const cluster_directory& directory, const ordered_json
 /// Has the launcher do something to a node and says so.
 exit_code act_on_node(const common_options& common, const std::string& id, ordered_json request,
                       const std::string& done, std::chrono::milliseconds timeout) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   require_node(require_config(directory), id);
   request["node"] = id;
-  ask_launcher(directory, request, timeout);
+  if (!is_here(directory, id) && (request["do"] == "restart" || request["do"] == "hold"))
+    end_node(*directory.contact(), id, request["do"] == "restart", timeout);
+  else
+    ask_launcher(directory, request, timeout);
   if (common.json)
     std::cout << compact({{"ok", true}, {"node", id}, {"done", done}}) << std::endl;
   else
@@ -74,7 +85,7 @@ std::vector<std::pair<std::string, std::string>> told_by_all(const common_option
                                                              const char* request) {
   const auto config = require_config(directory);
   std::vector<control_question> questions;
-  for (const auto& node : config.nodes) questions.push_back({directory.node_data(node.id), request});
+  for (const auto& node : config.nodes) questions.push_back(to_node(directory, node.id, request));
   const auto answers = ask_all(questions, common.timeout);
   std::vector<std::pair<std::string, std::string>> told;
   for (std::size_t i = 0; i < answers.size(); ++i)
@@ -88,10 +99,10 @@ failure nobody_answers(const cluster_directory& directory) {
 }
 
 exit_code kill_actor(const common_options& common, const std::string& id, const std::string& actor) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   require_node(require_config(directory), id);
   const ordered_json request{{"do", "kill"}, {"actor", actor}};
-  const auto answer = ask({directory.node_data(id), compact(request)}, std::max(common.timeout, 2000ms));
+  const auto answer = ask(to_node(directory, id, compact(request)), std::max(common.timeout, 2000ms));
   const auto told = require_answer(answer, id, "see `bulwark ps`");
   const auto killed = field<std::string>(told, "killed").value_or(actor);
   if (common.json)
@@ -104,16 +115,17 @@ exit_code kill_actor(const common_options& common, const std::string& id, const 
 }  // namespace
 
 exit_code run_ps(const common_options& common) {
-  const auto view = observe(resolve_directory(common.directory), common.timeout);
+  const auto view = observe(resolve_cluster(common), common.timeout);
   std::cout << (common.json ? ps_json(view) : ps_table(view, colour_for(common))) << std::flush;
-  if (view.launched) return exit_code::ok;
+  if (view.launched || (!view.has_launcher && view.any_answer())) return exit_code::ok;
+  if (!view.has_launcher) throw failure(exit_code::unreachable, "no node of " + view.cluster + " answers");
   throw failure(exit_code::unreachable,
                 "the launcher of " + view.directory + " does not answer: " + view.launcher_error,
                 "`bulwark up` starts the cluster");
 }
 
 exit_code run_status(const common_options& common) {
-  const auto view = observe(resolve_directory(common.directory), common.timeout);
+  const auto view = observe(resolve_cluster(common), common.timeout);
   const auto judged = judge(view);
   std::cout << (common.json ? status_json(view, judged) : status_text(view, judged, colour_for(common)))
             << std::flush;
@@ -121,7 +133,7 @@ exit_code run_status(const common_options& common) {
 }
 
 exit_code run_members(const common_options& common) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   const auto told = told_by_all(common, directory, R"({"do":"members"})");
   const auto shown = show_members(told, common.json, colour_for(common));
   std::cout << shown.text << std::flush;
@@ -130,7 +142,7 @@ exit_code run_members(const common_options& common) {
 }
 
 exit_code run_services(const common_options& common) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   const auto shown =
       show_services(told_by_all(common, directory, R"({"do":"members"})"), common.json, colour_for(common));
   if (!shown) throw nobody_answers(directory);
@@ -139,23 +151,22 @@ exit_code run_services(const common_options& common) {
 }
 
 exit_code run_metrics(const common_options& common) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   const auto told = told_by_all(common, directory, R"({"do":"status"})");
   const auto trees = told_by_all(common, directory, R"({"do":"tree"})");
   const auto own = told_by_all(common, directory, R"({"do":"application_metrics"})");
-  std::cout << metrics_text(told) << handler_metrics_text(trees) << application_metrics_text(own)
-            << std::flush;
+  std::cout << all_metrics_text(told, trees, own) << std::flush;
   const bool any = std::ranges::any_of(told, [](const auto& one) { return !one.second.empty(); });
   return any ? exit_code::ok : exit_code::unreachable;
 }
 
 exit_code run_tree(const common_options& common, const std::string& node) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   const auto config = require_config(directory);
   std::vector<node_entry> nodes = config.nodes;
   if (!node.empty()) nodes = {require_node(config, node)};
   std::vector<control_question> questions;
-  for (const auto& n : nodes) questions.push_back({directory.node_data(n.id), R"({"do":"tree"})"});
+  for (const auto& n : nodes) questions.push_back(to_node(directory, n.id, R"({"do":"tree"})"));
   // A tree is gathered from many actors, so it takes longer than a status.
   const auto answers = ask_all(questions, std::max(common.timeout, 2000ms));
   ordered_json list = ordered_json::array();
@@ -223,7 +234,7 @@ exit_code run_restart(const common_options& common, const std::string& node) {
 }
 
 exit_code run_drain(const common_options& common, const std::string& node, bool forced) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   require_node(require_config(directory), node);
   if (!forced) require_quorum_without(observe(directory, common.timeout), node);
   return act_on_node(common, node, {{"do", "hold"}, {"for_good", true}}, "drained and stopped",
@@ -256,8 +267,9 @@ bool stop_launcher(const cluster_directory& directory, std::chrono::milliseconds
 }  // namespace
 
 exit_code run_down(const common_options& common) {
-  const auto directory = resolve_directory(common.directory);
-  require_config(directory);
+  const auto directory = resolve_cluster(common);
+  require_launcher(directory);
+  if (!directory.contact()) require_config(directory);
   const bool ran = stop_launcher(directory, std::max(common.timeout, 120000ms));
   if (common.json)
     std::cout << compact({{"ok", true}, {"was_running", ran}}) << std::endl;

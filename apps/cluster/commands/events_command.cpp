@@ -10,6 +10,7 @@
 #include "bulwark/cluster/events_view.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "control/json_fields.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -22,7 +23,7 @@ constexpr auto between_questions = 200ms;
 /// One node, and how far its events have been seen.
 struct watched_node {
   std::string id;
-  std::filesystem::path directory;
+  cluster_directory directory;
   std::uint64_t incarnation = 0;  ///< of the process that told the number; 0: none did
   std::uint64_t last = 0;
 
@@ -65,7 +66,7 @@ void print_events(const common_options& common, const watched_node& node, std::u
 /// Asks all nodes once and prints what is new; how many answered.
 std::size_t print_new(const common_options& common, std::vector<watched_node>& nodes, std::size_t lines) {
   std::vector<control_question> questions;
-  for (const auto& node : nodes) questions.push_back({node.directory, node.question(lines)});
+  for (const auto& node : nodes) questions.push_back(to_node(node.directory, node.id, node.question(lines)));
   const auto answers = ask_all(questions, common.timeout);
   std::size_t answered = 0;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
@@ -83,13 +84,12 @@ std::size_t print_new(const common_options& common, std::vector<watched_node>& n
 }  // namespace
 
 exit_code run_events(const common_options& common, const std::string& node, std::size_t lines, bool follow) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   const auto config = require_config(directory);
   if (!node.empty()) require_node(config, node);
   std::vector<watched_node> nodes;
   for (const auto& one : config.nodes)
-    if (node.empty() || node == one.id)
-      nodes.push_back({.id = one.id, .directory = directory.node_data(one.id)});
+    if (node.empty() || node == one.id) nodes.push_back({.id = one.id, .directory = directory});
   const auto answered = print_new(common, nodes, lines);
   while (follow && std::cout) {
     std::this_thread::sleep_for(between_questions);

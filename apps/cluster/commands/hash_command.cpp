@@ -10,6 +10,7 @@
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "control/json_fields.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -35,7 +36,7 @@ std::vector<node_hash> ask_hashes(const cluster_directory& directory, const clus
   ordered_json request{{"do", "hash"}};
   if (at) request["at"] = *at;
   std::vector<control_question> questions;
-  for (const auto& node : config.nodes) questions.push_back({directory.node_data(node.id), compact(request)});
+  for (const auto& node : config.nodes) questions.push_back(to_node(directory, node.id, compact(request)));
   const auto answers = ask_all(questions, patience);
   std::vector<node_hash> found;
   for (std::size_t i = 0; i < answers.size(); ++i) {
@@ -88,7 +89,7 @@ std::vector<node_hash> compare(const cluster_directory& directory, const cluster
 }  // namespace
 
 exit_code run_hash(const common_options& common) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   const auto all = compare(directory, require_config(directory), common.timeout);
   const auto answered =
       std::count_if(all.begin(), all.end(), [](const node_hash& one) { return !one.hash.empty(); });

@@ -6,6 +6,7 @@
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "control/json_fields.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -34,7 +35,7 @@ std::vector<warning_view> problems_of(const cluster_view& view, const std::strin
 }  // namespace
 
 exit_code run_leader_move(const common_options& common, const std::string& node) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   require_node(require_config(directory), node);
   const auto view = observe(directory, common.timeout);
   const auto before = leader_of(view);
@@ -44,7 +45,7 @@ exit_code run_leader_move(const common_options& common, const std::string& node)
     throw failure(exit_code::unhealthy, node + " cannot lead: " + bar->text, before + " goes on leading");
   const ordered_json request{{"do", "move_leader"}, {"to", node}};
   // Long enough for any T_interval + T_timeout that makes sense.
-  const auto answer = ask({directory.node_data(before), compact(request)}, std::max(common.timeout, 10000ms));
+  const auto answer = ask(to_node(directory, before, compact(request)), std::max(common.timeout, 10000ms));
   if (!answer.ok())
     throw failure(exit_code::unreachable, before + ", which leads, cannot be reached: " + answer.error,
                   "see `bulwark ps`");

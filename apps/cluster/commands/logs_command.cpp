@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <thread>
 #include <utility>
 
 #include "bulwark/cluster/commands.hpp"
@@ -14,6 +15,7 @@
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
 #include "control/json_fields.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -61,15 +63,42 @@ void await_change(int inotify) {
   }
 }
 
+/// The lines that the nodes keep in memory.
+exit_code print_told_logs(const common_options& common, const cluster_directory& directory,
+                          const std::vector<std::string>& ids, std::size_t lines, bool follow) {
+  const log_printer printer(common, ids);
+  std::vector<nlohmann::json> requests(ids.size(), {{"do", "logs"}, {"newest", lines}});
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds{300})) {
+    std::vector<control_question> questions;
+    for (std::size_t i = 0; i < ids.size(); ++i)
+      questions.push_back({{}, compact(requests[i]), directory.contact(), ids[i]});
+    const auto answers = ask_all(questions, common.timeout);
+    std::size_t answered = 0;
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      const auto told = parse_object(answers[i].line);
+      if (!told.contains("lines")) continue;
+      ++answered;
+      printer.print(i, told.at("lines").get<std::vector<std::string>>());
+      requests[i] = {{"do", "logs"}, {"after", told.at("last")}, {"incarnation", told.at("incarnation")}};
+    }
+    if (follow && std::cout) continue;
+    if (answered == 0)
+      throw failure(exit_code::unreachable, "no node tells its log: " + answers.front().error);
+    return answered == ids.size() ? exit_code::ok : exit_code::unhealthy;
+  }
+}
+
 }  // namespace
 
 exit_code run_logs(const common_options& common, const std::string& node, std::size_t lines, bool follow) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   const auto config = require_config(directory);
   if (!node.empty()) require_node(config, node);
   std::vector<std::string> ids;
   for (const auto& n : config.nodes)
     if (node.empty() || node == n.id) ids.push_back(n.id);
+  if (!std::ranges::all_of(ids, [&](const auto& id) { return is_here(directory, id); }))
+    return print_told_logs(common, directory, ids, lines, follow);
   const log_printer printer(common, ids);
   std::vector<log_follower> followers;
   for (std::size_t i = 0; i < ids.size(); ++i) {

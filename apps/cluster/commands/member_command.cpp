@@ -15,6 +15,7 @@
 #include "bulwark/cluster/table.hpp"
 #include "control/json_fields.hpp"
 #include "member_change.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -48,7 +49,7 @@ class member_work {
  public:
   member_work(const common_options& common, member_goal goal, std::chrono::seconds patience)
       : common_{common},
-        directory_{resolve_directory(common.directory)},
+        directory_{resolve_cluster(common)},
         goal_{std::move(goal)},
         until_{clock::now() + patience} {
     const auto config = require_config(directory_);
@@ -83,7 +84,7 @@ class member_work {
             ? ordered_json{{"do", "move_leader"}, {"to", step.node}}
             : ordered_json{
                   {"do", "change_group"}, {"change", step.change}, {"node", step.node}, {"by", step.by}};
-    const auto answer = ask({directory_.node_data(leader), compact(request)}, change_limit);
+    const auto answer = ask(to_node(directory_, leader, compact(request)), change_limit);
     const auto told = parse_object(answer.line);
     if (answer.ok() && field<bool>(told, "ok").value_or(false)) return;
     const auto outcome = field<std::string>(told, "outcome").value_or(answer.ok() ? "" : "lost");
@@ -137,7 +138,7 @@ std::string group_table(const cluster_view& view, const voting_view& group, bool
 }  // namespace
 
 exit_code run_member_list(const common_options& common) {
-  const auto view = observe(resolve_directory(common.directory), common.timeout);
+  const auto view = observe(resolve_cluster(common), common.timeout);
   const auto group = voting_in(view);
   if (!group.configured)
     throw failure(exit_code::unreachable, "no node of " + view.directory + " answers",

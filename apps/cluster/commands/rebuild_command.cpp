@@ -19,6 +19,7 @@
 #include "bulwark/consensus/log_inspector.hpp"
 #include "control/json_fields.hpp"
 #include "member_change.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -294,6 +295,9 @@ class rebuild {
 
 exit_code run_rebuild(const common_options& common, const std::string& node, bool forced,
                       std::chrono::seconds patience) {
+  if (!is_here(resolve_cluster(common), node))
+    throw failure(exit_code::usage, "only a node of a launcher is rebuilt, on its own machine",
+                  "let another take its place: `bulwark invite --replaces " + node + "`");
   try {
     rebuild{common, node, forced, patience}.run();
   } catch (const consensus::log_failure& problem) {

@@ -6,6 +6,7 @@
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "control/json_fields.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -20,13 +21,13 @@ constexpr std::chrono::milliseconds removal_limit = 5s;
 }  // namespace
 
 exit_code run_remove(const common_options& common, const std::string& node) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   const auto config = require_config(directory);
   require_node(config, node);
   const ordered_json request{{"do", "remove_member"}, {"node", node}};
   for (const auto& one : config.nodes) {
     const auto answer =
-        ask({directory.node_data(one.id), compact(request)}, std::max(common.timeout, removal_limit));
+        ask(to_node(directory, one.id, compact(request)), std::max(common.timeout, removal_limit));
     if (!answer.ok()) continue;  // it may be said twice
     const auto told = parse_object(answer.line);
     if (!field<bool>(told, "ok").value_or(false))

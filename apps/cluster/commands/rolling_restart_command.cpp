@@ -11,6 +11,7 @@
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/rebuild_plan.hpp"
 #include "control/json_fields.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -66,7 +67,7 @@ std::string problem_of(const node_view& node, bool most_are_restarted) {
 class rolling_restart {
  public:
   rolling_restart(const common_options& common, std::chrono::seconds patience)
-      : common_{common}, directory_{resolve_directory(common.directory)}, patience_{patience} {}
+      : common_{common}, directory_{resolve_cluster(common)}, patience_{patience} {}
 
   void run() {
     const auto nodes = require_config(directory_).nodes.size();
@@ -108,7 +109,7 @@ class rolling_restart {
       std::erase_if(view.nodes, [](const auto& node) { return node.state == "removed"; });
       const auto trouble = trouble_in(view);
       if (trouble.empty()) return view;
-      if (!view.launched)
+      if (view.has_launcher && !view.launched)
         throw failure(exit_code::unreachable, "the launcher does not answer: " + view.launcher_error,
                       "`bulwark up` starts the cluster");
       if (clock::now() >= until) give_up(trouble);
@@ -149,6 +150,11 @@ class rolling_restart {
   }
 
   void restart(const std::string& id) const {
+    if (!is_here(directory_, id)) try {
+        return end_node(*directory_.contact(), id, true, patience_);
+      } catch (const failure& problem) {
+        give_up(problem.what());
+      }
     const ordered_json request{{"do", "restart"}, {"node", id}};
     const auto answer = ask({directory_.root(), compact(request)},
                             std::max<std::chrono::milliseconds>(common_.timeout, patience_));

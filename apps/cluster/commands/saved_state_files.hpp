@@ -23,5 +23,8 @@ saved_facts verify_saved(const std::string& file);
 /// Gives every node of a cluster that never ran the same state to begin with, durably. What an earlier
 /// attempt for this cluster left is replaced. Errors: throws failure (unhealthy). @pre verify_saved(file)
 void begin_with(const std::string& file, const cluster_directory& directory, const cluster_config& config);
+/// The same for one node, whose data is `directory`.
+void begin_with(const std::string& file, const std::filesystem::path& directory, const std::string& cluster,
+                std::uint32_t node);
 
 }  // namespace bulwark::cluster

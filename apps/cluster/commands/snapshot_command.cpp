@@ -15,6 +15,8 @@
 #include "bulwark/kv/core/machine.hpp"
 #include "control/json_fields.hpp"
 #include "lone_node.hpp"
+#include "remote/cluster_contact.hpp"
+#include "remote/state_transfer.hpp"
 #include "saved_state_files.hpp"
 
 namespace bulwark::cluster {
@@ -33,7 +35,7 @@ constexpr consensus::group_id service_group{};
 /// An empty backup looks like any other.
 void require_state(const cluster_directory& directory, const std::string& node,
                    std::chrono::milliseconds timeout) {
-  const auto status = parse_object(ask({directory.node_data(node), R"({"do":"status"})"}, timeout).line);
+  const auto status = parse_object(ask(to_node(directory, node, R"({"do":"status"})"), timeout).line);
   if (has_read_its_log(status) && field<std::uint64_t>(status, "chosen") == 0U &&
       field<std::string>(status, "role") != "leader")
     throw failure(exit_code::unhealthy,
@@ -64,27 +66,29 @@ saved_facts verify_saved(const std::string& file) {
   }
 }
 
+void begin_with(const std::string& file, const std::filesystem::path& directory, const std::string& cluster,
+                std::uint32_t node) try {
+  const consensus::node_id id{node};
+  const consensus::data_directory data{directory, {cluster, id}};
+  std::filesystem::remove_all(data.log_path());  // an earlier attempt's: this cluster never ran
+  consensus::file_log_store log{
+      {.directory = data.log_path(), .cluster = cluster, .node = id, .background = false}};
+  consensus::saved_state_reader saved{file};
+  const auto written = log.begin_snapshot(service_group, saved.id().at);
+  saved.read([&](std::string_view piece) { written->append(piece); });
+  written->seal();
+  log.finish_snapshot(service_group, *written, true);
+} catch (const consensus::log_failure& problem) {
+  throw failure(exit_code::unhealthy, problem.what());
+}
+
 void begin_with(const std::string& file, const cluster_directory& directory, const cluster_config& config) {
-  try {
-    for (const auto& node : config.nodes) {
-      const consensus::node_id id{node.number};
-      const consensus::data_directory data{directory.node_data(node.id), {config.cluster, id}};
-      std::filesystem::remove_all(data.log_path());  // an earlier attempt's: this cluster never ran
-      consensus::file_log_store log{
-          {.directory = data.log_path(), .cluster = config.cluster, .node = id, .background = false}};
-      consensus::saved_state_reader saved{file};
-      const auto written = log.begin_snapshot(service_group, saved.id().at);
-      saved.read([&](std::string_view piece) { written->append(piece); });
-      written->seal();
-      log.finish_snapshot(service_group, *written, true);
-    }
-  } catch (const consensus::log_failure& problem) {
-    throw failure(exit_code::unhealthy, problem.what());
-  }
+  for (const auto& node : config.nodes)
+    begin_with(file, directory.node_data(node.id), config.cluster, node.number);
 }
 
 exit_code run_snapshot_save(const common_options& common, const std::string& file) {
-  const auto view = observe(resolve_directory(common.directory), common.timeout);
+  const auto view = observe(resolve_cluster(common), common.timeout);
   const auto leader = view.leader();
   if (leader.empty())
     throw failure(
@@ -95,15 +99,17 @@ exit_code run_snapshot_save(const common_options& common, const std::string& fil
 
 exit_code run_snapshot_save_from(const common_options& common, const std::string& file,
                                  const std::string& node) {
-  const auto directory = resolve_directory(common.directory);
+  const auto directory = resolve_cluster(common);
   require_node(require_config(directory), node);
   // `up --detach` stops a cluster that has lost too much, just when this is needed.
   std::optional<lone_node> started;
-  if (!directory_lock::is_held(directory) && !listener_in(directory.node_data(node)))
+  const bool is_near = is_here(directory, node);
+  if (is_near && !directory_lock::is_held(directory) && !listener_in(directory.node_data(node)))
     started.emplace(directory, node);
   require_state(directory, node, common.timeout);
   const ordered_json request{{"do", "save_state"}, {"file", std::filesystem::absolute(file).string()}};
-  const auto answer = ask({directory.node_data(node), compact(request)}, save_limit);
+  const auto answer = is_near ? ask(to_node(directory, node, compact(request)), save_limit)
+                              : fetch_state(*directory.contact(), node, file, save_limit);
   const auto told = parse_object(answer.line);
   if (!answer.ok() || !field<bool>(told, "ok").value_or(false))
     throw failure(exit_code::unhealthy,

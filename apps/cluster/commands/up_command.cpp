@@ -28,6 +28,7 @@
 #include "bulwark/cluster/table.hpp"
 #include "detached.hpp"
 #include "directory/node_disks.hpp"
+#include "remote/state_transfer.hpp"
 #include "saved_state_files.hpp"
 #include "up_reporter.hpp"
 
@@ -192,6 +193,7 @@ void print_tails(const launcher_options& launch) {
 
 exit_code run_snapshot_restore(const common_options& common, const std::string& file,
                                const cluster_wish& wish) {
+  if (!common.at.empty() || !common.context.empty()) return send_state(common, file);
   const auto directory = resolve_directory(common.directory);
   make_directory(directory);
   directory_lock lock(directory);

@@ -11,9 +11,11 @@
 #include <boost/asio/read_until.hpp>
 #include <boost/asio/write.hpp>
 #include <istream>
+#include <thread>
 #include <utility>
 
 #include "bulwark/cluster/control_socket.hpp"
+#include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -120,10 +122,15 @@ std::vector<control_answer> ask_all(std::span<const control_question> questions,
                                     std::chrono::milliseconds timeout) {
   std::vector<control_answer> answers(questions.size());
   asio::io_context io(1);
+  std::vector<std::jthread> elsewhere;
   for (std::size_t i = 0; i < questions.size(); ++i)
-    control_query::start(io, questions[i], timeout,
-                         [&answers, i](control_answer a) { answers[i] = std::move(a); });
+    if (const auto& one = questions[i]; one.contact)
+      elsewhere.emplace_back(
+          [&answers, &one, i, timeout] { answers[i] = one.contact->ask(one.node, one.request, timeout); });
+    else
+      control_query::start(io, one, timeout, [&answers, i](control_answer a) { answers[i] = std::move(a); });
   io.run();
+  elsewhere.clear();
   return answers;
 }
 

@@ -1,18 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/cluster/cluster_config.hpp"
 
-#include <fcntl.h>
-
-#include <cerrno>
-#include <fstream>
-#include <iterator>
 #include <nlohmann/json.hpp>
 #include <system_error>
 #include <utility>
 
 #include "bulwark/cluster/failure.hpp"
-#include "bulwark/cluster/unique_fd.hpp"
-#include "errno_error.hpp"
+#include "remote/cluster_contact.hpp"
+#include "whole_file.hpp"
 
 namespace bulwark::cluster {
 
@@ -21,43 +16,9 @@ namespace {
 constexpr std::uint32_t default_nodes = 5;
 constexpr std::uint32_t resp_offset = 100;
 
-void write_all(int fd, std::string_view text, const std::string& name) {
-  while (!text.empty()) {
-    const auto written = ::write(fd, text.data(), text.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) throw_errno("cannot write " + name);
-    text.remove_prefix(static_cast<std::size_t>(written));
-  }
-}
-
-void sync_directory(const std::filesystem::path& path) {
-  const unique_fd fd(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!fd || ::fsync(fd.get()) != 0) throw_errno("cannot sync " + path.string());
-}
-
-void rename_durably(const std::filesystem::path& from, const std::filesystem::path& to) {
-  std::filesystem::rename(from, to);
-  sync_directory(to.parent_path());
-}
-
 std::optional<cluster_config> load(const std::filesystem::path& file) {
-  if (!std::filesystem::exists(file)) return std::nullopt;
-  std::ifstream in(file, std::ios::binary);
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
-  if (!in) throw failure(exit_code::unhealthy, "cannot read " + file.string());
-  return parse_cluster_config(text);
-}
-
-void save(const std::filesystem::path& file, const cluster_config& config) {
-  auto draft = file;
-  draft += ".new";
-  {
-    const unique_fd fd(::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-    if (!fd) throw_errno("cannot create " + draft.string());
-    write_all(fd.get(), to_json_text(config), draft.string());
-    if (::fsync(fd.get()) != 0) throw_errno("cannot sync " + draft.string());
-  }
-  rename_durably(draft, file);
+  const auto text = read_whole(file);
+  return text ? std::optional{parse_cluster_config(*text)} : std::nullopt;
 }
 
 }  // namespace
@@ -137,6 +98,7 @@ std::optional<cluster_config> load_unfinished(const cluster_directory& directory
 }
 
 cluster_config require_config(const cluster_directory& directory) {
+  if (directory.contact()) return directory.contact()->config();
   auto config = load_config(directory);
   if (!config)
     throw failure(exit_code::unreachable, "there is no cluster in " + directory.root().string(),
@@ -148,16 +110,21 @@ const node_entry& require_node(const cluster_config& config, std::string_view id
   if (const auto* node = config.find(id)) return *node;
   const auto& first = config.nodes.front().id;
   const auto& last = config.nodes.back().id;
+  auto all = first == last ? first : first + " to " + last;
+  if (config.nodes.back().number - config.nodes.front().number >= config.nodes.size()) {
+    all = "one of";
+    for (const auto& one : config.nodes) all += ' ' + one.id;
+  }
   throw failure(exit_code::usage, "there is no node \"" + std::string{id} + "\" in this cluster",
-                "expected " + (first == last ? first : first + " to " + last));
+                "expected " + all);
 }
 
 void save_config(const cluster_directory& directory, const cluster_config& config) {
-  save(directory.config_file(), config);
+  write_whole(directory.config_file(), to_json_text(config));
 }
 
 void save_unfinished(const cluster_directory& directory, const cluster_config& config) {
-  save(directory.unfinished_config_file(), config);
+  write_whole(directory.unfinished_config_file(), to_json_text(config));
 }
 
 void finish_config(const cluster_directory& directory) {

@@ -11,7 +11,8 @@ namespace bulwark::cluster {
 
 namespace fs = std::filesystem;
 
-cluster_directory::cluster_directory(fs::path root) : root_(std::move(root)) {}
+cluster_directory::cluster_directory(fs::path root, std::shared_ptr<cluster_contact> contact)
+    : root_(std::move(root)), contact_(std::move(contact)) {}
 
 fs::path default_directory(const char* xdg_state_home, const char* home) {
   if (xdg_state_home && fs::path(xdg_state_home).is_absolute())

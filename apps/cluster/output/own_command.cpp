@@ -33,8 +33,8 @@ fs::path found_as(const fs::path& name, std::string_view search_path, const fs::
 
 /// Commands that work on a cluster's directory, if they are more than mentioned.
 bool takes_directory(std::string_view command) {
-  constexpr std::array<std::string_view, 7> others{"node",    "certificate", "certificates", "demo",
-                                                   "version", "help",        "COMMAND"};
+  constexpr std::array<std::string_view, 10> others{"create",       "join", "login",   "node", "certificate",
+                                                    "certificates", "demo", "version", "help", "COMMAND"};
   const auto name = command.substr(0, command.find(' '));
   return !name.starts_with('-') && std::ranges::find(others, name) == others.end() &&
          command.find("--dir") == std::string_view::npos && command.find("--help") == std::string_view::npos;

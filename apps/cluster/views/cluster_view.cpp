@@ -9,6 +9,7 @@
 #include "bulwark/supervision/core/vitals.hpp"
 #include "control/json_fields.hpp"
 #include "control/warnings_in.hpp"
+#include "remote/cluster_contact.hpp"
 #include "view_json.hpp"
 
 namespace bulwark::cluster {
@@ -67,6 +68,7 @@ void add_node_fields(node_view& node, const json& told, bool launched) {
   node.learners = names_in(told, "learners");
   node.accept_votes = field<std::uint32_t>(told, "accept_votes");
   node.prepare_votes = field<std::uint32_t>(told, "prepare_votes");
+  if (node.resp.empty()) node.resp = field<std::string>(told, "resp").value_or("");
   if (!node.pid) node.pid = field<std::int64_t>(told, "pid");
   if (!node.uptime_s) node.uptime_s = field<double>(told, "uptime_s");
   // Only the launcher can know that a process is paused or ended; how far it got, the node knows best.
@@ -131,6 +133,7 @@ cluster_view merge(const cluster_directory& directory, const cluster_config& con
   view.directory = directory.root().string();
   view.cluster = config.cluster;
   view.launched = field<bool>(launcher, "ok").value_or(false);
+  view.has_launcher = has_launcher(directory);
   view.launcher_pid = field<std::int64_t>(launcher, "pid");
   const auto listed = launcher.value("nodes", json::array());
   for (std::size_t i = 0; i < config.nodes.size(); ++i) {
@@ -139,9 +142,11 @@ cluster_view merge(const cluster_directory& directory, const cluster_config& con
     node.id = entry.id;
     node.listen = entry.listen;
     node.resp = entry.resp;
-    node.data = directory.node_data(entry.id).string();
+    const bool is_near = is_here(directory, entry.id);
+    if (is_near) node.data = directory.node_data(entry.id).string();
     if (const auto* told = find_node(listed, entry.id)) add_launcher_fields(node, *told);
-    if (i < node_answers.size()) add_node_fields(node, parse_object(node_answers[i]), view.launched);
+    if (i < node_answers.size())
+      add_node_fields(node, parse_object(node_answers[i]), view.launched && is_near);
     view.nodes.push_back(std::move(node));
   }
   const auto removed = removed_by(node_answers);
@@ -153,10 +158,12 @@ cluster_view merge(const cluster_directory& directory, const cluster_config& con
 
 cluster_view observe(const cluster_directory& directory, std::chrono::milliseconds timeout) {
   const auto config = require_config(directory);
-  std::vector<control_question> questions{{directory.root(), R"({"do":"ps"})"}};
+  std::vector<control_question> questions;
+  if (has_launcher(directory)) questions.push_back({directory.root(), R"({"do":"ps"})"});
   for (const auto& node : config.nodes)
-    questions.push_back({directory.node_data(node.id), R"({"do":"status"})"});
-  const auto answers = ask_all(questions, timeout);
+    questions.push_back(to_node(directory, node.id, R"({"do":"status"})"));
+  auto answers = ask_all(questions, timeout);
+  if (!has_launcher(directory)) answers.insert(answers.begin(), {{}, {}, answers.front().error});
 
   std::vector<std::string> lines;
   for (const auto& answer : answers) lines.push_back(answer.line);

@@ -182,7 +182,8 @@ verdict judge(const cluster_view& view) {
   else if (!heard)
     result.problems.push_back("no node hears from a quorum");
   const bool decides = result.problems.empty();
-  if (!view.launched) result.problems.push_back("the launcher does not answer: " + view.launcher_error);
+  if (view.has_launcher && !view.launched)
+    result.problems.push_back("the launcher does not answer: " + view.launcher_error);
   note_nodes(view, group, result);
   note_warnings(view, result);
   note_unusual(view, result);

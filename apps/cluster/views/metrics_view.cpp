@@ -60,6 +60,8 @@ const std::vector<metric>& of_nodes() {
   static const std::vector<metric> all{
       {"bulwark_uptime_seconds", "gauge", "How long the node's process has run.", number_in("uptime_s")},
       {"bulwark_connections", "gauge", "Connections of clients.", number_in("connections")},
+      {"bulwark_ready", "gauge", "Whether it serves clients and has caught up.", truth_of("ready")},
+      {"bulwark_services", "gauge", "Names of services that it holds.", number_in("services")},
       {"bulwark_draining", "gauge", "Whether it is about to stop.", whether("state", "draining")},
       {"bulwark_paxos_is_leader", "gauge", "Whether it leads by its own word.", whether("role", "leader")},
       {"bulwark_paxos_has_quorum", "gauge", "Whether it reaches as many as it takes.", truth_of("quorum")},
@@ -95,6 +97,29 @@ const std::vector<metric>& of_handlers() {
        number_in("times")},
       {"bulwark_handler_blocked_seconds_total", "counter", "What those messages took in all.",
        number_in("total_ms", 1e-3)},
+  };
+  return all;
+}
+
+const std::vector<metric>& of_children() {
+  static const std::vector<metric> all{
+      {"bulwark_child_restarts_total", "counter", "Restarts of the child by its supervisor.",
+       number_in("restarts")},
+      {"bulwark_child_mailbox_messages", "gauge", "Messages that wait for the child.", number_in("mailbox")},
+  };
+  return all;
+}
+
+const std::vector<metric>& of_routers() {
+  static const std::vector<metric> all{
+      {"bulwark_router_done_total", "counter", "Messages that an instance of the service has handled.",
+       number_in("done")},
+      {"bulwark_router_rejected_total", "counter", "Messages that no instance was given.",
+       number_in("rejected")},
+      {"bulwark_router_failed_total", "counter", "Messages whose instance failed.", number_in("failed")},
+      {"bulwark_router_in_flight_messages", "gauge", "Messages that instances have.", number_in("in_flight")},
+      {"bulwark_router_waiting_messages", "gauge", "Messages that wait for an instance.",
+       number_in("waiting")},
   };
   return all;
 }
@@ -149,6 +174,21 @@ void gather_blocked(const json& supervisor, const std::string& node, const std::
     if (const auto blocked = one.find("blocked"); blocked != one.end())
       into.emplace_back("node=" + quoted(node) + ",child=" + quoted(path), *blocked);
     gather_blocked(one, node, path + '/', into);
+  }
+}
+
+/// Labels and facts of the children of a tree, those next to the root first, so that their number is bounded.
+void gather_children(const json& tree, const std::string& node,
+                     std::vector<std::pair<std::string, json>>& into) {
+  constexpr std::size_t children_max = 256;
+  std::vector<std::pair<std::string, const json*>> found{{"", &tree}};
+  for (std::size_t at = 0; at < found.size(); ++at) {
+    const auto [path, one] = found[at];
+    if (at > 0) into.emplace_back("node=" + quoted(node) + ",child=" + quoted(path.substr(1)), *one);
+    if (const auto children = one->find("children"); children != one->end() && children->is_array())
+      for (const auto& each : *children)
+        if (found.size() <= children_max)
+          found.emplace_back(path + '/' + field<std::string>(each, "id").value_or("?"), &each);
   }
 }
 
@@ -249,6 +289,21 @@ std::string metrics_text(const std::vector<std::pair<std::string, std::string>>&
     text += with_heading(one, samples);
   }
   return text;
+}
+
+std::string all_metrics_text(const std::vector<std::pair<std::string, std::string>>& statuses,
+                             const std::vector<std::pair<std::string, std::string>>& trees,
+                             const std::vector<std::pair<std::string, std::string>>& of_application) {
+  std::vector<std::pair<std::string, json>> children, routers;
+  for (const auto& [id, line] : trees)
+    gather_children(parse_object(line).value("tree", json::object()), id, children);
+  for (const auto& [id, line] : statuses) {
+    const auto all = parse_object(line).value("routers", json::object());
+    for (const auto& [name, one] : all.items())
+      routers.emplace_back("node=" + quoted(id) + ",service=" + quoted(name), one);
+  }
+  return metrics_text(statuses) + all_samples(of_children(), children) + handler_metrics_text(trees) +
+         all_samples(of_routers(), routers) + application_metrics_text(of_application);
 }
 
 }  // namespace bulwark::cluster

@@ -139,7 +139,10 @@ class control_actor final : public system_actor {
               add_replica(*out, report);
               add_peers(out, reply);
             },
-            [this, out, reply](caf::error&) { add_peers(out, reply); });
+            [this, out, reply](caf::error&) {
+              (*out)["ready"] = false;
+              add_peers(out, reply);
+            });
   }
 
   void add_peers(const std::shared_ptr<json>& out, const reply_function& reply) {
@@ -173,6 +176,8 @@ class control_actor final : public system_actor {
       return reply(
           failure("expected add, promote, remove or replace in \"change\", a node such as n2 in "
                   "\"node\", and for replace another in \"by\""));
+    if (options_.has_chosen_voters())
+      return reply(failure("the cluster chooses its voters by itself; \"voters manual\" ends that"));
     const auto newcomer = newcomer_of(*change);
     if (newcomer == 0 || newcomer == options_.node) return pass_on(*change, reply);
     // The replica would wait for one that cannot exist, with the vote that it was given.

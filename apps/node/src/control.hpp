@@ -35,6 +35,7 @@ struct control_options {
   /// Counts the questions to services that it has taken and not answered.
   std::shared_ptr<std::atomic<std::size_t>> open_asks;
   std::function<void()> drain;  ///< ends the node as SIGTERM does
+  std::function<bool()> has_chosen_voters = [] { return false; };
 };
 
 /// Spawns the actor that answers questions on the node's control socket: status, members, tree, events, ask,

@@ -46,6 +46,7 @@ std::uint32_t newcomer_of(const consensus::change_group& change) {
     case consensus::change_kind::add:
     case consensus::change_kind::promote: return change.node;
     case consensus::change_kind::replace: return change.by;
+    case consensus::change_kind::assign:
     default: return 0;
   }
 }

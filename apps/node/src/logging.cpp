@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstdio>
+#include <deque>
 #include <memory>
 #include <mutex>
 #include <nlohmann/json.hpp>
@@ -88,6 +89,25 @@ cluster::line_queue::loss_line loss_line(const node_options& options) {
   };
 }
 
+/// Never destroyed, as threads may still log while the process ends.
+struct kept_lines {
+  static kept_lines& of_process() {
+    static auto& all = *new kept_lines;
+    return all;
+  }
+
+  void add(std::string_view line) {
+    const std::lock_guard guard{mutex};
+    if (lines.size() == 1000) lines.pop_front();
+    lines.emplace_back(line.substr(0, std::min<std::size_t>(line.size() - 1, 2000)));
+    ++last;
+  }
+
+  std::mutex mutex;
+  std::deque<std::string> lines;
+  std::uint64_t last = 0;
+};
+
 /// Writes to standard error, and passes on what a node ends with.
 class log_sink final : public spdlog::sinks::base_sink<std::mutex> {
  private:
@@ -107,6 +127,7 @@ class log_sink final : public spdlog::sinks::base_sink<std::mutex> {
     spdlog::memory_buf_t line;
     formatter_->format(msg, line);
     std::fwrite(line.data(), 1, line.size(), stderr);
+    kept_lines::of_process().add({line.data(), line.size()});
   }
 
   void flush_() override { std::fflush(stderr); }
@@ -133,6 +154,14 @@ void set_up_logging(const node_options& options) {
     spdlog::warn("{}", doubt);
     process_warnings().warn({.about = "options", .level = warning_level::note, .text = doubt});
   }
+}
+
+std::pair<std::uint64_t, std::vector<std::string>> recent_lines(std::uint64_t after, std::size_t newest) {
+  auto& all = kept_lines::of_process();
+  const std::lock_guard guard{all.mutex};
+  const auto count =
+      std::min<std::uint64_t>({all.last - std::min(after, all.last), newest, all.lines.size()});
+  return {all.last, {all.lines.end() - static_cast<std::ptrdiff_t>(count), all.lines.end()}};
 }
 
 void finish_output() {

@@ -12,6 +12,10 @@ namespace bulwark::node {
 /// it is waited for until it has got out, for a moment at most. Call it while the process has one thread.
 void set_up_logging(const node_options& options);
 
+/// Of the last thousand lines, the `newest` of those behind line number `after`; and the number of the last.
+[[nodiscard]] std::pair<std::uint64_t, std::vector<std::string>> recent_lines(std::uint64_t after,
+                                                                              std::size_t newest);
+
 /// Waits until what was written so far has got out, for a moment at most: for the end of the process.
 void finish_output();
 

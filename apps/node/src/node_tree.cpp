@@ -5,9 +5,12 @@
 #include <caf/all.hpp>
 #include <chrono>
 #include <mutex>
+#include <thread>
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/tls.hpp"
+#include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/consensus/node_branches.hpp"
@@ -16,7 +19,10 @@
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/supervision/supervisor.hpp"
 #include "control.hpp"
+#include "growing/growing_parts.hpp"
+#include "growing/register_machine.hpp"
 #include "serving_addresses.hpp"
+#include "slow_port.hpp"
 
 namespace bulwark::node {
 
@@ -28,6 +34,8 @@ namespace {
 
 /// Writes between two snapshots, or as much as the state takes, if that is more.
 constexpr std::size_t snapshot_bytes = 128u << 20;
+
+constexpr int exit_to_restart = 75;
 
 /// For the application to stop before the node leaves its group.
 constexpr auto app_stop_patience = 2s;
@@ -52,14 +60,24 @@ struct node_tree::impl {
     consensus::node_branches_options made;
     made.self = {told.cluster, told.id, parts.facts->incarnation};
     made.started = parts.facts->started;
-    made.peers = told.peers;
+    made.peers = parts.own ? parts.own->peers() : told.peers;
     made.tls = parts.tls;
     made.roles = parts.app->roles;
     made.roles.insert(made.roles.begin(), "kv");
     made.phase = [facts = parts.facts] { return phase_of(*facts); };
     made.core = replica_core();
     made.log = parts.data->log_path();
-    made.machine = [this] { return clients.machine_factory()(); };
+    made.machine = [this] {
+      return with_register(clients.machine_factory()(),
+                           [own = parts.own](const enrolment::node_register& known) {
+                             if (own) own->apply(known);
+                           });
+    };
+    if (parts.own) {
+      made.roles.emplace_back(register_role);
+      made.announced = to_string(told.address);
+      made.has_chosen_voters = [this] { return has_chosen_voters(); };
+    }
     made.prompt = true;
     made.states = parts.app->states;
     made.replace_after = told.replace_after;
@@ -125,8 +143,43 @@ struct node_tree::impl {
       settings.connections = [this] { return clients.connections(); };
       settings.open_asks = open_asks;
       settings.drain = parts.drain;
+      settings.has_chosen_voters = [this] { return has_chosen_voters(); };
       return spawn_control(sys, std::move(settings));
     });
+  }
+
+  bool has_chosen_voters() const { return parts.own && parts.own->applied().voters != 0; }
+
+  /// A launcher would start again what ends by itself.
+  void end(bool restarts) const {
+    if (!cluster::launcher_link::of_process().exists()) {
+      parts.facts->exit_code = restarts ? exit_to_restart : 0;
+      return parts.drain();
+    }
+    const nlohmann::json order{
+        {"do", restarts ? "restart" : "hold"}, {"node", parts.facts->id}, {"for_good", true}};
+    std::thread{cluster::ask, cluster::control_question{parts.options->data / "..", order.dump()},
+                std::chrono::minutes{1}}
+        .detach();
+  }
+
+  /// Opens the port for administration, which keeps this until the process ends.
+  std::vector<child> growing_branches(const std::shared_ptr<impl>& self) const {
+    const auto& told = *parts.options;
+    const growing_parts shared{parts.own, &branches, parts.facts,
+                               [self](bool restarts) { self->end(restarts); }};
+    set_doorkeeper(*parts.tls, [own = parts.own](std::uint32_t node, const std::string& key) {
+      return cluster::objection_to(own->file().known, node, key);
+    });
+    parts.facts->admin = to_string(cluster::door_of({0, to_string(told.address)}));
+    open_slow_port({told.listen.host, static_cast<std::uint16_t>(told.listen.port + cluster::admin_above)},
+                   [shared](cluster::unique_fd socket) { serve_admin(shared, std::move(socket)); });
+    return {member_child(
+                "steward", {},
+                [shared](caf::actor_system& sys, const caf::actor&) { return spawn_steward(sys, shared); }),
+            member_child("greeter", {}, [shared](caf::actor_system& sys, const caf::actor&) {
+              return spawn_greeter(sys, shared);
+            })};
   }
 
   child clients_branch() {
@@ -160,6 +213,12 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
   auto root = member_tree("root", restart_strategy::one_for_one, node.branches.children(),
                           consensus::told_to(node.branches.status(), node.parts.sink));
   root.children.push_back(node.control_branch(impl_));
+  if (const auto& at = node.parts.options->monitor) {
+    const auto serve = [data = node.parts.options->data, id = node.parts.facts->id](
+                           cluster::unique_fd socket) { serve_monitor(data, id, socket); };
+    node.parts.facts->monitor = to_string(endpoint{at->host, open_slow_port(*at, serve)});
+  }
+  if (node.parts.own) std::ranges::move(node.growing_branches(impl_), std::back_inserter(root.children));
   root.children.push_back(node.clients_branch());
   if (const auto& app = *node.parts.app; app.children)
     root.children.push_back(supervisor_child(

@@ -16,6 +16,8 @@
 
 namespace bulwark::node {
 
+class own_register;
+
 struct node_parts {
   const node_options* options = nullptr;            ///< outlives the tree
   const application* app = nullptr;                 ///< likewise
@@ -26,6 +28,7 @@ struct node_parts {
   caf::actor parent;                         ///< gets child_ready once everything serves
   std::shared_ptr<tls_endpoint> tls;         ///< null: peers talk without TLS
   std::function<void()> drain;               ///< ends the node as SIGTERM does
+  std::shared_ptr<own_register> own;         ///< null unless other machines may join it
 };
 
 /// The supervision tree of one node:
@@ -33,6 +36,7 @@ struct node_parts {
 /// root (one_for_one)
 /// ├─ links, heartbeats, consensus, ...   see consensus::node_branches
 /// ├─ control                             the control socket
+/// ├─ steward, greeter                    if other machines may join it, see growing_parts.hpp
 /// ├─ clients (rest_for_one)              sessions (one_for_one): session1, ...; front
 /// └─ app                                 the children of the application, if it has any
 /// ```

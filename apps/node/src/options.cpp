@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "bulwark/actors/link.hpp"
+#include "growing/enrolling_options.hpp"
+#include "remote/node_file.hpp"
 
 namespace bulwark::node {
 
@@ -139,7 +141,13 @@ std::vector<std::string> node_options::doubts() const {
 
 std::string node_options::validate() const {
   using namespace std::chrono_literals;
-  if (id == 0) return "--id is 0 or missing; expected the number of this node, 1 or more";
+  std::error_code ignored;
+  const bool is_enrolled = id == 0 && (!create.empty() || !join.empty() ||
+                                       std::filesystem::exists(cluster::node_file_in(data), ignored));
+  if (id == 0 && !is_enrolled)
+    return "--id is 0 or missing; expected the number of this node, 1 or more, or a directory that "
+           "\"create\" or \"join\" has prepared";
+  if (auto problem = problem_of_enrolling(*this, is_enrolled); !problem.empty()) return problem;
   if (cluster.empty()) return "--cluster-id is empty; expected a name";
   if (data.empty()) return "--data is missing; expected the directory for this node's data";
   if (peers.contains(id))
@@ -174,7 +182,7 @@ std::string node_options::validate() const {
   if (tls.any() && !tls.complete())
     return "TLS needs a certificate, its key and the authority's certificate; expected all three of "
            "--tls-cert, --tls-key and --tls-ca, or none";
-  if (!insecure && !tls.any() && !is_loopback(listen.host))
+  if (!insecure && !is_enrolled && !tls.any() && !is_loopback(listen.host))
     return "--listen is " + to_string(listen) +
            ", which other machines can reach; expected an address of this machine only (127.0.0.1), or "
            "certificates (--tls-cert, --tls-key, --tls-ca), or --insecure to do without protection";
@@ -249,6 +257,7 @@ node_options parse_options(int argc, char** argv, const std::string& program,
   app.add_option("--log-level", options.log_level, "least level to log")
       ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}));
   app.add_option("--log-format", format, "form of the log")->check(CLI::IsMember({"text", "json"}));
+  add_enrolling_options(app, argc > 0 ? argv[0] : "", options);
   for (const auto& one : more) add_own(app, one);
 
   std::vector<std::string> arguments{argv + 1, argv + argc};
@@ -271,6 +280,8 @@ node_options parse_options(int argc, char** argv, const std::string& program,
   } catch (const std::invalid_argument& problem) {
     throw options_exit{usage, problem.what()};
   }
+  if (options.data.empty() && (!options.create.empty() || !options.token.empty()))
+    options.data = default_node_data();
   options.priority = static_cast<std::uint8_t>(priority);
   options.interval = std::chrono::milliseconds{interval};
   options.timeout = std::chrono::milliseconds{timeout};

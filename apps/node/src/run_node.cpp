@@ -9,6 +9,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <cstring>
 #include <memory>
 #include <random>
 #include <set>
@@ -20,14 +21,18 @@
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/actors/tls.hpp"
+#include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/ignored_signal.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/supervision/storm_sink.hpp"
+#include "growing/enrol.hpp"
+#include "growing/own_register.hpp"
 #include "logging.hpp"
 #include "node_tree.hpp"
+#include "service_manager.hpp"
 
 namespace bulwark {
 
@@ -104,7 +109,8 @@ std::uint64_t draw_incarnation() {
 class node_run {
  public:
   node_run(const node::node_options& options, const application& app, const consensus::data_directory& data,
-           std::shared_ptr<tls_endpoint> tls, caf::actor_system& system, const sigset_t& signals)
+           std::shared_ptr<tls_endpoint> tls, std::shared_ptr<node::own_register> own,
+           caf::actor_system& system, const sigset_t& signals)
       : options_{options}, app_{app}, signals_{signals}, facts_{std::make_shared<node::node_facts>()} {
     facts_->id = "n" + std::to_string(options.id);
     facts_->cluster = options.cluster;
@@ -121,7 +127,8 @@ class node_run {
                                                                .events = events_,
                                                                .parent = parent_,
                                                                .tls = std::move(tls),
-                                                               .drain = [] { ::kill(::getpid(), SIGTERM); }});
+                                                               .drain = [] { ::kill(::getpid(), SIGTERM); },
+                                                               .own = std::move(own)});
     tree_->root()->attach_functor(
         [main_thread](const caf::error&) { pthread_kill(main_thread, signal_ended); });
   }
@@ -136,6 +143,10 @@ class node_run {
       const int got = await_signal(signals_, clock::now() + 1s);
       log_.tick(clock::now());
       if (got == signal_ready) announce();
+      if (is_watched_ && cluster::ask({options_.data, R"({"do":"status"})"}, 1s).ok())
+        node::tell_service_manager("WATCHDOG=1");
+      if (facts_->phase == node::node_phase::starting)
+        node::tell_service_manager("EXTEND_TIMEOUT_USEC=10000000");
       if (got == 0 && facts_->phase == node::node_phase::starting) tell_what_it_waits_for();
       if (got == signal_ended && facts_->phase == node::node_phase::starting) {
         spdlog::critical("the node could not start");
@@ -156,6 +167,8 @@ class node_run {
     std::printf("ready id=%s resp=%s listen=%s\n", facts_->id.c_str(), tree_->resp().c_str(),
                 facts_->listen.c_str());
     std::fflush(stdout);
+    if (!facts_->monitor.empty()) spdlog::info("probes and metrics are at http://{}", facts_->monitor);
+    node::tell_service_manager("READY=1\nSTATUS=serves");
   }
 
   /// To its launcher: the control socket is not there yet, and the log may lie on the disk that is full.
@@ -178,6 +191,7 @@ class node_run {
 
   int stop(int signal) {
     spdlog::info("got {}; drains for at most {} ms", strsignal(signal), options_.drain.count());
+    node::tell_service_manager("STOPPING=1");
     const auto before = facts_->phase.exchange(node::node_phase::draining);
     // While clients are still served: their requests go on to the next leader, which need not be elected
     // then.
@@ -209,7 +223,7 @@ class node_run {
       }
     }
     spdlog::info("stopped");
-    return 0;
+    return facts_->exit_code;
   }
 
   /// A second signal to stop ends the process.
@@ -232,16 +246,25 @@ class node_run {
   std::unique_ptr<node::node_tree> tree_;
   std::set<std::string> told_;  ///< what it has said that it waits for
   bool has_ended_ = false;      ///< the tree, while it was to drain
+  const bool is_watched_ = std::getenv("WATCHDOG_USEC") != nullptr;
 };
 
-int run(const node::node_options& options, const application& app) {
+int run(node::node_options options, const application& app) {
+  auto file = node::enrol(options, [] {
+    // A signal ends the process as long as it is not blocked, unless that is the first of a container.
+    const auto stops = block_signals();
+    return !is_stop(await_signal(stops, clock::now() + 500ms));
+  });
+  options.is_supervised =
+      options.is_supervised || std::getenv("NOTIFY_SOCKET") || cluster::launcher_link::of_process().exists();
   const auto signals = block_signals();
   node::set_up_logging(options);
   std::unique_ptr<consensus::data_directory> data;
   try {
+    if (file) node::begin_enrolled(options, *file);
     data = std::make_unique<consensus::data_directory>(
         options.data, consensus::data_identity{options.cluster, consensus::node_id{options.id}});
-  } catch (const consensus::log_failure& problem) {
+  } catch (const std::runtime_error& problem) {
     spdlog::critical("{}", problem.what());
     return exit_data;
   }
@@ -259,7 +282,14 @@ int run(const node::node_options& options, const application& app) {
   system.await_actors_before_shutdown(false);
   int code = 0;
   try {
-    code = node_run{options, app, *data, tls, system, signals}.run();
+    code = node_run{options,
+                    app,
+                    *data,
+                    tls,
+                    file ? std::make_shared<node::own_register>(options, *file) : nullptr,
+                    system,
+                    signals}
+               .run();
   } catch (const std::invalid_argument& problem) {
     spdlog::critical("{}", problem.what());
     code = exit_usage;
@@ -277,10 +307,18 @@ int run(const node::node_options& options, const application& app) {
 int run_node(int argc, char** argv, const application& given) {
   const auto app = with_parts_taken_in(given);
   try {
-    return run(node::parse_options(argc, argv, app.name, app.options), app);
+    auto options = node::parse_options(argc, argv, app.name, app.options);
+    // Whoever lists the processes would see it for as long as the node runs.
+    for (int at = 1; at < argc; ++at)
+      if (options.token.size() > 1 && argv[at] == options.token)
+        std::memset(argv[at], 'x', options.token.size());
+    return run(std::move(options), app);
   } catch (const node::options_exit& end) {
+    if (end.code == exit_data) cluster::launcher_link::of_process().leave({end.what(), true});
     if (end.code == 0)
       std::fputs(end.what(), stdout);
+    else if (end.code != exit_usage)
+      std::fprintf(stderr, "%s: %s\n", app.name.c_str(), end.what());
     else
       std::fprintf(stderr, "%s node: %s (%s node --help lists the options)\n", app.name.c_str(), end.what(),
                    app.name.c_str());

@@ -37,6 +37,19 @@ json name_of(warning_bar bar) {
   return nullptr;
 }
 
+json routers_json(const services& names) {
+  auto all = json::object();
+  for (const auto& [service, router] : names.routers()) {
+    const auto its = counts_of(router);
+    all[service] = {{"done", its.done},
+                    {"rejected", its.rejected},
+                    {"failed", its.failed},
+                    {"in_flight", its.in_flight},
+                    {"waiting", its.waiting}};
+  }
+  return all;
+}
+
 }  // namespace
 
 json status_json(const control_options& of) {
@@ -72,6 +85,10 @@ json status_json(const control_options& of) {
            {"peers", json::array()},
            {"view", nullptr},
            {"member", nullptr},
+           {"monitor", facts.monitor.empty() ? json() : json(facts.monitor)},
+           {"admin", facts.admin.empty() ? json() : json(facts.admin)},
+           {"ready", false},
+           {"routers", routers_json(*of.names)},
            {"removed", json::array()},
            {"warnings", json::array()}};
   for (const auto& one : process_warnings().all())
@@ -83,6 +100,11 @@ json status_json(const control_options& of) {
     out["view"] = group->nodes().view();
     const auto* self = group->nodes().find(of.node);
     if (self) out["member"] = bulwark::to_string(self->state);
+    // Its own word that it is ready has come back to it through the log, behind all that it had missed.
+    out["ready"] = self && self->life.incarnation == of.board->incarnation() && self->is_live() &&
+                   self->ready && facts.phase == node_phase::up;
+    out["services"] = std::ranges::count(group->names().all(), of.node,
+                                         [](const auto& one) { return one.second.owner.node; });
     for (const auto& [node, one] : group->nodes().all())
       if (one.state == member_state::removed) out["removed"].push_back("n" + std::to_string(node));
   }
@@ -97,6 +119,7 @@ void add_replica(json& out, const consensus::replica_report& report) {
   out["accept_votes"] = report.accept_votes;
   out["prepare_votes"] = report.prepare_votes;
   if (report.leader != 0) out["leader"] = "n" + std::to_string(report.leader);
+  if (report.leader == 0) out["ready"] = false;
   out["ballot"] = report.ballot;
   out["promised"] = report.promised;
   out["chosen"] = report.chosen;

@@ -12,6 +12,7 @@
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/cluster/table.hpp"
+#include "commands/common_line.hpp"
 
 namespace bulwark {
 
@@ -33,14 +34,8 @@ struct jobs_line {
 
 void describe_jobs_line(CLI::App& app, jobs_line& into) {
   app.fallthrough()->require_subcommand(0, 1);
-  app.add_option("--dir", into.common.directory, "Directory of the cluster");
-  app.add_option("-o,--output", into.format, "table (default) or json")
-      ->check(CLI::IsMember({"table", "json"}));
-  app.add_option_function<int>(
-         "--timeout", [&into](int ms) { into.common.timeout = std::chrono::milliseconds{ms}; },
-         "How long a node may take to answer, in ms")
-      ->check(CLI::Range(1, 3600000));
-  app.add_flag("--no-color", into.common.no_colour, "No colours");
+  cluster::add_common_options(app, into.common, into.format);
+  app.get_option("--output")->check(CLI::IsMember({"table", "json"}));
   const auto add = [&](const std::string& name, const std::string& help, const char* takes) {
     auto* one = app.add_subcommand(name, help)->callback([&into, name] { into.what = name; });
     if (takes) one->add_option(takes, into.whom)->required();

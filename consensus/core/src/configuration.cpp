@@ -193,6 +193,17 @@ const char* to_string(change_outcome what) {
 
 namespace {
 
+planned_change plan_votes(const configuration& now, const std::vector<node_id>& voters) {
+  if (voters.empty() || !std::ranges::all_of(voters, [&](node_id one) { return now.find(one) != nullptr; }))
+    return {change_outcome::no_such_node, {}};
+  auto nodes = now.nodes;
+  for (auto& one : nodes)
+    if (const bool votes = std::ranges::count(voters, one.id) > 0; votes != one.votes)
+      one = {one.id, votes, one.address};
+  if (nodes == now.nodes) return {change_outcome::already_so, {}};
+  return {change_outcome::changed, std::move(nodes)};
+}
+
 planned_change plan_nodes(const configuration& now, const change_members& what) {
   planned_change planned{change_outcome::changed, now.nodes};
   auto& nodes = planned.nodes;
@@ -228,6 +239,7 @@ planned_change plan_nodes(const configuration& now, const change_members& what) 
       promote(what.by);
       drop(what.node);
       return planned;
+    case change_kind::assign: return plan_votes(now, what.voters);
   }
   return refuse(change_outcome::no_such_node);
 }

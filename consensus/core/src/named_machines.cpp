@@ -140,6 +140,11 @@ std::unique_ptr<state_cursor> named_machines::begin_save() {
   return named ? save_behind(*std::move(named), unnamed_->begin_save()) : nullptr;
 }
 
+std::unique_ptr<state_cursor> named_machines::begin_backup() {
+  auto named = save_named();
+  return named ? save_behind(*std::move(named), unnamed_->begin_backup()) : nullptr;
+}
+
 std::unique_ptr<state_restorer> named_machines::begin_restore() {
   const auto read = std::make_shared<std::optional<contents>>();
   return restore_behind(

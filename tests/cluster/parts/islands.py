@@ -61,21 +61,36 @@ class Door(collections.namedtuple("Door", "place port")):
             return socket.create_connection(("127.0.0.1", self.port), seconds)
 
 
-class Islands(contextlib.AbstractContextManager):
-    """The first `count` vote and run at once; `spare` more have never run. What is killed stays dead until it is started."""
+class Network:
+    """Namespaces by their numbers."""
 
-    def __init__(self, program, count, *extra, spare=0):
-        self.program, self.numbers, self.extra = program, range(1, count + 1), extra
+    def __init__(self):
         try:
             self.switch = new_namespace()
             ip(self.switch, "link add switch type bridge", "link set switch up")
         except (OSError, subprocess.CalledProcessError) as problem:
             raise unittest.SkipTest(f"network namespaces need root and iproute2: {problem}")
-        self.places = {node: new_namespace() for node in range(1, count + spare + 1)}
-        for node, place in self.places.items():
-            ip(self.switch, f"link add port{node} type veth peer name eth0 netns /proc/{os.getpid()}/fd/{place}",
-               f"link set port{node} master switch up")
-            ip(place, "link set lo up", f"address add {address(node)}/24 dev eth0", "link set eth0 up")
+        self.places = {}
+
+    def add(self, number):
+        place = self.places[number] = new_namespace()
+        ip(self.switch, f"link add port{number} type veth peer name eth0 netns /proc/{os.getpid()}/fd/{place}",
+           f"link set port{number} master switch up")
+        ip(place, "link set lo up", f"address add {address(number)}/24 dev eth0", "link set eth0 up")
+
+    def close(self):
+        for place in (self.switch, *self.places.values()):
+            os.close(place)
+
+
+class Islands(Network, contextlib.AbstractContextManager):
+    """The first `count` vote and run at once; `spare` more have never run. What is killed stays dead until it is started."""
+
+    def __init__(self, program, count, *extra, spare=0):
+        super().__init__()
+        self.program, self.numbers, self.extra = program, range(1, count + 1), extra
+        for node in range(1, count + spare + 1):
+            self.add(node)
         self.folder = tempfile.TemporaryDirectory(prefix="bulwark-parts-")
         self.processes = {}
 
@@ -89,8 +104,7 @@ class Islands(contextlib.AbstractContextManager):
             self.kill(node)
         for node in self.numbers if kind else ():
             print(f"--- n{node}\n{self.log(node)[-3000:]}")
-        for place in (self.switch, *self.places.values()):
-            os.close(place)
+        self.close()
         self.folder.cleanup()
 
     def log(self, node):

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+struct x509_st;
+
 /// Certificates by which nodes know each other: who may be which node of which cluster.
 namespace bulwark {
 
@@ -27,6 +29,23 @@ struct tls_files {
 
 /// What the certificate of a node has among its names (subjectAltName, DNS): "n2.CLUSTER".
 [[nodiscard]] std::string certificate_name(std::uint32_t node, std::string_view cluster);
+
+/// The number in such a name; 0 if it is no node's of that cluster.
+[[nodiscard]] std::uint32_t node_named(std::string_view name, std::string_view cluster);
+
+/// Whom a certificate is for.
+struct certificate_holder {
+  std::vector<std::string> names{};  ///< subjectAltName, DNS
+  std::string key{};                 ///< fingerprint_of() its public key
+};
+[[nodiscard]] certificate_holder holder_of(const x509_st& certificate);
+/// Of the first in a PEM file. Errors: throws std::runtime_error that names the file.
+[[nodiscard]] certificate_holder read_holder(const std::filesystem::path& file);
+
+/// The first 128 bits of their SHA-256, as hexadecimal digits.
+[[nodiscard]] std::string fingerprint_of(std::string_view bytes);
+/// 128 bits that nobody can guess, in the same form.
+[[nodiscard]] std::string draw_secret();
 
 /// What a certificate says.
 struct certificate_facts {
@@ -54,6 +73,7 @@ struct certificate_order {
   std::vector<std::uint32_t> nodes;
   std::chrono::days valid{365};  ///< of nodes; the authority's own is valid for ten years
   std::chrono::system_clock::time_point now = std::chrono::system_clock::now();  ///< when they begin
+  bool keeps_keys = false;  ///< a node whose key is there gets a certificate for that
 };
 
 /// Where `make_certificates` puts what a node needs: ca.crt, n2.crt, n2.key.
@@ -65,5 +85,9 @@ struct certificate_order {
 /// Private keys have the mode 0600 from the start and are never shown. A crash leaves no half files. Returns
 /// the files that it wrote. Errors: throws std::runtime_error, also if a file that is there cannot be used.
 std::vector<std::filesystem::path> make_certificates(const certificate_order& order);
+
+/// Makes a key, and a certificate of it that nobody vouches for, unless both are there: for somebody who is
+/// known by the key. Errors: as above.
+void make_own_key(const std::filesystem::path& certificate, const std::filesystem::path& key);
 
 }  // namespace bulwark

@@ -35,6 +35,7 @@
 /// a link actor is noticed at once, silence is left to heartbeats.
 namespace bulwark {
 
+class peer_book;
 class tls_endpoint;
 
 /// Channels of a link. Each has its own credit, so that heartbeats get through beside bulk.
@@ -98,6 +99,7 @@ struct connector_options {
   backoff_options delays{.initial = std::chrono::milliseconds{20}, .max = std::chrono::seconds{1}};
   duration connect_timeout = std::chrono::milliseconds{500};  ///< to open a TCP connection
   std::shared_ptr<tls_endpoint> tls{};                        ///< see tls.hpp; null: connections are plain
+  std::shared_ptr<const peer_book> book{};  ///< if set, takes the place of `addresses` and `links`
 };
 
 /// Spawns the actor that dials on behalf of the links, and that answers those who dial this node: it hands a

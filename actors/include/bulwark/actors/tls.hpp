@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -19,5 +20,12 @@ class tls_endpoint;
 /// what was expected; see problem_with(). The files are not read again.
 [[nodiscard]] std::shared_ptr<tls_endpoint> make_tls_endpoint(const tls_files& files,
                                                               const std::string& cluster, std::uint32_t node);
+
+/// Why the node of this number, with this key (see certificate_holder), is not let in; empty if it is. Must
+/// be quick.
+using tls_doorkeeper = std::function<std::string(std::uint32_t node, const std::string& key)>;
+
+/// It is asked of each peer whose certificate holds, from now on.
+void set_doorkeeper(tls_endpoint& of, tls_doorkeeper keeper);
 
 }  // namespace bulwark

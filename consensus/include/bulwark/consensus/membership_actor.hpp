@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/actors/peer_book.hpp"
 #include "bulwark/consensus/member_board.hpp"
 #include "bulwark/supervision/core/failure_detector.hpp"
 
@@ -29,6 +30,13 @@ struct membership_options {
   std::map<std::uint32_t, caf::actor> links;  ///< to all peers
   duration interval{};                        ///< T_interval
   duration timeout{};                         ///< T_timeout
+  std::shared_ptr<const peer_book> book{};    ///< if set, takes the place of `links`
+
+  /// Null if it is no peer.
+  [[nodiscard]] caf::actor link_to(std::uint32_t peer) const {
+    if (book) return book->link_to(peer);
+    return links.contains(peer) ? links.at(peer) : caf::actor{};
+  }
 };
 
 /// Spawns the actor that speaks for this node in the group: joins, says that it is ready or drains, accuses

@@ -75,10 +75,11 @@ struct transfer_result {
 
 /// Asks a replica_actor that leads to change who belongs to the group. Answered by one `group_change_result`.
 struct change_group {
-  std::uint8_t kind = 0;   ///< a `change_kind`: 1 add, 2 promote, 3 remove, 4 replace
-  std::uint32_t node = 0;  ///< who comes, gets a vote, or goes
-  std::uint32_t by = 0;    ///< replace: the learner that votes in its place
-  std::string address;     ///< add: where the others reach it; empty: as their settings say
+  std::uint8_t kind = 0;                ///< a `change_kind`: 1 add, 2 promote, 3 remove, 4 replace, 5 assign
+  std::uint32_t node = 0;               ///< who comes, gets a vote, or goes
+  std::uint32_t by = 0;                 ///< replace: the learner that votes in its place
+  std::string address;                  ///< add: where the others reach it; empty: as their settings say
+  std::vector<std::uint32_t> voters{};  ///< assign: who is to vote
 };
 
 /// What became of a `change_group`.
@@ -91,7 +92,7 @@ struct group_change_result {
 enum class log_error_code : std::uint8_t {};
 
 BULWARK_OBJECT(change_group, BULWARK_FIELD(kind), BULWARK_FIELD(node), BULWARK_FIELD(by),
-               BULWARK_FIELD(address))
+               BULWARK_FIELD(address), BULWARK_FIELD(voters))
 BULWARK_OBJECT(group_change_result, BULWARK_FIELD(outcome), BULWARK_FIELD(leader))
 BULWARK_OBJECT(transfer_leadership, BULWARK_FIELD(to))
 BULWARK_OBJECT(transfer_result, BULWARK_FIELD(outcome), BULWARK_FIELD(leader))

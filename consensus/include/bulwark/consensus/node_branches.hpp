@@ -53,6 +53,8 @@ struct node_branches_options {
   std::function<void(const membership_group&)> on_group{};
   std::function<std::string()> serves_at{};  ///< see heartbeat_options, as the next one
   std::function<void(std::uint32_t peer, const std::string& address)> on_serves_at{};
+  std::function<bool()> has_chosen_voters{};  ///< true: somebody else sees to that, and none is replaced here
+  std::string announced{};                    ///< its address in the list of members; empty: where it listens
 };
 
 /// What each node of a cluster consists of, whatever else it does: the branches of its supervision tree, and
@@ -82,6 +84,10 @@ class node_branches {
 
   /// For a supervisor with one_for_one. Its sink is to be told_to(status(), …).
   [[nodiscard]] std::vector<child> children() const;
+
+  /// Its peers from now on: links are made, dialled elsewhere, and ended. May wait for that; by one caller at
+  /// a time.
+  void set_peers(const std::map<std::uint32_t, peer_address>& peers) const;
 
   [[nodiscard]] const bulwark::services& services() const;
   [[nodiscard]] const std::shared_ptr<member_board>& board() const;

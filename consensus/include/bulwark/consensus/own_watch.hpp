@@ -19,6 +19,8 @@ class own_watch {
   /// `self`: number of this node. `peers`: to whom it has links.
   own_watch(std::uint32_t self, std::vector<std::uint32_t> peers, std::shared_ptr<const member_board> board);
 
+  void set_peers(std::vector<std::uint32_t> peers);
+
   /// Never null. The same pointer as before if nothing has changed.
   [[nodiscard]] std::shared_ptr<const std::vector<std::uint32_t>> now();
 
@@ -34,7 +36,7 @@ class own_watch {
   };
 
   const std::uint32_t self_;
-  const std::vector<std::uint32_t> peers_;
+  std::vector<std::uint32_t> peers_;
   const std::shared_ptr<const member_board> board_;
   std::mutex mutex_;
   basis basis_;

@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/actors/peer_book.hpp"
 #include "bulwark/consensus/core/ids.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
@@ -40,6 +41,7 @@ struct replica_actor_options {
   std::size_t save_piece_bytes =
       256u << 10;  ///< of its state, saved in one turn: other messages wait for so much at most
   std::shared_ptr<disk_book> disk{};  ///< of the log; null: it never forgets, as far as the replica knows
+  std::shared_ptr<const peer_book> book{};  ///< has the links to peers that came later; may be null
 };
 
 /// Asks a replica_actor for the state of its state machine right behind this slot, which it waits for; none:

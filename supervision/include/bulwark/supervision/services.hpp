@@ -175,7 +175,10 @@ class services {
   [[nodiscard]] caf::expected<caf::actor> router(const std::string& service,
                                                  router_options options = patient_router()) const;
 
-  /// The same with the typed interface of the instances, `caf::typed_actor<...>`. Nobody checks that they
+  /// Those that were made here, by their services.
+  [[nodiscard]] std::map<std::string, caf::actor> routers() const;
+
+  /// router() with the typed interface of the instances, `caf::typed_actor<...>`. Nobody checks that they
   /// have it.
   template <class Handle>
   [[nodiscard]] caf::expected<Handle> router_typed(const std::string& service,

@@ -79,6 +79,7 @@ struct cluster_view {
   std::optional<std::int64_t> launcher_pid;
   std::string launcher_error;  ///< why it did not
   std::vector<node_view> nodes;
+  bool has_launcher = true;  ///< one could be asked from here
 
   bool any_answer() const;
   /// The node that leads by its own word; empty if none does.

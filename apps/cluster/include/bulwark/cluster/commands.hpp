@@ -21,6 +21,9 @@ struct common_options {
   bool json = false;                       ///< -o json
   bool no_colour = false;                  ///< --no-color
   std::chrono::milliseconds timeout{500};  ///< for one answer of one process
+  std::string at{};                        ///< HOST:PORT for administration of a node
+  std::string context{};                   ///< the cluster, of those that `login` has saved
+  std::string token_file{};                ///< with `at`: a person's token, in place of a context
 };
 
 /// The commands of the command line that look at a local cluster and work on it. Each prints to standard
@@ -90,6 +93,25 @@ exit_code run_snapshot_verify(const common_options& common, const std::string& f
 /// failure if there is a cluster already, or the file is damaged.
 exit_code run_snapshot_restore(const common_options& common, const std::string& file,
                                const cluster_wish& wish);
+
+struct invite_options {
+  std::string person{};  ///< empty: for nodes
+  bool may_operate = false;
+  std::uint32_t uses = 1;
+  std::uint32_t seconds = 3600;
+  std::string replaces{};  ///< "n2"
+  std::string revoke{};    ///< a person; then nobody is invited
+};
+/// Prints the command by which a node joins, or a person logs in.
+exit_code run_invite(const common_options& common, const invite_options& wanted);
+/// Saves a context for the cluster at `door`. `token` may be "-" for standard input.
+exit_code run_login(const common_options& common, const std::string& door, const std::string& token);
+/// Takes a node away for good, and waits for that. Unless `forced` it is refused if only one would vote then.
+exit_code run_retire(const common_options& common, const std::string& node, bool forced,
+                     std::chrono::seconds patience);
+/// Sets how many vote at most, "1", "3", "5" or "manual", unless that is empty; prints the nodes.
+exit_code run_voters(const common_options& common, const std::string& count);
+
 struct certificate_options {
   std::string directory;
   std::string cluster = "default";

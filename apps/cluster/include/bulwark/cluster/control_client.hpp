@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -11,10 +12,14 @@
 
 namespace bulwark::cluster {
 
+class cluster_contact;
+
 /// A request for the control socket (`control.sock`) in a directory: one JSON object, without the line's end.
 struct control_question {
   std::filesystem::path directory;
   std::string request;
+  std::shared_ptr<cluster_contact> contact{};  ///< if set it goes there instead, for this node
+  std::string node{};
 };
 
 /// The answer's line, or why there is none.

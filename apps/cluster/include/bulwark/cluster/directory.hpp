@@ -2,14 +2,20 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <string>
 
 namespace bulwark::cluster {
 
+class cluster_contact;
+
 /// Where things lie in the directory of a local cluster. Creates nothing.
 class cluster_directory {
  public:
-  explicit cluster_directory(std::filesystem::path root);
+  explicit cluster_directory(std::filesystem::path root, std::shared_ptr<cluster_contact> contact = {});
+
+  /// The way to nodes that are not in this directory; null if there are none.
+  const std::shared_ptr<cluster_contact>& contact() const noexcept { return contact_; }
 
   const std::filesystem::path& root() const noexcept { return root_; }
   std::filesystem::path config_file() const { return root_ / "cluster.json"; }
@@ -26,6 +32,7 @@ class cluster_directory {
 
  private:
   std::filesystem::path root_;
+  std::shared_ptr<cluster_contact> contact_;
 };
 
 /// The directory a command works on if none is named: $XDG_STATE_HOME/bulwark/default, or else

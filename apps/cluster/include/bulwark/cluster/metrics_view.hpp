@@ -20,4 +20,10 @@ namespace bulwark::cluster {
 [[nodiscard]] std::string application_metrics_text(
     const std::vector<std::pair<std::string, std::string>>& told);
 
+/// All of these, and restarts, mailboxes and routers.
+[[nodiscard]] std::string all_metrics_text(
+    const std::vector<std::pair<std::string, std::string>>& statuses,
+    const std::vector<std::pair<std::string, std::string>>& trees,
+    const std::vector<std::pair<std::string, std::string>>& of_application);
+
 }  // namespace bulwark::cluster

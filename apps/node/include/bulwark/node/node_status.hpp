@@ -18,6 +18,9 @@ struct node_facts {
   std::uint64_t incarnation = 0;
   std::chrono::steady_clock::time_point started{};
   std::atomic<node_phase> phase{node_phase::starting};
+  std::string monitor;            ///< host:port; empty: it is off
+  std::string admin;              ///< host:port as others dial it; empty: it has none
+  std::atomic<int> exit_code{0};  ///< after an orderly stop
 };
 
 }  // namespace bulwark::node

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -23,6 +24,8 @@ using endpoint = peer_address;
 
 /// Reads "host:port". Throws std::invalid_argument that says what was expected.
 endpoint parse_endpoint(const std::string& text);
+
+inline constexpr std::uint16_t default_link_port = 7000;
 
 enum class log_format { text, json_lines };
 
@@ -51,6 +54,20 @@ struct node_options {
   bool insecure = false;
   std::string log_level = "info";
   log_format format = log_format::text;
+  /// HTTP for probes and metrics. Port 0: 300 above that of the links if it has an address, else a free one.
+  std::optional<endpoint> monitor = endpoint{"127.0.0.1", 0};
+
+  // -- of a cluster that can grow, see docs/growing.md
+  endpoint address{};  ///< what other machines dial; host or port may be left out
+  std::string zone{};
+  std::string create{};          ///< the name of a cluster to be founded
+  std::string restore{};         ///< a saved state that it begins with
+  std::vector<endpoint> join{};  ///< ports for administration
+  std::string token{};           ///< "-": from standard input
+  std::string token_file{};
+  bool sets_aside = false;     ///< data that keeps it from joining
+  bool starts = true;          ///< else the directory is only prepared
+  bool is_supervised = false;  ///< something starts it again when it ends with 75
 
   /// After how much silence behind T_interval another leader is elected.
   [[nodiscard]] std::chrono::milliseconds leader_silence() const {
@@ -70,9 +87,9 @@ struct options_exit : std::runtime_error {
   int code;  ///< 0 for help, 2 for options that cannot work
 };
 
-/// Reads the command line (argv[0] is skipped) and the TOML file that it names; the command line wins.
-/// The file has the names of the command line: `resp = "127.0.0.1:7101"`, `peers = ["2=127.0.0.1:7002"]`.
-/// `program` is who reads them, for the help.
+/// Reads the command line (argv[0] is `node`, `create` or `join`) and the TOML file that it names; the
+/// command line wins. The file has the names of the command line: `resp = "127.0.0.1:7101"`, `peers =
+/// ["2=127.0.0.1:7002"]`. `program` is who reads them, for the help.
 node_options parse_options(int argc, char** argv, const std::string& program = "bulwark");
 /// The same with those of an application, which are set by it.
 node_options parse_options(int argc, char** argv, const std::string& program,

@@ -88,6 +88,7 @@ enum class change_kind : std::uint8_t {
   promote = 2,  ///< a learner becomes a voter
   remove = 3,
   replace = 4,  ///< a voter goes and a learner takes its place, in one step
+  assign = 5,   ///< these of its nodes vote and the others learn, in one step
 };
 
 /// Somebody wants the group to change. Answered by exactly one `members_changed` effect with the same number.
@@ -95,8 +96,9 @@ struct change_members {
   std::uint64_t number = 0;
   change_kind kind = change_kind::add;
   node_id node = node_id::none;
-  node_id by = node_id::none;  ///< replace: the learner
-  std::string address;         ///< add: see group_node
+  node_id by = node_id::none;     ///< replace: the learner
+  std::string address;            ///< add: see group_node
+  std::vector<node_id> voters{};  ///< assign
 };
 
 enum class change_outcome : std::uint8_t {

@@ -54,6 +54,7 @@ class named_machines final : public state_machine {
   [[nodiscard]] bool restore(std::string_view saved) override;
   /// Those with names go at once, the other one as it likes.
   [[nodiscard]] std::unique_ptr<state_cursor> begin_save() override;
+  [[nodiscard]] std::unique_ptr<state_cursor> begin_backup() override;
   [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() override;
   /// All that are declared do. A command for a name that is not declared changes nothing that this program
   /// serves.

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "node_file.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <iostream>
+
+#include "bulwark/cluster/failure.hpp"
+#include "directory/whole_file.hpp"
+
+namespace bulwark::cluster {
+
+tls_files node_file::files_in(const std::filesystem::path& directory) const {
+  return {directory / certificate, directory / key, directory / authority};
+}
+
+std::optional<node_file> load_node_file(const std::filesystem::path& directory) try {
+  const auto text = read_whole(node_file_in(directory));
+  if (!text) return std::nullopt;
+  auto found = nlohmann::json::parse(*text).get<node_file>();
+  if (found.format == 1 && !found.cluster.empty()) return found;
+  throw failure(exit_code::unhealthy,
+                node_file_in(directory).string() + " is of a later version, or names no cluster");
+} catch (const nlohmann::json::exception& problem) {
+  throw failure(exit_code::unhealthy, node_file_in(directory).string() + " is damaged: " + problem.what());
+}
+
+void save_node_file(const std::filesystem::path& directory, const node_file& what) {
+  write_whole(node_file_in(directory), nlohmann::json(what).dump(1) + '\n');
+}
+
+peer_address door_of(const enrolment::contact& node) {
+  auto at = parse_address(node.address);
+  at.port += admin_above;
+  return at;
+}
+
+std::string objection_to(const enrolment::node_register& known, std::uint32_t node, const std::string& key) {
+  const auto found = known.nodes.find(node);
+  if (found == known.nodes.end())
+    return name_of_node(node) + (known.is_retired(node) ? " was retired" : " is not known here yet");
+  return found->second.key.empty() || found->second.key == key
+             ? ""
+             : "this is not the key of " + name_of_node(node);
+}
+
+secure_line dial_node(const peer_address& door, const node_file& own, const std::filesystem::path& directory,
+                      std::uint32_t node, std::chrono::milliseconds limit) {
+  auto line = secure_line::dial(door, own.files_in(directory), {}, limit);
+  const auto peer = line.peer();
+  for (const auto& name : peer.names) {
+    const auto is = node_named(name, own.cluster);
+    if (is != 0 && (node == 0 || is == node) &&
+        (is > own.known.highest || objection_to(own.known, is, peer.key).empty()))
+      return line;
+  }
+  throw wrong_peer{"it is not " + (node == 0 ? "a node" : name_of_node(node)) + " of " + own.cluster};
+}
+
+join_token join_token::parse(std::string text) {
+  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
+  std::erase_if(text, [](char one) { return one == ' ' || one == '\t' || one == '\r' || one == '\n'; });
+  const auto are_digits = [&](std::size_t from) {
+    return text.substr(from, 32).find_first_not_of("0123456789abcdef") == std::string::npos;
+  };
+  if (text.size() != 69 || !text.starts_with("bw1.") || text[36] != '.' || !are_digits(4) || !are_digits(37))
+    throw failure(exit_code::usage, "this is no token; expected 69 characters that begin with bw1.",
+                  "`bulwark invite` prints one");
+  return {text.substr(4, 32), text.substr(37)};
+}
+
+join_token join_token::read(const std::string& file) {
+  std::ifstream opened{file == "-" ? "" : file};
+  auto& in = file == "-" ? std::cin : opened;
+  if (!in) throw failure(exit_code::usage, "the token file " + file + " cannot be read");
+  std::string text(256, '\0');
+  text.resize(static_cast<std::size_t>(in.read(text.data(), std::ssize(text)).gcount()));
+  return parse(std::move(text));
+}
+
+std::int64_t time_of_day() {
+  return std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch())
+      .count();
+}
+
+}  // namespace bulwark::cluster

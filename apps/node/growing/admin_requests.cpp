@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "admin_requests.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <thread>
+
+#include "bulwark/actors/link.hpp"
+#include "commands/saved_state_files.hpp"
+#include "directory/whole_file.hpp"
+#include "enrol.hpp"
+#include "remote/state_transfer.hpp"
+#include "src/group_json.hpp"
+#include "src/logging.hpp"
+
+namespace bulwark::node {
+
+namespace {
+
+using enrolment::command;
+using enrolment::refusal;
+using enrolment::right;
+using nlohmann::json;
+
+constexpr std::int64_t clocks_apart_max_ms = 30 * 60'000;
+
+json without_quorum() {
+  auto told = failure("too few voters answer: nobody can come or go until they are back");
+  told["no_quorum"] = true;
+  return told;
+}
+
+json answer_to(const growing_parts& parts, const std::optional<enrolment::verdict>& made) {
+  if (!made) return without_quorum();
+  const auto node = cluster::name_of_node(made->node);
+  switch (made->why) {
+    case refusal::none: return {{"ok", true}};
+    case refusal::not_founded: return failure("the cluster cannot grow yet: " + obstacle_to_founding(parts));
+    case refusal::no_such_token: return nullptr;
+    case refusal::address_taken:
+      return failure("that is the address of " + node +
+                     ": give another with --address, or get a token from \"invite --replaces " + node + '"');
+    case refusal::full: return failure("a cluster has at most 32 nodes, 128 persons and 64 open invitations");
+    case refusal::unknown: return failure("the cluster knows no such node or person");
+    case refusal::unsafe:
+      return failure(
+          "then only one node would vote, and its disk be the only safe copy: let another join first, or add "
+          "--force");
+    case refusal::last_node: return failure("it is the last node of the cluster");
+    case refusal::malformed: break;
+  }
+  return failure("the request makes no sense");
+}
+
+/// A cluster that has just begun takes a moment to found its register.
+std::optional<enrolment::verdict> tell_register(const growing_parts& parts, const command& what) {
+  for (int left = 20;; --left, std::this_thread::sleep_for(std::chrono::milliseconds{100})) {
+    const auto made = parts.own->tell(parts.branches->replica(), {{"command", what}});
+    if (!made || made->why != refusal::not_founded || left == 0) return made;
+  }
+}
+
+std::filesystem::path key_of_authority(const growing_parts& parts) {
+  return parts.own->options().tls.authority.parent_path() / "ca.key";
+}
+
+/// Why a node cannot be at that address.
+std::string objection_to_newcomer(const growing_parts& parts, const json& what,
+                                  const enrolment::contact& at) {
+  const auto apart = what.at("now_ms").get<std::int64_t>() / 1000 - cluster::time_of_day() / 1000;
+  if (std::abs(apart) * 1000 > clocks_apart_max_ms)
+    return "this machine's clock is " + std::to_string(std::abs(apart) / 60) + " min " +
+           (apart < 0 ? "behind " : "ahead of ") + parts.facts->id + "'s: set it first";
+  const auto address = cluster::parse_address(at.address);
+  if (address.port > 65535 - cluster::monitor_above || at.zone.size() > 64)
+    return "the address or the zone is out of range";
+  if (is_loopback(address.host) && !is_loopback(parts.own->options().address.host))
+    return "other machines cannot reach " + at.address + ": give --address as they see it";
+  if (!std::filesystem::exists(key_of_authority(parts)))
+    return parts.facts->id + " has no ca.key beside its ca.crt, and so can let no node in";
+  const auto obstacle = cluster::obstacle_to(address, std::chrono::seconds{3});
+  return obstacle.empty() ? ""
+                          : parts.facts->id + " cannot reach " + at.address + " (" + obstacle +
+                                "): open the port, or give --address as others see it";
+}
+
+json invite(const growing_parts& parts, const json& what) {
+  const auto& options = parts.own->options();
+  const std::string name = what.at("person");
+  const auto is_plain = [](char one) { return one > ' ' || one < 0; };
+  if (name.size() > 64 || !std::ranges::all_of(name, is_plain))
+    return failure("expected a name of up to 64 bytes without spaces");
+  if (name.empty() && !std::filesystem::exists(key_of_authority(parts)))
+    return failure("the key of the authority is needed to let nodes in; expected it at " +
+                   key_of_authority(parts).string());
+  const auto now_ms = cluster::time_of_day();
+  const enrolment::invitation terms{now_ms + std::int64_t{what.at("seconds").get<std::uint32_t>()} * 1000,
+                                    what.at("uses"),
+                                    name.empty()                  ? right::node
+                                    : what.at("may") == "operate" ? right::operate
+                                                                  : right::read,
+                                    name, what.at("replaces")};
+  auto told =
+      answer_to(parts, tell_register(parts, {.what = command::kind::invite,
+                                             .token = what.at("token").get<std::string>().substr(0, 32),
+                                             .terms = terms,
+                                             .now_ms = now_ms}));
+  told["authority"] = read_holder(options.tls.authority).key;
+  told["door"] = parts.facts->admin;
+  return told;
+}
+
+json end_or_restart(const growing_parts& parts, bool restarts) {
+  if (restarts && !parts.own->options().is_supervised)
+    return failure("nothing would start " + parts.facts->id +
+                   " again; if something does, start it with --supervised");
+  parts.end(restarts);
+  return {{"ok", true}, {"incarnation", parts.facts->incarnation}};
+}
+
+json on_state(const growing_parts& parts, const std::string& verb, const json& what) {
+  const auto& options = parts.own->options();
+  const auto outgoing = std::filesystem::absolute(options.data / "outgoing-state");
+  if (verb == "keep_state")
+    return ask_self(parts, {{"do", "save_state"}, {"file", outgoing.string()}}, std::chrono::hours{1});
+  if (verb == "read_state") {
+    const auto piece = cluster::read_piece(outgoing, what.at("offset"));
+    if (piece.empty()) std::filesystem::remove(outgoing);
+    return {{"ok", true}, {"piece", piece}};
+  }
+  const auto file = parts.own->file();
+  if (file.known.highest != 1 || file.first_voters.empty())
+    return failure(
+        "only a new cluster takes a saved state: one that `create` has founded, and that no node has joined "
+        "yet");
+  const auto draft = incoming_state_in(options.data).string() + ".part";
+  if (verb == "write_state")
+    return {{"ok", true}, {"offset", cluster::write_piece(draft, what.at("offset"), what.at("piece"))}};
+  cluster::verify_saved(draft);
+  cluster::rename_durably(draft, incoming_state_in(options.data));
+  return {{"ok", true}, {"is_supervised", options.is_supervised}};
+}
+
+}  // namespace
+
+bool catch_up(const growing_parts& parts) {
+  return parts.own->tell(parts.branches->replica(), json::object()).has_value();
+}
+
+json admit(const growing_parts& parts, const json& what, const std::string& secret, const std::string& key) {
+  if (!catch_up(parts)) return without_quorum();
+  command wanted{.what = command::kind::admit,
+                 .token = fingerprint_of(secret),
+                 .key = key,
+                 .now_ms = cluster::time_of_day()};
+  const bool is_node = what.at("do") == "join";
+  auto known = parts.own->file().known;
+  const auto person = [&] {
+    return std::ranges::find(known.persons, key, [](const auto& one) { return one.second.key; });
+  };
+  const auto* terms = known.invitation_for(wanted.token, wanted.now_ms);
+  const bool is_known = is_node ? known.node_with(key) != 0 : person() != known.persons.end();
+  if (key.empty() || (!is_known && (!terms || is_node != (terms->may == right::node)))) return nullptr;
+  if (is_node) {
+    wanted.at = {0, what.at("address"), what.at("zone")};
+    if (std::filesystem::exists(incoming_state_in(parts.own->options().data)))
+      return failure("the cluster is about to take a saved state");
+    if (const auto problem = objection_to_newcomer(parts, what, wanted.at); !problem.empty())
+      return failure(problem);
+  }
+  const auto made = tell_register(parts, wanted);
+  auto told = answer_to(parts, made);
+  if (!made || made->why != refusal::none) return told;
+  known = parts.own->file().known;
+  told.update({{"cluster", parts.facts->cluster},
+               {"known", known},
+               {"authority", cluster::read_whole(parts.own->options().tls.authority).value()}});
+  if (is_node) {
+    told.update({{"id", made->node},
+                 {"voters", ask_self(parts, {{"do", "status"}}).at("voters")},
+                 {"authority_key", cluster::read_whole(key_of_authority(parts)).value()}});
+    spdlog::info("admin: n{} joins as {}", made->node, wanted.at.address);
+  } else if (person() != known.persons.end()) {
+    told.update(
+        {{"person", person()->first}, {"may", person()->second.may == right::read ? "read" : "operate"}});
+    spdlog::info("admin: {} logs in", person()->first);
+  }
+  return told;
+}
+
+json answer_admin(const growing_parts& parts, const json& what) {
+  const std::string verb = what.at("do");
+  if (verb == "greet") parts.own->hear(what.at("known").get<enrolment::node_register>());
+  if (verb == "greet" || verb == "nodes")
+    return {{"ok", true}, {"cluster", parts.facts->cluster}, {"known", parts.own->file().known}};
+  if (verb == "logs") {
+    const bool goes_on = what.value("incarnation", parts.facts->incarnation) == parts.facts->incarnation;
+    const auto [last, lines] =
+        recent_lines(goes_on ? what.value("after", std::uint64_t{0}) : 0, what.value("newest", SIZE_MAX));
+    return {{"ok", true}, {"incarnation", parts.facts->incarnation}, {"last", last}, {"lines", lines}};
+  }
+  if (verb == "invite") return invite(parts, what);
+  if (verb == "revoke")
+    return answer_to(
+        parts, tell_register(parts, {.what = command::kind::revoke, .terms = {.name = what.at("person")}}));
+  if (verb == "retire")
+    return answer_to(parts, tell_register(parts, {.what = command::kind::leave,
+                                                  .number = what.at("node"),
+                                                  .is_forced = what.at("force")}));
+  if (verb == "voters") {
+    if (what.at("count") != 0 && parts.own->options().accept_quorum != 0)
+      return failure("a cluster with an accept quorum of its own does not choose its voters");
+    return answer_to(parts,
+                     tell_register(parts, {.what = command::kind::set_voters, .number = what.at("count")}));
+  }
+  if (verb == "drain" || verb == "restart") return end_or_restart(parts, verb == "restart");
+  return verb.ends_with("_state") ? on_state(parts, verb, what) : json{};
+}
+
+}  // namespace bulwark::node

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "enrolling_options.hpp"
+
+#include <algorithm>
+#include <sstream>
+
+#include "bulwark/cluster/directory.hpp"
+#include "bulwark/cluster/program_name.hpp"
+#include "remote/node_file.hpp"
+
+namespace bulwark::node {
+
+namespace {
+
+/// The text is not shown: it may be a token in the wrong place.
+endpoint address_in(const std::string& option, const std::string& text, std::uint16_t port) try {
+  return cluster::parse_address(text, port);
+} catch (const std::invalid_argument& problem) {
+  throw std::invalid_argument{option + ": " + problem.what()};
+}
+
+bool is_plain_name(const std::string& text, std::size_t most, std::string_view signs) {
+  return text.size() <= most && std::ranges::all_of(text, [&](char one) {
+           return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || (one >= '0' && one <= '9') ||
+                  signs.find(one) != std::string_view::npos;
+         });
+}
+
+}  // namespace
+
+void add_enrolling_options(CLI::App& to, const std::string& command, node_options& into) {
+  const auto read_doors = [&into](const std::string& text) {
+    std::istringstream all{text};
+    for (std::string one; std::getline(all, one, ',');)
+      into.join.push_back(address_in("--join", one, default_link_port + cluster::admin_above));
+  };
+  if (command == "create") {
+    to.description("Founds a cluster, and runs its first node in the foreground.");
+    to.add_option("NAME", into.create, "of the cluster; random characters are added")->required();
+    to.add_option("--restore", into.restore, "a saved state that it begins with");
+  } else if (command == "join") {
+    to.description(
+        "Joins a cluster, and runs the node in the foreground. If it belongs to it already, it just starts.");
+    to.add_option_function<std::string>("ADDRESS", read_doors,
+                                        "HOST:PORT for administration of a node; several with commas")
+        ->required();
+    to.add_option("TOKEN", into.token, "as `invite` has printed it; - reads it from standard input")
+        ->required();
+  }
+  if (command == "create" || command == "join") {
+    to.name(cluster::program_name() + ' ' + command);
+    to.add_flag_callback(
+        "--no-start", [&into] { into.starts = false; }, "only prepare the directory, for `node --data DIR`");
+  }
+  to.add_option_function<std::string>("--join", read_doors,
+                                      "HOST:PORT for administration of other nodes, with commas, or a name "
+                                      "of all: where it joins, or finds them after a move");
+  to.add_option("--token-file", into.token_file,
+                "holds the token for --join; a node that is not in the cluster yet waits for it");
+  to.add_flag("--set-aside", into.sets_aside,
+              "move data away that keeps it from joining: a retired node's, or another cluster's");
+  to.add_option_function<std::string>(
+      "--address",
+      [&into](const std::string& text) {
+        into.address = address_in("--address", text, 1);
+        if (into.address.port == 1) into.address.port = 0;
+      },
+      "HOST or HOST:PORT of its links as other machines dial them; administration is 200 above");
+  to.add_option("--zone", into.zone, "rack, room or region; voters are spread over zones");
+  to.add_flag("--supervised", into.is_supervised,
+              "something starts it again when it ends, so `restart` may end it; known under systemd");
+  to.add_option_function<std::string>(
+      "--monitor",
+      [&into](const std::string& text) {
+        into.monitor = text == "off" ? std::nullopt : std::optional{parse_endpoint(text)};
+      },
+      "HOST:PORT of HTTP for /livez, /readyz and /metrics, or off; by default on loopback");
+}
+
+std::string problem_of_enrolling(const node_options& options, bool is_enrolled) {
+  if (!is_plain_name(options.create, 40, "-_"))
+    return "expected a cluster's name of up to 40 letters, digits, - and _";
+  if (!is_plain_name(options.zone, 64, "-_./")) return "--zone: expected up to 64 letters, digits and -_./";
+  if (!is_enrolled && (!options.create.empty() || !options.token.empty()))
+    return "--id is given; expected none, as the cluster gives the number";
+  if (is_enrolled &&
+      (!options.peers.empty() || !options.voters.empty() || options.tls.any() || options.accept_quorum != 0))
+    return "--peers, --voters, --accept-quorum or certificates are given without --id; expected none, as the "
+           "cluster tells all that";
+  return {};
+}
+
+std::filesystem::path default_node_data() {
+  return cluster::resolve_directory({}).root().parent_path() / "node";
+}
+
+}  // namespace bulwark::node

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "bulwark/cluster/unique_fd.hpp"
+#include "bulwark/consensus/node_branches.hpp"
+#include "bulwark/node/node_status.hpp"
+#include "own_register.hpp"
+
+namespace bulwark::node {
+
+/// What the parts share that a node has if other machines may join it.
+struct growing_parts {
+  std::shared_ptr<own_register> own;
+  const consensus::node_branches* branches = nullptr;  ///< lives until the process ends
+  std::shared_ptr<node_facts> facts;
+  /// Drains the node and ends it: for good, or to be started again.
+  std::function<void(bool restarts)> end;
+};
+
+/// Follows the register with links and with the node's file, and says where this node is. While it leads: has
+/// the group follow, too.
+[[nodiscard]] caf::actor spawn_steward(caf::actor_system& system, growing_parts parts);
+
+/// Exchanges registers with nodes to which there is no link: so those find each other that have moved, with
+/// or without a quorum.
+[[nodiscard]] caf::actor spawn_greeter(caf::actor_system& system, growing_parts parts);
+
+/// Answers the one request of a connection to the port for administration. Blocks.
+void serve_admin(const growing_parts& parts, cluster::unique_fd socket);
+
+/// Why no node or person can be let in yet; empty once all of the first nodes understand the register.
+[[nodiscard]] std::string obstacle_to_founding(const growing_parts& parts);
+
+/// What its own control socket answers.
+[[nodiscard]] nlohmann::json ask_self(const growing_parts& parts, const nlohmann::json& request,
+                                      std::chrono::milliseconds limit = std::chrono::seconds{2});
+
+}  // namespace bulwark::node

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <caf/actor.hpp>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+
+#include "bulwark/node/options.hpp"
+#include "remote/node_file.hpp"
+
+namespace bulwark::node {
+
+/// The register as one node knows it: from its file, its log and the other nodes. Thread-safe.
+class own_register {
+ public:
+  /// `options` outlives it.
+  own_register(const node_options& options, cluster::node_file file)
+      : options_{options}, is_{file.known.nodes.at(file.id).at}, file_{std::move(file)} {}
+
+  [[nodiscard]] const node_options& options() const { return options_; }
+  [[nodiscard]] cluster::node_file file() const;
+  /// As far as the log is applied here.
+  [[nodiscard]] enrolment::node_register applied() const;
+  /// Where each other node is dialled.
+  [[nodiscard]] std::map<std::uint32_t, peer_address> peers() const;
+
+  void apply(const enrolment::node_register& from_log);
+  void hear(const enrolment::node_register& told);
+  void note_retired();
+  /// Called after each of these three, under a lock: must be quick.
+  void on_news(std::function<void()> wake);
+
+  /// Has the group carry it out, see register_request(); none if that has not answered. Blocks.
+  std::optional<enrolment::verdict> tell(const caf::actor& replica, const nlohmann::json& what);
+
+ private:
+  const node_options& options_;
+  const enrolment::contact is_;  ///< where this process is
+  mutable std::mutex mutex_;
+  cluster::node_file file_;
+  enrolment::node_register applied_;
+  std::function<void()> wake_ = [] {};
+  int corrections_left_ = 3;  ///< or two processes with one identity would correct each other for ever
+};
+
+/// A node with this role in the list of members understands the register, and has a port for administration.
+inline constexpr const char* register_role = "admin";
+
+}  // namespace bulwark::node

@@ -1,0 +1,112 @@
+# SPDX-License-Identifier: BSD-3-Clause
+"""Goal: a cluster grows, shrinks, is replaced machine by machine and moves, and its clients lose nothing.
+Method: the commands that a person types, on machines in network namespaces, under a checked load."""
+import signal
+import statistics
+import time
+import unittest
+
+from islands import address, ip
+from machines import Machines, door
+from nodes import until
+
+
+class ComingAndGoing(Machines):
+    def join(self, machine, by, *words):
+        line = self.invitation(by)
+        self.network.add(machine)
+        began = time.monotonic()
+        self.start(machine, *line, *words)
+        self.await_ready(machine)
+        return time.monotonic() - began
+
+    def retire(self, node, by):
+        print(self.typed(by, "retire", f"n{node}"), end="")
+        self.assertEqual(self.processes.pop(node).wait(30), 0)
+
+    def test_from_one_to_seven_and_back_no_request_fails(self):
+        self.found(1)
+        took = []
+        with self.checked_load():
+            for count in (3, 5, 7):
+                took += [self.join(machine, machine - 1) for machine in (count - 1, count)]
+                self.await_voters(1, min(count, 5), count)
+            print(self.typed(7, "voters"), end="")
+            self.await_healthy(7)
+            for node in (1, 2, 6, 3):
+                self.retire(node, 7)
+            self.assertEqual(self.await_voters(7, 3, 3)["voters"], ["n4", "n5", "n7"])
+        print(f"seconds to join and be ready: {statistics.median(took):.2f} ({min(took):.2f} to {max(took):.2f})")
+        self.await_healthy(4)
+        self.assertIn("all states that were told are equal", self.typed(4, "hash"))
+        self.assertIn("add --force", self.typed(4, "retire", "n5", code=1))
+        self.assertIn("n4 is retired", self.typed(4, "retire", "n4", "--force"))
+        self.await_voters(5, 1, 2)
+
+    def test_all_machines_are_replaced_and_then_all_move_at_once(self):
+        self.found(5)
+        with self.checked_load():
+            for old in range(1, 6):
+                self.join(old + 5, old)
+                self.retire(old, old + 5)
+            self.await_voters(6, 5, 5)
+        self.assertEqual(self.redis(6, "INCR before"), ":1")
+        with self.checked_load(may_fail=True):
+            time.sleep(0.5)
+            for one in range(6, 11):
+                self.stop(one)
+                ip(self.network.places[one], "address flush dev eth0", f"address add {address(one + 100)}/24 dev eth0")
+            for one in range(6, 11):
+                self.start(one, "node", "--data", self.data(one), "--join", door(106))
+            self.await_ready(*range(6, 11))
+        self.assertEqual(self.redis(10, "INCR before"), ":2")
+        self.assertEqual([one["address"] for one in self.await_voters(8, 5, 5)["nodes"]], [f"{address(one)}:7000" for one in range(106, 111)])
+        self.await_healthy(8)
+
+    def test_the_first_node_moves_alone_to_ipv6_and_a_node_may_announce_another_port(self):
+        self.found(3)
+        for one in (1, 2, 3):
+            ip(self.network.places[one], f"address add fd77::{one}/64 dev eth0 nodad")
+        with self.checked_load():
+            self.stop(1, signal.SIGTERM)
+            self.start(1, "node", "--data", self.data(1), "--address", "fd77::1")
+            self.await_ready(1)
+            self.await_healthy(2)
+        self.assertEqual(self.told(3, "voters")["nodes"][0]["address"], "[fd77::1]:7000")
+        self.start(4, *[word.strip("'") for word in self.invitation(1)], "--address", f"{address(4)}:8000", "--monitor", "127.0.0.1:7300")
+        until(lambda: "waits to join" in self.log(4), "it has tried")
+        ip(self.network.places[4], "address add fd77::4/64 dev eth0 nodad")
+        self.await_ready(4)
+        self.await_healthy(4)
+
+    def test_voters_spread_over_zones_and_a_dead_one_is_replaced(self):
+        self.found(3, "--zone", "a", "--replace-after-s", 2)
+        self.typed(1, "voters", 3)
+        for machine, zone in ((4, "b"), (5, "c")):
+            self.join(machine, 1, "--zone", zone, "--replace-after-s", 2)
+        until(lambda: self.told(1, "voters")["voters"] == ["n1", "n4", "n5"], "each zone has a vote")
+        self.assertIn("voters manual", self.typed(1, "member", "add", "n2", code=1))
+        self.stop(5)
+        until(lambda: self.told(1, "voters")["voters"] == ["n1", "n2", "n4"], "another votes for the dead one")
+        self.start(6, *self.invitation(1, "--replaces", "n5"), "--zone", "c")
+        until(lambda: [one["id"] for one in self.told(1, "voters")["nodes"] if one["votes"] or one["zone"] == "c"] == ["n1", "n4", "n6"], "n5 is replaced")
+        self.start(5)
+        self.assertEqual(self.processes.pop(5).wait(30), 0)
+        self.assertIn("n5 was retired", self.typed(5, "node", "--data", self.data(5), code=73))
+        self.start(5, *self.invitation(1), "--set-aside")
+        self.await_ready(5)
+        self.assertIn("n7 joined", self.log(5))
+
+    def test_a_node_that_was_off_while_all_others_were_replaced_finds_back(self):
+        self.found(2)
+        self.stop(2)
+        for machine in (3, 4, 5):
+            self.join(machine, 1)
+        self.retire(1, 3)
+        self.start(2)
+        self.await_ready(2)
+        self.await_healthy(2)
+
+
+if __name__ == "__main__":
+    unittest.main()

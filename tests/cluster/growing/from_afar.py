@@ -1,0 +1,175 @@
+# SPDX-License-Identifier: BSD-3-Clause
+"""Goal: commands, probes and service managers work with any cluster from any machine, each within its rights.
+Method: a person's machine in a network namespace beside those of the nodes."""
+import contextlib
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import threading
+import unittest
+
+from islands import Door, address
+from machines import Machines, door
+from nodes import say, until
+
+EVA, MAX = 50, 51
+
+
+class FromAfar(Machines):
+    @contextlib.contextmanager
+    def restarted_on_request(self):
+        is_over = threading.Event()
+
+        def look():
+            while not is_over.wait(0.05):
+                for machine, process in list(self.processes.items()):
+                    if process.poll() == 75:
+                        self.start(machine, "node", "--data", self.data(machine), "--supervised")
+
+        manager = threading.Thread(target=look)
+        manager.start()
+        try:
+            yield
+        finally:
+            is_over.set()
+            manager.join()
+
+    def test_a_person_reads_and_changes_only_if_that_was_granted(self):
+        self.found(3, "--supervised")
+        self.assertIn("eva may read", self.typed(EVA, *self.invitation(1, "--person", "eva")))
+        for words, said in ((["ps"], "follower"), (["status", "--at", door(3)], "healthy"), (["tree", "n2"], "steward"), (["events"], "started"),
+                            (["logs", "n3", "-n", 500], "link n1: up"), (["members"], "n3"), (["services"], ""), (["metrics"], "bulwark_ready")):
+            self.assertIn(said, self.typed(EVA, *words))
+        for words in (["drain", "n2"], ["retire", "n2"], ["invite"], ["ask", "x"], ["kill", "n2/front"], ["snapshot", "save", self.home(EVA) / "s"]):
+            self.assertIn("eva may only read", self.typed(EVA, *words, code=1))
+        self.typed(MAX, *self.invitation(2, "--person", "max", "--may", "operate"))
+        with self.restarted_on_request(), self.checked_load():
+            self.typed(MAX, "leader", "move", "n3")
+            self.typed(MAX, "restart", "n2")
+            self.assertIn("(3 of 3)", self.typed(MAX, "rolling-restart"))
+            self.typed(MAX, "drain", "n1")
+        self.assertEqual(self.processes.pop(1).wait(30), 0)
+        self.assertIn("admin: max asks for drain", self.log(1))
+        self.assertIn("n1 is down", self.typed(EVA, "status", code=1))
+        self.start(1)
+        self.await_ready(1)
+        self.assertIn("nothing would start n1 again", self.typed(MAX, "restart", "n1", code=1))
+        self.typed(MAX, "invite", "--revoke", "eva")
+        until(lambda: "not let in" in self.typed(EVA, "status", code=None), "eva is out")
+        (self.home(EVA) / "token").write_text(self.invitation(1, "--person", "robot")[2] + "\r\n")
+        self.typed(EVA, "status", "--at", door(2), "--token-file", self.home(EVA) / "token")
+
+    def test_a_state_travels_in_both_directions(self):
+        self.found(2)
+        for key in range(50):
+            self.redis(1, f"SET k{key} {'x' * 60_000}")
+        self.redis(1, "SET n 41")
+        self.typed(MAX, *self.invitation(2, "--person", "max", "--may", "operate"))
+        saved = self.home(MAX) / "saved"
+        self.typed(MAX, "snapshot", "save", saved)
+        self.assertIn("51 keys", self.typed(MAX, "snapshot", "verify", saved))
+        self.assertIn("only a new cluster", self.typed(MAX, "snapshot", "restore", saved, "--context", "shop", code=1))
+        self.start(3, "create", "copy", "--supervised")
+        self.start(5, "create", "other", "--restore", saved)
+        self.await_ready(3, 5)
+        self.typed(MAX, *self.invitation(3, "--person", "max", "--may", "operate"))
+        with self.restarted_on_request():
+            self.typed(MAX, "snapshot", "restore", saved, "--context", "copy")
+        self.start(4, *self.typed(MAX, "invite", "--context", "copy").split()[1:])
+        self.await_ready(3, 4)
+        self.assertEqual([self.redis(machine, "INCR n") for machine in (4, 5)], [":42", ":42"])
+
+    def test_a_launched_cluster_grows_to_other_machines(self):
+        self.addCleanup(self.typed, 1, "down")
+        self.typed(1, "up", "--nodes", 3, "--detach")
+        self.assertIn("--address HOST", self.typed(1, "invite", code=1))
+        self.assertEqual(say(Door(self.network.places[1], 7101), ["INCR n\r"])[0], [":1\r"])
+        self.typed(1, "down")
+        self.typed(1, "up", "--tls", "--detach", "--", "--address", address(1))
+        line = self.invitation(1, "--uses", 2)
+        self.start(2, *line), self.start(3, *line)
+        self.await_voters(1, 5, 5)
+        self.assertEqual(self.redis(3, "INCR n"), ":2")
+        self.await_healthy(1)
+        self.typed(2, "restart", "n2")
+        self.typed(2, "retire", "n1")
+        self.await_voters(1, 3, 4)
+        self.await_healthy(1)
+
+    def test_a_cluster_that_is_run_by_hand_grows_once_all_its_nodes_have_an_address(self):
+        certificates = self.folder / "certificates"
+        self.typed(1, "certificate", "make", "--dir", certificates, "--nodes", 3)
+
+        def start(node, *words):
+            self.start(node, "node", "--id", node, "--data", self.data(node), "--listen", f"{address(node)}:7000", "--monitor", "127.0.0.1:7300",
+                       "--peers", ",".join(f"{one}={address(one)}:7000" for one in (1, 2, 3) if one != node), "--tls-ca", certificates / "ca.crt",
+                       "--tls-cert", certificates / f"n{node}.crt", "--tls-key", certificates / f"n{node}.key", *words)
+
+        start(1, "--address", address(1)), start(2, "--address", address(2)), start(3)
+        self.await_ready(1, 2, 3)
+        self.assertIn("n3 has not been up with --address", self.typed(1, "invite", code=1))
+        self.stop(3, signal.SIGTERM)
+        start(3, "--address", address(3))
+        self.await_ready(3)
+        self.start(4, *self.invitation(1))
+        self.await_ready(4)
+        self.await_healthy(1)
+
+    def test_a_service_manager_hears_of_a_node_that_waits_for_its_token(self):
+        manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
+        manager.bind(str(self.folder / "notify"))
+        manager.settimeout(20)
+
+        def await_word(word):
+            until(lambda: word in manager.recv(200).decode(), word)
+
+        self.found(1)
+        (self.folder / "node.toml").write_text(f'join = ["{door(9)}", "{door(1)}"]\ntoken-file = "{self.folder}/token"\n')
+        line = "node", "--data", self.data(2), "--config", self.folder / "node.toml"
+        self.start(2, *line, environment={"NOTIFY_SOCKET": str(self.folder / "notify"), "WATCHDOG_USEC": "5000000"})
+        await_word("waits to join")
+        (self.folder / "token").write_text(self.invitation(1)[2])
+        await_word("READY=1"), await_word("WATCHDOG=1")
+        self.processes[2].terminate()
+        await_word("STOPPING=1")
+        self.assertEqual(self.processes.pop(2).wait(30), 0)
+        self.start(2, *line)
+        self.await_ready(2)
+        self.assertEqual(self.log(2).count("joined"), 1)
+
+
+class OfAnApplication(Machines):
+    program = os.environ["PARTS"]
+
+    def test_keys_spread_to_nodes_that_join_and_metrics_tell_of_all_parts(self):
+        self.found(1, "--lines-port", 7400)
+        keys = [f"K k{one}" for one in range(200)]
+
+        def raised(machine):
+            return set(say(Door(self.network.places[machine], 7400), keys)[0])
+
+        self.assertEqual(raised(1), {"1"})
+        for machine in (2, 3, 4):
+            self.start(machine, *self.invitation(1), "--lines-port", 7400)
+            self.await_ready(machine)
+            self.assertEqual(raised(machine), {str(machine)})
+        until(lambda: say(Door(self.network.places[2], 7400), ["S"])[0][0].count(":16:") == 4, "each has a quarter")
+        self.typed(2, "retire", "n1")
+        self.assertEqual(raised(3), {"5"})
+        self.assertIn("kinds", self.typed(3, "ask", "job-desk", '{"what": "counts"}', "--at", door(4), "--dir", self.data(3)))
+        say(Door(self.network.places[2], 7400), ["R"])
+        self.typed(2, "kill", "n2/app/echo")
+        metrics = self.page(2, "/metrics").partition("\r\n\r\n")[2]
+        for sample in ('bulwark_child_restarts_total{node="n2",child="app/echo"} 1', 'bulwark_child_mailbox_messages{node="n2",child="consensus/replica"}',
+                       'bulwark_router_done_total{node="n2",service="echo"} 1', 'bulwark_services{node="n2"}', 'parts_amounts_count{node="n2"}'):
+            self.assertIn(sample, metrics)
+        if shutil.which("promtool"):
+            subprocess.run(["promtool", "check", "metrics"], input=metrics, text=True, check=True)
+            print("promtool finds nothing")
+        self.assertIn("404", self.page(2, "/"))
+
+
+if __name__ == "__main__":
+    unittest.main()

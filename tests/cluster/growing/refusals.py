@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: BSD-3-Clause
+"""Goal: who is not invited stays out, learns nothing, and is logged once; mistakes are refused with the way out.
+Method: tokens, certificates and directories of clusters that the test has made."""
+import contextlib
+import json
+import shutil
+import ssl
+import subprocess
+import time
+import unittest
+
+from islands import Door, address
+from machines import Machines, door
+from nodes import until
+
+
+class Refusals(Machines):
+    def answer_to(self, request, shows=None, port=7200):
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        if shows:
+            context.load_cert_chain(f"{shows}.crt", f"{shows}.key")
+        with contextlib.suppress(OSError), context.wrap_socket(Door(self.network.places[1], port).connect(10)) as one, one.makefile("rb") as reply:
+            one.sendall(request.encode() + b"\n")
+            return reply.readline().decode()
+        return ""
+
+    def test_bad_tokens_get_one_answer_and_one_line_of_the_log(self):
+        self.found(1)
+        used, ended, good = self.invitation(1), self.invitation(1, "--for", 1), self.invitation(1)
+        self.typed(2, *used, "--no-start")
+        time.sleep(1.1)
+        altered = [*good[:2], good[2][:-1] + ("0" if good[2][-1] != "0" else "1")]
+        a_persons = ["join", *self.invitation(1, "--person", "eva")[1:]]
+        answers = {self.typed(3, *line, code=1) for line in (used, ended, altered, a_persons)}
+        self.assertEqual(len(answers), 1)
+        self.assertIn("not let in", answers.pop())
+        self.assertEqual(self.log(1).count("admin: refused"), 1)
+        self.start(4, "create", "shop")
+        self.await_ready(4)
+        self.assertIn("The token was not sent", self.typed(3, "join", door(1), self.invitation(4)[2], code=1))
+        self.assertIn("no token", self.typed(3, "join", door(1), "bw1.x", code=2))
+        self.assertIn("not let in", self.typed(3, "login", *good[1:], code=1))
+        for line in (used, ended, good):
+            self.assertNotIn(line[2][-32:], self.log(1) + (self.data(1) / "node.json").read_text())
+
+    def test_of_two_that_come_for_one_use_one_gets_in(self):
+        self.found(1)
+        line = self.invitation(1)
+        both = [self.begin(machine, [*line, "--no-start"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) for machine in (2, 3)]
+        self.assertEqual(sorted(one.wait(30) for one in both), [0, 1])
+
+    def test_strangers_and_retired_nodes_are_let_in_at_neither_port(self):
+        self.found(2)
+        name = self.told(1, "status")["cluster"]
+        self.typed(3, "certificate", "make", "--dir", self.home(3) / "own", "--nodes", 2, "--cluster", name)
+        status, retired = json.dumps({"ask": {"do": "status"}}), self.data(2) / "tls/n2"
+        self.assertIn('"ok":true', self.answer_to(status, retired))
+        self.typed(1, "retire", "n2")
+        # It has the key of the authority, too.
+        forged = self.home(2) / "forged"
+        shutil.copytree(self.data(2) / "tls", forged)
+        self.typed(2, "certificate", "make", "--dir", forged, "--nodes", 3, "--cluster", name, "--days", 30)
+        others = (None, self.home(3) / "own/n1", retired, retired, forged / "n1", forged / "n3")
+        answers = {self.answer_to(status, shows) for shows in others} | {self.answer_to('{"ask":{"do":"greet","known":{}}}', forged / "n3")}
+        self.assertEqual(len(answers), 1)
+        self.assertEqual(sorted(json.loads(answers.pop())), ["error", "ok"])
+        self.assertEqual(self.log(1).count("n2, which was retired"), 1)
+        self.assertEqual({self.answer_to("hello", shows, 7000) for shows in others}, {""})
+        for said in ("n2 was retired", "this is not the key of n1", "n3 is not known here"):
+            self.assertEqual(self.log(1).count(said), 1, said)
+        for garbage in ("[" * 100_000, "x" * (5 << 20), '{"ask": 5}', '{"ask":{"do":"join"},"token":7}'):
+            self.assertNotIn('"ok":true', self.answer_to(garbage))
+        self.await_healthy(1)
+
+    def test_directories_that_do_not_fit_are_refused_with_the_way_out(self):
+        self.assertIn('"create" or "join"', self.typed(1, "node", "--data", self.data(1), code=2))
+        self.found(2)
+        self.assertIn("holds n1 of shop-", self.typed(1, "create", "shop", code=73))
+        self.start(3, "create", "shop")
+        self.await_ready(3)
+        self.assertIn("not the cluster of this token: name another directory", self.typed(2, *self.invitation(3), code=73))
+        self.assertIn("a node runs in", self.typed(2, *self.invitation(3), "--set-aside", code=73))
+        shutil.copytree(self.data(2), self.data(4), ignore=shutil.ignore_patterns("*.sock"))
+        self.assertIn(f"n2 runs at {address(2)}:7000", self.typed(4, "node", "--data", self.data(4), code=73))
+        self.assertIn("cannot reach", self.typed(5, *self.invitation(1), "--address", address(99), code=1))
+        self.assertIn("other machines cannot reach", self.typed(5, *self.invitation(1), "--address", "127.0.0.1", code=1))
+        self.stop(2)
+        shutil.rmtree(self.data(2))
+        self.assertIn("invite --replaces n2", self.typed(2, *self.invitation(1), code=1))
+
+    def test_a_founder_that_has_lost_its_log_does_not_begin_anew(self):
+        self.found(3)
+        self.assertEqual(self.redis(1, "INCR n"), ":1")
+        for machine in (1, 2, 3):
+            self.stop(machine)
+        shutil.rmtree(self.data(1) / "log")
+        (self.data(1) / "identity").unlink()
+        self.start(1)
+        until(lambda: "200" in self.page(1, "/livez"), "it runs")
+        self.assertRegex(self.redis(1, "INCR n"), "^-")
+        self.assertIn("503", self.page(1, "/readyz"))
+        self.typed(1, "invite", code=4)
+        self.start(2), self.start(3)
+        self.await_ready(1, 2, 3)
+        self.assertEqual(self.redis(1, "INCR n"), ":2")
+
+
+if __name__ == "__main__":
+    unittest.main()
