@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Three nodes on Kubernetes. docs/deploying.md says how the cluster is founded.
+apiVersion: v1
+kind: Service
+metadata:
+  name: bulwark
+spec:
+  clusterIP: None
+  # Nodes become ready by finding each other.
+  publishNotReadyAddresses: true
+  selector: {app: bulwark}
+  ports:
+    - {name: links, port: 7000}
+    - {name: admin, port: 7200}
+    - {name: monitor, port: 7300}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: bulwark
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: bulwark}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: bulwark
+spec:
+  serviceName: bulwark
+  replicas: 3
+  # In order, the second pod would wait for the first, which alone has no quorum.
+  podManagementPolicy: Parallel
+  minReadySeconds: 10
+  selector:
+    matchLabels: {app: bulwark}
+  template:
+    metadata:
+      labels: {app: bulwark}
+    spec:
+      # Above twice drain-ms and 7 s. There is no hook: SIGTERM drains, and a node that stops does not leave.
+      terminationGracePeriodSeconds: 30
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 7000
+        runAsGroup: 7000
+        fsGroup: 7000
+        # Otherwise each start makes the node's keys readable for the group.
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: {app: bulwark}
+      containers:
+        - name: bulwark
+          image: registry.example/bulwark:0.1.0
+          env:
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+          args:
+            - node
+            - --data=/var/lib/bulwark/default
+            - --address=$(POD).bulwark
+            - --join=bulwark:7200
+            - --token-file=/etc/bulwark/invitation/token
+            - --monitor=0.0.0.0:7300
+            - --supervised
+            - --log-format=json
+          ports:
+            - {name: links, containerPort: 7000}
+            - {name: admin, containerPort: 7200}
+            - {name: monitor, containerPort: 7300}
+          # A node that waits to be let in serves no HTTP. It gets a day; then it is started again, and waits on.
+          startupProbe:
+            httpGet: {path: /livez, port: monitor}
+            periodSeconds: 2
+            failureThreshold: 43200
+          livenessProbe:
+            httpGet: {path: /livez, port: monitor}
+            periodSeconds: 5
+            timeoutSeconds: 3
+            failureThreshold: 4
+          readinessProbe:
+            httpGet: {path: /readyz, port: monitor}
+            periodSeconds: 2
+            failureThreshold: 2
+          resources:
+            requests: {cpu: 500m, memory: 512Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/bulwark}
+            - {name: invitation, mountPath: /etc/bulwark/invitation, readOnly: true}
+      volumes:
+        - name: invitation
+          secret: {secretName: bulwark-invitation, optional: true, defaultMode: 0440}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 10Gi}
