@@ -115,9 +115,11 @@ bool services_routers::give_up(const std::string& name, instance& one, const caf
   return true;
 }
 
-double services_routers::preference_of(const instance& one) const {
+double services_routers::preference_of(const std::string& name, const instance& one) const {
   const auto less = state_.options().anomalous_weight;
-  return less < 1 && state_.is_anomalous(one.owner.node) ? less : 1;
+  const bool is_here = one.owner.node == state_.options().self;
+  return (less < 1 && state_.is_anomalous(one.owner.node) ? less : 1) *
+         (is_here ? 1 : state_.remote_weight_in(name.substr(0, name.rfind('/'))));
 }
 
 void services_routers::update(const caf::actor& router, const std::string& name, instance& one, bool is_bound,
@@ -135,7 +137,7 @@ void services_routers::update(const caf::actor& router, const std::string& name,
   one.is_worker = is_bound;
   if (is_bound && drains != one.drains) drain_worker(router, one.ref, drains);
   one.drains = drains;
-  const auto preference = preference_of(one);
+  const auto preference = preference_of(name, one);
   if (is_bound && preference != one.preference) set_preference(router, one.ref, preference);
   one.preference = preference;
 }

@@ -61,8 +61,8 @@ class services_routers {
                   const service_lookup& lookup, const seeker& seek);
   /// False while the instance may still answer what it has got.
   bool give_up(const std::string& name, instance& one, const caf::actor& router, const seeker& seek);
-  /// How much of its weight an instance is to have, by what is thought of its node.
-  [[nodiscard]] double preference_of(const instance& one) const;
+  /// How much of its weight an instance is to have, by where it is and what is thought of that node.
+  [[nodiscard]] double preference_of(const std::string& name, const instance& one) const;
   void update(const caf::actor& router, const std::string& name, instance& one, bool is_bound, bool drains);
 
   services_state& state_;

@@ -262,6 +262,7 @@ caf::expected<caf::actor> services_state::router(const std::string& service, rou
     if (routers_.size() >= options_.routers_max) return too_many();
     if (options.name.empty()) options.name = service;
     if (options.seed == 0) options.seed = options_.self;
+    remote_weights_[service] = options.remote_weight;
     made = make_router(system_, std::move(options));
     routers_.emplace(service, made);
   }
@@ -273,6 +274,12 @@ caf::actor services_state::find_router(const std::string& service) const {
   const std::lock_guard guard{mutex_};
   const auto found = routers_.find(service);
   return found == routers_.end() ? caf::actor{} : found->second;
+}
+
+double services_state::remote_weight_in(const std::string& service) const {
+  const std::lock_guard guard{mutex_};
+  const auto found = remote_weights_.find(service);
+  return found == remote_weights_.end() ? 1 : found->second;
 }
 
 std::map<std::string, caf::actor> services_state::all_routers() const {

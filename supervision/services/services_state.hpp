@@ -83,6 +83,7 @@ class services_state {
   /// Null if there is none.
   [[nodiscard]] caf::actor find_router(const std::string& service) const;
   [[nodiscard]] std::map<std::string, caf::actor> all_routers() const;
+  [[nodiscard]] double remote_weight_in(const std::string& service) const;
 
   // -- gates, so that the next actor can shut those of the one before
   struct gate_entry {
@@ -189,6 +190,7 @@ class services_state {
   std::map<std::string, reference_entry> references_;
   std::map<std::uint64_t, service_watch> watches_;
   std::map<std::string, caf::actor> routers_;
+  std::map<std::string, double> remote_weights_;  ///< of those
   std::map<std::string, gate_entry> gates_;
   std::map<std::uint32_t, caf::actor> envoys_;
   std::set<std::uint32_t> let_go_by_;  ///< of those in envoys_

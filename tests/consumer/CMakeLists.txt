@@ -13,6 +13,11 @@ target_link_libraries(user_test PRIVATE bulwark::testkit GTest::gmock_main)
 add_executable(consumer_cluster cluster.cpp)
 target_link_libraries(consumer_cluster PRIVATE bulwark::program)
 
+# The libraries may be a part of a shared one.
+add_library(shared_cluster SHARED cluster.cpp)
+target_link_libraries(shared_cluster PRIVATE bulwark::program)
+target_link_options(shared_cluster PRIVATE -Wl,--no-undefined)
+
 # Examples that people copy need nothing but the package.
 add_executable(cluster_service ../../apps/examples/src/cluster_service.cpp)
 target_link_libraries(cluster_service PRIVATE bulwark::consensus)

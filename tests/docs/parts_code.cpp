@@ -3,6 +3,8 @@
 // it.
 #include <gmock/gmock.h>
 
+#include "bulwark/consensus/cluster_node.hpp"
+#include "bulwark/consensus/node_in_memory.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "bulwark/parts.hpp"
@@ -90,19 +92,14 @@ caf::behavior shopping(keyed_actor<carts::cart>* self) {
 }
 
 void in_virtual_time() {
-  deterministic_system world;
-  const auto board = consensus::spawn_unreplicated<consensus::jobs::replicated_board>(world.system());
-  {
-    auto tree = observe(
-        world, {.children = {consensus::jobs_child({.state = board}, {worker_for<post::parcel>(ship)})}});
-    const job_queue jobs{board};
-    started(world.system(), jobs.submit("o-17", post::parcel{}, {.after = 1min}));
-    const auto result = started(world.system(), jobs.result<post::parcel>("o-17", 2min));
-    tree.advance(2min);
-    EXPECT_TRUE(result->value);
-  }
-  kill_now(board);
-  world.drain();
+  deterministic_system world{consensus::add_cluster_messages};
+  consensus::node_in_memory node{world.system(), {durable_jobs({worker_for<post::parcel>(ship)})}};
+  observed_tree tree{world, node.tree()};
+  const job_queue jobs{node.names()};
+  started(world.system(), jobs.submit("o-17", post::parcel{}, {.after = 1min}));
+  const auto result = started(world.system(), jobs.result<post::parcel>("o-17", 2min));
+  tree.advance(2min);
+  EXPECT_TRUE(result->value);
 }
 
 int cents_each = 25;

@@ -134,7 +134,7 @@ later<std::string> obey(const services& names, const std::string& line) {
     case 'K': return ask(names.keyed("sum")[rest], 10s, add{1}).then(as_text);
     case 'G': return ask(names.keyed("sum")[rest], 10s, add{0}).then(as_text);
     case 'B': return ask(names.keyed("sum")[rest], 10s, measured::block{}).then(as_text);
-    case 'R': return ask(names.router("echo"), 10s, add{1}).then(as_text);
+    case 'R': return ask(names.router("plain"), 10s, add{1}).then(as_text);
     case 'C': return tell_counts(names);
     case 'S': return tell_shares(names);
     default: log_warning("not understood: " + line); return line;
@@ -161,8 +161,8 @@ int main(int argc, char** argv) {
                                "jobs take 10 ms, and some fail or hang on their first try"),
                    bind_option("trace", trace_file,
                                "a file that is there, for when which actor of a key was at work")},
-       .parts = {service("echo", echoing), shared_state<measured::sum>("ledger"), durable_jobs(kinds),
-                 consensus::keyed_part("sum", sums), line_front(obey),
+       .parts = {service("echo", echoing), service("plain", echoing), shared_state<measured::sum>("ledger"),
+                 durable_jobs(kinds), consensus::keyed_part("sum", sums), line_front(obey),
                  http_front({offer<add>("echo"), offer_keyed<add>("sum"), offer_job<doubling>(),
                              offer_state<measured::sum, add, measured::total>("ledger")})}});
 }

@@ -17,14 +17,12 @@ inline void add_common_options(CLI::App& to, common_options& into, std::string& 
   to.add_option("--dir", into.directory,
                 "Directory of the cluster, or of a node that has an address (default: $XDG_STATE_HOME/" +
                     program_name() + "/default, or ~/.local/state/" + program_name() + "/default)");
-  const std::string at_help = node ?  "The node that asks it (default: the first that runs); or HOST:PORT for "
-                               "administration of a node"
-                             : "HOST:PORT for administration of a node, on any machine";
-  to.add_option("--at", at_help)
-      ->type_name("TEXT")
-      ->each([&into, node](const std::string& given) {
-        (node && given.find(':') == std::string::npos ? *node : into.at) = given;
-      });
+  const std::string at_help = node ? "The node that asks it (default: the first that runs); or HOST:PORT for "
+                                     "administration of a node"
+                                   : "HOST:PORT for administration of a node, on any machine";
+  to.add_option("--at", at_help)->type_name("TEXT")->each([&into, node](const std::string& given) {
+    (node && given.find(':') == std::string::npos ? *node : into.at) = given;
+  });
   to.add_option("--context", into.context, "The cluster, if `login` has saved several");
   to.add_option("--token-file", into.token_file, "With --at: a person's token, in place of a login");
   to.add_option("-o,--output", format, "table (default) or json");

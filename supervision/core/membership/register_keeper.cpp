@@ -78,13 +78,16 @@ std::vector<std::uint32_t> register_keeper::choose(const node_register& known,
                                                    const voter_keeper::situation& group,
                                                    std::uint32_t leader) const {
   std::vector<std::uint32_t> able;
-  std::size_t staying = 0, staying_voters = 0;
+  std::size_t staying = 0, staying_voters = 0, settling = 0;
   for (const auto& [node, one] : known.nodes) {
+    if (one.is == standing::joining && has_been(node, health::up, {})) ++settling;
     if (one.is != standing::in) continue;
     const bool votes = has_node(group.voters, node);
     ++staying, staying_voters += votes ? 1 : 0;
     if (votes || (has_node(group.learners, node) && has_been(node, health::up, settling_time)))
       able.push_back(node);
+    else if (has_been(node, health::up, {}))
+      ++settling;
   }
   if (able.empty()) return {};
   const bool by_hand = known.voters == 0;
@@ -93,6 +96,7 @@ std::vector<std::uint32_t> register_keeper::choose(const node_register& known,
   };
   const auto count = by_hand ? std::max<std::size_t>(staying_voters, 1) : odd_up_to(able.size());
   const bool shrinks = count < group.voters.size();
+  if (!by_hand && shrinks && odd_up_to(able.size() + settling) > count) return {};
   // It does not fall back to one voter while a third may yet come.
   if (!by_hand && shrinks && count == 1 && odd_up_to(staying) > 1) return {};
   std::map<std::string, std::size_t> in_zone;

@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Goal: a cluster grows, shrinks, is replaced machine by machine and moves, and its clients lose nothing.
 Method: the commands that a person types, on machines in network namespaces, under a checked load."""
+import contextlib
+import os
 import signal
+import socket
 import statistics
+import threading
 import time
 import unittest
 
-from islands import address, ip
+from islands import Door, address, ip, within
 from machines import Machines, door
 from nodes import until
 
@@ -21,8 +25,10 @@ class ComingAndGoing(Machines):
         return time.monotonic() - began
 
     def retire(self, node, by):
-        print(self.typed(by, "retire", f"n{node}"), end="")
+        said = self.typed(by, "retire", f"n{node}")
+        print(said, end="")
         self.assertEqual(self.processes.pop(node).wait(30), 0)
+        return said
 
     def test_from_one_to_seven_and_back_no_request_fails(self):
         self.found(1)
@@ -48,7 +54,7 @@ class ComingAndGoing(Machines):
         with self.checked_load():
             for old in range(1, 6):
                 self.join(old + 5, old)
-                self.retire(old, old + 5)
+                self.assertEqual(self.retire(old, old + 5).count(","), 4, "five vote all the time")
             self.await_voters(6, 5, 5)
         self.assertEqual(self.redis(6, "INCR before"), ":1")
         with self.checked_load(may_fail=True):
@@ -60,8 +66,8 @@ class ComingAndGoing(Machines):
                 self.start(one, "node", "--data", self.data(one), "--join", door(106))
             self.await_ready(*range(6, 11))
         self.assertEqual(self.redis(10, "INCR before"), ":2")
-        self.assertEqual([one["address"] for one in self.await_voters(8, 5, 5)["nodes"]], [f"{address(one)}:7000" for one in range(106, 111)])
         self.await_healthy(8)
+        self.assertEqual([one["address"] for one in self.await_voters(8, 5, 5)["nodes"]], [f"{address(one)}:7000" for one in range(106, 111)])
 
     def test_the_first_node_moves_alone_to_ipv6_and_a_node_may_announce_another_port(self):
         self.found(3)
@@ -78,6 +84,36 @@ class ComingAndGoing(Machines):
         ip(self.network.places[4], "address add fd77::4/64 dev eth0 nodad")
         self.await_ready(4)
         self.await_healthy(4)
+
+    def test_a_node_behind_a_proxy_is_dialled_there_by_its_name(self):
+        def carry(source, target):
+            with contextlib.suppress(OSError):
+                while data := source.recv(1 << 16):
+                    target.sendall(data)
+                target.shutdown(socket.SHUT_WR)
+
+        def forward(port, to):
+            with contextlib.suppress(OSError):
+                while True:
+                    near = self.enterContext(port.accept()[0])
+                    with contextlib.suppress(OSError):
+                        far = self.enterContext(Door(self.network.places[1], to).connect(None))
+                        for ends in ((near, far), (far, near)):
+                            threading.Thread(target=carry, args=ends, daemon=True).start()
+
+        # All on one machine, as only `localhost` is a name everywhere.
+        self.start(1, "create", "shop", "--address", "localhost:8000", "--listen", "127.0.0.1:7000")
+        for above in (0, 200):
+            with within(self.network.places[1]):
+                port = self.enterContext(socket.create_server(("127.0.0.1", 8000 + above)))
+            threading.Thread(target=forward, args=(port, 7000 + above), daemon=True).start()
+        self.await_ready(1)
+        line = self.invitation(1)
+        self.assertEqual(line[1], "localhost:8200")
+        self.network.places[2] = os.dup(self.network.places[1])
+        self.start(2, *line, "--address", "localhost:9000")
+        self.await_voters(2, 1, 2)
+        self.await_healthy(2)
 
     def test_voters_spread_over_zones_and_a_dead_one_is_replaced(self):
         self.found(3, "--zone", "a", "--replace-after-s", 2)

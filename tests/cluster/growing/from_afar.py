@@ -163,7 +163,7 @@ class OfAnApplication(Machines):
         self.typed(2, "kill", "n2/app/echo")
         metrics = self.page(2, "/metrics").partition("\r\n\r\n")[2]
         for sample in ('bulwark_child_restarts_total{node="n2",child="app/echo"} 1', 'bulwark_child_mailbox_messages{node="n2",child="consensus/replica"}',
-                       'bulwark_router_done_total{node="n2",service="echo"} 1', 'bulwark_services{node="n2"}', 'parts_amounts_count{node="n2"}'):
+                       'bulwark_router_done_total{node="n2",service="plain"} 1', 'bulwark_services{node="n2"}', 'parts_amounts_count{node="n2"}'):
             self.assertIn(sample, metrics)
         if shutil.which("promtool"):
             subprocess.run(["promtool", "check", "metrics"], input=metrics, text=True, check=True)

@@ -49,6 +49,7 @@ bulwark_test(membership_test LABELS fast
     suspicion_test.cpp
     placement_word_test.cpp
     voter_keeper_test.cpp
+    node_register_test.cpp
     watch_list_test.cpp
     service_fences_test.cpp
     load_report_test.cpp

@@ -88,6 +88,9 @@ struct router_options {
   /// Of its random choices. Routers in different processes that share workers need different ones, or they
   /// all choose the same worker at the same time; those of one actor system differ by themselves.
   std::uint64_t seed = 0;
+  /// Of services::router: an instance on another node has so much of the weight of one here; above 0, at
+  /// most 1.
+  double remote_weight = 1;
 };
 
 /// Empty if a router can be made with them, else what is wrong.

@@ -10,7 +10,8 @@ namespace bulwark {
 /// Prints `ready id=n1 resp=HOST:PORT listen=HOST:PORT` on standard output once clients are served; logs go
 /// to standard error. The first signal drains and ends with 0, a second one ends at once with 128 + its
 /// number. Other exit codes: 2 for options that cannot work, 70 when the node's supervisor gave up, 73 when
-/// the data directory cannot be used, 74 when it could not start, for example because a port is taken. Call
+/// the data directory cannot be used, 74 when it could not start, for example because a port is taken, 75
+/// when it was asked to restart. argv[0] is `node`, or `create` or `join`, which first enter a cluster. Call
 /// it on the main thread, before the process has others.
 ///
 /// `app` runs on the node. When the node ends in an orderly way, it gives up the names of what `app`

@@ -72,12 +72,14 @@ template <class Message>
       });
 }
 
-/// POST /services/NAME/MESSAGE asks an instance of that service, on whichever node.
+/// POST /services/NAME/MESSAGE asks an instance of that service, rather here than on another node.
 template <class... Messages>
 [[nodiscard]] http_offer offer(std::string name) {
   return [name = std::move(name)](const services& names) {
+    auto near = patient_router();
+    near.remote_weight = 0.25;  // the way to another node costs more than most handlers
     return std::vector{
-        actor_route<Messages>("/services/" + name, detail::offered(names.router(name), name))...};
+        actor_route<Messages>("/services/" + name, detail::offered(names.router(name, near), name))...};
   };
 }
 
