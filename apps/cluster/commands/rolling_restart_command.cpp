@@ -75,6 +75,10 @@ class rolling_restart {
       throw failure(exit_code::usage,
                     "a cluster of " + std::to_string(nodes) + " cannot serve without one of its nodes",
                     "`bulwark restart NODE` restarts one, with a pause");
+    for (const auto& node : await_whole().nodes)
+      if (!is_here(directory_, node.id) &&
+          !directory_.contact()->require(node.id, {{"do", "status"}}).value("supervised", false))
+        give_up("nothing would start " + node.id + " again", "if something does, start it with --supervised");
     const auto began = clock::now();
     for (auto view = await_whole(); done_.size() < view.nodes.size(); view = await_whole()) {
       for (const auto& node : view.nodes)  // all of them: half of this is worth nothing

@@ -105,7 +105,7 @@ exit_code run_snapshot_save_from(const common_options& common, const std::string
   std::optional<lone_node> started;
   const bool is_near = is_here(directory, node);
   if (is_near && !directory_lock::is_held(directory) && !listener_in(directory.node_data(node)))
-    started.emplace(directory, node);
+    started.emplace(cluster_directory{directory.root()}, node);
   require_state(directory, node, common.timeout);
   const ordered_json request{{"do", "save_state"}, {"file", std::filesystem::absolute(file).string()}};
   const auto answer = is_near ? ask(to_node(directory, node, compact(request)), save_limit)

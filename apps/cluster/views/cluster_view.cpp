@@ -176,27 +176,34 @@ cluster_view observe(const cluster_directory& directory, std::chrono::millisecon
 
 std::string ps_table(const cluster_view& view, bool colour) {
   using align = table::align;
-  table out({{"ID"},
-             {"PID", align::right},
-             {"STATE"},
-             {"ROLE"},
-             {"BALLOT"},
-             {"CHOSEN", align::right},
-             {"APPLIED", align::right},
-             {"RESTARTS", align::right},
-             {"UPTIME", align::right},
-             {"RESP"}});
-  for (const auto& n : view.nodes)
-    out.add({{n.id},
-             {text_of(n.pid)},
-             {n.state, tint_of(n.state)},
-             {text_of(n.role), n.role == "leader" ? tint::good : tint::none},
-             {text_of(n.ballot)},
-             {text_of(n.chosen)},
-             {text_of(n.applied)},
-             {std::to_string(n.restarts)},
-             {n.uptime_s ? spoken_time(*n.uptime_s) : "-"},
-             {n.resp}});
+  std::vector<table::column> columns{{"ID"},
+                                     {"PID", align::right},
+                                     {"STATE"},
+                                     {"ROLE"},
+                                     {"BALLOT"},
+                                     {"CHOSEN", align::right},
+                                     {"APPLIED", align::right},
+                                     {"RESTARTS", align::right},
+                                     {"UPTIME", align::right},
+                                     {"RESP"}};
+  const bool is_spread =
+      std::ranges::any_of(view.nodes, [](const node_view& n) { return n.data.empty() && !n.listen.empty(); });
+  if (is_spread) columns.push_back({"ADDRESS"});
+  table out(std::move(columns));
+  for (const auto& n : view.nodes) {
+    std::vector<table::cell> cells{{n.id},
+                                   {text_of(n.pid)},
+                                   {n.state, tint_of(n.state)},
+                                   {text_of(n.role), n.role == "leader" ? tint::good : tint::none},
+                                   {text_of(n.ballot)},
+                                   {text_of(n.chosen)},
+                                   {text_of(n.applied)},
+                                   {std::to_string(n.restarts)},
+                                   {n.uptime_s ? spoken_time(*n.uptime_s) : "-"},
+                                   {n.resp}};
+    if (is_spread) cells.push_back({n.listen});
+    out.add(std::move(cells));
+  }
   std::string text = out.render(colour);
   for (const auto& n : view.nodes)
     if (n.state == "down" && !n.reason.empty())

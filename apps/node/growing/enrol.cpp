@@ -6,6 +6,7 @@
 #include <net/if.h>
 #include <netdb.h>
 #include <sys/file.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -131,8 +132,9 @@ std::string try_to_join(const node_options& options) {
   std::optional<cluster::join_token> token;
   if (!options.token.empty())
     token = options.token == "-" ? cluster::join_token::read("-") : cluster::join_token::parse(options.token);
-  if (std::error_code ignored;
-      fs::is_regular_file(options.token_file, ignored) && fs::file_size(options.token_file) > 0)
+  if (std::error_code ignored; fs::is_regular_file(options.token_file, ignored) &&
+                               fs::file_size(options.token_file) > 0 &&
+                               ::access(options.token_file.c_str(), R_OK) == 0)
     token = cluster::join_token::read(options.token_file);
   const auto obstacle = obstacle_in(options.data, file, token ? token->authority : "");
   if (obstacle.empty() && file) return {};
@@ -141,11 +143,11 @@ std::string try_to_join(const node_options& options) {
         unfit_data,
         obstacle + ": name another directory with --data, or have --set-aside move the old data away"};
   if (!token)
-    return "a token in " +
+    return "a token that it can read in " +
            (options.token_file.empty() ? "the file that --token-file is to name" : options.token_file);
   if (!obstacle.empty()) {
     require_stopped(options.data);
-    set_aside(options.data, {"log", "tls", "lost-word", "incoming-state", "node.json", "identity"});
+    set_aside(options.data, {"node.json", "log", "tls", "lost-word", "incoming-state", "identity"});
   }
   try {
     join_cluster(options, *token);

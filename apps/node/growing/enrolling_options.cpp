@@ -49,6 +49,17 @@ void add_enrolling_options(CLI::App& to, const std::string& command, node_option
   }
   if (command == "create" || command == "join") {
     to.name(cluster::program_name() + ' ' + command);
+    for (const auto* told : {"--id", "--peers", "--voters", "--accept-quorum", "--cluster-id", "--tls-cert",
+                             "--tls-key", "--tls-ca"})
+      to.remove_option(to.get_option(told));  // the cluster tells these
+    to.get_option("--listen")
+        ->default_str("")
+        ->description(
+            "where peers are listened for, if not at the port of --address, which is 7000 by default");
+    to.get_option("--resp")->default_str("")->description(
+        "where clients are served (RESP); by default on loopback, 100 above the port for peers");
+    to.get_option("--data")->description(
+        "directory for the node's data; by default `node` beside that of `up`");
     to.add_flag_callback(
         "--no-start", [&into] { into.starts = false; }, "only prepare the directory, for `node --data DIR`");
   }
@@ -81,8 +92,6 @@ std::string problem_of_enrolling(const node_options& options, bool is_enrolled) 
   if (!is_plain_name(options.create, 40, "-_"))
     return "expected a cluster's name of up to 40 letters, digits, - and _";
   if (!is_plain_name(options.zone, 64, "-_./")) return "--zone: expected up to 64 letters, digits and -_./";
-  if (!is_enrolled && (!options.create.empty() || !options.token.empty()))
-    return "--id is given; expected none, as the cluster gives the number";
   if (is_enrolled &&
       (!options.peers.empty() || !options.voters.empty() || options.tls.any() || options.accept_quorum != 0))
     return "--peers, --voters, --accept-quorum or certificates are given without --id; expected none, as the "

@@ -145,8 +145,8 @@ std::string node_options::validate() const {
   const bool is_enrolled = id == 0 && (!create.empty() || !join.empty() ||
                                        std::filesystem::exists(cluster::node_file_in(data), ignored));
   if (id == 0 && !is_enrolled)
-    return "--id is 0 or missing; expected the number of this node, 1 or more, or a directory that "
-           "\"create\" or \"join\" has prepared";
+    return (data.empty() ? "" : data.string() + " holds no node that \"create\" or \"join\" has made, and ") +
+           "--id is 0 or missing; expected the number of this node, 1 or more";
   if (auto problem = problem_of_enrolling(*this, is_enrolled); !problem.empty()) return problem;
   if (cluster.empty()) return "--cluster-id is empty; expected a name";
   if (data.empty()) return "--data is missing; expected the directory for this node's data";

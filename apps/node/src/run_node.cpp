@@ -115,6 +115,7 @@ class node_run {
     facts_->id = "n" + std::to_string(options.id);
     facts_->cluster = options.cluster;
     facts_->incarnation = draw_incarnation();
+    facts_->is_supervised = options.is_supervised;
     facts_->started = clock::now();
     const auto main_thread = pthread_self();
     parent_ = system.spawn(ready_listener, main_thread);

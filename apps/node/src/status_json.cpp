@@ -87,6 +87,7 @@ json status_json(const control_options& of) {
            {"member", nullptr},
            {"monitor", facts.monitor.empty() ? json() : json(facts.monitor)},
            {"admin", facts.admin.empty() ? json() : json(facts.admin)},
+           {"supervised", facts.is_supervised},
            {"ready", false},
            {"routers", routers_json(*of.names)},
            {"removed", json::array()},

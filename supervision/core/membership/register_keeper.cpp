@@ -29,7 +29,9 @@ std::optional<keeper_step> register_keeper::next(const node_register& known,
                                                  instant now) {
   std::erase_if(seen_, [&](const auto& one) { return !known.nodes.contains(one.first); });
   for (const auto& [node, one] : known.nodes) {
-    const auto is = group.nodes.contains(node) ? group.nodes.at(node) : health::down;
+    const auto is = node == leader               ? health::up
+                    : group.nodes.contains(node) ? group.nodes.at(node)
+                                                 : health::down;
     auto& seen = seen_.try_emplace(node, seen_node{is, now}).first->second;
     seen = seen.is == is ? seen_node{is, seen.since, now - seen.since} : seen_node{is, now};
   }

@@ -39,7 +39,7 @@ class FromAfar(Machines):
     def test_a_person_reads_and_changes_only_if_that_was_granted(self):
         self.found(3, "--supervised")
         self.assertIn("eva may read", self.typed(EVA, *self.invitation(1, "--person", "eva")))
-        for words, said in ((["ps"], "follower"), (["status", "--at", door(3)], "healthy"), (["tree", "n2"], "steward"), (["events"], "started"),
+        for words, said in ((["ps"], f"{address(3)}:7000"), (["status", "--at", door(3)], "healthy"), (["tree", "n2"], "steward"), (["events"], "started"),
                             (["logs", "n3", "-n", 500], "link n1: up"), (["members"], "n3"), (["services"], ""), (["metrics"], "bulwark_ready")):
             self.assertIn(said, self.typed(EVA, *words))
         for words in (["drain", "n2"], ["retire", "n2"], ["invite"], ["ask", "x"], ["kill", "n2/front"], ["snapshot", "save", self.home(EVA) / "s"]):
@@ -56,6 +56,7 @@ class FromAfar(Machines):
         self.start(1)
         self.await_ready(1)
         self.assertIn("nothing would start n1 again", self.typed(MAX, "restart", "n1", code=1))
+        self.assertIn("none was restarted", self.typed(MAX, "rolling-restart", code=1))
         self.typed(MAX, "invite", "--revoke", "eva")
         until(lambda: "not let in" in self.typed(EVA, "status", code=None), "eva is out")
         (self.home(EVA) / "token").write_text(self.invitation(1, "--person", "robot")[2] + "\r\n")
@@ -97,6 +98,8 @@ class FromAfar(Machines):
         self.typed(2, "retire", "n1")
         self.await_voters(1, 3, 4)
         self.await_healthy(1)
+        self.typed(1, "down")
+        self.assertIn("it ran alone", self.typed(1, "snapshot", "save", self.folder / "saved", "--from", "n2"))
 
     def test_a_cluster_that_is_run_by_hand_grows_once_all_its_nodes_have_an_address(self):
         certificates = self.folder / "certificates"

@@ -3,6 +3,7 @@
 Method: kill -9 as soon as a step shows in a file or a log, of the node concerned or of the leader, under a checked load."""
 import contextlib
 import json
+import subprocess
 import time
 import unittest
 
@@ -63,7 +64,7 @@ class Interrupted(Machines):
         leaving = [lambda: self.known(watcher).get(old, {"is": RELEASED})["is"] >= LEAVING,
                    lambda: "the group is" in self.log(watcher)[len(before):],
                    lambda: self.known(watcher).get(old, {"is": RELEASED})["is"] == RELEASED, lambda: old not in self.known(watcher)]
-        with self.begin(new, ("retire", f"n{old}"), stdout=-3, stderr=-3):
+        with self.begin(new, ("retire", f"n{old}"), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL):
             self.kill_at(leaving[step], leader if of_leader else old)
         self.assertEqual([one["id"] for one in self.await_voters(new, 3, 4)["nodes"]], [f"n{one}" for one in range(old + 1, new + 1)])
         self.assertIn(self.processes.pop(old).wait(30), (0, 73))

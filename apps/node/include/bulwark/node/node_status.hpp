@@ -20,6 +20,7 @@ struct node_facts {
   std::atomic<node_phase> phase{node_phase::starting};
   std::string monitor;            ///< host:port; empty: it is off
   std::string admin;              ///< host:port as others dial it; empty: it has none
+  bool is_supervised = false;     ///< see node_options
   std::atomic<int> exit_code{0};  ///< after an orderly stop
 };
 

@@ -44,7 +44,7 @@ class register_keeper {
   /// node that never came is given up. 0: neither.
   explicit register_keeper(duration patience) : patience_{patience} {}
 
-  /// Nodes that `group` does not name are down.
+  /// Nodes that `group` does not name are down; the leader is up, whatever that says.
   std::optional<keeper_step> next(const node_register& known, const voter_keeper::situation& group,
                                   std::uint32_t leader, instant now);
   /// This node does not lead: whoever does counts for itself.
