@@ -112,6 +112,14 @@ json invite(const growing_parts& parts, const json& what) {
   return told;
 }
 
+/// A node that has just joined counts in a moment.
+json retire(const growing_parts& parts, const command& what) {
+  const auto is_joining = [](const auto& one) { return one.second.is == enrolment::standing::joining; };
+  for (int left = 20; left > 0 && std::ranges::any_of(parts.own->applied().nodes, is_joining); --left)
+    std::this_thread::sleep_for(std::chrono::milliseconds{50});
+  return answer_to(parts, tell_register(parts, what));
+}
+
 json end_or_restart(const growing_parts& parts, bool restarts) {
   if (restarts && !parts.own->options().is_supervised)
     return failure("nothing would start " + parts.facts->id +
@@ -206,9 +214,8 @@ json answer_admin(const growing_parts& parts, const json& what) {
     return answer_to(
         parts, tell_register(parts, {.what = command::kind::revoke, .terms = {.name = what.at("person")}}));
   if (verb == "retire")
-    return answer_to(parts, tell_register(parts, {.what = command::kind::leave,
-                                                  .number = what.at("node"),
-                                                  .is_forced = what.at("force")}));
+    return retire(parts,
+                  {.what = command::kind::leave, .number = what.at("node"), .is_forced = what.at("force")});
   if (verb == "voters") {
     if (what.at("count") != 0 && parts.own->options().accept_quorum != 0)
       return failure("a cluster with an accept quorum of its own does not choose its voters");

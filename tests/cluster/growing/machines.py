@@ -155,13 +155,13 @@ class Machines(unittest.TestCase):
             one.start()
         try:
             yield
+            until(lambda: len(counts) == len(clients) and min(counts.values()) > 10, "each client is served")
         finally:
             is_over.set()
             for one in clients:
                 one.join(20)
         print(f"{sum(counts.values())} acknowledged, {len(failures)} failed, {len(wrong)} wrong")
         self.assertEqual((wrong, [] if may_fail else failures, [one for one in clients if one.is_alive()]), ([], [], []))
-        self.assertGreater(min(counts.values()), 10)
 
 
 def door(machine):

@@ -77,6 +77,7 @@ template <class... Messages>
 [[nodiscard]] http_offer offer(std::string name) {
   return [name = std::move(name)](const services& names) {
     auto near = patient_router();
+    near.policy.kind = routing_kind::least_loaded;
     near.remote_weight = 0.25;  // the way to another node costs more than most handlers
     return std::vector{
         actor_route<Messages>("/services/" + name, detail::offered(names.router(name, near), name))...};
