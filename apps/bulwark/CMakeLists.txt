@@ -5,7 +5,7 @@ find_package(CLI11 2.1 REQUIRED)
 bulwark_library(command_line
   PRIVATE_DEPENDS bulwark::cluster $<BUILD_INTERFACE:CLI11::CLI11>
   HEADERS include/bulwark/command_line.hpp
-  SOURCES src/command_line.cpp src/help_text.cpp src/up_line.cpp)
+  SOURCES src/command_line.cpp src/growing_line.cpp src/help_text.cpp src/up_line.cpp)
 target_include_directories(bulwark_command_line PRIVATE ../cluster)
 target_compile_definitions(bulwark_command_line PRIVATE "BULWARK_VERSION=\"${PROJECT_VERSION}\"")
 

@@ -53,7 +53,7 @@ std::filesystem::path context_called(const std::string& name) {
                 "expected --context with one of:" + names);
 }
 
-/// The first node that knows its cluster's register speaks for the commands.
+/// Commands use the certificate of its first node that has an address.
 cluster_directory of_launcher(const cluster_directory& directory, const cluster_config& config) {
   for (const auto& one : config.nodes)
     if (auto own = load_node_file(directory.node_data(one.id)); own && !own->is_retired)
@@ -187,7 +187,8 @@ cluster_directory resolve_cluster(const common_options& common) try {
   if (const auto config = load_config(directory)) return of_launcher(directory, *config);
   auto root = directory.root();
   if (!is_named && !wants_context) root.replace_filename("node");
-  if (!is_named && !std::filesystem::exists(node_file_in(root)) && std::getenv("HOME") &&
+  const char* home = std::getenv("HOME");
+  if (!is_named && !std::filesystem::exists(node_file_in(root)) && home && *home == '/' &&
       !all_contexts().empty())
     root = context_called({});
   auto own = load_node_file(root);

@@ -24,7 +24,7 @@ using enrolment::refusal;
 using enrolment::right;
 using nlohmann::json;
 
-constexpr std::int64_t clocks_apart_max_ms = 30 * 60'000;
+constexpr std::int64_t clocks_apart_max_s = 1800;
 
 json without_quorum() {
   auto told = failure("too few voters answer: nobody can come or go until they are back");
@@ -70,7 +70,7 @@ std::filesystem::path key_of_authority(const growing_parts& parts) {
 std::string objection_to_newcomer(const growing_parts& parts, const json& what,
                                   const enrolment::contact& at) {
   const auto apart = what.at("now_ms").get<std::int64_t>() / 1000 - cluster::time_of_day() / 1000;
-  if (std::abs(apart) * 1000 > clocks_apart_max_ms)
+  if (std::abs(apart) > clocks_apart_max_s)
     return "this machine's clock is " + std::to_string(std::abs(apart) / 60) + " min " +
            (apart < 0 ? "behind " : "ahead of ") + parts.facts->id + "'s: set it first";
   const auto address = cluster::parse_address(at.address);

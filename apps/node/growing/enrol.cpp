@@ -42,12 +42,12 @@ std::vector<std::string> own_hosts() {
       all.emplace_back(host.data());
   }
   ::freeifaddrs(first);
-  std::ranges::stable_partition(all,
-                                [](const std::string& one) { return one.find(':') == std::string::npos; });
+  std::stable_partition(all.begin(), all.end(),
+                        [](const std::string& one) { return one.find(':') == std::string::npos; });
   return all;
 }
 
-/// `before`: where it was; without a host if it is new, or was told where it is.
+/// `before`: where it was; without a host if it is new. `was_given`: by --address.
 peer_address address_now(const node_options& options, const peer_address& before, bool was_given) {
   auto at = options.address;
   const auto hosts = own_hosts();
@@ -95,8 +95,7 @@ void create_cluster(const node_options& options) {
                                        " of " + there->cluster + ": start it with \"node --data DIR\""};
   if (const auto problem = obstacle_in(options.data, {}, {}); !problem.empty())
     throw options_exit{unfit_data, problem + ": name another directory with --data"};
-  fs::remove_all(options.data / "tls");  // of an attempt that came to nothing
-  fs::remove(incoming_state_in(options.data));
+  set_aside(options.data, {"tls", "incoming-state"});  // as of an attempt that came to nothing
   if (!options.restore.empty()) {
     cluster::verify_saved(options.restore);
     const auto draft = incoming_state_in(options.data).string() + ".part";
@@ -173,7 +172,8 @@ void await_joining(node_options& options, const std::function<bool()>& pause) {
 }
 
 /// Of a node that is told its cluster, as the nodes of a launcher are.
-cluster::node_file file_by_options(const node_options& options, std::optional<cluster::node_file> before) {
+cluster::node_file file_by_options(const node_options& options,
+                                   const std::optional<cluster::node_file>& before) {
   if (!options.tls.any() || options.listen.port == 0)
     throw options_exit{
         2, "a node with an address for other machines takes certificates, and a port in --listen"};
@@ -211,9 +211,8 @@ void require_gone(const node_options& options, const cluster::node_file& file,
   } catch (const std::runtime_error&) {
     return;
   }
-  throw options_exit{unfit_data,
-                     cluster::name_of_node(file.id) + " runs at " + from.address +
-                         ": stop it there first, or let this machine join as a new node with --set-aside"};
+  throw options_exit{unfit_data, cluster::name_of_node(file.id) + " runs at " + from.address +
+                                     ": stop it there first, or let this machine join with another --data"};
 }
 
 void settle_address(node_options& options, cluster::node_file& file) {
@@ -256,9 +255,11 @@ void renew_certificate(const fs::path& data, const cluster::node_file& file) {
 
 void set_aside(const fs::path& data, const std::vector<fs::path>& all) {
   const auto folder = data / ("set-aside-" + std::to_string(cluster::time_of_day()));
-  fs::create_directory(folder);
-  for (const auto& one : all)
-    if (fs::exists(data / one)) cluster::rename_durably(data / one, folder / one);
+  for (const auto& one : all) {
+    if (!fs::exists(data / one)) continue;
+    fs::create_directory(folder);
+    cluster::rename_durably(data / one, folder / one);
+  }
 }
 
 std::optional<cluster::node_file> enrol(node_options& options, const std::function<bool()>& pause) try {

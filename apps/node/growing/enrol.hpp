@@ -28,7 +28,7 @@ void renew_certificate(const std::filesystem::path& data, const cluster::node_fi
   return data / "incoming-state";
 }
 
-/// Moves these into a new folder `set-aside-TIME` of `data`, in their order.
+/// Moves those that are there into a new folder `set-aside-TIME` of `data`, in their order.
 void set_aside(const std::filesystem::path& data, const std::vector<std::filesystem::path>& all);
 
 /// Makes the file of a node in an empty directory, by the first of `options.join` that answers. Errors:

@@ -65,6 +65,9 @@ void join_at(const peer_address& door, const node_options& options, const tls_fi
 
 void join_cluster(const node_options& options, const cluster::join_token& token) {
   const tls_files own{options.data / "tls/own.crt", options.data / "tls/own.key", {}};
+  // Certificates that are somebody else's would be written over.
+  if (!std::filesystem::exists(own.key) && std::filesystem::exists(options.data / "tls/ca.crt"))
+    set_aside(options.data, {"tls"});
   std::filesystem::create_directories(own.key.parent_path());
   make_own_key(own.certificate, own.key);
   std::string problems;

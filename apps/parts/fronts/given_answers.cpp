@@ -46,8 +46,7 @@ given_answer as_remembered(std::uint64_t attempt, const http_answer& got) {
 
 given_answer given_answers::apply(const begin_once& what) {
   if (const auto known = by_key.find(what.key); known != by_key.end()) return known->second;
-  const given_answer begun{.attempt = what.attempt,
-                           .place = by_place.empty() ? 0 : by_place.rbegin()->first + 1};
+  given_answer begun{.attempt = what.attempt, .place = by_place.empty() ? 0 : by_place.rbegin()->first + 1};
   by_key[what.key] = begun;
   by_place[begun.place] = what.key;
   keep_to_bounds(*this);

@@ -78,7 +78,7 @@ class ComingAndGoing(Machines):
             self.start(1, "node", "--data", self.data(1), "--address", "fd77::1")
             self.await_ready(1)
             self.await_healthy(2)
-        self.assertEqual(self.told(3, "voters")["nodes"][0]["address"], "[fd77::1]:7000")
+        until(lambda: self.told(3, "voters")["nodes"][0]["address"] == "[fd77::1]:7000", "n3 knows where n1 is")
         self.start(4, *[word.strip("'") for word in self.invitation(1)], "--address", f"{address(4)}:8000", "--monitor", "127.0.0.1:7300")
         until(lambda: "waits to join" in self.log(4), "it has tried")
         ip(self.network.places[4], "address add fd77::4/64 dev eth0 nodad")

@@ -65,17 +65,21 @@ class Refusals(Machines):
         answers = {self.answer_to(status, shows) for shows in others} | {self.answer_to('{"ask":{"do":"greet","known":{}}}', forged / "n3")}
         self.assertEqual(len(answers), 1)
         self.assertEqual(sorted(json.loads(answers.pop())), ["error", "ok"])
-        self.assertEqual(self.log(1).count("n2, which was retired"), 1)
+        self.assertEqual(self.log(1).count("127.0.0.1: n2, which was retired"), 1)
         self.assertEqual({self.answer_to("hello", shows, 7000) for shows in others}, {""})
         for said in ("n2 was retired", "this is not the key of n1", "n3 is not known here"):
-            self.assertEqual(self.log(1).count(said), 1, said)
+            self.assertEqual(self.log(1).count(f"127.0.0.1: {said}"), 1, said)
         for garbage in ("[" * 100_000, "x" * (5 << 20), '{"ask": 5}', '{"ask":{"do":"join"},"token":7}'):
             self.assertNotIn('"ok":true', self.answer_to(garbage))
         self.await_healthy(1)
 
     def test_directories_that_do_not_fit_are_refused_with_the_way_out(self):
         self.assertIn('"create" or "join"', self.typed(1, "node", "--data", self.data(1), code=2))
+        for machine in (1, 2):
+            (self.data(machine) / "tls").mkdir(parents=True)
+            (self.data(machine) / "tls/ca.crt").write_text("somebody's")
         self.found(2)
+        self.assertEqual([one.read_text() for one in self.folder.glob("**/set-aside-*/tls/ca.crt")], ["somebody's"] * 2)
         self.assertIn("holds n1 of shop-", self.typed(1, "create", "shop", code=73))
         self.start(3, "create", "shop")
         self.await_ready(3)

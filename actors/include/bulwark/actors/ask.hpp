@@ -59,9 +59,9 @@ later<Answer> ask_with(caf::expected<caf::actor> whom, duration limit, const caf
     };
     auto sent = around.self->request(to, *left, what);
     if constexpr (std::is_same_v<Answer, done>)
-      std::move(sent).then([open] { open->first(done{}); }, fail);
+      sent.then([open] { open->first(done{}); }, fail);
     else
-      std::move(sent).then([open](Answer& value) { open->first(std::move(value)); }, fail);
+      sent.then([open](Answer& value) { open->first(std::move(value)); }, fail);
   }};
 }
 
@@ -107,12 +107,14 @@ auto ask(caf::expected<caf::actor> whom, duration limit, Words... words) {
 }
 
 // Unlike a static_assert, an overload that is unavailable is reported at the caller's line, and first.
+// NOLINTBEGIN(performance-unnecessary-value-param): the parameters are those of the other overload
 template <class Answer = void, class... Words>
 requires(!detail::declared<detail::answer_awaited<Answer, Words...>, Words...>)
     [[gnu::unavailable("the message or its answer is not declared: name it in BULWARK_MESSAGES")]] auto ask(
         caf::expected<caf::actor>, duration, Words...) {
   return later<detail::answer_awaited<Answer, Words...>>{caf::error{}};
 }
+// NOLINTEND(performance-unnecessary-value-param)
 
 /// All at once. Their values in their order, or the first error; the others are not called back then.
 template <class T>
