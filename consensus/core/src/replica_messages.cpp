@@ -160,7 +160,7 @@ void replica::state::on(std::size_t from, snapshot_chunk& what) {
 }
 
 void replica::state::on(std::size_t from, take_over& what) {
-  if (!is_from_leader(from, what.under) || memory.promised() != what.under) return;
+  if (!is_from_leader(from, what.under) || memory.promised() > what.under) return;
   if (ballots.followed() != what.under || !writable || !understands || incoming.is_installing()) return;
   take_watermark(from, what.under, what.chosen);
   // A leader that goes on proposing has given the transfer up: what it has in flight would be in doubt.
