@@ -32,7 +32,8 @@ class Example(unittest.TestCase):
             self.assertEqual(tell("SUBMIT a plain two words", "SUBMIT a plain again", "SUBMIT b flaky x", "SUBMIT c poison x",
                                   "SUBMIT d hang x", "AFTER 3600000 e plain x", "SUBMIT f"),
                              ["OK a", "KNOWN a", "OK b", "OK c", "OK d", "OK e", "ERROR expected SUBMIT ID KIND PAYLOAD"])
-            await_counts("queued=1 running=0 done=3 dead=1")
+            await_counts("queued=1 running=0 done=3 dead=1 retries=7")
+            self.assertRegex(cluster.run("ask", "child/scheduler").stdout, r"^the scheduler is on n[123]\n$")
             self.assertIn("done=3", cluster.run("ask", "counts").stdout)
             self.assertEqual(jobs("show", "a")["job"]["result"], "done:two words")
             self.assertRegex(cluster.run("events").stdout, r"task-\d.*cannot digest b")
@@ -53,6 +54,17 @@ class Example(unittest.TestCase):
                 done = cluster.run("jobs", *words)
                 self.assertEqual(done.returncode, code)
                 self.assertIn(said, done.stderr)
+
+    def test_its_scheduler_moves_when_its_node_is_lost(self):
+        with Launched(os.environ["EXAMPLE_JOBS"], 3, http=False) as cluster:
+            def where():
+                return cluster.run("ask", "child/scheduler").stdout.rpartition(" ")[2].strip()
+
+            first = until(where, "it runs")
+            self.assertEqual(cluster.run("pause", first).returncode, 0)
+            other = "n2" if first == "n1" else "n1"
+            until(lambda: cluster.run("ask", "child/scheduler", "--at", other).stdout.strip()[-2:] not in ("", first), "it has moved")
+            cluster.run("resume", first)
 
 
 if __name__ == "__main__":
