@@ -91,6 +91,7 @@ bulwark_library(actors
     include/bulwark/actors/system_actor.hpp
     include/bulwark/actors/tls.hpp
     include/bulwark/actors/unhandled_request.hpp
+    include/bulwark/actors/unix_time.hpp
     include/bulwark/actors/watched_handler.hpp
   SOURCES
     asking/declared_messages.cpp

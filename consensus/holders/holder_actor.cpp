@@ -11,7 +11,7 @@
 namespace bulwark::consensus {
 
 std::int64_t time_of_day_ms(caf::actor_system& system) {
-  if (!has_virtual_time(system)) return static_cast<std::int64_t>(unix_ms());
+  if (!has_virtual_time(system)) return unix_ms();
   return std::chrono::floor<std::chrono::milliseconds>(system.clock().now().time_since_epoch()).count();
 }
 

@@ -112,7 +112,7 @@ void forms_speaker::conclude() {
 }
 
 void forms_speaker::hear(const forms_question& question, std::uint64_t said_ms) {
-  const auto now_ms = unix_ms();
+  const auto now_ms = command_time();
   const std::chrono::milliseconds ago{now_ms > said_ms ? now_ms - said_ms : said_ms - now_ms};
   if (ago > question_age_max) return;
   if (question.token != question_ && ago < answer_time) heard_question_ = self_.clock().now();
@@ -169,7 +169,7 @@ void forms_speaker::give(std::uint64_t agreement, std::shared_ptr<const std::str
 }
 
 void forms_speaker::say(const forms_word& word, const std::function<void(bool)>& then) {
-  submit what{static_cast<std::uint8_t>(request_kind::write), make_command(word, unix_ms()), 0};
+  submit what{static_cast<std::uint8_t>(request_kind::write), make_command(word, command_time()), 0};
   if (!self_.state_.empty()) what.payload = addressed_to(self_.state_, what.payload);
   self_.request(self_.replica_, caf::infinite, std::move(what))
       .then(

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "bulwark/actors/unix_time.hpp"
 #include "bulwark/consensus/replicated_payloads.hpp"
 
 namespace bulwark::consensus {
@@ -30,7 +31,7 @@ struct query_envelope {
 [[nodiscard]] std::optional<query_envelope> read_query(std::string_view payload);
 
 /// What commands bring with them as the time.
-[[nodiscard]] std::uint64_t unix_ms();
+[[nodiscard]] inline std::uint64_t command_time() { return static_cast<std::uint64_t>(unix_ms()); }
 
 /// Its body is a forms_word.
 [[nodiscard]] bool is_forms_word(const command_envelope& what);

@@ -147,7 +147,7 @@ std::optional<std::string> replicated_front::payload_of(const open_request& what
   if (is_command) seed_ = seed_ * 6364136223846793005u + 1442695040888963407u;
   if (!agreed && own && clock().now() < agreed_until_) return std::nullopt;
   if (!own || !agreed)
-    return is_command ? make_command(what.kind, unix_ms(), seed_, session, what.what.body)
+    return is_command ? make_command(what.kind, command_time(), seed_, session, what.what.body)
                       : make_query(what.kind, what.what.body);
   const auto* as = (is_command ? agreed.command(what.kind) : agreed.query(what.kind)).message;
   if (!as) return std::nullopt;
@@ -156,7 +156,7 @@ std::optional<std::string> replicated_front::payload_of(const open_request& what
   if (!is_known && !what.what.shorten(what.what.body, *as, shorter)) return std::nullopt;
   const auto& body = is_known ? what.what.body : shorter;
   if (is_known) as = own;
-  return is_command ? make_command(what.kind, unix_ms(), seed_, session, as->text, body)
+  return is_command ? make_command(what.kind, command_time(), seed_, session, as->text, body)
                     : make_query(what.kind, as->text, body);
 }
 

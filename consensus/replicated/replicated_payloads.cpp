@@ -109,11 +109,6 @@ std::optional<query_envelope> read_query(std::string_view payload) {
   return read_body(in, version, what) ? std::optional{what} : std::nullopt;
 }
 
-std::uint64_t unix_ms() {
-  const auto since = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
-}
-
 bool is_forms_word(const command_envelope& what) {
   return what.in_session == 1 && what.session.client == speaker_of_forms;
 }

@@ -26,3 +26,6 @@ bulwark_test(consensus_simulation_test TIMEOUT 300
   DEPENDS bulwark_simulated_group
   SOURCES linearizability_test.cpp simulation_test.cpp)
 add_subdirectory(long)
+if(BULWARK_BUILD_APPS AND NOT BULWARK_CORES_ONLY)
+  add_subdirectory(growing)
+endif()

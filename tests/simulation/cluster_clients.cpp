@@ -45,6 +45,14 @@ void simulated_cluster::submit_stale(std::size_t which, std::size_t key_number, 
   });
 }
 
+void simulated_cluster::request(std::size_t which, request_kind kind, const std::string& payload,
+                                std::function<void(const answer&)> then) {
+  in_life(which, 0s, [this, which, kind, payload, then = std::move(then)](member& m) {
+    others_.emplace(std::pair{which, ++requests_}, then);
+    m.step(client_request{requests_, kind, payload}, clock_of(m));
+  });
+}
+
 void simulated_cluster::answer_stale(const std::string& key, const answer& what, instant now) {
   violations_.expect(what.result != outcome::unknown && what.result != outcome::not_done,
                      "a stale read was neither answered nor refused");
@@ -86,6 +94,8 @@ void simulated_cluster::on_answer(member& by, const answer& what, instant now) {
     const auto [client, number] = counting.mapped();
     return sessions_.answered(client, number, what.result, what.reply);
   }
+  if (const auto other = others_.extract({which, what.request}); !other.empty())
+    return in_life(which, 0s, [then = other.mapped(), what](member&) { then(what); });
   if (const auto stale = stale_.extract({which, what.request}); !stale.empty())
     return answer_stale(stale.mapped(), what, now);
   const auto found = clients_.find({which, what.request});
@@ -144,6 +154,7 @@ void simulated_cluster::abandon_clients(member& of) {
   const auto which = index_of(of.id());
   counting_.erase(counting_.lower_bound({which, 0}), counting_.lower_bound({which + 1, 0}));
   stale_.erase(stale_.lower_bound({which, 0}), stale_.lower_bound({which + 1, 0}));
+  others_.erase(others_.lower_bound({which, 0}), others_.lower_bound({which + 1, 0}));
   auto one = clients_.lower_bound({which, 0});
   while (one != clients_.end() && one->first.first == which) {
     if (now_ > one->second.deadline && now_ - one->second.deadline > 10ms &&

@@ -43,11 +43,12 @@ void simulated_cluster::restart(std::size_t which) {
   auto replica = options_.replica;
   replica.self = one.id();
   replica.joins = which >= options_.members;
+  if (growth_) replica.members = growth_->first_voters(which);
   if (const auto lost = lost_.find(which); lost != lost_.end()) replica.lost = lost->second;
   replica.seed = random_();
   one.start(replica, clock_of(one));
   after_step(which);
-  for (std::size_t i = 0; i < size(); ++i)
+  for (std::size_t i = 0; i < size() && !growth_; ++i)
     if (i != which && is_up(i)) tell_link(i, which, true);
 }
 
@@ -280,6 +281,21 @@ void simulated_cluster::cut(std::size_t from, std::size_t to) {
   cuts_.insert({from, to});
 }
 
+void simulated_cluster::set_link(std::size_t a, std::size_t b, bool up) {
+  if (cuts_.contains({a, b}) != up) return;
+  say(to_string(id_of(a)) + (up ? " has a link to " : " has no link to ") + to_string(id_of(b)));
+  for (const auto& way : {std::pair{a, b}, std::pair{b, a}}) {
+    if (up)
+      cuts_.erase(way);
+    else
+      cuts_.insert(way);
+    // How things are by then: these may overtake each other.
+    in_life(way.first, draw(2ms), [this, way](member& m) {
+      m.step(link_state{id_of(way.second), !cuts_.contains(way)}, clock_of(m));
+    });
+  }
+}
+
 void simulated_cluster::reset_link(std::size_t a, std::size_t b, duration how_long) {
   if (a == b || healed_) return;  // a link that keeps flapping would disturb the proof of liveness
   statistics_.count(happening::link_reset);
@@ -313,13 +329,17 @@ void simulated_cluster::lose_unnoticed(std::size_t which, duration how_long) {
 
 // -- the end of all faults -------------------------------------------------------------------------------
 
-void simulated_cluster::heal() {
-  say("heal");
-  healed_ = true;
+void simulated_cluster::calm_network() {
   options_.loss = 0;
   options_.doubling = 0;
   options_.delay_max = std::min<duration>(options_.delay_max, 5ms);
   options_.sync_max = std::min<duration>(options_.sync_max, 10ms);
+}
+
+void simulated_cluster::heal() {
+  say("heal");
+  healed_ = true;
+  calm_network();
   cuts_.clear();
   for (std::size_t i = 0; i < size(); ++i) {
     if (!around_[i].frozen) around_[i].paused_until = now_;

@@ -19,9 +19,11 @@ constexpr std::size_t restore_bytes = 500;
 void member::start(replica_options options, instant now) {
   options.incarnation = ++life_;
   options.disk = book_;
-  machine_ = {};
   saving_.reset();
   restoring_.reset();
+  auto registers = std::make_unique<register_machine>();
+  registers_ = registers.get();
+  machine_ = observer_.wrap(*this, std::move(registers));
   core_.emplace(std::move(options), disk_.recover(), now);
   step(tick{}, now);
 }
@@ -86,14 +88,14 @@ void member::perform(persist& what, instant) {
 void member::perform(apply& what, instant now) {
   if (restoring_) std::abort();
   std::vector<bytes> replies;
-  for (const auto& one : what.what.commands) replies.push_back(machine_.apply(one.payload));
+  for (const auto& one : what.what.commands) replies.push_back(machine_->apply(one.payload));
   observer_.on_apply(*this, what);
   if (what.wants_replies) step(replied{what.number, std::move(replies)}, now);
 }
 
 void member::perform(query& what, instant now) {
   if (restoring_) std::abort();
-  step(replied{what.number, {machine_.query(what.payload)}}, now);
+  step(replied{what.number, {machine_->query(what.payload)}}, now);
 }
 
 void member::perform(answer& what, instant now) { observer_.on_answer(*this, what, now); }
@@ -105,7 +107,7 @@ void member::perform(leader_changed& what, instant) { observer_.on_leader(*this,
 
 void member::perform(save_snapshot& what, instant) {
   if (saving_) std::abort();
-  saving_.emplace(saving{what.at, snapshot_source{what.group, machine_.begin_save()}, {}});
+  saving_.emplace(saving{what.at, snapshot_source{what.group, machine_->begin_save()}, {}});
   save_on();
 }
 
@@ -176,7 +178,7 @@ void member::finish_installing(const snapshot_id& which, instant now) {
 }
 
 void member::become(slot at, bool own) {
-  restoring_.emplace(machine_);
+  restoring_.emplace(*machine_);
   observer_.on_disk_work(*this, [at, own](member& m, instant now) { m.become_on(at, 0, own, now); });
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,11 @@ class member;
 class member_observer {
  public:
   virtual ~member_observer() = default;
+  /// What gets the commands in this life: the machine itself, or one that owns it.
+  virtual std::unique_ptr<consensus::state_machine> wrap(member&,
+                                                         std::unique_ptr<consensus::state_machine> machine) {
+    return machine;
+  }
   virtual void on_send(member& by, consensus::envelope what) = 0;
   virtual void on_write(member& by, const consensus::persist& what) = 0;
   virtual void on_durable(member& by, const std::vector<consensus::record>& records) = 0;
@@ -52,7 +58,8 @@ class member {
   [[nodiscard]] bool is_up() const { return core_.has_value(); }
   [[nodiscard]] std::uint64_t life() const { return life_; }
   [[nodiscard]] const consensus::replica& core() const { return *core_; }
-  [[nodiscard]] const register_machine& machine() const { return machine_; }
+  /// @pre it has been started
+  [[nodiscard]] const register_machine& machine() const { return *registers_; }
   [[nodiscard]] const record_disk& disk() const { return disk_; }
 
   /// Starts a new life from what the disk has. The incarnation is the number of the life.
@@ -114,7 +121,8 @@ class member {
   consensus::own_disk book_;
   std::uint64_t life_ = 0;
   std::optional<consensus::replica> core_;
-  register_machine machine_;
+  std::unique_ptr<consensus::state_machine> machine_;
+  const register_machine* registers_ = nullptr;  ///< within it
   struct saving {
     consensus::slot at{};
     consensus::snapshot_source source;

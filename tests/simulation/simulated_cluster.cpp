@@ -20,6 +20,17 @@ Choice pick(random_stream& random, std::initializer_list<Choice> from) {
   return from.begin()[random.below(from.size())];
 }
 
+/// One node, and room for more. None freezes, as the world acts for them between steps.
+world_options for_growth(world_options drawn, std::size_t nodes_max, random_stream& random) {
+  drawn.members = 1;
+  drawn.spares = nodes_max - 1;
+  drawn.freezes = 0;
+  drawn.replica.members = {node_id{1}};
+  drawn.replica.accept_quorum = 0;
+  while (drawn.clock_rates.size() < nodes_max) drawn.clock_rates.push_back(0.99 + 0.02 * random.next01());
+  return drawn;
+}
+
 }  // namespace
 
 world_options world_options::draw(random_stream& random) {
@@ -50,10 +61,12 @@ world_options world_options::draw(random_stream& random) {
   return w;
 }
 
-simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace)
+simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace, std::optional<growth_ties> growth)
     : trace_{trace},
+      growth_{std::move(growth)},
       random_{seed},
-      options_{world_options::draw(random_)},
+      options_{growth_ ? for_growth(world_options::draw(random_), growth_->nodes_max, random_)
+                       : world_options::draw(random_)},
       agreement_{options_.replica.members, options_.replica.accept_quorum, violations_},
       ballots_{violations_},
       history_{agreement_, violations_},
@@ -68,6 +81,10 @@ simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace)
   now_ += 1h;
   for (std::uint32_t id = 1; id <= options_.members + options_.spares; ++id)
     members_.push_back(std::make_unique<member>(node_id{id}, *this));
+  if (growth_) {
+    for (const auto& one : members_) one->know_disk(next_disk(disk_standing::fresh));
+    return;
+  }
   // Drawn apart, so that the other worlds stay what they are.
   random_stream apart{random_stream::at(seed ^ 0x71)};
   options_.replica.quiet_after = pick<duration>(apart, {0ms, 0ms, 30ms, 200ms});
@@ -83,6 +100,10 @@ simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace)
 }
 
 simulated_cluster::~simulated_cluster() = default;
+
+std::unique_ptr<state_machine> simulated_cluster::wrap(member& of, std::unique_ptr<state_machine> machine) {
+  return growth_ ? growth_->wrap(index_of(of.id()), std::move(machine)) : std::move(machine);
+}
 
 void simulated_cluster::say(const std::string& text) {
   if (trace_)

@@ -40,11 +40,21 @@ struct world_options {
   static world_options draw(random_stream& random);
 };
 
+/// For a world in which nodes come and go: it starts them itself, and says who has a link to whom.
+struct growth_ties {
+  std::size_t nodes_max = 0;
+  /// The voters that the node was told of when it came.
+  std::function<std::vector<consensus::node_id>(std::size_t which)> first_voters;
+  std::function<std::unique_ptr<consensus::state_machine>(std::size_t which,
+                                                          std::unique_ptr<consensus::state_machine>)>
+      wrap;
+};
+
 /// A whole group in one thread, under a clock of its own: replicas, disks, a network and clients. Every step
 /// is checked.
 class simulated_cluster final : public member_observer {
  public:
-  simulated_cluster(std::uint64_t seed, bool trace);
+  simulated_cluster(std::uint64_t seed, bool trace, std::optional<growth_ties> growth = {});
   ~simulated_cluster() override;
 
   // Faults; each is a no-op where it makes no sense.
@@ -80,6 +90,10 @@ class simulated_cluster final : public member_observer {
   void reset_link(std::size_t a, std::size_t b, duration how_long);
   /// It is cut off, which all others notice at once, as by a reset that does not reach it.
   void lose_unnoticed(std::size_t which, duration how_long);
+  /// Both ways; both ends notice.
+  void set_link(std::size_t a, std::size_t b, bool up);
+  /// No more loss, and short delays.
+  void calm_network();
   /// All nodes up, all ways open, no more loss.
   void heal();
 
@@ -88,6 +102,11 @@ class simulated_cluster final : public member_observer {
 
   /// A client at that node reads the register with that number, as it was so long ago or later.
   void submit_stale(std::size_t which, std::size_t key, duration at_most);
+
+  /// Any request at that node, of which `then` gets the answer, unless the node ends first. A write must
+  /// differ from all others.
+  void request(std::size_t which, consensus::request_kind kind, const std::string& payload,
+               std::function<void(const consensus::answer&)> then);
 
   /// Clients that count in sessions.
   session_clients& sessions() { return sessions_; }
@@ -108,6 +127,9 @@ class simulated_cluster final : public member_observer {
     return members_[which]->core().group();
   }
   [[nodiscard]] consensus::node_id id_of(std::size_t which) const { return members_[which]->id(); }
+  [[nodiscard]] const member& member_at(std::size_t which) const { return *members_[which]; }
+  [[nodiscard]] instant now() const { return now_; }
+  [[nodiscard]] bool is_paused(std::size_t which) const { return around_[which].paused_until > now_; }
   [[nodiscard]] bool is_up(std::size_t which) const { return members_[which]->is_up(); }
   /// Its groups may fall quiet.
   [[nodiscard]] bool allows_quiet() const { return options_.replica.quiet_after > duration{0}; }
@@ -135,6 +157,11 @@ class simulated_cluster final : public member_observer {
   [[nodiscard]] std::uint64_t events() const { return events_; }
   [[nodiscard]] std::uint64_t rebuilds() const { return rebuilds_; }
 
+  /// Printed if it is traced.
+  void say(const std::string& text);
+
+  std::unique_ptr<consensus::state_machine> wrap(member& of,
+                                                 std::unique_ptr<consensus::state_machine> machine) override;
   void on_send(member& by, consensus::envelope what) override;
   void on_write(member& by, const consensus::persist& what) override;
   void on_durable(member& by, const std::vector<consensus::record>& records) override;
@@ -219,9 +246,9 @@ class simulated_cluster final : public member_observer {
   [[nodiscard]] bool has_nothing(std::size_t which) const;
   void check_version(const consensus::envelope& what);
   duration draw(duration below);
-  void say(const std::string& text);
 
   bool trace_;
+  std::optional<growth_ties> growth_;
   random_stream random_;
   world_options options_;
   violations violations_;
@@ -256,6 +283,7 @@ class simulated_cluster final : public member_observer {
       counting_;  ///< by member and request: client and number
   /// Stale reads, by member and request: their key.
   std::map<std::pair<std::size_t, std::uint64_t>, std::string> stale_;
+  std::map<std::pair<std::size_t, std::uint64_t>, std::function<void(const consensus::answer&)>> others_;
   session_clients sessions_;
   std::uint64_t requests_ = 0;
   std::set<std::uint64_t> transfers_;  ///< that are not answered

@@ -49,6 +49,10 @@ struct tls_handshakes::state {
     std::string host{};  ///< of a stranger; asked for at once, since it is not known any more after a reset
     bool over = false;
   };
+  struct guest {
+    certificate_holder who;
+    std::weak_ptr<std::atomic<bool>> dismissal;
+  };
 
   state(std::shared_ptr<tls_credentials> own, tls_handshake_options given)
       : credentials{std::move(own)}, options{std::move(given)}, complaints{options.complaint_every} {
@@ -74,6 +78,8 @@ struct tls_handshakes::state {
   void finish(handshake& one, std::string problem);
   void complain(const std::string& who, const std::string& what, instant now);
   [[nodiscard]] std::string objection_to(const handshake& one, const std::vector<std::string>& names) const;
+  [[nodiscard]] std::string doorkeeper_says(const certificate_holder& peer) const;
+  void dismiss_the_unwelcome();
   [[nodiscard]] std::string limit_text() const;
 
   const std::shared_ptr<tls_credentials> credentials;
@@ -91,6 +97,7 @@ struct tls_handshakes::state {
 
   std::list<handshake> under_way;  ///< the oldest first
   std::vector<pollfd> waits;       ///< the bell, the listener, and those under way, in their order
+  std::list<guest> guests;         ///< whom the doorkeeper has let in
   complaint_log complaints;
   instant accepts_again{};
 };
@@ -158,6 +165,22 @@ std::string tls_handshakes::state::objection_to(const handshake& one,
   return "its certificate is that of " + in_words(names) + "; expected " + one.expected_name;
 }
 
+std::string tls_handshakes::state::doorkeeper_says(const certificate_holder& peer) const {
+  const auto keeper = doorkeeper.load();
+  for (const auto& name : peer.names)
+    if (const auto node = node_named(name, options.cluster); keeper && node != 0)
+      if (auto objection = (*keeper)(node, peer.key); !objection.empty()) return objection;
+  return {};
+}
+
+void tls_handshakes::state::dismiss_the_unwelcome() {
+  guests.remove_if([this](const guest& one) {
+    const auto dismissal = one.dismissal.lock();
+    if (dismissal && !doorkeeper_says(one.who).empty()) *dismissal = true;
+    return !dismissal || *dismissal;
+  });
+}
+
 void tls_handshakes::state::finish(handshake& one, std::string problem) {
   one.over = true;
   tls_outcome outcome{.session = std::move(one.session), .names = {}, .problem = std::move(problem)};
@@ -165,10 +188,8 @@ void tls_handshakes::state::finish(handshake& one, std::string problem) {
     const auto peer = outcome.session->peer();
     outcome.names = peer.names;
     outcome.problem = objection_to(one, outcome.names);
-    if (const auto keeper = doorkeeper.load())
-      for (const auto& name : peer.names)
-        if (const auto node = node_named(name, options.cluster); node != 0 && outcome.problem.empty())
-          outcome.problem = (*keeper)(node, peer.key);
+    if (outcome.problem.empty()) outcome.problem = doorkeeper_says(peer);
+    if (outcome.problem.empty() && doorkeeper.load()) guests.push_back({peer, outcome.session->dismissal()});
   }
   if (!outcome.problem.empty()) {
     if (one.stranger) complain(one.host, outcome.problem, std::chrono::steady_clock::now());
@@ -220,6 +241,7 @@ void tls_handshakes::state::run() {
     const bool something = wait(now);
     now = std::chrono::steady_clock::now();
     credentials->look_after(now);
+    dismiss_the_unwelcome();
     auto ready = waits.begin() + 2;
     for (auto& one : under_way) {
       if (something && ready++->revents != 0 && !one.over) advance(one);

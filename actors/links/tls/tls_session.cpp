@@ -106,6 +106,10 @@ tls_progress tls_session::shake() {
 
 tls_progress tls_session::read(void* into, std::size_t size, std::size_t& got) {
   got = 0;
+  if (is_dismissed_->load(std::memory_order_relaxed)) {
+    problem_ = "its certificate is not accepted any more";
+    return tls_progress::failed;
+  }
   ERR_clear_error();
   wire_.may_hold = true;  // to answer a peer that asks for a new key
   const int result = SSL_read(ssl_.get(), into, length(size));

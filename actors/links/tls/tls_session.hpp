@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -52,6 +54,9 @@ class tls_session {
   /// Why the last step failed, for people.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
+  /// Any thread may set it: then nothing more is read.
+  [[nodiscard]] std::weak_ptr<std::atomic<bool>> dismissal() const { return is_dismissed_; }
+
   [[nodiscard]] const tcp_socket& socket() const { return socket_; }
   /// Somebody else closes the descriptor from now on, after the last step.
   [[nodiscard]] int release_socket() { return socket_.release(); }
@@ -69,6 +74,7 @@ class tls_session {
   std::uint64_t records_ = 0;    ///< written by the present key, at most
   bool is_interrupted_ = false;  ///< the last write has to be made again before anything else is written
   std::string problem_;
+  const std::shared_ptr<std::atomic<bool>> is_dismissed_ = std::make_shared<std::atomic<bool>>(false);
 };
 
 }  // namespace bulwark

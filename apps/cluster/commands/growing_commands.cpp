@@ -2,7 +2,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <charconv>
 #include <iostream>
 #include <thread>
 
@@ -25,11 +24,9 @@ exit_code say_done(const common_options& common, nlohmann::ordered_json facts, c
   return exit_code::ok;
 }
 
-std::uint32_t number_of_node(const std::string& name) {
-  std::uint32_t number = 0;
-  if (name.starts_with('n')) std::from_chars(name.data() + 1, name.data() + name.size(), number);
-  if (number == 0 || name != name_of_node(number))
-    throw failure(exit_code::usage, "\"" + name + "\" is no node; expected one like n2");
+std::uint32_t require_number(const std::string& name) {
+  const auto number = number_of(name);
+  if (number == 0) throw failure(exit_code::usage, "\"" + name + "\" is no node; expected one like n2");
   return number;
 }
 
@@ -55,7 +52,7 @@ exit_code run_invite(const common_options& common, const invite_options& wanted)
                             {"may", wanted.may_operate ? "operate" : "read"},
                             {"uses", wanted.uses},
                             {"seconds", wanted.seconds},
-                            {"replaces", wanted.replaces.empty() ? 0 : number_of_node(wanted.replaces)}});
+                            {"replaces", wanted.replaces.empty() ? 0 : require_number(wanted.replaces)}});
   const auto token = join_token{told.at("authority"), secret}.text();
   const std::string door = told.at("door");
   const auto command = program_name() + (wanted.person.empty() ? " join " : " login ") +
@@ -105,7 +102,7 @@ exit_code run_login(const common_options& common, const std::string& door, const
 
 exit_code run_retire(const common_options& common, const std::string& node, bool forced,
                      std::chrono::seconds patience) {
-  const auto number = number_of_node(node);
+  const auto number = require_number(node);
   const auto contact = require_contact(common);
   auto known = contact->refresh();
   // A command that speaks by the certificate of that node would not be let in to the end.

@@ -13,11 +13,13 @@
 
 #include "bulwark/actors/certificates.hpp"
 #include "bulwark/cluster/control_server.hpp"
+#include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/ignored_signal.hpp"
 #include "bulwark/cluster/log_file.hpp"
 #include "control/json_fields.hpp"
 #include "leader_watch.hpp"
 #include "node_keeper.hpp"
+#include "remote/node_file.hpp"
 
 namespace bulwark::cluster {
 
@@ -34,6 +36,23 @@ std::vector<std::filesystem::path> data_directories(const launcher_options& opti
   std::vector<std::filesystem::path> result;
   for (const auto& node : options.config.nodes) result.push_back(options.directory.node_data(node.id));
   return result;
+}
+
+/// Those that none of them knows to be retired.
+std::vector<node_entry> nodes_to_run(const launcher_options& options) {
+  auto all = options.config.nodes;
+  for (const auto& data : data_directories(options)) try {
+      if (const auto file = load_node_file(data))
+        std::erase_if(all, [&](const node_entry& one) {
+          return file->known.has_ended(one.number) || (file->is_retired && file->id == one.number);
+        });
+    } catch (const std::runtime_error&) {
+      // That node says so when it starts.
+    }
+  if (all.empty())
+    throw failure(exit_code::unhealthy, "all nodes in " + options.directory.root().string() + " were retired",
+                  "the cluster goes on at its other machines; `bulwark join` lets this one join anew");
+  return all;
 }
 
 }  // namespace
@@ -53,7 +72,7 @@ class launcher::impl {
         signals_(io_),
         log_timer_(io_),
         reader_(io_) {
-    for (const auto& node : options_.config.nodes)
+    for (const auto& node : nodes_to_run(options_))
       keepers_.push_back(std::make_unique<node_keeper>(io_, options_, node,
                                                        [this](const launcher_event& e) { on_node(e); }));
   }

@@ -18,6 +18,7 @@ struct leader_watch::round {
   };
   std::size_t missing = 0;  ///< answers to come
   std::vector<claim> claims;
+  claim elsewhere;
   std::vector<problem> problems;
 };
 
@@ -53,6 +54,11 @@ void leader_watch::take(const control_answer& answer, round& asked) {
   if (role == "leader" && field<bool>(told, "quorum").value_or(true))
     asked.claims.push_back(
         {field<std::string>(told, "id").value_or(""), field<std::string>(told, "ballot").value_or("")});
+  // One on another machine cannot be asked.
+  const auto followed = field<std::string>(told, "leader").value_or("");
+  const auto is_its = [&](const std::filesystem::path& data) { return data.filename() == followed; };
+  if (field<bool>(told, "ready").value_or(false) && std::ranges::none_of(nodes_, is_its))
+    asked.elsewhere = {followed, field<std::string>(told, "ballot").value_or("")};
   for (auto& one : warnings_in(told))
     if (one.is_problem)
       asked.problems.push_back(
@@ -78,7 +84,7 @@ void leader_watch::judge(const round& asked) {
   problems_ = asked.problems;
   // Two claims at once are a change in progress: the next round will tell.
   if (asked.claims.size() < 2) {
-    const auto claim = asked.claims.empty() ? round::claim{} : asked.claims.front();
+    const auto claim = asked.claims.empty() ? asked.elsewhere : asked.claims.front();
     if (claim.leader != leader_) {
       leader_ = claim.leader;
       changed_(claim.leader, claim.ballot);

@@ -28,10 +28,19 @@ std::string user_name() {
   return found ? found->pw_name : std::to_string(::getuid());
 }
 
+/// Empty if the environment names none.
+std::filesystem::path place_of_contexts() {
+  const char* chosen = std::getenv("XDG_CONFIG_HOME");
+  const char* home = std::getenv("HOME");
+  if (chosen && *chosen == '/') return std::filesystem::path{chosen} / program_name() / "contexts";
+  if (home && *home == '/') return std::filesystem::path{home} / ".config" / program_name() / "contexts";
+  return {};
+}
+
 std::vector<std::filesystem::path> all_contexts() {
   std::vector<std::filesystem::path> all;
   std::error_code ignored;
-  for (const auto& one : std::filesystem::directory_iterator{contexts_directory(), ignored})
+  for (const auto& one : std::filesystem::directory_iterator{place_of_contexts(), ignored})
     if (std::filesystem::exists(node_file_in(one.path()))) all.push_back(one.path());
   return all;
 }
@@ -166,10 +175,7 @@ cluster_config cluster_contact::config() {
 }
 
 std::filesystem::path contexts_directory() {
-  const char* chosen = std::getenv("XDG_CONFIG_HOME");
-  const char* home = std::getenv("HOME");
-  if (chosen && *chosen == '/') return std::filesystem::path{chosen} / program_name() / "contexts";
-  if (home && *home == '/') return std::filesystem::path{home} / ".config" / program_name() / "contexts";
+  if (auto place = place_of_contexts(); !place.empty()) return place;
   throw failure(exit_code::usage, "there is no place for contexts: HOME is not set");
 }
 
@@ -187,9 +193,7 @@ cluster_directory resolve_cluster(const common_options& common) try {
   if (const auto config = load_config(directory)) return of_launcher(directory, *config);
   auto root = directory.root();
   if (!is_named && !wants_context) root.replace_filename("node");
-  const char* home = std::getenv("HOME");
-  if (!is_named && !std::filesystem::exists(node_file_in(root)) && home && *home == '/' &&
-      !all_contexts().empty())
+  if (!is_named && !std::filesystem::exists(node_file_in(root)) && !all_contexts().empty())
     root = context_called({});
   auto own = load_node_file(root);
   if (!own) return directory;

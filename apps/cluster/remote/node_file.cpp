@@ -2,6 +2,7 @@
 #include "node_file.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <fstream>
 #include <iostream>
 
@@ -27,6 +28,14 @@ std::optional<node_file> load_node_file(const std::filesystem::path& directory) 
 
 void save_node_file(const std::filesystem::path& directory, const node_file& what) {
   write_whole(node_file_in(directory), nlohmann::json(what).dump(1) + '\n');
+}
+
+std::uint32_t number_of(const std::string& name) {
+  std::uint32_t number = 0;
+  const auto* end = name.data() + name.size();
+  const bool good =
+      name.size() > 1 && name.front() == 'n' && std::from_chars(name.data() + 1, end, number).ptr == end;
+  return good ? number : 0;
 }
 
 peer_address door_of(const enrolment::contact& node) {
@@ -76,11 +85,6 @@ join_token join_token::read(const std::string& file) {
   std::string text(256, '\0');
   text.resize(static_cast<std::size_t>(in.read(text.data(), std::ssize(text)).gcount()));
   return parse(std::move(text));
-}
-
-std::int64_t time_of_day() {
-  return std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch())
-      .count();
 }
 
 }  // namespace bulwark::cluster

@@ -63,6 +63,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(node_file, format, cluster, id, 
 void save_node_file(const std::filesystem::path& directory, const node_file& what);
 
 [[nodiscard]] inline std::string name_of_node(std::uint32_t node) { return "n" + std::to_string(node); }
+/// The number in "n2"; 0 if it is no such name.
+[[nodiscard]] std::uint32_t number_of(const std::string& name);
 /// Its port for administration. Throws std::invalid_argument.
 [[nodiscard]] peer_address door_of(const enrolment::contact& node);
 
@@ -87,8 +89,5 @@ struct join_token {
   static join_token read(const std::string& file);
   [[nodiscard]] std::string text() const { return "bw1." + authority + '.' + secret; }
 };
-
-/// Milliseconds since 1970.
-[[nodiscard]] std::int64_t time_of_day();
 
 }  // namespace bulwark::cluster

@@ -37,12 +37,11 @@ control_answer fetch_state(cluster_contact& by, const std::string& node, const s
   const auto saved = by.require(node, {{"do", "keep_state"}}, limit);
   const auto draft = file + ".part";
   try {
-    for (std::uint64_t at = 0, before = 1; at != before;)
-      before = std::exchange(
-          at,
-          write_piece(
-              draft, at,
-              by.require(node, {{"do", "read_state"}, {"offset", at}}, std::chrono::minutes{1}).at("piece")));
+    for (std::uint64_t at = 0, before = 1; at != before;) {
+      const auto told = by.require(node, {{"do", "read_state"}, {"kept", saved.at("kept")}, {"offset", at}},
+                                   std::chrono::minutes{1});
+      before = std::exchange(at, write_piece(draft, at, told.at("piece")));
+    }
     verify_saved(draft);
     rename_durably(draft, file);
   } catch (...) {

@@ -6,6 +6,7 @@
 
 #include "admin_requests.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/unix_time.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "control/json_fields.hpp"
 #include "src/group_json.hpp"
@@ -55,7 +56,8 @@ struct caller {
 };
 
 caller caller_of(const growing_parts& parts, const cluster::secure_line& line, const json& envelope) {
-  const auto known = parts.own->file().known;
+  const auto file = parts.own->file();
+  const auto& known = file->known;
   const auto peer = line.peer();
   caller found;
   for (const auto& name : peer.names)
@@ -68,17 +70,13 @@ caller caller_of(const growing_parts& parts, const cluster::secure_line& line, c
     return {right::node, envelope.value("for", envelope.value("by", "") + '@' + cluster::name_of_node(node))};
   for (const auto& [name, one] : known.persons)
     if (one.key == peer.key) return {one.may, name};
-  const auto* terms =
-      known.invitation_for(fingerprint_of(envelope.value("token", "")), cluster::time_of_day());
+  const auto* terms = known.invitation_for(fingerprint_of(envelope.value("token", "")), unix_ms());
   return terms && terms->may != right::node ? caller{terms->may, terms->name} : found;
 }
 
-/// The same words whatever was wrong.
 json turn_away(const cluster::secure_line& line, const std::string& what) {
   complain("admin " + line.peer_host() + what, "admin: refused " + line.peer_host() + ": " + what);
-  return failure(
-      "not let in: the token or the certificate is not valid here, or not any more; \"invite\" on a node "
-      "prints a new token");
+  return failure(not_let_in);
 }
 
 json unreached(bool is_absent, const std::string& why) {
@@ -90,13 +88,13 @@ json unreached(bool is_absent, const std::string& why) {
 json pass_on(const growing_parts& parts, std::uint32_t node, json envelope, const caller& who,
              std::chrono::milliseconds limit) {
   const auto file = parts.own->file();
-  if (!file.known.nodes.contains(node)) return unreached(true, "the cluster has no such node");
+  if (!file->known.nodes.contains(node)) return unreached(true, "the cluster has no such node");
   envelope["for"] = who.name;
   envelope.erase("token");
   bool is_absent = true;
   try {
     auto line =
-        cluster::dial_node(cluster::door_of(file.known.nodes.at(node).at), file, parts.own->options().data,
+        cluster::dial_node(cluster::door_of(file->known.nodes.at(node).at), *file, parts.own->options().data,
                            node, std::min(limit + std::chrono::milliseconds{500}, stranger_limit));
     is_absent = false;
     line.send(cluster::compact(envelope), limit);
@@ -127,15 +125,15 @@ json answer_envelope(const growing_parts& parts, const cluster::secure_line& lin
   auto who = caller_of(parts, line, envelope);
   if (who.may == right::none && catch_up(parts)) {
     who = caller_of(parts, line, envelope);
-  } else if (who.may == right::none && verb == "greet" && who.vouched_as > parts.own->file().known.highest) {
+  } else if (who.may == right::none && verb == "greet") {
+    // Who greets takes a refusal for the word of the group.
+    if (who.vouched_as <= parts.own->file()->known.highest) return without_quorum();
     who.may = right::node;  // all whom this node knows may have been replaced while it was off
   }
   if (who.may == right::none) {
-    const bool is_retired = who.vouched_as != 0 && parts.own->file().known.is_retired(who.vouched_as);
-    auto told = turn_away(line, is_retired ? cluster::name_of_node(who.vouched_as) + ", which was retired"
-                                           : "a token or certificate that is not known");
-    if (is_retired && verb == "greet") told["retired"] = true;
-    return told;
+    const bool is_retired = who.vouched_as != 0 && parts.own->file()->known.is_retired(who.vouched_as);
+    return turn_away(line, is_retired ? cluster::name_of_node(who.vouched_as) + ", which was retired"
+                                      : "a token or certificate that is not known");
   }
   const auto needed = right_for(verb);
   if (needed == right::none) return failure("this request is not understood here");
@@ -144,7 +142,7 @@ json answer_envelope(const growing_parts& parts, const cluster::secure_line& lin
   const std::chrono::milliseconds limit{
       std::clamp<std::int64_t>(envelope.value("wait_ms", 15'000), 1, 7'200'000)};
   if (const auto node = envelope.value("node", ""); !node.empty() && node != parts.facts->id)
-    return pass_on(parts, number_of(node), envelope, who, limit);
+    return pass_on(parts, cluster::number_of(node), envelope, who, limit);
   if (needed == right::operate) log_change(who, what);
   const auto told = answer_admin(parts, what);
   return told.is_null() ? ask_self(parts, what, limit) : told;

@@ -4,10 +4,13 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cstdlib>
+#include <set>
 #include <thread>
 
 #include "bulwark/actors/link.hpp"
+#include "bulwark/actors/unix_time.hpp"
 #include "commands/saved_state_files.hpp"
 #include "directory/whole_file.hpp"
 #include "enrol.hpp"
@@ -25,12 +28,7 @@ using enrolment::right;
 using nlohmann::json;
 
 constexpr std::int64_t clocks_apart_max_s = 1800;
-
-json without_quorum() {
-  auto told = failure("too few voters answer: nobody can come or go until they are back");
-  told["no_quorum"] = true;
-  return told;
-}
+constexpr std::size_t outgoing_states_max = 3;
 
 json answer_to(const growing_parts& parts, const std::optional<enrolment::verdict>& made) {
   if (!made) return without_quorum();
@@ -69,7 +67,7 @@ std::filesystem::path key_of_authority(const growing_parts& parts) {
 /// Why a node cannot be at that address.
 std::string objection_to_newcomer(const growing_parts& parts, const json& what,
                                   const enrolment::contact& at) {
-  const auto apart = what.at("now_ms").get<std::int64_t>() / 1000 - cluster::time_of_day() / 1000;
+  const auto apart = what.at("now_ms").get<std::int64_t>() / 1000 - unix_ms() / 1000;
   if (std::abs(apart) > clocks_apart_max_s)
     return "this machine's clock is " + std::to_string(std::abs(apart) / 60) + " min " +
            (apart < 0 ? "behind " : "ahead of ") + parts.facts->id + "'s: set it first";
@@ -95,7 +93,7 @@ json invite(const growing_parts& parts, const json& what) {
   if (name.empty() && !std::filesystem::exists(key_of_authority(parts)))
     return failure("the key of the authority is needed to let nodes in; expected it at " +
                    key_of_authority(parts).string());
-  const auto now_ms = cluster::time_of_day();
+  const auto now_ms = unix_ms();
   const enrolment::invitation terms{now_ms + std::int64_t{what.at("seconds").get<std::uint32_t>()} * 1000,
                                     what.at("uses"),
                                     name.empty()                  ? right::node
@@ -128,18 +126,36 @@ json end_or_restart(const growing_parts& parts, bool restarts) {
   return {{"ok", true}, {"incarnation", parts.facts->incarnation}};
 }
 
+/// Each that is asked for has a file of its own. Of those that nobody has fetched whole, the oldest go.
+json keep_state(const growing_parts& parts, const std::filesystem::path& folder) {
+  std::filesystem::create_directories(folder);
+  std::set<std::filesystem::path> left{std::filesystem::directory_iterator{folder}, {}};
+  for (; left.size() >= outgoing_states_max; left.erase(left.begin())) std::filesystem::remove(*left.begin());
+  static std::atomic<std::int64_t> begun{0};
+  const auto name = unix_ms() * 1000 + ++begun % 1000;
+  auto told = ask_self(parts, {{"do", "save_state"}, {"file", (folder / std::to_string(name)).string()}},
+                       std::chrono::hours{1});
+  told["kept"] = name;
+  return told;
+}
+
+json read_state(const std::filesystem::path& folder, const json& what) {
+  const auto file = folder / std::to_string(what.at("kept").get<std::int64_t>());
+  if (!std::filesystem::exists(file))
+    return failure("later saves have pushed this one out: a node keeps " +
+                   std::to_string(outgoing_states_max) + " at a time");
+  const auto piece = cluster::read_piece(file, what.at("offset"));
+  if (piece.empty()) std::filesystem::remove(file);
+  return {{"ok", true}, {"piece", piece}};
+}
+
 json on_state(const growing_parts& parts, const std::string& verb, const json& what) {
   const auto& options = parts.own->options();
-  const auto outgoing = std::filesystem::absolute(options.data / "outgoing-state");
-  if (verb == "keep_state")
-    return ask_self(parts, {{"do", "save_state"}, {"file", outgoing.string()}}, std::chrono::hours{1});
-  if (verb == "read_state") {
-    const auto piece = cluster::read_piece(outgoing, what.at("offset"));
-    if (piece.empty()) std::filesystem::remove(outgoing);
-    return {{"ok", true}, {"piece", piece}};
-  }
+  const auto outgoing = std::filesystem::absolute(options.data / "outgoing");
+  if (verb == "keep_state") return keep_state(parts, outgoing);
+  if (verb == "read_state") return read_state(outgoing, what);
   const auto file = parts.own->file();
-  if (file.known.highest != 1 || file.first_voters.empty())
+  if (file->known.highest != 1 || file->first_voters.empty())
     return failure(
         "only a new cluster takes a saved state: one that `create` has founded, and that no node has joined "
         "yet");
@@ -153,18 +169,22 @@ json on_state(const growing_parts& parts, const std::string& verb, const json& w
 
 }  // namespace
 
+json without_quorum() {
+  auto told = failure("too few voters answer: nobody can come or go until they are back");
+  told["no_quorum"] = true;
+  return told;
+}
+
 bool catch_up(const growing_parts& parts) {
   return parts.own->tell(parts.branches->replica(), json::object()).has_value();
 }
 
 json admit(const growing_parts& parts, const json& what, const std::string& secret, const std::string& key) {
   if (!catch_up(parts)) return without_quorum();
-  command wanted{.what = command::kind::admit,
-                 .token = fingerprint_of(secret),
-                 .key = key,
-                 .now_ms = cluster::time_of_day()};
+  command wanted{
+      .what = command::kind::admit, .token = fingerprint_of(secret), .key = key, .now_ms = unix_ms()};
   const bool is_node = what.at("do") == "join";
-  auto known = parts.own->file().known;
+  auto known = parts.own->file()->known;
   const auto person = [&] {
     return std::ranges::find(known.persons, key, [](const auto& one) { return one.second.key; });
   };
@@ -181,7 +201,7 @@ json admit(const growing_parts& parts, const json& what, const std::string& secr
   const auto made = tell_register(parts, wanted);
   auto told = answer_to(parts, made);
   if (!made || made->why != refusal::none) return told;
-  known = parts.own->file().known;
+  known = parts.own->file()->known;
   told.update({{"cluster", parts.facts->cluster},
                {"known", known},
                {"authority", cluster::read_whole(parts.own->options().tls.authority).value()}});
@@ -202,7 +222,7 @@ json answer_admin(const growing_parts& parts, const json& what) {
   const std::string verb = what.at("do");
   if (verb == "greet") parts.own->hear(what.at("known").get<enrolment::node_register>());
   if (verb == "greet" || verb == "nodes")
-    return {{"ok", true}, {"cluster", parts.facts->cluster}, {"known", parts.own->file().known}};
+    return {{"ok", true}, {"cluster", parts.facts->cluster}, {"known", parts.own->file()->known}};
   if (verb == "logs") {
     const bool goes_on = what.value("incarnation", parts.facts->incarnation) == parts.facts->incarnation;
     const auto [last, lines] =

@@ -17,6 +17,8 @@ namespace bulwark::node {
 /// Of somebody who may. Null if it is one for the control socket.
 [[nodiscard]] nlohmann::json answer_admin(const growing_parts& parts, const nlohmann::json& what);
 
+[[nodiscard]] nlohmann::json without_quorum();
+
 /// The invitations are known as of now, unless there is no quorum.
 bool catch_up(const growing_parts& parts);
 

@@ -13,6 +13,7 @@
 #include <cstdio>
 
 #include "bulwark/actors/link.hpp"
+#include "bulwark/actors/unix_time.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/data_directory.hpp"
@@ -253,8 +254,12 @@ void renew_certificate(const fs::path& data, const cluster::node_file& file) {
                        .keeps_keys = true});
 }
 
+void give_up_authority(const fs::path& data, const cluster::node_file& file) {
+  if (!file.first_voters.empty()) fs::remove(data / "tls/ca.key");
+}
+
 void set_aside(const fs::path& data, const std::vector<fs::path>& all) {
-  const auto folder = data / ("set-aside-" + std::to_string(cluster::time_of_day()));
+  const auto folder = data / ("set-aside-" + std::to_string(unix_ms()));
   for (const auto& one : all) {
     if (!fs::exists(data / one)) continue;
     fs::create_directory(folder);

@@ -24,6 +24,9 @@ void begin_enrolled(const node_options& options, cluster::node_file& file);
 /// std::runtime_error.
 void renew_certificate(const std::filesystem::path& data, const cluster::node_file& file);
 
+/// Removes the key of the authority that `create` or `join` has put there. Throws std::runtime_error.
+void give_up_authority(const std::filesystem::path& data, const cluster::node_file& file);
+
 [[nodiscard]] inline std::filesystem::path incoming_state_in(const std::filesystem::path& data) {
   return data / "incoming-state";
 }

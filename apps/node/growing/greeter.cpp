@@ -3,6 +3,7 @@
 #include <set>
 #include <thread>
 
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "control/json_fields.hpp"
@@ -18,11 +19,14 @@ constexpr std::chrono::milliseconds greeting_limit{1000};
 /// the log.
 void greet(own_register& own, const peer_address& door, std::uint32_t node) try {
   const auto file = own.file();
-  auto line = cluster::dial_node(door, file, own.options().data, node, greeting_limit);
-  line.send(nlohmann::json{{"ask", {{"do", "greet"}, {"known", file.known}}}}.dump(), greeting_limit);
+  auto line = cluster::dial_node(door, *file, own.options().data, node, greeting_limit);
+  line.send(nlohmann::json{{"ask", {{"do", "greet"}, {"known", file->known}}}}.dump(), greeting_limit);
   const auto told = cluster::parse_object(line.receive(3 * greeting_limit));
   if (told.contains("known")) own.hear(told.at("known").get<enrolment::node_register>());
-  if (told.contains("retired")) own.note_retired();
+  if (cluster::refusal_in(told) == not_let_in && !own.note_turned_away())
+    complain("turned away", to_string(door) +
+                                " does not let this node in: it was retired, or its certificate "
+                                "does not hold there");
 } catch (const std::exception&) {
 }
 
@@ -53,8 +57,8 @@ class greeter final : public system_actor {
     const auto file = parts_.own->file();
     std::vector<std::jthread> all;
     for (const auto node : missed)
-      if (file.known.nodes.contains(node))
-        all.emplace_back(greet, std::ref(*parts_.own), cluster::door_of(file.known.nodes.at(node).at), node);
+      if (file->known.nodes.contains(node))
+        all.emplace_back(greet, std::ref(*parts_.own), cluster::door_of(file->known.nodes.at(node).at), node);
     for (const auto& named : parts_.own->options().join)
       for (const auto& door : cluster::each_address_of(named))
         all.emplace_back(greet, std::ref(*parts_.own), door, 0);

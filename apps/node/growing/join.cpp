@@ -2,10 +2,10 @@
 #include <cstdio>
 
 #include "bulwark/actors/listening.hpp"
+#include "bulwark/actors/unix_time.hpp"
 #include "control/json_fields.hpp"
 #include "directory/whole_file.hpp"
 #include "enrol.hpp"
-#include "src/group_json.hpp"
 
 namespace bulwark::node {
 
@@ -19,7 +19,7 @@ void become_member(const node_options& options, const nlohmann::json& told, cons
   const auto files = certificate_files("tls", file.id);
   file.certificate = files.certificate, file.key = files.key, file.authority = files.authority;
   for (const auto& one : told.at("voters"))
-    if (const auto node = number_of(one); node != file.id) file.first_voters.push_back(node);
+    if (const auto node = cluster::number_of(one); node != file.id) file.first_voters.push_back(node);
   if (file.first_voters.empty()) throw std::runtime_error{"it does not know yet who votes"};
   file.known.nodes.at(file.id).at = {1, address, options.zone};
   file.is_address_given = !options.address.host.empty();
@@ -47,13 +47,12 @@ void join_at(const peer_address& door, const node_options& options, const tls_fi
     throw options_exit{74, "cannot listen on " + to_string(at) + ": " + problem.what() +
                                "; --address HOST:PORT chooses another port"};
   }
-  line.send(cluster::compact({{"ask",
-                               {{"do", "join"},
-                                {"address", to_string(address)},
-                                {"zone", options.zone},
-                                {"now_ms", cluster::time_of_day()}}},
-                              {"token", token.secret}}),
-            std::chrono::seconds{3});
+  line.send(
+      cluster::compact(
+          {{"ask",
+            {{"do", "join"}, {"address", to_string(address)}, {"zone", options.zone}, {"now_ms", unix_ms()}}},
+           {"token", token.secret}}),
+      std::chrono::seconds{3});
   const auto told = cluster::parse_object(line.receive(std::chrono::seconds{15}));
   if (told.contains("no_quorum")) throw std::runtime_error{cluster::refusal_in(told)};
   if (!cluster::field<bool>(told, "ok").value_or(false))

@@ -9,7 +9,7 @@
 
 namespace bulwark::node {
 
-cluster::node_file own_register::file() const {
+std::shared_ptr<const cluster::node_file> own_register::file() const {
   const std::lock_guard guard{mutex_};
   return file_;
 }
@@ -24,12 +24,21 @@ std::map<std::uint32_t, peer_address> own_register::peers() const {
   const std::lock_guard guard{mutex_};
   const bool is_launched = cluster::launcher_link::of_process().exists();
   std::map<std::uint32_t, peer_address> all;
-  for (const auto& [node, one] : file_.known.nodes) {
+  for (const auto& [node, one] : file_->known.nodes) {
     const bool is_told = options_.peers.contains(node) && (is_launched || one.at.version <= 1);
-    if (node != file_.id)
+    if (node != file_->id)
       all[node] = is_told ? options_.peers.at(node) : cluster::parse_address(one.at.address);
   }
   return all;
+}
+
+std::optional<enrolment::command> own_register::announcement() const {
+  const std::lock_guard guard{mutex_};
+  const auto logged = applied_.nodes.find(file_->id);
+  if (file_->is_retired || logged == applied_.nodes.end()) return std::nullopt;
+  const auto& at = file_->known.nodes.at(file_->id).at;
+  if (logged->second.at.version >= at.version) return std::nullopt;
+  return enrolment::command{.what = enrolment::command::kind::announce, .number = file_->id, .at = at};
 }
 
 void own_register::apply(const enrolment::node_register& from_log) {
@@ -42,25 +51,28 @@ void own_register::apply(const enrolment::node_register& from_log) {
 
 void own_register::hear(const enrolment::node_register& told) {
   const std::lock_guard guard{mutex_};
-  auto& known = file_.known;
-  known.take_in(told);
-  const auto self = known.nodes.find(file_.id);
-  if (self == known.nodes.end() ? known.is_retired(file_.id)
-                                : self->second.is == enrolment::standing::released) {
-    file_.is_retired = true;
-  } else if (self != known.nodes.end()) {
+  auto next = *file_;
+  next.known.take_in(told);
+  if (next.known.has_ended(next.id)) {
+    next.is_retired = true;
+  } else if (const auto self = next.known.nodes.find(next.id); self != next.known.nodes.end()) {
     // The cluster has heard of a move that this disk has forgotten.
     auto& at = self->second.at;
     if ((at.address != is_.address || at.zone != is_.zone) && corrections_left_-- > 0)
       at = {at.version + 1, is_.address, is_.zone};
   }
+  file_ = std::make_shared<const cluster::node_file>(std::move(next));
   wake_();
 }
 
-void own_register::note_retired() {
+bool own_register::note_turned_away() {
   const std::lock_guard guard{mutex_};
-  file_.is_retired = true;
+  auto next = *file_;
+  if (!next.is_retired && next.known.nodes.at(next.id).key.empty()) return false;
+  next.is_retired = true;
+  file_ = std::make_shared<const cluster::node_file>(std::move(next));
   wake_();
+  return true;
 }
 
 void own_register::on_news(std::function<void()> wake) {
@@ -79,11 +91,15 @@ std::optional<enrolment::verdict> own_register::tell(const caf::actor& replica, 
             if (consensus::outcome{result.outcome} == consensus::outcome::done) reply = result.reply;
           },
           [](const caf::error&) {});
+  return take_reply(reply);
+}
+
+std::optional<enrolment::verdict> own_register::take_reply(const std::string& reply) {
   const auto told = nlohmann::json::parse(reply, nullptr, false);
   if (!told.is_object()) return std::nullopt;
   // Only what is new: each revision wakes the steward, which may be who asks.
   if (const auto known = told.at("known").get<enrolment::node_register>();
-      known.revision > file().known.revision)
+      known.revision > file()->known.revision)
     hear(known);
   return told.at("verdict").get<enrolment::verdict>();
 }

@@ -45,7 +45,8 @@ class steward final : public system_actor {
     });
     send(this, steward_turn{true});
     return {[this](steward_turn turn) {
-      const auto file = own().file();
+      const auto held = own().file();
+      const auto& file = *held;
       parts_.branches->set_peers(own().peers());
       contain("keeping the node's file and certificate", [&] { keep(file); });
       if (file.is_retired && !std::exchange(has_ended_, true)) {
@@ -65,6 +66,7 @@ class steward final : public system_actor {
     if (file.known != saved_.known || file.is_retired != saved_.is_retired)
       cluster::save_node_file(own().options().data, file);
     saved_ = file;
+    if (file.is_retired) return give_up_authority(own().options().data, file);
     if (clock().now() < renews_at_) return;
     renews_at_ = clock().now() + std::chrono::hours{1};
     renew_certificate(own().options().data, file);
@@ -92,10 +94,7 @@ class steward final : public system_actor {
     const bool leads = report && report->role == "leader";
     if (!leads) keeper_.rest();
     if (applied.revision == 0) return leads && found(file, *report);
-    const auto self = applied.nodes.find(file.id);
-    const auto& at = file.known.nodes.at(file.id).at;
-    if (self != applied.nodes.end() && self->second.at.version < at.version && report && report->leader != 0)
-      tell({.what = enrolment::command::kind::announce, .number = file.id, .at = at});
+    if (const auto news = own().announcement(); news && report && report->leader != 0) tell(*news);
     const auto group = parts_.branches->board()->latest();
     if (!leads || !group) return false;
     const auto step = keeper_.next(applied, consensus::situation_of(*group, *report), file.id, clock().now());
@@ -148,7 +147,7 @@ class steward final : public system_actor {
 std::string obstacle_to_founding(const growing_parts& parts) {
   const auto group = parts.branches->board()->latest();
   const auto file = parts.own->file();
-  for (const auto& [node, one] : file.known.nodes) {
+  for (const auto& [node, one] : file->known.nodes) {
     const auto* member = group ? group->nodes().find(node) : nullptr;
     if (!member ||
         (member->state != member_state::removed && std::ranges::count(member->roles, register_role) == 0))

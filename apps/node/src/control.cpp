@@ -25,6 +25,7 @@
 #include "group_json.hpp"
 #include "instance_to_ask.hpp"
 #include "members_json.hpp"
+#include "remote/node_file.hpp"
 #include "status_json.hpp"
 
 namespace bulwark::node {
@@ -158,7 +159,7 @@ class control_actor final : public system_actor {
   /// `to` is "n2".
   void move_leader(const json& to, const reply_function& reply) {
     const auto name = to.is_string() ? to.get<std::string>() : std::string{};
-    const auto target = number_of(name);
+    const auto target = cluster::number_of(name);
     if (target == 0) return reply(failure("expected the node that is to lead in \"to\", such as n2"));
     request(options_.replica, transfer_limit, consensus::transfer_leadership{target})
         .then(
@@ -203,7 +204,7 @@ class control_actor final : public system_actor {
   /// Off the list of members, which has nothing to do with who votes.
   void remove_member(const json& node, const reply_function& reply) {
     const auto name = node.is_string() ? node.get<std::string>() : std::string{};
-    const auto number = number_of(name);
+    const auto number = cluster::number_of(name);
     if (number == 0) return reply(failure("expected a node that is down in \"node\", such as n2"));
     request(options_.speaker, change_limit, group_order{members::command{members::remove{number}}})
         .then(

@@ -1,22 +1,14 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "group_json.hpp"
 
-#include <charconv>
 #include <map>
+#include "remote/node_file.hpp"
 
 #include "bulwark/consensus/core/configuration.hpp"
 
 namespace bulwark::node {
 
 nlohmann::json failure(const std::string& text) { return {{"ok", false}, {"error", text}}; }
-
-std::uint32_t number_of(const std::string& name) {
-  std::uint32_t number = 0;
-  const auto* end = name.data() + name.size();
-  const bool good =
-      name.size() > 1 && name.front() == 'n' && std::from_chars(name.data() + 1, end, number).ptr == end;
-  return good ? number : 0;
-}
 
 nlohmann::json names_of(const std::vector<std::uint32_t>& nodes) {
   auto names = nlohmann::json::array();
@@ -35,7 +27,7 @@ std::optional<consensus::change_group> to_change(const nlohmann::json& what) {
     return found != what.end() && found->is_string() ? found->get<std::string>() : std::string{};
   };
   const auto kind = kinds.find(text("change"));
-  const auto node = number_of(text("node")), by = number_of(text("by"));
+  const auto node = cluster::number_of(text("node")), by = cluster::number_of(text("by"));
   if (kind == kinds.end() || node == 0 || (kind->second == change_kind::replace && by == 0))
     return std::nullopt;
   return consensus::change_group{static_cast<std::uint8_t>(kind->second), node, by, {}};

@@ -15,8 +15,6 @@ namespace bulwark::node {
 /// {"ok": false, "error": TEXT}
 nlohmann::json failure(const std::string& text);
 
-/// The number in "n2"; 0 if it is no such name.
-std::uint32_t number_of(const std::string& name);
 /// ["n1", "n2"]
 nlohmann::json names_of(const std::vector<std::uint32_t>& nodes);
 

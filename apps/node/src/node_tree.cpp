@@ -169,7 +169,7 @@ struct node_tree::impl {
     const growing_parts shared{parts.own, &branches, parts.facts,
                                [self](bool restarts) { self->end(restarts); }};
     set_doorkeeper(*parts.tls, [own = parts.own](std::uint32_t node, const std::string& key) {
-      return cluster::objection_to(own->file().known, node, key);
+      return cluster::objection_to(own->file()->known, node, key);
     });
     parts.facts->admin = to_string(cluster::door_of({0, to_string(told.address)}));
     open_slow_port({told.listen.host, static_cast<std::uint16_t>(told.listen.port + cluster::admin_above)},

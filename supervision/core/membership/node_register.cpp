@@ -122,6 +122,11 @@ void node_register::take_in(const node_register& other) {
       one.at = said->second.at;
 }
 
+bool node_register::has_ended(std::uint32_t node) const {
+  const auto found = nodes.find(node);
+  return found == nodes.end() ? is_retired(node) : found->second.is == standing::released;
+}
+
 std::uint32_t node_register::node_with(const std::string& key) const {
   const auto found = std::ranges::find(nodes, key, [](const auto& one) { return one.second.key; });
   return key.empty() || found == nodes.end() ? 0 : found->first;

@@ -5,7 +5,7 @@ import contextlib
 import os
 import signal
 import socket
-import statistics
+import subprocess
 import threading
 import time
 import unittest
@@ -16,14 +16,6 @@ from nodes import until
 
 
 class ComingAndGoing(Machines):
-    def join(self, machine, by, *words):
-        line = self.invitation(by)
-        self.network.add(machine)
-        began = time.monotonic()
-        self.start(machine, *line, *words)
-        self.await_ready(machine)
-        return time.monotonic() - began
-
     def retire(self, node, by):
         said = self.typed(by, "retire", f"n{node}")
         print(said, end="")
@@ -32,17 +24,15 @@ class ComingAndGoing(Machines):
 
     def test_from_one_to_seven_and_back_no_request_fails(self):
         self.found(1)
-        took = []
         with self.checked_load():
             for count in (3, 5, 7):
-                took += [self.join(machine, machine - 1) for machine in (count - 1, count)]
+                self.join(count - 1, count - 2), self.join(count, count - 1)
                 self.await_voters(1, min(count, 5), count)
             print(self.typed(7, "voters"), end="")
             self.await_healthy(7)
             for node in (1, 2, 6, 3):
                 self.retire(node, 7)
             self.assertEqual(self.await_voters(7, 3, 3)["voters"], ["n4", "n5", "n7"])
-        print(f"seconds to join and be ready: {statistics.median(took):.2f} ({min(took):.2f} to {max(took):.2f})")
         self.await_healthy(4)
         self.assertIn("all states that were told are equal", self.typed(4, "hash"))
         self.assertIn("add --force", self.typed(4, "retire", "n5", code=1))
@@ -132,6 +122,20 @@ class ComingAndGoing(Machines):
         self.start(5, *self.invitation(1), "--set-aside")
         self.await_ready(5)
         self.assertIn("n7 joined", self.log(5))
+
+    def test_a_node_whose_certificate_has_ended_while_it_was_off_renews_it(self):
+        def openssl(*words):
+            return subprocess.run(["openssl", "x509", *words], cwd=self.data(2) / "tls", capture_output=True, check=False).returncode
+
+        self.found(2)
+        self.stop(2)
+        key = (self.data(2) / "tls/n2.key").read_text()
+        openssl("-x509toreq", "-in", "n2.crt", "-key", "n2.key", "-copy_extensions", "copy", "-out", "request")
+        openssl("-req", "-in", "request", "-CA", "ca.crt", "-CAkey", "ca.key", "-copy_extensions", "copy", "-days", "0", "-out", "n2.crt")
+        until(lambda: openssl("-in", "n2.crt", "-checkend", "0") == 1, "it has ended")
+        self.start(2)
+        self.await_ready(2)
+        self.assertEqual((openssl("-in", "n2.crt", "-checkend", str(80 * 86400)), (self.data(2) / "tls/n2.key").read_text()), (0, key))
 
     def test_a_node_that_was_off_while_all_others_were_replaced_finds_back(self):
         self.found(2)

@@ -69,8 +69,11 @@ class FromAfar(Machines):
         self.redis(1, "SET n 41")
         self.typed(MAX, *self.invitation(2, "--person", "max", "--may", "operate"))
         saved = self.home(MAX) / "saved"
-        self.typed(MAX, "snapshot", "save", saved)
+        at_once = [self.begin(MAX, ["snapshot", "save", f"{saved}{end}"], stdout=subprocess.DEVNULL) for end in ("", "2", "3")]
+        self.assertEqual([one.wait(60) for one in at_once], [0, 0, 0])
         self.assertIn("51 keys", self.typed(MAX, "snapshot", "verify", saved))
+        with self.begin(MAX, ["voters"], {"HOME": "", "XDG_STATE_HOME": str(self.folder), "XDG_CONFIG_HOME": str(self.home(MAX) / ".config")}) as homeless:
+            self.assertEqual(homeless.wait(30), 0)
         self.assertIn("only a new cluster", self.typed(MAX, "snapshot", "restore", saved, "--context", "shop", code=1))
         self.start(3, "create", "copy", "--supervised")
         self.start(5, "create", "other", "--restore", saved)
@@ -97,6 +100,10 @@ class FromAfar(Machines):
         self.typed(2, "restart", "n2")
         self.typed(2, "retire", "n1")
         self.await_voters(1, 3, 4)
+        self.await_healthy(1)
+        self.typed(2, "leader", "move", self.told(2, "voters")["voters"][-1])
+        self.typed(1, "down")
+        self.assertNotIn("n1", self.typed(1, "up", "--detach", "--", "--address", address(1)))
         self.await_healthy(1)
         self.typed(1, "down")
         self.assertIn("it ran alone", self.typed(1, "snapshot", "save", self.folder / "saved", "--from", "n2"))

@@ -96,13 +96,16 @@ class Machines(unittest.TestCase):
         """The words of the line, without the program."""
         return self.typed(machine, "invite", *words).split()[1:]
 
+    def join(self, machine, by, *words):
+        self.start(machine, *self.invitation(by), *words)
+        self.await_ready(machine)
+
     def found(self, count, *extra):
         """Machine N has nN."""
         self.start(1, "create", "shop", *extra)
         self.await_ready(1)
         for machine in range(2, count + 1):
-            self.start(machine, *self.invitation(1), *extra)
-            self.await_ready(machine)
+            self.join(machine, 1, *extra)
         self.await_voters(1, min(5, (count - 1) | 1))
 
     def await_voters(self, machine, count, nodes=None):

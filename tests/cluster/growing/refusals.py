@@ -15,12 +15,15 @@ from nodes import until
 
 
 class Refusals(Machines):
-    def answer_to(self, request, shows=None, port=7200):
+    def connect(self, shows, port):
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         if shows:
             context.load_cert_chain(f"{shows}.crt", f"{shows}.key")
-        with contextlib.suppress(OSError), context.wrap_socket(Door(self.network.places[1], port).connect(10)) as one, one.makefile("rb") as reply:
+        return context.wrap_socket(Door(self.network.places[1], port).connect(10))
+
+    def answer_to(self, request, shows=None, port=7200):
+        with contextlib.suppress(OSError), self.connect(shows, port) as one, one.makefile("rb") as reply:
             one.sendall(request.encode() + b"\n")
             return reply.readline().decode()
         return ""
@@ -32,12 +35,13 @@ class Refusals(Machines):
         time.sleep(1.1)
         altered = [*good[:2], good[2][:-1] + ("0" if good[2][-1] != "0" else "1")]
         a_persons = ["join", *self.invitation(1, "--person", "eva")[1:]]
-        answers = {self.typed(3, *line, code=1) for line in (used, ended, altered, a_persons)}
+        self.start(4, "create", "shop")
+        self.await_ready(4)
+        foreign = [*good[:2], good[2][:-32] + self.invitation(4)[2][-32:]]
+        answers = {self.typed(3, *line, code=1) for line in (used, ended, altered, foreign, a_persons)}
         self.assertEqual(len(answers), 1)
         self.assertIn("not let in", answers.pop())
         self.assertEqual(self.log(1).count("admin: refused"), 1)
-        self.start(4, "create", "shop")
-        self.await_ready(4)
         self.assertIn("The token was not sent", self.typed(3, "join", door(1), self.invitation(4)[2], code=1))
         self.assertIn("no token", self.typed(3, "join", door(1), "bw1.x", code=2))
         self.assertIn("not let in", self.typed(3, "login", *good[1:], code=1))
@@ -56,13 +60,15 @@ class Refusals(Machines):
         self.typed(3, "certificate", "make", "--dir", self.home(3) / "own", "--nodes", 2, "--cluster", name)
         status, retired = json.dumps({"ask": {"do": "status"}}), self.data(2) / "tls/n2"
         self.assertIn('"ok":true', self.answer_to(status, retired))
-        self.typed(1, "retire", "n2")
-        # It has the key of the authority, too.
+        # Somebody has copied the key of the authority, too.
         forged = self.home(2) / "forged"
         shutil.copytree(self.data(2) / "tls", forged)
         self.typed(2, "certificate", "make", "--dir", forged, "--nodes", 3, "--cluster", name, "--days", 30)
+        self.typed(1, "retire", "n2")
+        self.assertEqual(self.processes.pop(2).wait(30), 0)
+        self.assertFalse((self.data(2) / "tls/ca.key").exists())
         others = (None, self.home(3) / "own/n1", retired, retired, forged / "n1", forged / "n3")
-        answers = {self.answer_to(status, shows) for shows in others} | {self.answer_to('{"ask":{"do":"greet","known":{}}}', forged / "n3")}
+        answers = {self.answer_to(request, shows) for shows in others for request in (status, '{"ask":{"do":"greet","known":{}}}')}
         self.assertEqual(len(answers), 1)
         self.assertEqual(sorted(json.loads(answers.pop())), ["error", "ok"])
         self.assertEqual(self.log(1).count("127.0.0.1: n2, which was retired"), 1)
@@ -72,6 +78,40 @@ class Refusals(Machines):
         for garbage in ("[" * 100_000, "x" * (5 << 20), '{"ask": 5}', '{"ask":{"do":"join"},"token":7}'):
             self.assertNotIn('"ok":true', self.answer_to(garbage))
         self.await_healthy(1)
+
+    def test_a_connection_that_a_node_had_before_it_was_retired_is_ended(self):
+        def takes_a_byte(one):
+            with contextlib.suppress(OSError):
+                one.sendall(b"\0")
+                try:
+                    while one.recv(4096):
+                        pass
+                except TimeoutError:
+                    return True
+            return False
+
+        self.found(2)
+        with self.connect(self.data(2) / "tls/n2", 7000) as one:
+            one.settimeout(1)
+            self.assertTrue(takes_a_byte(one))
+            self.typed(1, "retire", "n2")
+            until(lambda: not takes_a_byte(one), "it ends", 5)  # fewer bytes than anything would be made of
+
+    def test_a_node_without_a_quorum_tells_nobody_that_it_is_out(self):
+        self.found(3)
+        self.stop(2), self.stop(3)
+        self.typed(4, "certificate", "make", "--dir", self.home(4) / "own", "--nodes", 1)
+        until(lambda: "503" in self.page(1, "/readyz"), "it has no quorum")
+        self.assertIn("no_quorum", self.answer_to('{"ask":{"do":"greet","known":{}}}', self.home(4) / "own/n1"))
+
+    def test_a_machine_whose_clock_is_wrong_is_told_so_and_keeps_its_token(self):
+        self.found(1)
+        line = self.invitation(1)
+        self.typed(2, "certificate", "make", "--dir", self.home(2) / "own", "--nodes", 1)
+        for hours, said in ((-2, "min behind n1"), (1, "min ahead of n1")):
+            ask = {"do": "join", "address": f"{address(2)}:7000", "zone": "", "now_ms": int((time.time() + hours * 3600) * 1000)}
+            self.assertIn(said, self.answer_to(json.dumps({"ask": ask, "token": line[2][-32:]}), self.home(2) / "own/n1"))
+        self.typed(2, *line, "--no-start")
 
     def test_directories_that_do_not_fit_are_refused_with_the_way_out(self):
         self.assertIn('"create" or "join"', self.typed(1, "node", "--data", self.data(1), code=2))

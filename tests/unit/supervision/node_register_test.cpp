@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: a number is given once, a token is used as often as it says, an odd number votes, and whoever is lost
 // at whichever step, each node is in or out in the end. Method: the register and its keeper in random worlds.
-// The log is a stand-in that loses and repeats commands and their answers; tests/simulation does changes of
-// the group with the real one.
+// The log is a stand-in that loses and repeats commands and their answers; tests/simulation/growing has the
+// real one.
 #include <gmock/gmock.h>
 
 #include <algorithm>

@@ -25,7 +25,8 @@ class tls_endpoint;
 /// be quick.
 using tls_doorkeeper = std::function<std::string(std::uint32_t node, const std::string& key)>;
 
-/// It is asked of each peer whose certificate holds, from now on.
+/// It is asked of each peer whose certificate holds, from now on, and again each second while the
+/// connection lasts: once it objects, nothing more is read there.
 void set_doorkeeper(tls_endpoint& of, tls_doorkeeper keeper);
 
 }  // namespace bulwark

@@ -121,6 +121,8 @@ struct node_register {
   void take_in(const node_register& other);
 
   [[nodiscard]] bool is_retired(std::uint32_t node) const { return node <= highest && !nodes.contains(node); }
+  /// It is retired or released: it is to stop for good.
+  [[nodiscard]] bool has_ended(std::uint32_t node) const;
   /// 0 if none has it.
   [[nodiscard]] std::uint32_t node_with(const std::string& key) const;
   /// Null if there is none, or it has ended.
