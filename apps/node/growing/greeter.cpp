@@ -24,9 +24,8 @@ void greet(own_register& own, const peer_address& door, std::uint32_t node) try 
   const auto told = cluster::parse_object(line.receive(3 * greeting_limit));
   if (told.contains("known")) own.hear(told.at("known").get<enrolment::node_register>());
   if (cluster::refusal_in(told) == not_let_in && !own.note_turned_away())
-    complain("turned away", to_string(door) +
-                                " does not let this node in: it was retired, or its certificate "
-                                "does not hold there");
+    complain("turned away",
+             to_string(door) + " does not let this node in: it was retired, or its certificate is at fault");
 } catch (const std::exception&) {
 }
 

@@ -14,8 +14,7 @@ namespace bulwark::node {
 /// The port for administration says the same whatever was wrong.
 inline constexpr const char* not_let_in =
     "not let in: the token or the certificate is not valid here, or not any more; \"invite\" on a node "
-    "prints "
-    "a new token";
+    "prints a new token";
 
 /// What the parts share that a node has if other machines may join it.
 struct growing_parts {
