@@ -2,20 +2,35 @@
 add_subdirectory(core)
 find_package(CAF REQUIRED COMPONENTS core)
 find_package(Boost 1.74 REQUIRED)  # Asio, headers only
+find_package(OpenSSL 3.0 REQUIRED)
+find_path(BULWARK_LUA_HEADERS lua.hpp PATH_SUFFIXES lua5.1 REQUIRED)
+foreach(name lua5.1-cjson lua5.1-bitop lua5.1)
+  find_library(BULWARK_LIBRARY_${name} ${name} REQUIRED)
+  list(APPEND lua_libraries ${BULWARK_LIBRARY_${name}})
+endforeach()
 
 bulwark_library(kv
   DEPENDS bulwark::kv_core CAF::core
-  PRIVATE_DEPENDS bulwark::actors bulwark::consensus $<BUILD_INTERFACE:Boost::headers>
+  PRIVATE_DEPENDS bulwark::actors bulwark::consensus $<BUILD_INTERFACE:Boost::headers> OpenSSL::SSL OpenSSL::Crypto ${lua_libraries}
   HEADERS
     include/bulwark/kv/front.hpp
+    include/bulwark/kv/lua_engine.hpp
   SOURCES
+    lua/lua_box.cpp
+    lua/lua_engine.cpp
+    lua/lua_libraries.cpp
+    lua/lua_patterns.cpp
+    lua/lua_replies.cpp
     src/connection.cpp
     src/connection_end.cpp
+    src/digests.cpp
     src/front.cpp
     src/service_shared.cpp
     src/session.cpp
     src/silence.cpp
-    src/tcp_server.cpp)
+    src/tcp_server.cpp
+    src/tls_clients.cpp)
+target_include_directories(bulwark_kv SYSTEM PRIVATE ${BULWARK_LUA_HEADERS})
 
 # Its header of the kernel is at odds with the one of the C library that others include.
 set_source_files_properties(src/silence.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -126,6 +126,7 @@ class replica_actor final : public actor_base {
     const std::chrono::milliseconds at_most{std::min<std::uint64_t>(what.at_most_ms, age_limit_max.count())};
     auto promise = make_response_promise<submit_result>();
     const auto number = open_.add(promise);
+    if (kind == request_kind::write) machine_->stamp(what.payload);
     arrived_.push_back({number, kind, std::move(what.payload), at_most});
     end_turn_later();
     return promise;
@@ -157,7 +158,11 @@ class replica_actor final : public actor_base {
 
   void take(const peer_packet& packet) {
     if (packet.channel != 0) return;
-    inbox_.take(packet, now(), [this](envelope& message) { step(received{std::move(message)}); });
+    inbox_.take(packet, now(), [this](envelope& message) {
+      if (auto* passed = std::get_if<forward>(&message.what); passed && passed->kind == request_kind::write)
+        machine_->stamp(passed->what.payload);
+      step(received{std::move(message)});
+    });
   }
 
   void step(event what) {

@@ -5,36 +5,64 @@ bulwark_library(kv_core
     include/bulwark/kv/core/batch.hpp
     include/bulwark/kv/core/commands.hpp
     include/bulwark/kv/core/conversation.hpp
+    include/bulwark/kv/core/door_log.hpp
     include/bulwark/kv/core/hash_index.hpp
     include/bulwark/kv/core/keyspace.hpp
     include/bulwark/kv/core/keyspace_walk.hpp
+    include/bulwark/kv/core/log_clock.hpp
     include/bulwark/kv/core/machine.hpp
+    include/bulwark/kv/core/record.hpp
     include/bulwark/kv/core/reply.hpp
     include/bulwark/kv/core/request_parser.hpp
+    include/bulwark/kv/core/script_engine.hpp
+    include/bulwark/kv/core/script_shelf.hpp
     include/bulwark/kv/core/server_view.hpp
+    include/bulwark/kv/core/settings.hpp
+    include/bulwark/kv/core/sorted_chunks.hpp
     include/bulwark/kv/core/transaction.hpp
   SOURCES
     src/batch.cpp
-    src/command_docs.cpp
     src/commands.cpp
+    src/commands/common_subsequence.cpp
+    src/commands/config.cpp
+    src/commands/execution.cpp
+    src/commands/expiry.cpp
+    src/commands/functions.cpp
+    src/commands/keys.cpp
+    src/commands/make_room.cpp
+    src/commands/numbers.cpp
+    src/commands/run_script.cpp
+    src/commands/scripts.cpp
+    src/commands/strings.cpp
+    src/commands/substrings.cpp
+    src/commands/users.cpp
+    src/commands/wrapping.cpp
     src/conversation.cpp
+    src/conversation_access.cpp
     src/conversation_pauses.cpp
-    src/execute_read.cpp
-    src/execute_session.cpp
-    src/execute_write.cpp
+    src/conversation_transactions.cpp
     src/inline_words.cpp
-    src/keyspace.cpp
-    src/keyspace_walk.cpp
-    src/local_commands.cpp
+    src/local/client_commands.cpp
+    src/local/connection_commands.cpp
+    src/local/descriptions.cpp
+    src/local/door_log.cpp
+    src/local/finding_the_way.cpp
+    src/local/server_commands.cpp
     src/machine.cpp
-    src/node_commands.cpp
     src/reply.cpp
     src/request_parser.cpp
-    src/saved_machine.cpp
     src/session_words.cpp
     src/stale_words.cpp
-    src/transaction_words.cpp
-    src/transaction_needs.cpp
-    src/execute_transaction.cpp
+    src/state/keyspace.cpp
+    src/state/keyspace_walk.cpp
+    src/state/log_clock.cpp
+    src/state/record.cpp
+    src/state/saved_keyspace.cpp
+    src/state/saved_machine.cpp
+    src/state/script_shelf.cpp
+    src/state/settings.cpp
+    src/state/user.cpp
     src/transaction.cpp
-    src/conversation_transactions.cpp)
+    src/transaction_needs.cpp
+    src/transaction_words.cpp
+    src/words.cpp)

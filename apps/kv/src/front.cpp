@@ -6,10 +6,14 @@
 #include <utility>
 
 #include "bulwark/actors/core/invariant.hpp"
+#include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
 #include "bulwark/actors/system_actor.hpp"
+#include "bulwark/actors/unix_time.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/kv/core/machine.hpp"
+#include "bulwark/kv/lua_engine.hpp"
+#include "digests.hpp"
 #include "service_shared.hpp"
 #include "session.hpp"
 #include "tcp_server.hpp"
@@ -25,23 +29,56 @@ constexpr std::size_t read_bytes_max = 128u << 10;
 /// The rest is for what stands around commands on their way to the replica.
 constexpr std::size_t replicated_bytes_max = consensus::payload_bytes_max - (1u << 20);
 
-/// Gives the client port a place in the supervision tree: the port is open as long as this actor lives.
+constexpr auto look_interval = std::chrono::milliseconds{200};
+
+/// Gives the client port a place in the supervision tree: the port is open as long as this actor lives. And
+/// lets the time pass in a log into which nobody writes, so that keys which have ended are erased.
 class front : public system_actor {
  public:
-  front(caf::actor_config& config, std::shared_ptr<tcp_server> server)
-      : system_actor{config}, server_{std::move(server)} {}
+  front(caf::actor_config& config, std::shared_ptr<tcp_server> server,
+        std::shared_ptr<service::shared> service)
+      : system_actor{config}, server_{std::move(server)}, service_{std::move(service)} {}
 
-  // An actor without any handler would end at once; this one only waits for its end.
   caf::behavior make_behavior() override {
-    return {[](caf::unit_t) {}};
+    rest();
+    return {[this](caf::tick_atom) { look(); }};
   }
 
-  void on_exit() override { server_.reset(); }
+  void on_exit() override { server_.reset(), service_.reset(); }
 
   const char* name() const override { return "bulwark.kv.front"; }
 
  private:
+  void rest() { scheduled_send(this, next_tick(system(), look_interval), caf::tick_atom_v); }
+
+  void look() {
+    const auto now = std::chrono::steady_clock::now();
+    service_->sample_commands(now);
+    const auto state = service_->totals();
+    if (!state.asks_the_time && state.tick_due > now) return rest();
+    request(service_->options.replica, service_->options.status_timeout, consensus::get_replica_status{})
+        .then(
+            [this, state](const consensus::replica_report& report) {
+              report.role == "leader" || (state.asks_the_time && report.leader != 0) ? tick(state.expired)
+                                                                                     : rest();
+            },
+            [this](const caf::error&) { rest(); });
+  }
+
+  /// Goes on at once as long as that erases many keys.
+  void tick(std::uint64_t expired) {
+    request(service_->options.replica, service_->options.answer_timeout,
+            consensus::submit{static_cast<std::uint8_t>(consensus::request_kind::write),
+                              machine::tick(service_->life), 0})
+        .then(
+            [this, expired](const consensus::submit_result&) {
+              service_->totals().expired > expired + 1000 ? look() : rest();
+            },
+            [this](const caf::error&) { rest(); });
+  }
+
   std::shared_ptr<tcp_server> server_;
+  std::shared_ptr<service::shared> service_;
 };
 
 }  // namespace
@@ -49,6 +86,8 @@ class front : public system_actor {
 std::string front_options::validate() const {
   if (sessions == 0) return "sessions is 0; expected at least 1";
   if (!replica) return "replica is missing";
+  if (certificate.empty() != key.empty())
+    return "of certificate and key only one is given; expected both, or none";
   for (const auto& [name, bytes] : {std::pair{"command_bytes_max", conversation.requests.command_bytes_max},
                                     std::pair{"batch_bytes_max", conversation.batch_bytes_max}})
     if (bytes > replicated_bytes_max)
@@ -95,20 +134,34 @@ service::child_start service::front_child() const {
     });
     shared->port = server->port();
     shared->opened(server);
-    auto result = system.spawn<front>(std::move(server));
+    auto result = system.spawn<front>(std::move(server), shared);
     if (options.on_listening) options.on_listening(shared->port);
     return result;
   };
 }
 
 std::function<std::unique_ptr<consensus::state_machine>()> service::machine_factory() const {
-  return [shared = shared_] {
-    return std::make_unique<machine>([shared](const machine_totals& totals) {
-      shared->keys.store(totals.keys, std::memory_order_relaxed);
-      shared->keys_bytes.store(totals.bytes, std::memory_order_relaxed);
-      shared->revision.store(totals.revision, std::memory_order_relaxed);
-    });
-  };
+  return [self = *this] { return self.make_machine({}); };
+}
+
+std::unique_ptr<consensus::state_machine> service::make_machine(std::function<std::string()> obstacle) const {
+  shared_->life = std::stoull(random_digits(15), nullptr, 16) + 1;
+  return std::make_unique<machine>(
+      [shared = shared_](const machine_totals& totals) { shared->set_totals(totals); },
+      machine_surroundings{
+          .life = shared_->life,
+          .now =
+              [] {
+                return clock_reading{std::chrono::steady_clock::now(), unix_ms()};
+              },
+          .scripts = make_lua_engine(),
+          .obstacle = std::move(obstacle),
+          .on_settings = [shared = shared_](const auto& settings) { shared->known_settings = settings; },
+          .on_read =
+              [shared = shared_](std::uint64_t hits, std::uint64_t misses) {
+                shared->hits.fetch_add(hits, std::memory_order_relaxed);
+                shared->misses.fetch_add(misses, std::memory_order_relaxed);
+              }});
 }
 
 void service::drain() { shared_->drain(); }

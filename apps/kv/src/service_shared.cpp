@@ -7,8 +7,13 @@
 #include <algorithm>
 #include <caf/all.hpp>
 
+#include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/link.hpp"
 #include "bulwark/actors/router.hpp"
+#include "bulwark/actors/unix_time.hpp"
+#include "digests.hpp"
 #include "session_messages.hpp"
+#include "tls_clients.hpp"
 
 namespace bulwark::kv {
 
@@ -57,6 +62,17 @@ std::size_t room_for_clients(std::size_t wanted) {
   return std::min<rlim_t>(wanted, files.rlim_cur - reserved);
 }
 
+/// Of "[::1]:40000", without the brackets, and without what makes an IPv4 address one of IPv6.
+std::string host_in(std::string address) {
+  address.erase(address.rfind(':'));
+  std::erase_if(address, [](char one) { return one == '[' || one == ']'; });
+  return address.starts_with("::ffff:") ? address.substr(7) : address;
+}
+
+double seconds_in(timeval time) {
+  return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+}
+
 }  // namespace
 
 service::shared::shared(front_options with)
@@ -65,12 +81,15 @@ service::shared::shared(front_options with)
       connections_max{room_for_clients(options.connections_max)},
       budget{std::make_shared<byte_budget>(options.buffers_bytes_max)},
       sessions{make_router(options.replica->home_system(), "sessions", options.routing)},
-      port{options.port} {}
+      port{options.port},
+      tls_{options.certificate.empty() ? nullptr
+                                       : std::make_shared<tls_clients>(options.certificate, options.key)} {}
 
 admission service::shared::admit(const std::shared_ptr<shared>& self, const std::string& peer,
                                  const std::string& local) {
   ++self->accepted_;
   client_record client{.address = peer, .local_address = local};
+  client.needs_password = self->options.guards_far_clients && !is_loopback(host_in(peer));
   auto to = pick(self->sessions);
   if (!to) {  // no word: a closed connection has clients connect again, an error goes to whoever asks first
     ++self->refused_;
@@ -85,7 +104,8 @@ admission service::shared::admit(const std::shared_ptr<shared>& self, const std:
     client.id = ++self->last_client_;
     self->clients_.emplace(client.id, client);
   }
-  return {std::make_unique<session_sink>(self, std::move(client), std::move(*to)), {}};
+  std::unique_ptr<client_sink> sink = std::make_unique<session_sink>(self, std::move(client), std::move(*to));
+  return {self->tls_ ? self->tls_->in_front_of(std::move(sink)) : std::move(sink), {}};
 }
 
 void service::shared::add_session(const caf::actor& session) {
@@ -138,15 +158,55 @@ server_facts service::shared::facts() const {
 
 server_counts service::shared::counts() const {
   const auto uptime = std::chrono::steady_clock::now() - started;
+  rusage used{};
+  ::getrusage(RUSAGE_SELF, &used);
+  std::unique_lock lock{totals_mutex_};
+  const auto all = totals_, before = totals_at_reset_;
+  lock.unlock();
   return {.uptime_seconds =
               static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::seconds>(uptime).count()),
           .connections = connections(),
           .connections_accepted = accepted_,
           .connections_refused = refused_,
           .commands = commands_,
-          .keys = keys,
-          .keys_bytes = keys_bytes,
-          .revision = revision};
+          .keys = all.keys,
+          .keys_bytes = all.bytes,
+          .revision = all.revision,
+          .ending = all.ending,
+          .scripts = all.scripts,
+          .expired = all.expired - std::min(all.expired, before.expired),
+          .evicted = all.evicted - std::min(all.evicted, before.evicted),
+          .hits = hits,
+          .misses = misses,
+          .commands_a_second = commands_a_second_,
+          .unix_seconds = static_cast<std::uint64_t>(unix_ms() / 1000),
+          .user_seconds = seconds_in(used.ru_utime),
+          .system_seconds = seconds_in(used.ru_stime)};
+}
+
+void service::shared::reset_counts() {
+  accepted_ = refused_ = commands_ = hits = misses = 0;
+  const std::lock_guard lock{totals_mutex_};
+  totals_at_reset_ = totals_;
+}
+
+void service::shared::set_totals(const machine_totals& told) {
+  const std::lock_guard lock{totals_mutex_};
+  totals_ = told;
+}
+
+machine_totals service::shared::totals() const {
+  const std::lock_guard lock{totals_mutex_};
+  return totals_;
+}
+
+void service::shared::sample_commands(instant now) {
+  const std::chrono::duration<double> passed = now - sampled_.first;
+  if (passed < std::chrono::seconds{1}) return;
+  const std::uint64_t count = commands_;
+  commands_a_second_ = static_cast<std::uint64_t>(
+      static_cast<double>(count - std::min(count, sampled_.second)) / passed.count());
+  sampled_ = {now, count};
 }
 
 std::vector<client_record> service::shared::clients() const {
@@ -166,6 +226,48 @@ void service::shared::update(const client_record& client) {
   const std::lock_guard lock{mutex_};
   const auto found = clients_.find(client.id);
   if (found != clients_.end()) found->second = client;
+}
+
+std::vector<std::uint32_t> service::shared::peers_up() const {
+  return options.peers_up ? options.peers_up() : std::vector<std::uint32_t>{};
+}
+
+void service::shared::note_command(std::uint64_t client, std::string_view name) {
+  const std::lock_guard lock{mutex_};
+  if (const auto found = clients_.find(client); found != clients_.end()) found->second.command = name;
+}
+
+std::string service::shared::hash_of_password(std::string_view password) const { return sha256_of(password); }
+std::string service::shared::secret_digits(std::size_t count) const { return random_digits(count); }
+
+std::optional<duration> service::shared::login_turn(const client_record& client) {
+  const std::lock_guard lock{mutex_};
+  return door_.turn_of(client, std::chrono::steady_clock::now());
+}
+
+/// Without the name: people type their password there by mistake.
+void service::shared::note_denial(denied_try what) {
+  if (const auto host = host_in(what.client.address); what.what.of == denial::cause::password)
+    complain("login " + host, "clients: a login from " + host + " has failed");
+  const std::lock_guard lock{mutex_};
+  door_.note(std::move(what), std::chrono::steady_clock::now());
+}
+
+std::vector<denied_try> service::shared::denials() const {
+  const std::lock_guard lock{mutex_};
+  return door_.denials(std::chrono::steady_clock::now());
+}
+
+void service::shared::forget_denials() {
+  const std::lock_guard lock{mutex_};
+  door_.forget_denials();
+}
+
+void service::shared::note_needless_password() {
+  if (!has_told_of_password_.exchange(true))
+    complain(
+        "needless password",
+        "clients: one has shown a password for a user that takes any; CONFIG SET requirepass makes it count");
 }
 
 void service::shared::count_commands(std::uint64_t commands) {

@@ -8,11 +8,15 @@
 #include <unordered_map>
 #include <vector>
 
+#include "bulwark/kv/core/door_log.hpp"
+#include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/front.hpp"
 #include "channel.hpp"
 #include "tcp_server.hpp"
 
 namespace bulwark::kv {
+
+class tls_clients;
 
 /// What sessions and front have in common, and what outlives them. Thread-safe.
 struct service::shared final : server_view {
@@ -38,6 +42,25 @@ struct service::shared final : server_view {
   void count_commands(std::uint64_t commands) override;
   [[nodiscard]] bool take_bytes(std::size_t bytes) override;
   void give_back_bytes(std::size_t bytes) override { budget->give_back(bytes); }
+  [[nodiscard]] std::shared_ptr<const store_settings> settings() const override {
+    return known_settings.load();
+  }
+  [[nodiscard]] std::vector<std::uint32_t> peers_up() const override;
+  void note_command(std::uint64_t client, std::string_view name) override;
+  void reset_counts() override;
+  [[nodiscard]] std::string hash_of_password(std::string_view password) const override;
+  [[nodiscard]] std::string secret_digits(std::size_t count) const override;
+  [[nodiscard]] std::optional<duration> login_turn(const client_record& client) override;
+  void note_denial(denied_try what) override;
+  [[nodiscard]] std::vector<denied_try> denials() const override;
+  void forget_denials() override;
+  void note_needless_password() override;
+
+  /// Of the machine, as it has told them last.
+  void set_totals(const machine_totals& told);
+  [[nodiscard]] machine_totals totals() const;
+  /// For the rate that INFO tells. Called every now and then, by one thread.
+  void sample_commands(instant now);
 
   const front_options options;
   const instant started;
@@ -47,7 +70,8 @@ struct service::shared final : server_view {
   std::atomic<std::uint16_t> port;
 
   std::atomic<bool> draining{false};  // open connections end once they are answered, new ones at once
-  std::atomic<std::uint64_t> keys{0}, keys_bytes{0}, revision{0};  // of the machine
+  std::atomic<std::uint64_t> life{0}, hits{0}, misses{0};  // of the machine
+  std::atomic<std::shared_ptr<const store_settings>> known_settings;
 
  private:
   mutable std::mutex mutex_;
@@ -55,7 +79,13 @@ struct service::shared final : server_view {
   std::uint64_t last_client_ = 0;
   std::vector<caf::weak_actor_ptr> workers_;
   std::weak_ptr<tcp_server> server_;
-  std::atomic<std::uint64_t> accepted_{0}, refused_{0}, commands_{0};
+  std::atomic<std::uint64_t> accepted_{0}, refused_{0}, commands_{0}, commands_a_second_{0};
+  std::pair<instant, std::uint64_t> sampled_{};
+  const std::shared_ptr<tls_clients> tls_;  ///< may be null
+  door_log door_;
+  std::atomic<bool> has_told_of_password_{false};
+  mutable std::mutex totals_mutex_;
+  machine_totals totals_, totals_at_reset_;
 };
 
 }  // namespace bulwark::kv

@@ -105,6 +105,7 @@ class session : public prompt_actor {
     if (it == nullptr) return;
     if (what == client_change::input_ended) it->talk.input_ended();
     if (what == client_change::paused) it->pause_awaited = false;
+    if (what == client_change::has_turn) it->talk.turn_came();
     advance(*it);
   }
 
@@ -116,6 +117,8 @@ class session : public prompt_actor {
       needed = it.talk.advance();
       if (needed == conversation::need::submit) submit(it);
       if (needed == conversation::need::status) ask_status(it);
+      if (const auto wait = it.talk.take_wait())
+        delayed_send(this, *wait, client_changed{it.talk.client().id, client_change::has_turn});
       say(it);
       const auto left = it.talk.buffered();
       if (left < it.unread) it.connection.consumed(it.unread - left);
@@ -203,6 +206,21 @@ class session : public prompt_actor {
     if (service_->draining) drain();  // clients that were on their way here, too
     give_up_pauses();
     give_up_overdue();
+    tell_who_leads();
+  }
+
+  void tell_who_leads() {
+    if (std::ranges::none_of(clients_,
+                             [](const auto& one) { return one.second->talk.client().subscriptions() > 0; }))
+      return;
+    request(service_->options.replica, service_->options.status_timeout, consensus::get_replica_status{})
+        .then(
+            [this](const consensus::replica_report& report) {
+              const auto view = to_view(report);
+              for (const auto& [id, it] : clients_)
+                if (it->talk.client().subscriptions() > 0) it->talk.leader_known(view), say(*it);
+            },
+            [](const caf::error&) {});
   }
 
   void drain() {

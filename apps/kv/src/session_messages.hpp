@@ -44,6 +44,7 @@ enum class client_change : std::uint8_t {
   drained,      ///< it has read enough for more to be sent
   closed,       ///< the connection is gone
   paused,       ///< it may have sent nothing for as long as the conversation wants to know
+  has_turn,     ///< its login has waited for long enough
 };
 
 struct client_changed {

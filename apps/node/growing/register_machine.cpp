@@ -42,6 +42,8 @@ class register_machine final : public consensus::state_machine {
     return reply_with({enrolment::refusal::malformed});
   }
 
+  void stamp(bytes& command) override { service_->stamp(command); }
+
   [[nodiscard]] bytes query(const bytes& question) const override {
     return question.starts_with(register_mark) ? reply_with({}) : service_->query(question);
   }

@@ -4,6 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "store_upgrade.hpp"
+
 namespace bulwark::node {
 
 namespace {
@@ -16,11 +18,13 @@ json member_json(const member& one) {
   json accusers = json::array();
   for (const auto& [observer, round] : one.accusers)
     if (round == one.round) accusers.push_back(node_name(observer));
+  auto roles = one.roles;
+  std::erase(roles, extended_store_role);  // nobody has given it that
   json out{{"id", node_name(one.life.node)},
            {"incarnation", one.life.incarnation},
            {"state", to_string(one.state)},
            {"address", one.address},
-           {"roles", one.roles},
+           {"roles", roles},
            {"since_view", one.since},
            {"accusers", std::move(accusers)}};
   if (one.state == member_state::down) out["cause"] = to_string(one.cause);

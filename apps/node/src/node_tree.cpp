@@ -23,6 +23,7 @@
 #include "growing/register_machine.hpp"
 #include "serving_addresses.hpp"
 #include "slow_port.hpp"
+#include "store_upgrade.hpp"
 
 namespace bulwark::node {
 
@@ -36,6 +37,9 @@ namespace {
 constexpr std::size_t snapshot_bytes = 128u << 20;
 
 constexpr int exit_to_restart = 75;
+
+/// Of a member.
+constexpr std::size_t roles_max = 16;
 
 /// For the application to stop before the node leaves its group.
 constexpr auto app_stop_patience = 2s;
@@ -68,7 +72,7 @@ struct node_tree::impl {
     made.core = replica_core();
     made.log = parts.data->log_path();
     made.machine = [this] {
-      return with_register(clients.machine_factory()(),
+      return with_register(clients.make_machine(obstacle_to_extending(branches.board())),
                            [own = parts.own](const enrolment::node_register& known) {
                              if (own) own->apply(known);
                            });
@@ -78,6 +82,7 @@ struct node_tree::impl {
       made.announced = to_string(told.address);
       made.has_chosen_voters = [this] { return has_chosen_voters(); };
     }
+    if (made.roles.size() < roles_max) made.roles.emplace_back(extended_store_role);
     made.prompt = true;
     made.states = parts.app->states;
     made.replace_after = told.replace_after;
@@ -85,7 +90,7 @@ struct node_tree::impl {
     if (parts.app->services) parts.app->services(made.services);
     // Of use only to what is placed by it.
     if (!parts.app->children) made.load.every = duration::zero();
-    made.serves_at = [this] { return resp(); };
+    made.serves_at = [this] { return resp_for_others(); };
     made.on_serves_at = [serving = serving](std::uint32_t peer, const std::string& address) {
       serving->set(peer, address);
     };
@@ -114,6 +119,16 @@ struct node_tree::impl {
     settings.cluster = parts.facts->cluster;
     settings.version = BULWARK_VERSION;
     settings.address_of = [serving = serving](std::uint32_t node) { return serving->of(node); };
+    settings.peers_up = [board = branches.board(), self = parts.options->id] {
+      std::vector<std::uint32_t> all;
+      if (const auto group = board->latest())
+        for (const auto& [node, one] : group->nodes().all())
+          if (node != self && one.state == member_state::up) all.push_back(node);
+      return all;
+    };
+    settings.certificate = parts.options->resp_certificate;
+    settings.key = parts.options->resp_key;
+    settings.guards_far_clients = !parts.options->insecure;
     if (const auto& locker = cluster::launcher_link::of_process().locker()) {
       settings.hand_port_over = [&locker](const std::vector<int>& sockets) { locker->deposit(sockets); };
       settings.take_port_over = [&locker] { return locker->take(); };
@@ -193,6 +208,14 @@ struct node_tree::impl {
   }
 
   std::string resp() const { return to_string(endpoint{parts.options->resp.host, clients.port()}); }
+
+  /// Nobody can be sent to "all addresses".
+  std::string resp_for_others() const {
+    const auto& told = *parts.options;
+    if (told.resp.host != "0.0.0.0" && told.resp.host != "::") return resp();
+    return to_string(
+        endpoint{told.address.host.empty() ? told.listen.host : told.address.host, clients.port()});
+  }
 
   caf::actor_system& system;
   node_parts parts;

@@ -186,10 +186,14 @@ std::string node_options::validate() const {
     return "--listen is " + to_string(listen) +
            ", which other machines can reach; expected an address of this machine only (127.0.0.1), or "
            "certificates (--tls-cert, --tls-key, --tls-ca), or --insecure to do without protection";
-  if (!insecure && !is_loopback(resp.host))
+  if (resp_certificate.empty() != resp_key.empty())
+    return "TLS for clients needs a certificate and its key; expected both --resp-cert and --resp-key, or "
+           "none";
+  if (!insecure && resp_certificate.empty() && !is_loopback(resp.host))
     return "--resp is " + to_string(resp) +
            ", which other machines can reach, and clients are served without TLS; expected an address of "
-           "this machine only (127.0.0.1), or --insecure to do without protection";
+           "this machine only (127.0.0.1), or --resp-cert and --resp-key, or --insecure to do without "
+           "protection";
   return {};
 }
 
@@ -253,6 +257,9 @@ node_options parse_options(int argc, char** argv, const std::string& program,
                  "certificate of this node (PEM), which names it n1.CLUSTER; peers talk by TLS then");
   app.add_option("--tls-key", options.tls.key, "its private key (PEM)");
   app.add_option("--tls-ca", options.tls.authority, "certificates of those who may sign for nodes (PEM)");
+  app.add_option("--resp-cert", options.resp_certificate,
+                 "certificate for clients (PEM), who talk by TLS then; read anew when it changes");
+  app.add_option("--resp-key", options.resp_key, "its private key (PEM)");
   app.add_flag("--insecure", options.insecure, "allow addresses that other machines can reach, without TLS");
   app.add_option("--log-level", options.log_level, "least level to log")
       ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}));

@@ -23,7 +23,8 @@ class serving_addresses {
                        std::from_chars(address.data() + colon + 1, end, port).ptr == end && port != 0;
     const std::lock_guard guard{mutex_};
     if (whole) {
-      known_[node] = {address.substr(0, colon), port};
+      const std::size_t bracket = address.starts_with('[') ? 1 : 0;
+      known_[node] = {address.substr(bracket, colon - 2 * bracket), port};
     } else {
       known_.erase(node);
     }

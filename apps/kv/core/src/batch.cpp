@@ -5,7 +5,27 @@ namespace bulwark::kv {
 
 namespace {
 
-constexpr std::uint8_t format_version = 1;
+constexpr std::uint8_t plain_batch = 1;
+constexpr std::uint8_t extended_batch = 2;
+
+/// Behind the version and the limits.
+constexpr std::size_t stamp_at = 21;
+constexpr std::size_t stamp_bytes = 37;
+
+void write_stamp(wire_writer out, const time_stamp& stamp) {
+  out.write(stamp.life, stamp.epoch, static_cast<std::uint64_t>(stamp.time),
+            static_cast<std::uint64_t>(stamp.wall), stamp.salt, std::uint8_t{stamp.trusts_wall});
+}
+
+time_stamp read_stamp(wire_reader& in) {
+  const auto time = [&] { return static_cast<std::int64_t>(in.take<std::uint64_t>()); };
+  return {in.take<std::uint64_t>(),
+          in.take<std::uint64_t>(),
+          time(),
+          time(),
+          in.take<std::uint32_t>(),
+          in.take_flag()};
+}
 
 // An argument takes at least its length field: a count that cannot fit is malformed, and is not allocated
 // for.
@@ -13,13 +33,27 @@ constexpr std::size_t argument_bytes_min = 4;
 
 }  // namespace
 
-batch_writer::batch_writer(const batch_limits& limits) {
+bool is_extended_batch(std::string_view payload) {
+  return payload.size() >= stamp_at + stamp_bytes && payload[0] == extended_batch;
+}
+
+void put_stamp(std::string& payload, const time_stamp& stamp) {
+  std::string written;
+  written.reserve(stamp_bytes);
+  write_stamp(wire_writer{written}, stamp);
+  payload.replace(stamp_at, stamp_bytes, written);
+}
+
+batch_writer::batch_writer(const batch_limits& limits, const batch_header& header) {
   consensus::wire_writer out{payload_};
-  out.put(format_version);
+  out.put(header.is_extended ? extended_batch : plain_batch);
   out.put(limits.memory_bytes_max);
   out.put(limits.value_bytes_max);
   out.put(limits.reply_bytes_stop);
   out.put(limits.reply_bytes_max);
+  if (!header.is_extended) return;
+  write_stamp(out, header.stamp);
+  out.write(header.spoken, header.user);
 }
 
 void batch_writer::add(command_id id, std::span<const std::string_view> arguments) {
@@ -37,7 +71,10 @@ batch_reader::batch_reader(std::string_view payload) : in_{payload} {
   in_.get(limits_.value_bytes_max);
   in_.get(limits_.reply_bytes_stop);
   in_.get(limits_.reply_bytes_max);
-  if (version != format_version) in_.fail();
+  if (version == plain_batch || !in_.require(version == extended_batch)) return;
+  header_.stamp = read_stamp(in_);
+  header_.is_extended = in_.read(header_.spoken, header_.user);
+  if (!header_.is_extended) header_ = {};
 }
 
 bool batch_reader::next(command_id& id, std::vector<std::string_view>& arguments) {
@@ -57,8 +94,12 @@ bool batch_reader::next(command_id& id, std::vector<std::string_view>& arguments
 }
 
 std::string without_first(std::string_view payload, std::size_t done) {
+  return without_first(payload, done, batch_reader{payload}.header());
+}
+
+std::string without_first(std::string_view payload, std::size_t done, const batch_header& header) {
   batch_reader in{payload};
-  batch_writer out{in.limits()};
+  batch_writer out{in.limits(), header};
   command_id id{};
   std::vector<std::string_view> arguments;
   for (std::size_t i = 0; in.next(id, arguments); ++i)
@@ -66,11 +107,15 @@ std::string without_first(std::string_view payload, std::size_t done) {
   return out.count() > 0 ? std::move(out).take() : std::string{};
 }
 
+bool needs_log(std::string_view answer) {
+  return (wire_reader{answer}.take<std::uint32_t>() & rest_by_log) != 0;
+}
+
 bool read_executed(std::string_view& answer, std::size_t& executed) {
   consensus::wire_reader in{answer};
   std::uint32_t count = 0;
   if (!in.get(count)) return false;
-  executed = count;
+  executed = count & ~rest_by_log;
   answer.remove_prefix(answer.size() - in.left());
   return true;
 }

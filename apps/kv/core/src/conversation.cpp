@@ -4,8 +4,10 @@
 #include <vector>
 
 #include "bulwark/actors/core/invariant.hpp"
+#include "commands/secrets.hpp"
+#include "commands/set_options.hpp"
 #include "explain.hpp"
-#include "local_commands.hpp"
+#include "local/local_call.hpp"
 #include "session_words.hpp"
 #include "stale_words.hpp"
 
@@ -33,8 +35,10 @@ conversation::conversation(const conversation_limits& limits, client_record clie
 conversation::need conversation::advance() {
   if (awaiting_ != awaiting::nothing || finished_) return need::input;
   if (!resumed_.empty()) return need::submit;
+  follow_settings();
   for (;;) {
     if (ready_output() >= limits_.output_bytes_step) return stop_or_submit(need::more);
+    parser_.set_stranger(settings_->revision > 0 && client_.user.empty() && !settings_->acting_as({}));
     const auto state = parser_.parse();
     if (state == request_parser::state::incomplete) {
       if ((input_ended_ || (ends_soon_ && buffered() == 0)) && !batch_) finished_ = true;
@@ -47,12 +51,16 @@ conversation::need conversation::advance() {
       return need::input;
     }
     const auto arguments = parser_.arguments();
-    if (is_http(arguments[0])) {  // as Redis does, without a word
+    const bool user_is_deleted =
+        !client_.user.empty() && login_step_ != login_step::is_decided && !settings_->acting_as(client_.user);
+    if (is_http(arguments[0]) || user_is_deleted) {  // as Redis does, without a word
       if (batch_) return need::submit;
       finished_ = true;
       return need::input;
     }
-    const auto* spec = find_command(arguments[0]);
+    const auto* spec = find_command(arguments);
+    if (spec && std::exchange(client_.command, spec->name).data() != spec->name.data())
+      server_.note_command(client_.id, spec->name);
     const auto what =
         concerns_transaction(spec) ? go_on_in_transaction(spec, arguments) : carry_out(spec, arguments);
     if (what != need::more) return what;
@@ -64,7 +72,9 @@ conversation::need conversation::advance() {
 conversation::need conversation::carry_out(const command_spec* spec, arguments_view arguments) {
   const bool replicated =
       spec != nullptr && spec->kind != command_kind::local && fault_of(spec, arguments).empty();
-  if (replicated && !refusal_) return add_to_batch(*spec, arguments.subspan(1)) ? need::more : need::submit;
+  if (batch_ && is_alone_) return need::submit;  // what may be done next depends on it
+  if (replicated && !refusal_)
+    return add_to_batch(*spec, arguments.subspan(spec->name_words())) ? need::more : need::submit;
   if (batch_) return need::submit;  // the replies of the batch come first
   if (!replicated) return answer_locally(spec, arguments);
   reply_refusal();
@@ -72,57 +82,78 @@ conversation::need conversation::carry_out(const command_spec* spec, arguments_v
 }
 
 std::string conversation::fault_of(const command_spec* spec, arguments_view arguments) const {
+  if (parser_.is_oversized())
+    return "ERR the command is too long: at most " + std::to_string(limits_.requests.bulk_bytes_max) +
+           " bytes for an argument, and " + std::to_string(limits_.requests.command_bytes_max) + " for all";
   if (spec == nullptr) return unknown_command(arguments);
   if (!arity_fits(*spec, arguments.size())) return wrong_arity(*spec);
-  auto inner = arguments.subspan(0, 0);  // of a command that runs another one
-  if (spec->id == command_id::session) {
-    if (auto fault = fault_of_session(arguments); !fault.empty()) return fault;
-    inner = arguments.subspan(3);
+  if (spec->id == command_id::session || spec->id == command_id::stale) {
+    const bool is_session = spec->id == command_id::session;
+    if (auto fault = is_session ? fault_of_session(arguments) : fault_of_stale(arguments); !fault.empty())
+      return fault;
+    const auto inner = arguments.subspan(is_session ? 3 : 2);
+    return fault_of(find_command(inner), inner);
   }
-  if (spec->id == command_id::stale) {
-    if (auto fault = fault_of_stale(arguments); !fault.empty()) return fault;
-    inner = arguments.subspan(2);
-  }
-  if (keys_fit(*spec, arguments) && (inner.empty() || keys_fit(*find_command(inner[0]), inner))) return {};
-  return "ERR key is too long: at most " + std::to_string(limits_.key_bytes_max) + " bytes";
+  if (!keys_fit(*spec, arguments))
+    return "ERR key is too long: at most " + std::to_string(limits_.key_bytes_max) + " bytes";
+  return objection_to(*spec, arguments);
 }
 
 conversation::need conversation::stop_or_submit(need otherwise) { return batch_ ? need::submit : otherwise; }
 
-bool conversation::fits_into_batch(arguments_view arguments) const {
-  std::size_t size = 0;
-  for (const auto argument : arguments) size += argument.size();
-  return batch_->count() < limits_.batch_commands_max && batch_->bytes() + size <= limits_.batch_bytes_max;
+/// Until the store is extended, what 0.1.0 knows does not share the fate of what it does not.
+bool conversation::fits_into_batch(arguments_view arguments, bool extended) const {
+  return !is_alone_ && is_extended_ == header(extended).is_extended &&
+         batch_->count() < limits_.batch_commands_max &&
+         batch_->bytes() + bytes_in(arguments) <= limits_.batch_bytes_max;
 }
 
-void conversation::begin_batch(request_kind kind, std::chrono::milliseconds at_most) {
-  batch_.emplace(limits_.batches);
+batch_header conversation::header(bool extended) const {
+  return {extended || settings_->revision > 0, client_.user, client_.spoken};
+}
+
+void conversation::begin_batch(request_kind kind, std::chrono::milliseconds at_most, bool extended) {
+  batch_.emplace(limits_.batches, header(extended));
+  is_extended_ = header(extended).is_extended;
   kind_ = kind;
   at_most_ = at_most;
-  batch_returns_values_ = false;
-  numbered_ = false;
+  batch_returns_values_ = numbered_ = is_alone_ = by_log_ = false;
 }
 
 /// A batch has one age. False if the one at hand is full, or of another.
 bool conversation::add_stale(arguments_view arguments) {
   const auto at_most = *to_age(arguments[0]);
-  if (batch_ && (kind_ != request_kind::stale_read || at_most_ != at_most || !fits_into_batch(arguments)))
+  const auto& spec = *find_command(arguments.subspan(1));
+  const auto inner = arguments.subspan(1 + spec.name_words());
+  const bool extended = needs_extension(spec, inner);
+  if (batch_ &&
+      (kind_ != request_kind::stale_read || at_most_ != at_most || !fits_into_batch(arguments, extended)))
     return false;
-  if (!batch_) begin_batch(request_kind::stale_read, at_most);
-  const auto& spec = *find_command(arguments[1]);
-  batch_returns_values_ |= spec.returns_values;
-  batch_->add(spec.id, arguments.subspan(2));
+  if (!batch_) begin_batch(request_kind::stale_read, at_most, extended);
+  batch_->add(spec.id, inner);
   return true;
+}
+
+void conversation::add_alone(const command_spec& spec, arguments_view arguments) {
+  const auto words = without_secrets(spec, arguments, server_);
+  begin_batch(request_kind::write, {}, true);
+  is_alone_ = true;
+  batch_->add(spec.id, std::vector<std::string_view>{words.begin(), words.end()});
 }
 
 /// False if the batch is full, or of stale reads.
 bool conversation::add_to_batch(const command_spec& spec, arguments_view arguments) {
   if (spec.id == command_id::stale) return add_stale(arguments);
-  if (batch_ && (kind_ == request_kind::stale_read || !fits_into_batch(arguments))) return false;
-  if (!batch_) begin_batch(request_kind::read, {});
+  if (spec.has(trait::alone)) return !batch_ && (add_alone(spec, arguments), true);
+  const bool is_session = spec.id == command_id::session;
+  const auto& inner = is_session ? *find_command(arguments.subspan(2)) : spec;
+  const bool extended =
+      needs_extension(inner, is_session ? arguments.subspan(2 + inner.name_words()) : arguments);
+  if (batch_ && (kind_ == request_kind::stale_read || !fits_into_batch(arguments, extended))) return false;
+  if (!batch_) begin_batch(request_kind::read, {}, extended);
   if (spec.kind == command_kind::write) kind_ = request_kind::write;
   batch_returns_values_ |= spec.returns_values;
-  if (spec.id == command_id::session)
+  if (is_session)
     add_session(arguments[0], arguments[1], arguments.subspan(2));
   else
     batch_->add(spec.id, arguments);
@@ -146,28 +177,44 @@ bool conversation::keys_fit(const command_spec& spec, arguments_view arguments) 
 /// Returns need::more once the command is answered.
 conversation::need conversation::answer_locally(const command_spec* spec, arguments_view arguments) {
   if (const auto fault = fault_of(spec, arguments); !fault.empty()) {
+    note_if_denied(spec, arguments, fault);
     reply_error(fault);
-  } else if (needs_status(spec->id) && !status_asked_) {
+    return need::more;
+  }
+  const auto rest = arguments.subspan(spec->name_words());
+  if (const auto shown = credentials_in(*spec, rest); shown && login_step_ != login_step::is_decided)
+    return log_in(shown->user, shown->password);
+  if (spec->has(trait::needs_status) && !status_asked_) {
     awaiting_ = awaiting::status;
     return need::status;
-  } else {
-    std::string neutral;
-    reply_builder reply{neutral};
-    const auto after = answer_local(spec->id, arguments, client_, server_, status_, reply);
-    std::string_view rest = neutral;
-    last_reply_ = output_.size();
-    BULWARK_INVARIANT(render(rest, client_.spoken, output_));
-    if (spec->id == command_id::reset) transaction_.forget();
-    status_asked_ = false;
-    status_.reset();
-    server_.count_commands(1);
-    finished_ = after == after_reply::close;
-    if (finished_) {
-      parser_.pop();
-      return need::input;
-    }
   }
-  return need::more;
+  std::string neutral;
+  reply_builder reply{neutral};
+  local_call call{client_, server_, *settings_, status_, login_};
+  if (spec->has(trait::container) && !rest.empty())
+    answer_for_container(*spec, rest, reply);
+  else
+    spec->answer(call, rest, reply);
+  say(neutral);
+  if (spec->id == command_id::reset) transaction_.forget();
+  if (spec->has(trait::pubsub) && status_ && !master_) master_ = address_for(client_, server_, status_);
+  status_asked_ = false;
+  status_.reset();
+  login_step_ = login_step::none;
+  server_.count_commands(1);
+  if (!(finished_ = call.closes)) return need::more;
+  parser_.pop();
+  return need::input;
+}
+
+void conversation::leader_known(const replica_view& status) {
+  if (client_.subscriptions() == 0 || status.leader == 0 || finished_) return;
+  const auto now = address_for(client_, server_, status);
+  const auto before = std::exchange(master_, now).value_or(now);
+  std::string neutral;
+  reply_builder pushes{neutral};
+  if (before != now) announce_leader(client_, server_, before, now, pushes);
+  say(neutral);
 }
 
 conversation::submission conversation::take_submit() {
@@ -175,14 +222,15 @@ conversation::submission conversation::take_submit() {
   if (!resumed_.empty()) {
     kept_ = std::move(resumed_);
     resumed_.clear();
-    return {kind_, kept_, at_most_};
+    return {by_log_ ? request_kind::write : kind_, kept_, at_most_};
   }
   BULWARK_INVARIANT(batch_.has_value());
   batch_count_ = batch_->count();
   repeatable_ = numbered_ && batch_count_ == 1;
   submission result{kind_, std::move(*batch_).take(), at_most_};
   batch_.reset();
-  kept_ = batch_returns_values_ || repeatable_ ? result.payload : std::string{};
+  kept_ =
+      batch_returns_values_ || repeatable_ || kind_ != request_kind::write ? result.payload : std::string{};
   server_.count_commands(batch_count_);
   return result;
 }
@@ -199,7 +247,10 @@ void conversation::answered(outcome result, std::string_view reply, std::chrono:
     resumed_ = std::exchange(kept_, {});
     return;
   }
-  if (!watching_.empty()) {
+  if (result == outcome::done && goes_on_by_log(reply, age)) return;
+  if (login_step_ == login_step::is_asked) {
+    login_answered(result, reply);
+  } else if (!watching_.empty()) {
     revisions_answered(result, reply);
   } else if (result == outcome::done) {
     render_answers(reply, age);
@@ -209,6 +260,17 @@ void conversation::answered(outcome result, std::string_view reply, std::chrono:
     refusal_->commands = std::exchange(batch_count_, 0);
   }
   if (batch_count_ == 0) std::string{}.swap(kept_);  // an assignment would keep its memory
+}
+
+/// Whether the rest of a read is submitted as a write; then what has come of it is answered.
+bool conversation::goes_on_by_log(std::string_view answer, std::chrono::milliseconds age) {
+  std::size_t executed = 0;
+  if (!needs_log(answer) || by_log_ || !read_executed(answer, executed) || executed >= batch_count_)
+    return false;
+  for (std::size_t i = 0; i < executed; ++i, --batch_count_)
+    if (!render_answer(answer, age)) reply_error(explain(outcome::done));
+  resumed_ = without_first(kept_, executed, header(true));
+  return by_log_ = true;
 }
 
 /// Takes one from the front. That of a stale read stands behind its age.
@@ -223,15 +285,24 @@ bool conversation::render_answer(std::string_view& answers, std::chrono::millise
 
 void conversation::render_answers(std::string_view answer, std::chrono::milliseconds age) {
   std::size_t executed = 0;
-  bool good = read_executed(answer, executed) && executed > 0 && executed <= batch_count_;
+  bool good = read_executed(answer, executed);
+  // So a leader of 0.1.0 answers what it does not understand.
+  const auto fault = good && executed == 0 && is_extended_ ? lacks_upgrade : explain(outcome::done);
+  good = good && executed > 0 && executed <= batch_count_;
+  const bool has_succeeded = !answer.starts_with('-');
   for (std::size_t i = 0; good && i < executed; ++i) {
     last_reply_ = output_.size();
     good = render_answer(answer, age);
     if (good) --batch_count_;
   }
+  if (good && is_alone_) {
+    // Who sets the first password is not locked out by it.
+    if (has_succeeded && client_.user.empty()) client_.user = default_user;
+    take_settings(answer);
+  }
   if (good && batch_count_ > 0) resumed_ = without_first(kept_, executed);
   if (!resumed_.empty()) return;
-  for (; batch_count_ > 0; --batch_count_) reply_error(explain(outcome::done));
+  for (; batch_count_ > 0; --batch_count_) reply_error(fault);
 }
 
 void conversation::status_known(std::optional<replica_view> status) {
@@ -248,12 +319,17 @@ void conversation::reply_refusal() {
   ++refusal_->commands;
 }
 
+void conversation::say(std::string_view neutral) {
+  while (!neutral.empty()) {
+    last_reply_ = output_.size();
+    BULWARK_INVARIANT(render(neutral, client_.spoken, output_));
+  }
+}
+
 void conversation::reply_error(std::string_view text) {
-  last_reply_ = output_.size();
   std::string neutral;
   reply_builder{neutral}.error(text);
-  std::string_view rest = neutral;
-  BULWARK_INVARIANT(render(rest, client_.spoken, output_));
+  say(neutral);
 }
 
 void conversation::reply_status(std::string_view text) {

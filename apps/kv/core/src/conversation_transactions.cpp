@@ -2,9 +2,12 @@
 #include <utility>
 
 #include "bulwark/kv/core/conversation.hpp"
+#include "commands/execution.hpp"
+#include "commands/set_options.hpp"
 #include "explain.hpp"
 #include "session_words.hpp"
 #include "transaction_words.hpp"
+#include "words.hpp"
 
 namespace bulwark::kv {
 
@@ -38,8 +41,11 @@ conversation::need conversation::go_on_in_transaction(const command_spec* spec, 
   if (batch_) return need::submit;  // the replies of the batch come first
   const bool numbered_exec = spec != nullptr && spec->id == command_id::session && arguments.size() == 4 &&
                              equal_ignoring_case(arguments[3], "exec");
-  const auto fault = numbered_exec ? fault_of_numbering(arguments) : fault_of(spec, arguments);
+  const auto fault = numbered_exec ? fault_of_numbering(arguments) +
+                                         objection_to(*find_command(arguments[3]), arguments.subspan(3))
+                                   : fault_of(spec, arguments);
   if (!fault.empty()) {
+    note_if_denied(spec, arguments, fault);
     refuse_in_transaction(numbered_exec ? find_command(arguments[3]) : spec, fault);
     return need::more;
   }
@@ -84,6 +90,7 @@ void conversation::refuse_in_transaction(const command_spec* spec, std::string_v
 void conversation::begin_transaction() {
   if (transaction_.open()) return reply_error("ERR MULTI calls can not be nested");
   transaction_.begin();
+  queues_extended_ = false;
   reply_status("OK");
 }
 
@@ -95,8 +102,16 @@ void conversation::discard_transaction() {
 
 void conversation::queue(const command_spec* spec, arguments_view arguments) {
   auto fault = fault_of_queued(spec, arguments);
+  if (fault.empty() && has_unknown_option(*spec, arguments.subspan(spec->name_words()))) fault = syntax_error;
+  if (fault.empty() && spec->grows && settings_->memory_bytes_max != 0 &&
+      settings_->policy == eviction::none &&
+      server_.counts().keys_bytes + bytes_in(arguments) > settings_->memory_bytes_max)
+    fault = out_of_memory;
   if (fault.empty()) fault = transaction_.queue(arguments);
-  if (fault.empty()) return reply_status("QUEUED");
+  if (fault.empty()) {
+    queues_extended_ |= needs_extension(*spec, arguments.subspan(spec->name_words()));
+    return reply_status("QUEUED");
+  }
   transaction_.spoil();
   reply_error(fault);
 }
@@ -106,7 +121,7 @@ void conversation::submit_transaction(arguments_view session) {
   if (!transaction_.open()) return reply_error(exec_without_multi);
   const auto fault = refusal_ ? std::string{refusal_->text} : transaction_.fault();
   if (fault.empty()) {
-    begin_batch(request_kind::write, {});
+    begin_batch(request_kind::write, {}, queues_extended_);
     batch_returns_values_ = true;
     auto words = transaction_.arguments();
     if (session.empty()) {
@@ -134,7 +149,7 @@ conversation::need conversation::watch(arguments_view keys) {
     reply_error(fault);
     return need::more;
   }
-  begin_batch(request_kind::read, {});
+  begin_batch(request_kind::read, {}, false);
   batch_->add(command_id::revision, keys);
   watching_.assign(keys.begin(), keys.end());
   parser_.pop();

@@ -53,12 +53,23 @@ bool render_one(wire_reader& in, protocol spoken, std::string& out, std::uint64_
       return true;
     case '_': out.append(spoken == protocol::resp3 ? "_\r\n" : "$-1\r\n"); return true;
     case '!': out.append(spoken == protocol::resp3 ? "_\r\n" : "*-1\r\n"); return true;
+    case ',':
+    case '(':
+      if (!in.get_bytes(text)) return false;
+      if (spoken == protocol::resp3) return put_line(out, kind, text), true;
+      put_line(out, '$', text.size());
+      out.append(text).append("\r\n");
+      return true;
+    case 't': out.append(spoken == protocol::resp3 ? "#t\r\n" : ":1\r\n"); return true;
+    case 'f': out.append(spoken == protocol::resp3 ? "#f\r\n" : ":0\r\n"); return true;
     case '*':
+    case '~':
+    case '>':
     case '%': {
       if (!in.get(size)) return false;
       const auto elements = kind == '%' ? std::uint64_t{size} * 2 : size;
-      const bool as_map = kind == '%' && spoken == protocol::resp3;
-      put_line(out, as_map ? '%' : '*', as_map ? size : elements);
+      const bool as_it_is = spoken == protocol::resp3;
+      put_line(out, as_it_is ? kind : '*', as_it_is ? size : elements);
       missing += elements;
       return true;
     }

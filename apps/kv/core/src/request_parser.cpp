@@ -14,6 +14,9 @@ namespace {
 constexpr std::size_t keep_capacity = 16 * 1024;
 constexpr std::size_t keep_words = 256;
 
+constexpr std::int64_t stranger_words_max = 10;
+constexpr std::int64_t stranger_bulk_max = 16'384;
+
 std::optional<std::int64_t> to_number(std::string_view text) {
   std::int64_t number = 0;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -56,7 +59,7 @@ void request_parser::pop() {
 void request_parser::skip() {
   begin_ = searched_ = cursor_;
   missing_ = 0;
-  in_bulk_ = false;
+  in_bulk_ = is_oversized_ = false;
   ranges_.clear();
   inline_words_.clear();
   arguments_.clear();
@@ -113,6 +116,7 @@ request_parser::state request_parser::step() {
       const auto count = to_number(line.substr(1));
       if (!count || *count > static_cast<std::int64_t>(limits_.arguments_max))
         return fail("invalid multibulk length");
+      if (is_stranger_ && *count > stranger_words_max) return fail("unauthenticated multibulk length");
       missing_ = static_cast<std::size_t>(std::max<std::int64_t>(*count, 0));
       if (missing_ > 0) continue;
     } else {
@@ -121,6 +125,17 @@ request_parser::state request_parser::step() {
     }
     skip();  // an empty command
   }
+}
+
+void request_parser::drop_what_was_read() {
+  constexpr std::size_t name_kept = 128;
+  if (inline_words_.empty())
+    inline_words_.push_back(
+        ranges_.empty() ? "" : buffer_.substr(ranges_[0].from, std::min(ranges_[0].size, name_kept)));
+  ranges_.clear();
+  const auto at_hand = std::min(bulk_, buffer_.size() - cursor_);
+  bulk_ -= at_hand;
+  begin_ = searched_ = cursor_ += at_hand;
 }
 
 request_parser::state request_parser::read_bulks() {
@@ -132,16 +147,20 @@ request_parser::state request_parser::read_bulks() {
       if (!find_line(line, "too big bulk count string"))
         return error_.empty() ? state::incomplete : state::failed;
       const auto size = to_number(line.substr(1));
-      if (!size || *size < 0 || *size > static_cast<std::int64_t>(limits_.bulk_bytes_max))
+      if (!size || *size < 0 ||
+          *size > static_cast<std::int64_t>(std::max(limits_.bulk_bytes_max, limits_.skipped_bytes_max)))
         return fail("invalid bulk length");
+      if (is_stranger_ && *size > stranger_bulk_max) return fail("unauthenticated bulk length");
       bulk_ = static_cast<std::size_t>(*size);
-      if (cursor_ - begin_ + bulk_ > limits_.command_bytes_max) return fail("too big request");
+      is_oversized_ |= bulk_ > limits_.bulk_bytes_max || cursor_ - begin_ + bulk_ > limits_.command_bytes_max;
+      if (is_oversized_ && limits_.skipped_bytes_max == 0) return fail("too big request");
       in_bulk_ = true;
     }
+    if (is_oversized_) drop_what_was_read();
     if (buffer_.size() - cursor_ < bulk_ + 2) return state::incomplete;
     if (buffer_[cursor_ + bulk_] != '\r' || buffer_[cursor_ + bulk_ + 1] != '\n')
       return fail("expected CRLF behind a bulk");
-    ranges_.push_back({cursor_, bulk_});
+    if (!is_oversized_) ranges_.push_back({cursor_, bulk_});
     searched_ = cursor_ += bulk_ + 2;
     in_bulk_ = false;
     --missing_;

@@ -16,7 +16,7 @@ std::optional<std::uint64_t> to_session_number(std::string_view text) {
 
 std::string fault_of_inner(const command_spec* spec, std::span<const std::string_view> words) {
   if (spec == nullptr) return unknown_command(words);
-  if (spec->kind == command_kind::local || spec->id == command_id::session || spec->id == command_id::stale)
+  if (spec->kind == command_kind::local || spec->has(trait::alone | trait::for_anybody))
     return "ERR SESSION runs commands on keys, not '" + std::string{spec->name} + "'";
   if (!arity_fits(*spec, words.size())) return wrong_arity(*spec);
   return {};
@@ -34,7 +34,7 @@ std::string fault_of_numbering(std::span<const std::string_view> words) {
 std::string fault_of_session(std::span<const std::string_view> words) {
   if (auto fault = fault_of_numbering(words); !fault.empty()) return fault;
   const auto inner = words.subspan(3);
-  const auto* spec = find_command(inner[0]);
+  const auto* spec = find_command(inner);
   if (spec != nullptr && spec->id == command_id::exec) return "ERR EXEC without MULTI";
   return fault_of_inner(spec, inner);
 }

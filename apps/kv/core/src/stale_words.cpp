@@ -23,7 +23,7 @@ std::string fault_of_stale(std::span<const std::string_view> words) {
     return "ERR the age that a stale read may have must be an integer of milliseconds from 0 to " +
            std::to_string(consensus::age_limit_max.count());
   const auto inner = words.subspan(2);
-  const auto* spec = find_command(inner[0]);
+  const auto* spec = find_command(inner);
   if (spec == nullptr) return unknown_command(inner);
   if (spec->kind != command_kind::read || spec->id == command_id::stale)
     return "ERR STALE runs commands that only read keys, not '" + std::string{spec->name} + "'";

@@ -37,6 +37,7 @@ void transaction_needs::add_memory(const queued_command& command) {
   for (const auto word : words.subspan(1)) memory_ += word.size();
   for_each_key(spec, words, [&](std::size_t at) {
     memory_ += keyspace::overhead_bytes + digits_max;
+    if (spec.has(trait::extended)) return;
     auto& value = value_bytes(words[at]);
     switch (spec.id) {
       case command_id::append: value += words[at + 1].size(); break;
@@ -53,7 +54,7 @@ void transaction_needs::add_memory(const queued_command& command) {
 std::uint64_t& transaction_needs::value_bytes(std::string_view key) {
   const auto [at, added] = values_.try_emplace(key, 0);
   if (added)
-    if (const auto* found = keys_.find(key)) at->second = found->value.size();
+    if (const auto* found = keys_.look(key)) at->second = found->value().size();
   return at->second;
 }
 

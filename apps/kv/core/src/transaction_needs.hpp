@@ -12,7 +12,8 @@
 namespace bulwark::kv {
 
 /// How much memory and how large replies commands take at most, one after the other, whatever each of them
-/// finds: so it can be known before the first of them runs. Deterministic.
+/// finds: so it can be known before the first of them runs. Deterministic. Of values that extended
+/// commands make it knows nothing.
 class transaction_needs {
  public:
   /// `keys` must not change meanwhile, and the words of all commands must last as long as this.

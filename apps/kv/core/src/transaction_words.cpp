@@ -41,7 +41,7 @@ bool to_revision(std::string_view text, std::uint64_t& revision) {
 
 std::string fault_of_queued(const command_spec* spec, std::span<const std::string_view> words) {
   if (spec == nullptr) return unknown_command(words);
-  if (spec->kind == command_kind::local || spec->id == command_id::session || spec->id == command_id::stale)
+  if (!spec->run || spec->has(trait::alone | trait::for_anybody))
     return "ERR MULTI runs commands on keys, not '" + std::string{spec->name} + "'";
   if (!arity_fits(*spec, words.size())) return wrong_arity(*spec);
   return {};
@@ -55,7 +55,7 @@ std::string read_transaction(std::span<const std::string_view> arguments, transa
     if (!take_count(arguments, 1, count) || count == 0) return std::string{malformed};
     const auto words = arguments.first(count);
     arguments = arguments.subspan(count);
-    const auto* spec = find_command(words[0]);
+    const auto* spec = find_command(words);
     if (auto fault = fault_of_queued(spec, words); !fault.empty()) return fault;
     into.commands.push_back({spec, words});
   }

@@ -47,6 +47,7 @@ class group_machine final : public state_machine {
   [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() override;
   /// Without the membership: another cluster has its own.
   [[nodiscard]] std::unique_ptr<state_cursor> begin_backup() override { return service_->begin_backup(); }
+  void stamp(bytes& command) override { service_->stamp(command); }
   [[nodiscard]] bool understands() const override { return service_->understands(); }
 
  private:

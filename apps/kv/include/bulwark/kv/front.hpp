@@ -5,6 +5,7 @@
 #include <caf/fwd.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -68,6 +69,10 @@ struct front_options {
   std::function<void(const std::vector<int>& sockets)> hand_port_over{};
   std::function<std::vector<int>()> take_port_over{};
 
+  std::filesystem::path certificate{}, key{};  ///< PEM; with them the port speaks TLS only
+  bool guards_far_clients = false;  ///< those of other machines are served only as a user with a password
+  std::function<std::vector<std::uint32_t>()> peers_up{};  ///< thread-safe
+
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;
 };
@@ -78,7 +83,8 @@ class service {
  public:
   using child_start = std::function<caf::actor(caf::actor_system&, caf::actor supervisor)>;
 
-  /// Raises the limit of open files of the process as far as allowed. @pre options.validate().empty()
+  /// Raises the limit of open files of the process as far as allowed. Throws std::invalid_argument if the
+  /// certificate cannot be used. @pre options.validate().empty()
   explicit service(front_options options);
 
   /// Starts session worker `number`. When it ends, for whatever reason, its clients see the end of their
@@ -91,6 +97,9 @@ class service {
 
   /// Makes key-value machines whose totals INFO shows.
   [[nodiscard]] std::function<std::unique_ptr<consensus::state_machine>()> machine_factory() const;
+  /// One of them, for a group in which older programs may run: see machine_surroundings::obstacle.
+  [[nodiscard]] std::unique_ptr<consensus::state_machine> make_machine(
+      std::function<std::string()> obstacle) const;
 
   /// Closes the port, and each connection as soon as all that its client sent is answered and the client
   /// pauses; if it never does, after a second.

@@ -69,6 +69,8 @@ struct node_options {
   bool starts = true;          ///< else the directory is only prepared
   bool is_supervised = false;  ///< something starts it again when it ends with 75
 
+  std::filesystem::path resp_certificate{}, resp_key{};  ///< with them clients talk by TLS
+
   /// After how much silence behind T_interval another leader is elected.
   [[nodiscard]] std::chrono::milliseconds leader_silence() const {
     return std::min(std::max(election_timeout, lease - interval), timeout);  // an election waits for leases

@@ -58,6 +58,7 @@ class named_machines final : public state_machine {
   [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() override;
   /// All that are declared do. A command for a name that is not declared changes nothing that this program
   /// serves.
+  void stamp(bytes& command) override { unnamed_->stamp(command); }
   [[nodiscard]] bool understands() const override;
 
  private:

@@ -53,6 +53,11 @@ class state_machine {
   /// Answers from the state without changing it. Must not throw.
   [[nodiscard]] virtual bytes query(const bytes& question) const = 0;
 
+  /// Lets the time, or chance, into a command on its way to the log. Called at each node that it reaches, and
+  /// so last at the one that proposes it; also while the machine is restored. Must keep its size, and not
+  /// throw.
+  virtual void stamp(bytes& /*command*/) {}
+
   /// False once the machine has got a command or a state that comes from another version of the program, so
   /// that it does not know what the others know. Its replica goes on voting, and neither leads nor answers.
   /// The machine goes on getting commands: one of them may bring it back.

@@ -10,6 +10,8 @@
 
 #include "bulwark/consensus/core/wire.hpp"
 #include "bulwark/kv/core/commands.hpp"
+#include "bulwark/kv/core/log_clock.hpp"
+#include "bulwark/kv/core/reply.hpp"
 
 namespace bulwark::kv {
 
@@ -25,10 +27,24 @@ struct batch_limits {
   friend bool operator==(const batch_limits&, const batch_limits&) = default;
 };
 
+/// A plain batch has what 0.1.0 knows, and means what it meant there. An extended one may have all commands,
+/// and says when it came and from whom. The first extended one in the log extends the store, after which
+/// 0.1.0 cannot follow it any more; it is refused as long as such a node is a member.
+struct batch_header {
+  bool is_extended = false;
+  std::string_view user{};  ///< empty: it has not logged in
+  protocol spoken = protocol::resp2;
+  time_stamp stamp{};
+};
+
+[[nodiscard]] bool is_extended_batch(std::string_view payload);
+/// @pre is_extended_batch(payload)
+void put_stamp(std::string& payload, const time_stamp& stamp);
+
 /// Collects commands of one connection into the payload of one request to the replicated state machine.
 class batch_writer {
  public:
-  explicit batch_writer(const batch_limits& limits);
+  explicit batch_writer(const batch_limits& limits, const batch_header& header = {});
 
   /// `arguments` are those behind the command's name.
   void add(command_id id, std::span<const std::string_view> arguments);
@@ -48,6 +64,7 @@ class batch_reader {
   explicit batch_reader(std::string_view payload);
 
   [[nodiscard]] const batch_limits& limits() const { return limits_; }
+  [[nodiscard]] const batch_header& header() const { return header_; }
 
   /// The next command, or false at the end or where the payload is malformed; then `complete()` tells which.
   bool next(command_id& id, std::vector<std::string_view>& arguments);
@@ -57,13 +74,26 @@ class batch_reader {
  private:
   consensus::wire_reader in_;
   batch_limits limits_;
+  batch_header header_;
 };
 
 /// The payload without its first `done` commands; empty if there are no more.
 std::string without_first(std::string_view payload, std::size_t done);
+/// The same under another header.
+std::string without_first(std::string_view payload, std::size_t done, const batch_header& header);
 
 /// The start of the state machine's answer to a batch: how many of its commands, from the first on, were
-/// executed. Their replies follow (see reply.hpp). It is at least one unless the payload was malformed.
+/// executed. Their replies follow (see reply.hpp). It is at least one unless the payload was malformed, or
+/// needs_log(). Behind the replies to a command with trait::alone stand the settings, as far as they concern
+/// its user.
 bool read_executed(std::string_view& answer, std::size_t& executed);
+
+/// Set in that number: a read has met a key whose time may be over, which only the log can decide. The rest
+/// is to be sent as an extended write.
+inline constexpr std::uint32_t rest_by_log = 1u << 31;
+[[nodiscard]] bool needs_log(std::string_view answer);
+
+/// The beginning of the error for a batch that is extended too early.
+inline constexpr std::string_view lacks_upgrade = "ERR this takes an upgrade of all nodes; nothing was done";
 
 }  // namespace bulwark::kv

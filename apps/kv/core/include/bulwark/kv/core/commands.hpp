@@ -3,13 +3,18 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 
 namespace bulwark::kv {
 
-/// Every command. The numbers of reads and writes are part of the log format: never change or reuse one.
+/// The words of a command, or those behind its name.
+using arguments_view = std::span<const std::string_view>;
+
+/// The numbers of reads and writes are part of the log format: never change or reuse one. Those that have no
+/// name here stand in their rows only, from 24 on.
 enum class command_id : std::uint8_t {
   get = 1,
   set = 2,
@@ -32,6 +37,8 @@ enum class command_id : std::uint8_t {
   stale = 19,  // never logged, nor asked of the machine: the read behind it is
   revision = 20,
   transaction = 21,  // what EXEC becomes; has no name for clients
+  tick = 22,         // nor have these two
+  authenticate = 23,
 
   // answered by the session, so never logged
   ping = 200,
@@ -52,6 +59,7 @@ enum class command_id : std::uint8_t {
   watch,
   watchat,
   unwatch,
+  other_local = 255,
 };
 
 enum class command_kind : std::uint8_t {
@@ -59,6 +67,25 @@ enum class command_kind : std::uint8_t {
   write,  ///< may change keys: goes through the log
   local,  ///< concerns the connection or the node only
 };
+
+/// What there is to say of a command. The first are categories of ACL.
+namespace trait {
+inline constexpr std::uint32_t on_keys = 1u << 0, on_strings = 1u << 1, on_bits = 1u << 2, fast = 1u << 3,
+                               admin = 1u << 4, dangerous = 1u << 5, on_connection = 1u << 6,
+                               on_transaction = 1u << 7, scripting = 1u << 8, pubsub = 1u << 9;
+inline constexpr std::uint32_t extended = 1u << 16;   ///< 0.1.0 does not know it, see batch_header
+inline constexpr std::uint32_t blind = 1u << 17;      ///< it tells nothing of the values of its keys
+inline constexpr std::uint32_t no_script = 1u << 18;  ///< scripts cannot call it
+inline constexpr std::uint32_t alone = 1u << 19;      ///< it concerns the settings, and has a batch to itself
+inline constexpr std::uint32_t for_anybody = 1u << 20;   ///< no rule of a user denies it
+inline constexpr std::uint32_t container = 1u << 21;     ///< its subcommands have rows like "config|get"
+inline constexpr std::uint32_t needs_status = 1u << 22;  ///< the replica is asked first how it is
+inline constexpr std::uint32_t hidden = 1u << 23;        ///< clients cannot call it by name
+}  // namespace trait
+
+struct execution;
+struct local_call;
+class reply_builder;
 
 /// One row of the table of commands.
 struct command_spec {
@@ -72,13 +99,38 @@ struct command_spec {
   bool grows = false;           ///< may use more memory: refused when memory is used up
   bool returns_values = false;  ///< its reply may be large
   std::string_view summary;
+  std::uint32_t traits = 0;
+  /// Each writes exactly one reply, and gets the arguments behind the name. The first runs in the machine,
+  /// where an error means that nothing was changed, unless by a script; the second at the client's node.
+  void (*run)(execution&, arguments_view, reply_builder&) = nullptr;
+  void (*answer)(local_call&, arguments_view, reply_builder&) = nullptr;
+
+  [[nodiscard]] bool has(std::uint32_t any_of_traits) const { return (traits & any_of_traits) != 0; }
+  [[nodiscard]] bool may_need_room() const {
+    return grows || (kind == command_kind::write && has(trait::scripting));
+  }
+  /// Its traits, with those categories that follow from the rest.
+  [[nodiscard]] std::uint32_t categories() const;
+  /// 2 for a subcommand, else 1.
+  [[nodiscard]] std::size_t name_words() const { return name.find('|') == std::string_view::npos ? 1 : 2; }
 };
+
+/// All that ACL knows, also those without a command here.
+std::span<const std::string_view> all_categories();
+/// To be compared with command_spec::categories(); none if there is no such category.
+std::optional<std::uint32_t> category_named(std::string_view name);
 
 /// All commands that clients know, ascending by name.
 std::span<const command_spec> all_commands();
 
 /// The command with this name in any case, or nullptr.
 const command_spec* find_command(std::string_view name);
+
+/// The same for a whole command: its subcommand if it has one that is known. @pre !words.empty()
+const command_spec* find_command(arguments_view words);
+
+/// Ascending by name.
+std::span<const command_spec> subcommands_of(const command_spec& container);
 
 /// The read or write with this number, or nullptr if there is none.
 const command_spec* find_command(command_id id);
@@ -100,6 +152,17 @@ void for_each_key(const command_spec& spec, std::span<const std::string_view> wo
   for (auto i = static_cast<std::size_t>(spec.first_key); i <= last;
        i += static_cast<std::size_t>(spec.key_step))
     what(i);
+}
+
+/// Calls `what(key)` for each key among the arguments behind the name. @pre the arity fits
+template <class What>
+void for_each_key_argument(const command_spec& spec, arguments_view arguments, What what) {
+  if (spec.first_key == 0) return;
+  const auto ahead = spec.name_words();
+  const auto end = spec.last_key < 0 ? arguments.size() : static_cast<std::size_t>(spec.last_key) + 1 - ahead;
+  for (auto at = static_cast<std::size_t>(spec.first_key) - ahead; at < end;
+       at += static_cast<std::size_t>(spec.key_step))
+    what(arguments[at]);
 }
 
 /// Whether two texts are equal but for the case of ASCII letters.

@@ -4,9 +4,11 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "bulwark/consensus/core/messages.hpp"
@@ -19,7 +21,7 @@ namespace bulwark::kv {
 
 /// Bounds of one conversation.
 struct conversation_limits {
-  request_limits requests;
+  request_limits requests{.skipped_bytes_max = 512u << 20};
   batch_limits batches;
   transaction_limits transactions;
   std::size_t key_bytes_max = 1u << 16;
@@ -94,6 +96,13 @@ class conversation {
   /// if none is awaited.
   void answered(consensus::outcome result, std::string_view reply, std::chrono::milliseconds age = {});
 
+  /// How long a login has to wait until `turn_came` is called; nothing if none begins to wait now.
+  [[nodiscard]] std::optional<duration> take_wait() { return std::exchange(wait_, std::nullopt); }
+  void turn_came();
+
+  /// For a client that has subscribed: tells it if another node leads than before.
+  void leader_known(const replica_view& status);
+
   /// nullopt if the replica did not answer. Ignored if not awaited.
   void status_known(std::optional<replica_view> status);
 
@@ -114,22 +123,26 @@ class conversation {
   [[nodiscard]] const client_record& client() const { return client_; }
 
  private:
-  enum class awaiting { nothing, answer, status };
+  enum class awaiting { nothing, answer, status, turn };
+  enum class login_step { none, has_turn, is_asked, is_decided };
 
   /// What the rest of a pipeline gets.
   struct refusal {
     std::string_view text;
     std::size_t commands = 0;  ///< refused so far
   };
-  using arguments_view = std::span<const std::string_view>;
 
   need carry_out(const command_spec* spec, arguments_view arguments);
   std::string fault_of(const command_spec* spec, arguments_view arguments) const;
   void add_session(std::string_view client, std::string_view number, arguments_view inner);
   bool add_to_batch(const command_spec& spec, arguments_view arguments);
   bool add_stale(arguments_view arguments);
-  [[nodiscard]] bool fits_into_batch(arguments_view arguments) const;
-  void begin_batch(consensus::request_kind kind, std::chrono::milliseconds at_most);
+  void add_alone(const command_spec& spec, arguments_view arguments);
+  [[nodiscard]] bool fits_into_batch(arguments_view arguments, bool extended) const;
+  void begin_batch(consensus::request_kind kind, std::chrono::milliseconds at_most, bool extended);
+  [[nodiscard]] batch_header header(bool extended) const;
+  [[nodiscard]] bool goes_on_by_log(std::string_view answer, std::chrono::milliseconds age);
+  void say(std::string_view neutral);
   need answer_locally(const command_spec* spec, arguments_view arguments);
   need stop_or_submit(need otherwise);
   void refuse_the_rest(consensus::outcome why);
@@ -139,6 +152,15 @@ class conversation {
   bool keys_fit(const command_spec& spec, arguments_view arguments) const;
   void render_answers(std::string_view answer, std::chrono::milliseconds age);
   bool render_answer(std::string_view& answers, std::chrono::milliseconds age);
+
+  // conversation_access.cpp
+  void follow_settings();
+  [[nodiscard]] std::optional<denial> denial_of(const command_spec& spec, arguments_view words) const;
+  [[nodiscard]] std::string objection_to(const command_spec& spec, arguments_view words) const;
+  void note_if_denied(const command_spec* spec, arguments_view words, std::string_view fault);
+  need log_in(std::string_view name, std::string_view password);
+  void login_answered(consensus::outcome result, std::string_view answer);
+  void take_settings(std::string_view saved);
 
   // conversation_pauses.cpp
   [[nodiscard]] bool holds_back() const;
@@ -175,7 +197,17 @@ class conversation {
   std::string kept_;     // the submission, if its replies may come in parts, or if it may be repeated
   std::string resumed_;  // what is left of it
   transaction transaction_;
-  std::vector<std::string> watching_;  // keys whose revisions are awaited
+  std::vector<std::string> watching_;               // keys whose revisions are awaited
+  bool is_extended_ = false;                        // the batch, or the submission
+  bool is_alone_ = false;                           // it concerns the settings
+  bool by_log_ = false;                             // it only reads, and is submitted as a write
+  bool queues_extended_ = false;                    // the transaction
+  std::shared_ptr<const store_settings> settings_;  // the later of the node's and of what an answer has told
+  login_step login_step_ = login_step::none;
+  std::string login_name_;
+  std::optional<std::string> login_;
+  std::optional<duration> wait_;
+  std::optional<resp_address> master_;  // as a client that has subscribed knows it
   bool status_asked_ = false;
   std::optional<replica_view> status_;
   bool input_ended_ = false;

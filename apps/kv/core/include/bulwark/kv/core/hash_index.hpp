@@ -32,7 +32,7 @@ class hash_index {
 
   /// @pre it is not there
   void insert(std::uint64_t hash, Place place) {
-    if (4 * (size_ + 1) > 3 * slots_.size()) grow();
+    if (4 * (size_ + 1) > 3 * slots_.size()) resize(std::max(2 * slots_.size(), slots_min));
     put({hash | used, std::move(place)});
     ++size_;
   }
@@ -49,6 +49,17 @@ class hash_index {
     }
     slots_[free] = {};
     --size_;
+    if (16 * size_ < slots_.size() && slots_.size() > slots_min) resize(slots_.size() / 2);
+  }
+
+  /// A power of two, or 0. The lowest bits of a hash say which is its home.
+  [[nodiscard]] std::size_t homes() const { return slots_.size(); }
+
+  /// Calls `what(hash, place)` for all whose home that is. The highest bit of the hash is set.
+  template <class What>
+  void for_each_at(std::size_t home, What what) const {
+    for (auto at = home; slots_[at].hash != 0; at = after(at))
+      if (home_of(slots_[at].hash) == home) what(slots_[at].hash, slots_[at].place);
   }
 
  private:
@@ -81,8 +92,8 @@ class hash_index {
     slots_[at] = std::move(what);
   }
 
-  void grow() {
-    auto old = std::exchange(slots_, std::vector<slot>(std::max(2 * slots_.size(), slots_min)));
+  void resize(std::size_t slots) {
+    auto old = std::exchange(slots_, std::vector<slot>(slots));
     for (auto& one : old)
       if (one.hash != 0) put(std::move(one));
   }

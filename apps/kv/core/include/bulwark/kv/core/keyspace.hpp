@@ -9,48 +9,83 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "bulwark/kv/core/hash_index.hpp"
+#include "bulwark/kv/core/record.hpp"
+#include "bulwark/kv/core/sorted_chunks.hpp"
 
 namespace bulwark::kv {
 
 class keyspace_walk;
 
-/// The keys and their values, with the revision at which each was last changed.
+/// The keys and their values, with the revision at which each was last changed and the time at which it ends.
+/// It knows no time itself: a key that has ended is here until somebody erases it.
 ///
 /// Owner:      one machine; not thread-safe
 /// Invariants: (1) revision() grows by one with each change
-///             (2) bytes() depends on the content alone, so that equal replicas agree on when memory is used
-///             up
+///             (2) all that it tells depends on the content alone, so that equal replicas agree on when
+///             memory is used up, and on what a scan finds
 class keyspace {
  public:
+  /// A copy of a record, without its key.
   struct entry {
     std::string value;
     std::uint64_t revision = 0;  ///< of the last change of this key
+    std::int64_t deadline = 0;
+    value_kind kind = value_kind::string;
   };
 
-  /// Counted for each key besides its bytes: roughly what a node, its slot in the index and two strings cost.
+  /// Counted for each key besides its bytes: roughly what its record and its places in the indexes cost.
   static constexpr std::size_t overhead_bytes = 112;
 
+  /// Cursors of scans lie below it, so that clients may keep them in floating point.
+  static constexpr std::uint64_t cursor_end = std::uint64_t{1} << 48;
+
   keyspace() = default;
-  keyspace(keyspace&&) = default;
-  keyspace& operator=(keyspace&&) = default;
+  keyspace(keyspace&& other) noexcept { std::swap(it_, other.it_); }
+  keyspace& operator=(keyspace&& other) noexcept;
+  ~keyspace();
 
   /// nullptr if there is no such key. Valid until the next change.
+  [[nodiscard]] const record* look(std::string_view key) const;
+  /// As look(), for the price of a copy.
   [[nodiscard]] const entry* find(std::string_view key) const;
 
   /// Brings these keys and their values into the processor's cache, all at once: who uses one after the other
   /// waits for memory several times for each.
   void prefetch(std::span<const std::string_view> keys) const;
 
-  void put(std::string_view key, std::string_view value);
+  /// `value` must not be a part of the old one.
+  void put(std::string_view key, std::string_view value, std::int64_t deadline = 0);
 
-  /// Appends to the value, creating the key if needed; returns the new length.
+  /// These two create the key if needed, keep its deadline, and return the new length. A gap gets zeros.
   std::size_t append(std::string_view key, std::string_view tail);
+  std::size_t overwrite(std::string_view key, std::size_t at, std::string_view bytes);
+
+  /// @pre there is such a key
+  void set_deadline(std::string_view key, std::int64_t deadline);
 
   /// Whether there was such a key.
   bool erase(std::string_view key);
+  void clear();
+
+  /// Calls `what` in the order of the keys, from the first that is not before `from`, until it returns false.
+  void each_from(std::string_view from, const std::function<bool(const record&)>& what) const;
+  /// Appends the next `count` records in an order that is the same at every replica and at any time, more
+  /// only if they share a cursor. Returns the cursor of the next one; 0 if there is none.
+  std::uint64_t scan(std::uint64_t cursor, std::size_t count, std::vector<const record*>& found) const;
+
+  /// Of those with a deadline, the first whose deadline is not before that; nullptr if there is none.
+  [[nodiscard]] const record* next_to_end(std::int64_t from = 0) const;
+  [[nodiscard]] const record* last_to_end() const { return it_.by_deadline.last(); }
+  [[nodiscard]] std::size_t ending() const { return it_.by_deadline.size(); }
+  [[nodiscard]] std::size_t ended(std::int64_t now) const;
+
+  /// From now on it is saved with deadlines and kinds, which 0.1.0 cannot read.
+  void extend() { it_.is_extended = true; }
+  [[nodiscard]] bool is_extended() const { return it_.is_extended; }
 
   /// Appends keys, values and revisions to `out`; equal keyspaces append equal bytes.
   void save(std::string& out) const;
@@ -60,36 +95,54 @@ class keyspace {
   /// the walk has not passed a copy of its value as it is now, once.
   [[nodiscard]] std::shared_ptr<keyspace_walk> begin_walk();
 
-  /// Becomes what was saved. False, and no change, if these bytes are not what save() writes.
+  /// Becomes what was saved by one that is extended if this one is. False, and no change, if these bytes are
+  /// not what save() writes.
   [[nodiscard]] bool restore(std::string_view saved);
   /// Becomes empty at this revision, for one restore_entry() after the other. Ends all walks.
   void begin_restore(std::uint64_t revision);
   /// False, and no change, unless the key comes behind all that there are.
-  [[nodiscard]] bool restore_entry(std::string_view key, entry saved);
+  [[nodiscard]] bool restore_entry(std::string_view key, const entry& saved);
   [[nodiscard]] bool restore_entry(std::string_view key, std::string_view value, std::uint64_t revision);
 
-  [[nodiscard]] std::size_t size() const { return entries_.size(); }
-  [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
-  [[nodiscard]] std::uint64_t revision() const { return revision_; }
+  [[nodiscard]] std::size_t size() const { return it_.by_key.size(); }
+  [[nodiscard]] std::uint64_t bytes() const { return it_.bytes; }
+  [[nodiscard]] std::uint64_t revision() const { return it_.revision; }
 
   /// Equal for equal content and history, whatever the order in memory and the platform. Takes time linear in
   /// bytes().
   [[nodiscard]] std::uint64_t hash() const;
 
  private:
-  using table = std::map<std::string, entry, std::less<>>;
   friend class keyspace_walk;
 
-  [[nodiscard]] const table::iterator* seek(std::string_view key, std::uint64_t hash) const;
-  entry& touch(std::string_view key);
-  /// Tells all walks how the key is, before it changes; null if it is not there.
-  void about_to_change(std::string_view key, const entry* old);
+  struct key_order {
+    bool operator()(const record& a, const record& b) const { return a.key() < b.key(); }
+  };
+  struct deadline_order {
+    bool operator()(const record& a, const record& b) const {
+      return std::pair{a.deadline(), a.key()} < std::pair{b.deadline(), b.key()};
+    }
+  };
+  struct content {
+    sorted_chunks<record, key_order> by_key;  ///< owns them; the order in which they are saved
+    sorted_chunks<record, deadline_order> by_deadline;
+    hash_index<record*> by_hash;
+    std::vector<std::weak_ptr<keyspace_walk>> walks;
+    mutable std::map<const record*, entry> copies;  ///< that find() has given
+    std::uint64_t bytes = 0;
+    std::uint64_t revision = 0;
+    bool is_extended = false;
+  };
 
-  table entries_;                      ///< in the order in which they are saved
-  hash_index<table::iterator> index_;  ///< of all entries
-  std::vector<std::weak_ptr<keyspace_walk>> walks_;
-  std::uint64_t bytes_ = 0;
-  std::uint64_t revision_ = 0;
+  [[nodiscard]] record* seek(std::string_view key, std::uint64_t hash) const;
+  record& add(std::string_view key, std::uint64_t hash);
+  record& touch(std::string_view key);
+  void write(record& one, std::size_t at, std::string_view bytes, bool keeps_rest);
+  void move_deadline(record& one, std::int64_t deadline);
+  /// Tells all walks how the key is, before it changes; null if it is not there.
+  void about_to_change(std::string_view key, const record* old);
+
+  content it_;
 };
 
 }  // namespace bulwark::kv

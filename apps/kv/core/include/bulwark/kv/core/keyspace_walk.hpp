@@ -28,6 +28,8 @@ class keyspace_walk {
   /// @pre the keyspace lives, and was not restored since
   [[nodiscard]] bool next(std::size_t bytes_max, std::string& out);
 
+  /// Whether it has neither passed the key nor set it aside.
+  [[nodiscard]] bool lacks(std::string_view key) const;
   /// The key is about to change; `old` is null if it is not there.
   void set_aside(std::string_view key, const keyspace::entry* old);
 
@@ -36,6 +38,7 @@ class keyspace_walk {
   void write_ready(std::size_t enough);
 
   const keyspace& of_;
+  const std::uint8_t version_;
   std::optional<std::string> position_;  ///< the last key that was passed; none at the beginning
   std::map<std::string, std::optional<keyspace::entry>, std::less<>> aside_;  ///< none: was not there
   std::string ready_;

@@ -5,27 +5,58 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "bulwark/consensus/core/session_table.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
 #include "bulwark/kv/core/keyspace.hpp"
+#include "bulwark/kv/core/log_clock.hpp"
+#include "bulwark/kv/core/script_shelf.hpp"
+#include "bulwark/kv/core/settings.hpp"
 
 namespace bulwark::kv {
 
-/// Sizes of a replica's state, for people.
+/// Sizes of a replica's state, for people; and what its node needs to know of it.
 struct machine_totals {
   std::uint64_t keys = 0;
   std::uint64_t bytes = 0;     ///< see keyspace::bytes
   std::uint64_t revision = 0;  ///< number of changes so far
+  std::uint64_t ending = 0;    ///< keys with a time to live
+  std::uint64_t scripts = 0;
+  std::uint64_t expired = 0;  ///< in the life of this machine, as is the next
+  std::uint64_t evicted = 0;
+  instant tick_due = instant::max();  ///< from then on keys wait for a tick to be erased, see machine::tick()
+  bool asks_the_time = false;         ///< it wants a tick of its own, whoever leads
+};
+
+/// All that replicas have in common.
+struct store_state {
+  keyspace keys;
+  consensus::session_table sessions;
+  log_clock clock;
+  std::shared_ptr<const store_settings> settings = std::make_shared<const store_settings>();
+  script_shelf scripts;
+};
+
+/// What a machine has from its node. Each may be empty; all are called in the thread of the machine.
+struct machine_surroundings {
+  std::uint64_t life = 1;                ///< see clock_follower
+  std::function<clock_reading()> now{};  ///< without it time stands still
+  std::shared_ptr<script_engine> scripts{};
+  /// Why the store cannot be extended, see batch_header; empty if it can. Must follow from the log so far.
+  std::function<std::string()> obstacle{};
+  std::function<void(const std::shared_ptr<const store_settings>&)> on_settings{};
+  std::function<void(std::uint64_t hits, std::uint64_t misses)> on_read{};
 };
 
 /// The replicated key-value machine. A command or question is a batch (batch.hpp); the answer is the number
-/// of its commands that were executed (at least the first) and a neutral reply (reply.hpp) for each. Commands
-/// behind those are not executed, since the replies got too large: whoever sent the batch sends them again.
+/// of its commands that were executed and a neutral reply (reply.hpp) for each. Commands behind those are not
+/// executed, since the replies got too large or the log has to say what time it is: whoever sent the batch
+/// sends them again.
 ///
 /// Owner:         one replica_actor or a simulation; not thread-safe
-/// Deterministic: state and replies depend on the batches alone; all limits come with them
+/// Deterministic: state and replies to commands depend on the batches alone; all limits come with them
 /// Errors:        commands that make no sense are answered with an error; what follows malformed bytes is not
 /// executed
 class machine final : public consensus::state_machine {
@@ -33,8 +64,13 @@ class machine final : public consensus::state_machine {
   using observer = std::function<void(const machine_totals&)>;
 
   /// `changed` is called at the end of each `apply`, in its thread.
-  explicit machine(observer changed = {}) : changed_{std::move(changed)} {}
+  explicit machine(observer changed = {}, machine_surroundings around = {})
+      : changed_{std::move(changed)}, around_{std::move(around)}, follower_{around_.life} {}
 
+  /// A batch that only lets the time pass, and erases keys that have ended. `life`: of who asks.
+  [[nodiscard]] static consensus::bytes tick(std::uint64_t life);
+
+  void stamp(consensus::bytes& batch) override;
   consensus::bytes apply(const consensus::bytes& batch) override;
 
   /// Writes in the batch are answered with an error.
@@ -42,24 +78,33 @@ class machine final : public consensus::state_machine {
 
   [[nodiscard]] std::optional<consensus::bytes> save() const override;
   [[nodiscard]] bool restore(std::string_view saved) override;
-  /// Keys go piece by piece; the sessions, which are bounded, at once.
+  /// Keys go piece by piece; the rest, which is bounded, at once.
   [[nodiscard]] std::unique_ptr<consensus::state_cursor> begin_save() override;
   [[nodiscard]] std::unique_ptr<consensus::state_restorer> begin_restore() override;
 
-  [[nodiscard]] machine_totals totals() const { return {keys_.size(), keys_.bytes(), keys_.revision()}; }
+  [[nodiscard]] machine_totals totals() const;
 
   /// Equal on replicas that applied the same batches; of the keys, not of the sessions.
-  [[nodiscard]] std::uint64_t hash() const { return keys_.hash(); }
+  [[nodiscard]] std::uint64_t hash() const { return state_.keys.hash(); }
 
-  [[nodiscard]] const keyspace& keys() const { return keys_; }
-  [[nodiscard]] const consensus::session_table& sessions() const { return sessions_; }
+  [[nodiscard]] const keyspace& keys() const { return state_.keys; }
+  [[nodiscard]] const consensus::session_table& sessions() const { return state_.sessions; }
+  [[nodiscard]] const store_state& state() const { return state_; }
 
  private:
   friend class machine_restorer;
 
-  keyspace keys_;
-  consensus::session_table sessions_;
+  /// Tells what has become of the state.
+  void publish();
+
+  store_state state_;
   observer changed_;
+  machine_surroundings around_;
+  clock_follower follower_;
+  std::shared_ptr<const store_settings> published_;
+  std::uint64_t expired_ = 0;
+  std::uint64_t evicted_ = 0;
+  mutable std::uint64_t questions_ = 0;
 };
 
 }  // namespace bulwark::kv

@@ -31,6 +31,16 @@ class reply_builder {
   /// One whole neutral reply that another builder wrote.
   void copy(std::string_view neutral) { out_.append(neutral); }
   void map(std::size_t pairs) { put_size('%', pairs); }
+  /// These are arrays, bulks or integers in RESP2.
+  void set(std::size_t size) { put_size('~', size); }
+  void push(std::size_t size) { put_size('>', size); }
+  void real(std::string_view digits) { put_text(',', digits); }
+  void big_number(std::string_view digits) { put_text('(', digits); }
+  void boolean(bool is) { out_.push_back(is ? 't' : 'f'); }
+
+  [[nodiscard]] std::size_t size() const { return out_.size(); }
+  /// Takes back all that was written since it had that size.
+  void cut(std::size_t size) { out_.resize(size); }
 
  private:
   void put_text(char tag, std::string_view text);

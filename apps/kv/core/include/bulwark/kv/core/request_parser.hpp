@@ -16,6 +16,8 @@ struct request_limits {
   std::size_t command_bytes_max = 4u << 20;  ///< one command as sent, headers included; at most 16 MiB
   std::size_t arguments_max = 1u << 16;      ///< arguments of one command, its name included
   std::size_t line_bytes_max = 1u << 16;     ///< an inline command, or the header of a bulk or multibulk
+  /// A command that is over the first two limits, with no argument above this, is read past instead.
+  std::size_t skipped_bytes_max = 0;
 };
 
 /// Reads the commands of one client from its bytes, however they are cut: RESP multibulk, and inline lines
@@ -34,12 +36,18 @@ class request_parser {
   /// Adds bytes of the client. Invalidates `arguments()` until the next `parse()`.
   void feed(std::string_view data);
 
+  /// Who has not logged in may send no more than it takes to do that.
+  void set_stranger(bool is) { is_stranger_ = is; }
+
   /// Reads on to the end of the current command. Once it is `ready`, it stays so until `pop()`.
   state parse();
 
   /// The current command, its name first; never empty. Only after `parse()` said `ready`, and until `feed` or
   /// `pop`.
   [[nodiscard]] std::span<const std::string_view> arguments() const { return arguments_; }
+
+  /// The current command is too long: of its arguments only its name is there, if that.
+  [[nodiscard]] bool is_oversized() const { return is_oversized_; }
 
   /// Forgets the current command.
   void pop();
@@ -57,6 +65,7 @@ class request_parser {
 
   state step();
   state read_bulks();
+  void drop_what_was_read();
   bool find_line(std::string_view& line, std::string_view too_long);
   state fail(std::string reason);
   state finish();
@@ -70,6 +79,8 @@ class request_parser {
   std::size_t missing_ = 0;   // bulks still to come in the current multibulk
   std::size_t bulk_ = 0;      // size of the bulk at the cursor, if in_bulk_
   bool in_bulk_ = false;
+  bool is_oversized_ = false;
+  bool is_stranger_ = false;
   state state_ = state::incomplete;
   bool views_stale_ = false;
   std::vector<range> ranges_;              // of a multibulk, in buffer_

@@ -3,11 +3,14 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "bulwark/actors/core/time.hpp"
 #include "bulwark/kv/core/reply.hpp"
+#include "bulwark/kv/core/settings.hpp"
 
 namespace bulwark::kv {
 
@@ -15,6 +18,8 @@ namespace bulwark::kv {
 struct resp_address {
   std::string host{};
   std::uint16_t port = 0;
+
+  friend bool operator==(const resp_address&, const resp_address&) = default;
 };
 
 /// What one client connection is called and speaks.
@@ -26,6 +31,24 @@ struct client_record {
   std::string library_name{};   ///< by CLIENT SETINFO
   std::string library_version{};
   protocol spoken = protocol::resp2;
+  std::string user{};           ///< as whom it has logged in; empty: it has not
+  bool needs_password = false;  ///< it comes from another machine, and may not act as a user without one
+  std::string_view command = "NULL";                ///< its last, by the name in the table
+  std::vector<std::string> channels{}, patterns{};  ///< that it has subscribed to
+
+  [[nodiscard]] std::string_view user_name() const { return user.empty() ? default_user : user; }
+  [[nodiscard]] std::size_t subscriptions() const { return channels.size() + patterns.size(); }
+  [[nodiscard]] bool only_listens() const { return subscriptions() > 0 && spoken == protocol::resp2; }
+};
+
+/// Something that a client was not let do, once or more often.
+struct denied_try {
+  denial what{};
+  std::string user{};
+  client_record client{};
+  bool is_in_transaction = false;
+  std::uint64_t count = 1;
+  duration age{};
 };
 
 /// What the node's replica says of itself.
@@ -63,6 +86,11 @@ struct server_counts {
   std::uint64_t keys = 0;  ///< of this replica, which may lag behind the leader's
   std::uint64_t keys_bytes = 0;
   std::uint64_t revision = 0;
+  std::uint64_t ending = 0, scripts = 0, expired = 0, evicted = 0, hits = 0,
+                misses = 0;  ///< see machine_totals
+  std::uint64_t commands_a_second = 0;
+  std::uint64_t unix_seconds = 0;
+  double user_seconds = 0, system_seconds = 0;  ///< of the process
 };
 
 /// What a conversation with a client may ask of its surroundings. Implementations are thread-safe and do not
@@ -84,6 +112,27 @@ class server_view {
   /// back.
   [[nodiscard]] virtual bool take_bytes(std::size_t bytes) = 0;
   virtual void give_back_bytes(std::size_t bytes) = 0;
+
+  /// As far as this node's replica has got; null: as they are at first.
+  [[nodiscard]] virtual std::shared_ptr<const store_settings> settings() const { return nullptr; }
+  [[nodiscard]] virtual std::vector<std::uint32_t> peers_up() const { return {}; }
+  virtual void note_command(std::uint64_t /*client*/, std::string_view /*name in the table*/) {}
+  virtual void reset_counts() {}
+
+  /// SHA-256 in hexadecimal digits. Without it no password can be set.
+  [[nodiscard]] virtual std::string hash_of_password(std::string_view /*password*/) const { return "none"; }
+  /// So many hexadecimal digits that nobody can guess.
+  [[nodiscard]] virtual std::string secret_digits(std::size_t /*count*/) const { return {}; }
+  /// How long the client has to wait before its password is looked at; none: too many wait.
+  [[nodiscard]] virtual std::optional<duration> login_turn(const client_record& /*client*/) {
+    return duration{};
+  }
+  virtual void note_denial(denied_try /*what*/) {}
+  /// The latest first.
+  [[nodiscard]] virtual std::vector<denied_try> denials() const { return {}; }
+  virtual void forget_denials() {}
+  /// A client has shown a password for a user that has none.
+  virtual void note_needless_password() {}
 };
 
 }  // namespace bulwark::kv

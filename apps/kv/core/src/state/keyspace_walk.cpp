@@ -16,39 +16,38 @@ constexpr std::size_t passed_over_bytes = 64;
 
 }  // namespace
 
-keyspace_walk::keyspace_walk(const keyspace& of) : of_{of} {
-  consensus::wire_writer writer{ready_};
-  writer.put(of.revision_);
-  writer.put(static_cast<std::uint64_t>(of.entries_.size()));
+keyspace_walk::keyspace_walk(const keyspace& of) : of_{of}, version_{version_of(of)} {
+  wire_writer{ready_}.write(of.revision(), static_cast<std::uint64_t>(of.size()));
+}
+
+bool keyspace_walk::lacks(std::string_view key) const {
+  return !at_end_ && (!position_ || key > *position_) && !aside_.contains(key);
 }
 
 void keyspace_walk::set_aside(std::string_view key, const keyspace::entry* old) {
-  if (at_end_ || (position_ && key <= *position_)) return;
-  const auto place = aside_.lower_bound(key);
-  if (place != aside_.end() && place->first == key) return;
-  aside_.emplace_hint(place, key, old ? std::optional{*old} : std::nullopt);
+  if (lacks(key)) aside_.emplace(key, old ? std::optional{*old} : std::nullopt);
 }
 
 void keyspace_walk::write_ready(std::size_t enough) {
-  const auto& entries = of_.entries_;
-  auto now = position_ ? entries.upper_bound(*position_) : entries.begin();
+  const auto& entries = of_.it_.by_key;
+  auto where = entries.seek([this](const record& one) { return position_ && one.key() <= *position_; });
   std::size_t passed_over = 0;
   for (; ready_.size() + passed_over < enough && !at_end_;) {
-    const bool none_now = now == entries.end();
-    if (aside_.empty() && none_now) {
+    const auto* now = entries.at(where);
+    if (aside_.empty() && !now) {
       at_end_ = true;
-    } else if (!aside_.empty() && (none_now || aside_.begin()->first <= now->first)) {
+    } else if (!aside_.empty() && (!now || aside_.begin()->first <= now->key())) {
       auto old = aside_.extract(aside_.begin());
-      if (!none_now && old.key() == now->first) ++now;
+      if (now && old.key() == now->key()) where = entries.after(where);
       if (old.mapped())
-        put_entry(ready_, old.key(), *old.mapped());
+        put_entry(ready_, version_, old.key(), *old.mapped());
       else
         passed_over += passed_over_bytes;
       position_ = std::move(old.key());
     } else {
-      put_entry(ready_, now->first, now->second);
-      position_ = now->first;
-      ++now;
+      put_entry(ready_, version_, *now);
+      position_ = now->key();
+      where = entries.after(where);
     }
   }
 }

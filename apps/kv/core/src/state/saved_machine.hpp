@@ -15,15 +15,15 @@ namespace bulwark::kv {
 /// A machine piece by piece.
 class machine_cursor final : public consensus::state_cursor {
  public:
-  machine_cursor(keyspace& keys, const consensus::session_table& sessions);
+  explicit machine_cursor(store_state& of);
 
   bool next(std::size_t bytes_max, consensus::bytes& piece) override;
 
  private:
   std::string ahead_;                    ///< what stands before the keys
   std::shared_ptr<keyspace_walk> keys_;  ///< null once all of them are given
-  std::string sessions_;
-  std::size_t given_ = 0;  ///< of the sessions
+  std::string rest_;
+  std::size_t given_ = 0;  ///< of that
 };
 
 /// Makes a machine what was saved, key by key.
@@ -49,7 +49,7 @@ class machine_restorer final : public consensus::state_restorer {
   std::uint8_t version_ = 0;
   std::uint64_t keys_bytes_ = 0;  ///< still to come, by the size in front; not known without sessions
   std::uint64_t keys_ = 0;        ///< still to come
-  std::string sessions_;
+  std::string rest_;              ///< behind the keys
 };
 
 }  // namespace bulwark::kv

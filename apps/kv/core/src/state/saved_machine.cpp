@@ -14,15 +14,42 @@ namespace {
 
 std::string ahead_of(const keyspace& keys) {
   std::string ahead;
-  consensus::wire_writer{ahead}.write(saved_version, keys.saved_bytes());
+  consensus::wire_writer{ahead}.write(version_of(keys), keys.saved_bytes());
   return ahead;
+}
+
+void save_behind_keys(const store_state& of, std::string& out) {
+  if (of.keys.is_extended()) {
+    const auto& clock = of.clock;
+    wire_writer{out}.write(clock.life, clock.epoch, static_cast<std::uint64_t>(clock.time),
+                           static_cast<std::uint64_t>(clock.wall_ahead));
+    of.settings->save(out);
+    of.scripts.save(out);
+  }
+  of.sessions.save(out);
+}
+
+bool read_behind_keys(std::string_view saved, store_state& into) {
+  constexpr std::int64_t time_max = std::int64_t{1} << 51;
+  wire_reader in{saved};
+  if (into.keys.is_extended()) {
+    auto& clock = into.clock;
+    in.read(clock.life, clock.epoch);
+    clock.time = static_cast<std::int64_t>(in.take<std::uint64_t>());
+    clock.wall_ahead = static_cast<std::int64_t>(in.take<std::uint64_t>());
+    in.require(clock.time >= 0 && clock.time < time_max && clock.wall_ahead > -time_max &&
+               clock.wall_ahead < time_max);
+    auto settings = store_settings::read(in);
+    if (!settings || !into.scripts.read(in)) return false;
+    into.settings = std::make_shared<const store_settings>(*std::move(settings));
+  }
+  return into.sessions.restore(saved.substr(saved.size() - in.left()));
 }
 
 }  // namespace
 
-machine_cursor::machine_cursor(keyspace& keys, const consensus::session_table& sessions)
-    : ahead_{ahead_of(keys)}, keys_{keys.begin_walk()} {
-  sessions.save(sessions_);
+machine_cursor::machine_cursor(store_state& of) : ahead_{ahead_of(of.keys)}, keys_{of.keys.begin_walk()} {
+  save_behind_keys(of, rest_);
 }
 
 bool machine_cursor::next(std::size_t bytes_max, consensus::bytes& piece) {
@@ -38,8 +65,8 @@ bool machine_cursor::next(std::size_t bytes_max, consensus::bytes& piece) {
     if (!keys_->next(bytes_max, piece)) keys_.reset();
     bytes_max -= piece.size() - before;
   }
-  if (!keys_) given_ += take(sessions_, given_);
-  return keys_ || given_ < sessions_.size();
+  if (!keys_) given_ += take(rest_, given_);
+  return keys_ || given_ < rest_.size();
 }
 
 bool machine_restorer::take(std::string_view piece) {
@@ -61,7 +88,7 @@ bool machine_restorer::read(std::string_view& from) {
   switch (next_) {
     case part::version:
       if (!in.get(version_)) return false;
-      good_ = version_ >= 1 && version_ <= saved_version;
+      good_ = version_ >= 1 && version_ <= extended_version;
       keys_bytes_ = std::numeric_limits<std::uint64_t>::max();
       return advance(has_sessions() ? part::size : part::beginning);
     case part::size: return in.get(keys_bytes_) && advance(part::beginning);
@@ -70,7 +97,9 @@ bool machine_restorer::read(std::string_view& from) {
       if (!in.get(revision) || !in.get(keys_)) return false;
       good_ = keys_bytes_ >= 2 * sizeof(std::uint64_t);
       keys_bytes_ -= 2 * sizeof(std::uint64_t);
-      to_.keys_.begin_restore(revision);
+      to_.state_ = store_state();
+      to_.state_.keys.begin_restore(revision);
+      if (version_ >= extended_version) to_.state_.keys.extend();
       return advance(part::keys);
     }
     case part::keys:
@@ -80,7 +109,7 @@ bool machine_restorer::read(std::string_view& from) {
     case part::rest: break;
   }
   if (has_sessions())
-    sessions_ += std::exchange(from, {});
+    rest_ += std::exchange(from, {});
   else
     good_ = from.empty();
   return false;
@@ -95,7 +124,7 @@ bool machine_restorer::read_key(std::string_view& from) {
     return false;
   }
   const auto size = from.size() - in.left();
-  good_ = size <= keys_bytes_ && to_.keys_.restore_entry(key, std::move(entry));
+  good_ = size <= keys_bytes_ && is_sound(entry) && to_.state_.keys.restore_entry(key, entry);
   keys_bytes_ -= std::min<std::uint64_t>(size, keys_bytes_);
   --keys_;
   from.remove_prefix(size);
@@ -104,17 +133,15 @@ bool machine_restorer::read_key(std::string_view& from) {
 
 bool machine_restorer::finish() {
   if (!good_ || next_ != part::rest || !left_.empty()) return false;
-  consensus::session_table sessions;
-  if (has_sessions() && !sessions.restore(sessions_)) return false;
-  to_.sessions_ = std::move(sessions);
-  if (to_.changed_) to_.changed_(to_.totals());
+  if (has_sessions() && !read_behind_keys(rest_, to_.state_)) return false;
+  to_.publish();
   return true;
 }
 
 std::optional<consensus::bytes> machine::save() const {
-  auto saved = ahead_of(keys_);
-  keys_.save(saved);
-  sessions_.save(saved);
+  auto saved = ahead_of(state_.keys);
+  state_.keys.save(saved);
+  save_behind_keys(state_, saved);
   return saved;
 }
 
@@ -125,14 +152,13 @@ bool machine::restore(std::string_view saved) {
   for (std::size_t at = 0; at < saved.size(); at += piece_bytes)
     if (!restorer.take(saved.substr(at, piece_bytes))) return false;
   if (!restorer.finish()) return false;
-  keys_ = std::move(made.keys_);
-  sessions_ = std::move(made.sessions_);
-  if (changed_) changed_(totals());
+  state_ = std::move(made.state_);
+  publish();
   return true;
 }
 
 std::unique_ptr<consensus::state_cursor> machine::begin_save() {
-  return std::make_unique<machine_cursor>(keys_, sessions_);
+  return std::make_unique<machine_cursor>(state_);
 }
 
 std::unique_ptr<consensus::state_restorer> machine::begin_restore() {

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <array>
+#include <span>
+
+#include "bulwark/kv/core/commands.hpp"
+
+/// The table of commands, by topic. A command is its function, its row below that, and its line in
+/// docs/key-value.md. The columns: name, number, kind, arity, first key, last key, step, grows, returns
+/// values, summary, traits, and the function: of the machine, or of the client's node.
+namespace bulwark::kv {
+
+using command_rows = std::span<const command_spec>;
+
+command_rows string_rows();
+command_rows substring_rows();
+command_rows subsequence_rows();
+command_rows number_rows();
+command_rows expiry_rows();
+command_rows key_rows();
+command_rows script_rows();
+command_rows function_rows();
+command_rows user_rows();
+command_rows config_rows();
+command_rows wrapping_rows();
+command_rows connection_rows();
+command_rows client_rows();
+command_rows server_rows();
+command_rows description_rows();
+command_rows way_rows();
+
+inline auto all_rows() {
+  return std::array{string_rows(), substring_rows(), subsequence_rows(), number_rows(),
+                    expiry_rows(), key_rows(),       script_rows(),      function_rows(),
+                    user_rows(),   config_rows(),    wrapping_rows(),    connection_rows(),
+                    client_rows(), server_rows(),    description_rows(), way_rows()};
+}
+
+/// For the rows.
+namespace columns {
+using namespace trait;
+using id = command_id;
+inline constexpr auto read = command_kind::read, write = command_kind::write, local = command_kind::local;
+inline constexpr auto other = command_id::other_local;
+}  // namespace columns
+
+}  // namespace bulwark::kv

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "run_script.hpp"
+
+#include <algorithm>
+#include <ranges>
+#include <vector>
+
+namespace bulwark::kv {
+
+namespace {
+
+/// As clients have it; here it is a part of what an entry means.
+constexpr std::size_t script_key_bytes_max = 1u << 16;
+
+class store_host final : public script_host {
+ public:
+  store_host(execution& run, bool only_reads, bool has_memory)
+      : run_{run}, only_reads_{only_reads}, has_memory_{has_memory} {}
+
+  std::size_t call(arguments_view words, reply_builder& reply) override {
+    const auto* spec = find_command(words);
+    if (const auto fault = fault_of(spec, words); !fault.empty()) return reply.error(fault), 0;
+    const auto walked = run_.walked;
+    const auto revision = run_.state.keys.revision();
+    spec->run(run_, words.subspan(spec->name_words()), reply);
+    has_memory_ |= revision != run_.state.keys.revision() && spec->kind == command_kind::write;
+    return run_.walked - walked;
+  }
+
+  [[nodiscard]] std::optional<bool> permits(arguments_view words) const override {
+    const auto* spec = find_command(words);
+    if (!spec || !arity_fits(*spec, words.size())) return std::nullopt;
+    return run_.objection_to(*spec, words.subspan(spec->name_words())).empty();
+  }
+
+ private:
+  [[nodiscard]] std::string fault_of(const command_spec* spec, arguments_view words) const {
+    if (!spec) return "ERR Unknown Redis command called from script";
+    if (!arity_fits(*spec, words.size())) return "ERR Wrong number of args calling Redis command from script";
+    if (!spec->run || spec->has(trait::no_script | trait::alone))
+      return "ERR This Redis command is not allowed from script";
+    const auto arguments = words.subspan(spec->name_words());
+    if (const auto objection = run_.objection_to(*spec, arguments); !objection.empty())
+      return objection.ends_with("arguments")
+                 ? "ERR The user executing the script can't access at least one of the keys mentioned in the "
+                   "command "
+                   "arguments"
+                 : "ERR The user executing the script can't run this command or subcommand";
+    if (spec->kind != command_kind::write) return {};
+    if (only_reads_) return "ERR Write commands are not allowed from read-only scripts.";
+    if (spec->grows && !has_memory_) return std::string{out_of_memory};
+    bool keys_fit = true;
+    for_each_key_argument(*spec, arguments,
+                          [&](auto key) { keys_fit &= key.size() <= script_key_bytes_max; });
+    if (!keys_fit) return "ERR key is too long: at most " + std::to_string(script_key_bytes_max) + " bytes";
+    const auto is_too_long = [&](auto one) { return one.size() > run_.limits.value_bytes_max; };
+    return std::ranges::any_of(arguments, is_too_long) ? run_.too_long() : "";
+  }
+
+  execution& run_;
+  const bool only_reads_;
+  bool has_memory_;  ///< or it has begun to write, and is not stopped halfway
+};
+
+std::vector<std::string_view> split(std::string_view text, std::string_view at) {
+  std::vector<std::string_view> parts;
+  for (std::size_t from = 0; (from = text.find_first_not_of(at, from)) != std::string_view::npos;)
+    from += parts.emplace_back(text.substr(from, text.find_first_of(at, from) - from)).size();
+  return parts;
+}
+
+}  // namespace
+
+std::string read_heading(std::string_view code, bool of_library, script_heading& into) {
+  if (!(into.is_there = code.starts_with("#!"))) return of_library ? "ERR Missing library metadata" : "";
+  if (code.find('\n') == std::string_view::npos)
+    return of_library ? "ERR Invalid library metadata" : "ERR Invalid script shebang";
+  const auto words = split(code.substr(0, code.find('\n')), " \t\r");
+  if (!equal_ignoring_case(words[0], "#!lua"))
+    return of_library ? "ERR Engine '" + quotable(words[0].substr(2)) + "' not found"
+                      : "ERR Unexpected engine in script shebang: " + quotable(words[0]);
+  for (const auto word : words | std::views::drop(1)) {
+    if (!word.starts_with(of_library ? "name=" : "flags="))
+      return (of_library ? "ERR Invalid metadata value given: " : "ERR Unknown lua shebang option: ") +
+             quotable(word);
+    const auto value = word.substr(word.find('=') + 1);
+    if (of_library) into.name = value;
+    for (const auto flag : split(of_library ? "" : value, ","))
+      if (!into.flags.take_flag(flag)) return "ERR Unexpected flag in script shebang: " + quotable(flag);
+  }
+  return {};
+}
+
+std::string read_keys(arguments_view words, script_run& into) {
+  const auto count = to_integer(words[0]);
+  if (!count) return std::string{into.is_function ? "ERR Bad number of keys provided" : not_an_integer};
+  if (*count >= std::ssize(words)) return "ERR Number of keys can't be greater than number of args";
+  if (*count < 0) return "ERR Number of keys can't be negative";
+  into.keys = words.subspan(1, static_cast<std::size_t>(*count));
+  into.arguments = words.subspan(1 + into.keys.size());
+  return {};
+}
+
+void run_script(execution& run, script_run what, const function_entry* declared, bool only_reads,
+                reply_builder& reply) {
+  if (only_reads && declared && !declared->only_reads)
+    return reply.error("ERR Can not execute a script with write flag using *_ro command.");
+  only_reads |= declared && declared->only_reads;
+  const bool has_memory =
+      only_reads || (declared && declared->runs_without_memory) || run.has_room_for(keyspace::overhead_bytes);
+  if (declared && !has_memory) return reply.error(out_of_memory);
+  what.seed = run.dice();
+  what.spoken = run.header.spoken;
+  what.reply_bytes_max = run.limits.reply_bytes_max;
+  store_host host{run, only_reads, has_memory};
+  run.scripts->run(what, host, reply);
+}
+
+}  // namespace bulwark::kv

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Strings as a whole.
+#include <algorithm>
+
+#include "rows.hpp"
+#include "set_options.hpp"
+#include "time_to_live.hpp"
+
+namespace bulwark::kv {
+
+namespace {
+
+/// Of SET, and of GETEX.
+struct set_options {
+  bool if_absent = false, if_present = false, returns_old = false;
+  bool is_special = false;  ///< KEEPTTL, or PERSIST
+  std::optional<time_unit> unit{};
+  std::string_view amount{};
+  bool has_unknown = false;
+  bool contradict = false;
+
+  [[nodiscard]] bool are_wrong() const {
+    return has_unknown || contradict || (if_absent && if_present) || (is_special && unit);
+  }
+};
+
+/// Up to the first that is not known.
+set_options read_set_options(arguments_view words, bool of_set) {
+  set_options read;
+  for (std::size_t at = 0; at < words.size() && !read.has_unknown; ++at) {
+    const auto is = [&](std::string_view name) { return equal_ignoring_case(words[at], name); };
+    if (const auto unit = time_unit_named(words[at])) {
+      read.contradict |= (read.unit && read.unit != unit) || ++at == words.size();
+      read.unit = unit;
+      read.amount = words[std::min(at, words.size() - 1)];
+    } else if (is(of_set ? "keepttl" : "persist")) {
+      read.is_special = true;
+    } else if (of_set && (is("nx") || is("xx") || is("get"))) {
+      (is("nx") ? read.if_absent : is("xx") ? read.if_present : read.returns_old) = true;
+    } else {
+      read.has_unknown = true;
+    }
+  }
+  return read;
+}
+
+void put_until(execution& run, std::string_view key, std::string_view value, std::int64_t deadline) {
+  if (deadline <= run.now)
+    run.keys().erase(key);
+  else
+    run.keys().put(key, value, deadline);
+}
+
+void set(execution& run, arguments_view arguments, reply_builder& reply) {
+  if (arguments.size() == 2) return run.keys().put(arguments[0], arguments[1]), reply.status("OK");
+  const auto options = read_set_options(arguments.subspan(2), true);
+  // What 0.1.0 has made of such an entry.
+  if (options.unit && !run.header.is_extended)
+    return reply.error("ERR SET with an expiry (EX, PX, EXAT, PXAT) is not supported yet");
+  if (options.are_wrong()) return reply.error(syntax_error);
+  std::optional<std::int64_t> deadline;
+  if (options.unit && !(deadline = read_deadline(run, options.amount, *options.unit, true, "set", reply)))
+    return;
+  const auto* old = run.look(arguments[0]);
+  const bool wanted = old != nullptr ? !options.if_absent : !options.if_present;
+  if (options.returns_old)
+    reply_value(old, reply);
+  else
+    wanted ? reply.status("OK") : reply.null();
+  if (wanted && deadline) return put_until(run, arguments[0], arguments[1], *deadline);
+  if (wanted) run.keys().put(arguments[0], arguments[1], options.is_special && old ? old->deadline() : 0);
+}
+
+template <std::int64_t Ms>
+void setex(execution& run, arguments_view arguments, reply_builder& reply) {
+  const auto deadline =
+      read_deadline(run, arguments[1], {Ms, false}, true, Ms == 1 ? "psetex" : "setex", reply);
+  if (!deadline) return;
+  put_until(run, arguments[0], arguments[2], *deadline);
+  reply.status("OK");
+}
+
+void get(execution& run, arguments_view arguments, reply_builder& reply) {
+  reply_value(run.read(arguments[0]), reply);
+}
+
+void getex(execution& run, arguments_view arguments, reply_builder& reply) {
+  const auto options = read_set_options(arguments.subspan(1), false);
+  if (options.are_wrong()) return reply.error(syntax_error);
+  const auto* found = run.read(arguments[0]);
+  if (!found) return reply.null();
+  std::optional<std::int64_t> deadline;
+  if (options.unit && !(deadline = read_deadline(run, options.amount, *options.unit, true, "getex", reply)))
+    return;
+  reply.bulk(found->value());
+  if (deadline)
+    end_at(run, arguments[0], *deadline);
+  else if (options.is_special && found->deadline() != 0)
+    run.keys().set_deadline(arguments[0], 0);
+}
+
+void getset(execution& run, arguments_view arguments, reply_builder& reply) {
+  reply_value(run.read(arguments[0]), reply);
+  run.keys().put(arguments[0], arguments[1]);
+}
+
+void getdel(execution& run, arguments_view arguments, reply_builder& reply) {
+  reply_value(run.read(arguments[0]), reply);
+  run.keys().erase(arguments[0]);
+}
+
+void mget(execution& run, arguments_view names, reply_builder& reply) {
+  std::size_t bytes = 0;
+  for (const auto name : names)
+    if (const auto* found = run.look(name)) bytes += found->value().size();
+  if (bytes > run.limits.reply_bytes_max)
+    return reply.error("ERR reply of " + std::to_string(bytes) + " bytes exceeds " +
+                       std::to_string(run.limits.reply_bytes_max) + " bytes: ask for fewer keys at once");
+  reply.array(names.size());
+  for (const auto name : names) reply_value(run.read(name), reply);
+}
+
+void put_pairs(execution& run, arguments_view pairs) {
+  for (std::size_t at = 0; at + 1 < pairs.size(); at += 2) run.keys().put(pairs[at], pairs[at + 1]);
+}
+
+void mset(execution& run, arguments_view pairs, reply_builder& reply) {
+  put_pairs(run, pairs);
+  reply.status("OK");
+}
+
+void msetnx(execution& run, arguments_view pairs, reply_builder& reply) {
+  for (std::size_t at = 0; at < pairs.size(); at += 2)
+    if (run.look(pairs[at])) return reply.integer(0);
+  put_pairs(run, pairs);
+  reply.integer(1);
+}
+
+void cas(execution& run, arguments_view arguments, reply_builder& reply) {
+  const auto* old = run.look(arguments[0]);
+  const bool equal = old != nullptr && old->value() == arguments[1];
+  if (equal) run.keys().put(arguments[0], arguments[2], old->deadline());
+  reply.integer(equal);
+}
+
+}  // namespace
+
+bool needs_extension(const command_spec& spec, arguments_view arguments) {
+  return spec.has(trait::extended) || spec.kind == command_kind::local ||
+         (spec.id == command_id::set && read_set_options(arguments.subspan(2), true).unit);
+}
+
+bool has_unknown_option(const command_spec& spec, arguments_view arguments) {
+  if (spec.run == set) return read_set_options(arguments.subspan(2), true).has_unknown;
+  return spec.run == getex && read_set_options(arguments.subspan(1), false).has_unknown;
+}
+
+command_rows string_rows() {
+  using namespace columns;
+  // clang-format off
+  static constexpr auto rows = std::to_array<command_spec>({
+      {"get",    id::get,    read,  2,  1, 1, 1,  false, true,  "Returns the value of a key", on_strings | fast, get},
+      {"set",    id::set,    write, -3, 1, 1, 1,  true,  true,  "Sets a key", on_strings | blind, set},
+      {"setnx",  id::setnx,  write, 3,  1, 1, 1,  true,  false, "Sets a key that does not exist", on_strings | fast | blind, msetnx},
+      {"getset", id::getset, write, 3,  1, 1, 1,  true,  true,  "Sets a key and returns its old value", on_strings | fast, getset},
+      {"getdel", id::getdel, write, 2,  1, 1, 1,  false, true,  "Returns the value of a key and deletes it", on_strings | fast, getdel},
+      {"mget",   id::mget,   read,  -2, 1, -1, 1, false, true,  "Returns the values of keys", on_strings | fast, mget},
+      {"mset",   id::mset,   write, -3, 1, -1, 2, true,  false, "Sets keys, all or none", on_strings | blind, mset},
+      {"cas",    id::cas,    write, 4,  1, 1, 1,  true,  false, "Sets a key if it has the expected value", on_strings | fast, cas},
+      {"setex",  id{34},     write, 4,  1, 1, 1,  true,  false, "Sets a key for so many seconds", extended | on_strings | blind, setex<1000>},
+      {"psetex", id{35},     write, 4,  1, 1, 1,  true,  false, "Sets a key for so many milliseconds", extended | on_strings | blind, setex<1>},
+      {"getex",  id{36},     write, -2, 1, 1, 1,  false, true,  "Returns the value of a key and changes when it ends", extended | on_strings | fast, getex},
+      {"msetnx", id{37},     write, -3, 1, -1, 2, true,  false, "Sets keys if none of them exists", extended | on_strings | blind, msetnx},
+  });
+  // clang-format on
+  return rows;
+}
+
+}  // namespace bulwark::kv

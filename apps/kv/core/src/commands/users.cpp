@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Who gets in, and what each may do.
+#include <algorithm>
+
+#include "execution.hpp"
+#include "rows.hpp"
+#include "secrets.hpp"
+#include "src/local/local_call.hpp"
+
+namespace bulwark::kv {
+
+namespace {
+
+constexpr std::size_t user_name_bytes_max = 256;
+
+std::string in_one_line(const std::vector<std::string>& words) {
+  std::string line;
+  for (const auto& one : words) line += (line.empty() ? "" : " ") + one;
+  return line;
+}
+
+/// Gets a name and the hash of a password.
+void authenticate(execution& run, arguments_view arguments, reply_builder& reply) {
+  const auto found = run.state.settings->users.find(arguments[0]);
+  const bool is_right = found != run.state.settings->users.end() && found->second.takes(arguments[1]);
+  if (is_right) run.acting_name = arguments[0];
+  reply.integer(is_right);
+}
+
+void set_user(execution& run, arguments_view arguments, reply_builder& reply) {
+  const std::string name{arguments[0]};
+  if (name.find_first_of(std::string_view{" \t\r\n\0", 5}) != std::string::npos)
+    return reply.error("ERR Usernames can't contain spaces or null characters");
+  if (name.empty() || name.size() > user_name_bytes_max)
+    return reply.error("ERR Usernames have 1 to 256 bytes");
+  const auto& users = run.state.settings->users;
+  if (!users.contains(name) && users.size() >= store_settings::users_max)
+    return reply.error("ERR there are at most " + std::to_string(store_settings::users_max) + " users");
+  auto changed = users.contains(name) ? users.at(name) : user{};
+  const auto too_many = "ERR a user has at most " + std::to_string(user::rules_max) + " rules";
+  if (arguments.size() > user::rules_max) return reply.error(too_many);
+  for (const auto rule : arguments.subspan(1))
+    if (const auto fault = changed.take_rule(rule); !fault.empty())
+      return reply.error("ERR Error in ACL SETUSER modifier '" + quotable(rule) + "': " + fault);
+  if (changed.rules().size() > user::rules_max) return reply.error(too_many);
+  run.change_settings([&](store_settings& all) { all.users[name] = std::move(changed); });
+  reply.status("OK");
+}
+
+void delete_users(execution& run, arguments_view names, reply_builder& reply) {
+  if (std::ranges::count(names, default_user) > 0)
+    return reply.error("ERR The 'default' user cannot be removed");
+  std::size_t count = 0;
+  run.change_settings([&](store_settings& all) {
+    for (const auto name : names) count += all.users.erase(std::string{name});
+  });
+  reply.integer(static_cast<std::int64_t>(count));
+}
+
+void get_user(execution& run, arguments_view arguments, reply_builder& reply) {
+  const auto found = run.state.settings->users.find(arguments[0]);
+  if (found == run.state.settings->users.end()) return reply.null();
+  const auto& one = found->second;
+  reply.map(6);
+  reply.bulk("flags"), reply.set(one.takes_any_password ? 2 : 1), reply.bulk(one.is_on ? "on" : "off");
+  if (one.takes_any_password) reply.bulk("nopass");
+  reply.bulk("passwords"), reply.array(one.passwords.size());
+  for (const auto& hash : one.passwords) reply.bulk(hash);
+  reply.bulk("commands"), reply.bulk(in_one_line(one.command_rules()));
+  reply.bulk("keys"), reply.bulk(in_one_line(one.key_rules()));
+  auto channels = one.channels;
+  for (auto& pattern : channels) pattern.insert(0, 1, '&');
+  reply.bulk("channels"), reply.bulk(in_one_line(channels));
+  reply.bulk("selectors"), reply.array(0);
+}
+
+template <bool WithRules>
+void list_users(execution& run, arguments_view, reply_builder& reply) {
+  const auto from = reply.size();
+  reply.array(run.state.settings->users.size());
+  for (const auto& [name, one] : run.state.settings->users)
+    reply.bulk(WithRules ? "user " + name + ' ' + in_one_line(one.rules()) : name);
+  run.refuses_reply(reply, from, "use ACL GETUSER");
+}
+
+void dry_run(execution& run, arguments_view arguments, reply_builder& reply) {
+  const auto found = run.state.settings->users.find(arguments[0]);
+  if (found == run.state.settings->users.end())
+    return reply.error("ERR User '" + quotable(arguments[0]) + "' not found");
+  const auto words = arguments.subspan(1);
+  const auto* spec = find_command(words);
+  if (!spec) return reply.error("ERR Command '" + quotable(words[0]) + "' not found");
+  if (!arity_fits(*spec, words.size())) return reply.error(wrong_arity(*spec));
+  const auto denied = found->second.objection_to(*spec, words.subspan(spec->name_words()));
+  if (!denied) return reply.status("OK");
+  reply.bulk("This user has no permissions to " + (denied->of == denial::cause::key
+                                                       ? "access the '" + denied->object + "' key"
+                                                       : "run the '" + denied->object + "' command"));
+}
+
+void who_am_i(local_call& call, arguments_view, reply_builder& reply) { reply.bulk(call.client.user_name()); }
+
+void list_category(local_call&, arguments_view arguments, reply_builder& reply) {
+  std::vector<std::string_view> names{all_categories().begin(), all_categories().end()};
+  if (arguments.size() > 1) return reply.error(syntax_error);
+  if (arguments.size() == 1) {
+    const auto wanted = category_named(arguments[0]);
+    if (!wanted) return reply.error("ERR Unknown category '" + quotable(arguments[0]) + "'");
+    names.clear();
+    for (const auto& command : all_commands())
+      for (const auto& one : command.has(trait::container) ? subcommands_of(command) : std::span{&command, 1})
+        if ((one.categories() & *wanted) != 0) names.push_back(one.name);
+  }
+  reply.array(names.size());
+  for (const auto name : names) reply.bulk(name);
+}
+
+void make_password(local_call& call, arguments_view arguments, reply_builder& reply) {
+  const auto bits = arguments.empty() ? 256 : to_integer(arguments[0]).value_or(0);
+  if (bits <= 0 || bits > 4096 || arguments.size() > 1)
+    return reply.error(
+        "ERR ACL GENPASS argument must be the number of bits for the output password, a positive number up "
+        "to 4096");
+  reply.bulk(call.server.secret_digits(static_cast<std::size_t>(bits + 3) / 4));
+}
+
+void list_denials(local_call& call, arguments_view arguments, reply_builder& reply) {
+  if (arguments.size() == 1 && has_word(arguments, "reset"))
+    return call.server.forget_denials(), reply.status("OK");
+  const auto count = arguments.empty() ? 10 : to_integer(arguments[0]);
+  if (!count || arguments.size() > 1) return reply.error(not_an_integer);
+  auto all = call.server.denials();
+  all.resize(std::min(all.size(), static_cast<std::size_t>(std::max<std::int64_t>(*count, 0))));
+  reply.array(all.size());
+  for (const auto& one : all) {
+    reply.map(7);
+    reply.bulk("count"), reply.integer(static_cast<std::int64_t>(one.count));
+    reply.bulk("reason");
+    reply.bulk(one.what.of == denial::cause::command ? "command"
+               : one.what.of == denial::cause::key   ? "key"
+                                                     : "auth");
+    reply.bulk("context"), reply.bulk(one.is_in_transaction ? "multi" : "toplevel");
+    reply.bulk("object"), reply.bulk(one.what.object);
+    reply.bulk("username"), reply.bulk(one.user);
+    reply.bulk("age-seconds"), reply.real(std::to_string(std::chrono::duration<double>(one.age).count()));
+    reply.bulk("client-info"), reply.bulk(describe_client(one.client));
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> without_secrets(const command_spec& spec, arguments_view arguments,
+                                         const server_view& server) {
+  std::vector<std::string> all{arguments.begin(), arguments.end()};
+  for (std::size_t at = 1; at < all.size(); ++at) {
+    auto& one = all[at];
+    if (spec.run == set_user && (one.starts_with('>') || one.starts_with('<')))
+      one = (one[0] == '>' ? '#' : '!') + server.hash_of_password(arguments[at].substr(1));
+    else if (spec.run != set_user && equal_ignoring_case(arguments[at - 1], "requirepass") && !one.empty())
+      one = server.hash_of_password(one);
+  }
+  return all;
+}
+
+command_rows user_rows() {
+  using namespace columns;
+  // clang-format off
+  static constexpr auto rows = std::to_array<command_spec>({
+      {"authenticate", id::authenticate, read, 3, 0, 0, 0, false, false, "Checks a password", extended | hidden | alone, authenticate},
+      {"acl",         other,  local, -2, 0, 0, 0, false, false, "Says who may do what", container},
+      {"acl|setuser", id{73}, write, -3, 0, 0, 0, false, false, "Makes or changes a user by rules", extended | admin | dangerous | alone, set_user},
+      {"acl|deluser", id{74}, write, -3, 0, 0, 0, false, false, "Deletes users", extended | admin | dangerous | alone, delete_users},
+      {"acl|getuser", id{75}, read,  3,  0, 0, 0, false, true,  "Describes a user", extended | admin | dangerous | no_script, get_user},
+      {"acl|list",    id{76}, read,  2,  0, 0, 0, false, true,  "Returns all users with their rules", extended | admin | dangerous | no_script, list_users<true>},
+      {"acl|users",   id{77}, read,  2,  0, 0, 0, false, true,  "Returns the names of all users", extended | admin | dangerous | no_script, list_users<false>},
+      {"acl|dryrun",  id{78}, read,  -4, 0, 0, 0, false, true,  "Tells whether a user may run a command", extended | admin | dangerous | no_script, dry_run},
+      {"acl|whoami",  other,  local, 2,  0, 0, 0, false, false, "Returns the user of this connection", 0, nullptr, who_am_i},
+      {"acl|cat",     other,  local, -2, 0, 0, 0, false, false, "Returns the categories, or the commands of one", 0, nullptr, list_category},
+      {"acl|genpass", other,  local, -2, 0, 0, 0, false, false, "Returns a random password", 0, nullptr, make_password},
+      {"acl|log",     other,  local, -2, 0, 0, 0, false, false, "Returns what this node has denied lately", admin | dangerous, nullptr, list_denials},
+  });
+  // clang-format on
+  return rows;
+}
+
+}  // namespace bulwark::kv

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Commands that run others.
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "execution.hpp"
+#include "make_room.hpp"
+#include "rows.hpp"
+#include "src/session_words.hpp"
+#include "src/transaction_needs.hpp"
+#include "src/transaction_words.hpp"
+
+namespace bulwark::kv {
+
+namespace {
+
+constexpr std::string_view discarded = "EXECABORT Transaction discarded because of: ";
+
+using verdict = consensus::session_table::verdict;
+
+/// What was not executed, or only once before; empty for what is to be executed now or was kept.
+std::string refusal(verdict what, std::string_view client, std::uint64_t number, std::uint64_t latest) {
+  const auto named = "session '" + std::string{client} + "'";
+  switch (what) {
+    case verdict::stale:
+      return "STALESESSION number " + std::to_string(number) + " of " + named + " comes after number " +
+             std::to_string(latest) + "; not executed now, but perhaps before";
+    case verdict::unknown:
+      return "NOSESSION " + named +
+             " is not known: begin it with number 1; if it has begun, too many others were used since, and "
+             "nothing tells any more whether this command was executed";
+    case verdict::not_kept:
+      return "ERR number " + std::to_string(number) + " of " + named +
+             " was executed before, and its reply is not kept";
+    case verdict::fresh:
+    case verdict::repeated: break;
+  }
+  return {};
+}
+
+/// Why none of the commands may run; empty if they may.
+std::string refusal_of(const execution& run, const transaction_needs& needs, const transaction_words& words) {
+  for (const auto& [spec, its] : words.commands)
+    if (const auto objection = run.objection_to(*spec, its.subspan(spec->name_words())); !objection.empty())
+      return std::string{discarded} + objection;
+  if (needs.memory_bytes() > 0 && !run.has_room_for(needs.memory_bytes()))
+    return std::string{run.header.is_extended ? discarded : ""}.append(out_of_memory);
+  if (needs.reply_bytes() > run.limits.reply_bytes_max)
+    return "ERR the replies of the transaction may take " + std::to_string(needs.reply_bytes()) +
+           " bytes, at most " + std::to_string(run.limits.reply_bytes_max) + " are allowed; nothing was done";
+  return {};
+}
+
+/// The words are those of transaction_words.hpp. With null or an error for the whole, nothing was changed.
+void run_transaction(execution& run, arguments_view arguments, reply_builder& reply) {
+  transaction_words words;
+  if (const auto fault = read_transaction(arguments, words); !fault.empty()) return reply.error(fault);
+  transaction_needs needs{run.state.keys};
+  for (const auto& command : words.commands) needs.add(command);
+  if (run.header.is_extended) make_room(run, needs.memory_bytes());
+  const auto is_unchanged = [&](const watched_key& watched) {
+    const auto* found = run.look(watched.key);
+    return (found != nullptr ? found->revision() : 0) == watched.revision;
+  };
+  if (!std::ranges::all_of(words.watched, is_unchanged)) return reply.null_array();
+  if (const auto refusal = refusal_of(run, needs, words); !refusal.empty()) return reply.error(refusal);
+  const auto from = reply.size();
+  reply.array(words.commands.size());
+  for (const auto& [spec, its] : words.commands) {
+    const auto before = reply.size();
+    spec->run(run, its.subspan(spec->name_words()), reply);
+    // What scripts and scans return cannot be known before.
+    if (!run.header.is_extended || reply.size() - from <= run.limits.reply_bytes_max ||
+        reply.size() - before < 128)
+      continue;
+    reply.cut(before);
+    reply.error("ERR executed, but the replies of the transaction are too long");
+  }
+}
+
+void run_inner(execution& run, arguments_view words, reply_builder& reply) {
+  if (words[0] == transaction_name) return run_transaction(run, words.subspan(1), reply);
+  const auto* spec = find_command(words);
+  if (const auto fault = fault_of_inner(spec, words); !fault.empty()) return reply.error(fault);
+  const auto arguments = words.subspan(spec->name_words());
+  if (run.header.is_extended && spec->may_need_room()) make_room(run, bytes_in(arguments));
+  run.execute(*spec, arguments, reply);
+}
+
+/// Gets client, number, a time that means nothing (see session_time), and the command with its name.
+void run_numbered(execution& run, arguments_view arguments, reply_builder& reply) {
+  const auto number = to_session_number(arguments[1]);
+  if (!number || arguments.size() < 4) return reply.error("ERR a malformed SESSION came");
+  // Or one user could have the replies of another.
+  const bool is_default = run.acting_name.empty() || run.acting_name == default_user;
+  const auto client =
+      is_default ? std::string{arguments[0]}
+                 : std::string{arguments[0]}.append(session_name_bytes_max, ' ').append(run.acting_name);
+  auto& sessions = run.changes->sessions;
+  const auto what = sessions.begin(client, *number);
+  if (what == verdict::repeated) return reply.copy(sessions.reply_of(client));
+  if (what != verdict::fresh)
+    return reply.error(refusal(what, arguments[0], *number, sessions.latest_of(client)));
+  std::string inner;
+  reply_builder into{inner};
+  run_inner(run, arguments.subspan(3), into);
+  reply.copy(inner);
+  sessions.finish(client, *number, std::move(inner));
+}
+
+void never_logged(execution&, arguments_view, reply_builder& reply) { reply.error("ERR not a read"); }
+
+void already_unwatched(execution&, arguments_view, reply_builder& reply) { reply.status("OK"); }
+
+}  // namespace
+
+command_rows wrapping_rows() {
+  using namespace columns;
+  // clang-format off
+  static constexpr auto rows = std::to_array<command_spec>({
+      {"session",     id::session,     write, -4, 0, 0, 0,  false, true,  "Runs a numbered command once, however often it comes", for_anybody | no_script, run_numbered},
+      {"stale",       id::stale,       read,  -3, 0, 0, 0,  false, true,  "Runs a read that may be old, and says how old", for_anybody | no_script, never_logged},
+      {"transaction", id::transaction, write, -2, 0, 0, 0,  false, true,  "Runs commands, all or none", hidden | for_anybody, run_transaction},
+      {"multi",       id::multi,       local, 1,  0, 0, 0,  false, false, "Begins a transaction", on_transaction | fast},
+      {"exec",        id::exec,        local, 1,  0, 0, 0,  false, true,  "Runs the transaction, unless a watched key has changed", on_transaction},
+      {"discard",     id::discard,     local, 1,  0, 0, 0,  false, false, "Forgets the transaction, and what is watched", on_transaction | fast},
+      {"watch",       id::watch,       local, -2, 1, -1, 1, false, false, "Lets EXEC run only if the keys stay as they are", on_transaction | fast | blind},
+      {"watchat",     id::watchat,     local, -3, 1, -1, 2, false, false, "Lets EXEC run only if the keys have these revisions", on_transaction | fast | blind},
+      {"unwatch",     id::unwatch,     local, 1,  0, 0, 0,  false, false, "Forgets what is watched", on_transaction | fast | no_script, already_unwatched},
+  });
+  // clang-format on
+  return rows;
+}
+
+}  // namespace bulwark::kv

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <array>
+
+#include "bulwark/kv/core/conversation.hpp"
+#include "commands/execution.hpp"
+#include "explain.hpp"
+
+/// Who the client is, and what it may do. The machine decides; a node asks its own copy of the settings
+/// first, so that strangers write nothing into the log.
+namespace bulwark::kv {
+
+namespace {
+
+constexpr std::string_view is_unprotected =
+    "DENIED Other machines are served only as a user with a password. Set one from this machine: CONFIG SET "
+    "requirepass, or ACL SETUSER";
+
+}  // namespace
+
+void conversation::follow_settings() {
+  static const auto at_first = std::make_shared<const store_settings>();
+  if (auto known = server_.settings(); known && (!settings_ || known->revision >= settings_->revision))
+    settings_ = std::move(known);
+  if (!settings_) settings_ = at_first;
+}
+
+void conversation::take_settings(std::string_view saved) {
+  wire_reader in{saved};
+  if (auto told = store_settings::read(in); told && told->revision >= settings_->revision)
+    settings_ = std::make_shared<const store_settings>(*std::move(told));
+}
+
+std::optional<denial> conversation::denial_of(const command_spec& spec, arguments_view words) const {
+  const auto* who = settings_->acting_as(client_.user);
+  return who ? who->objection_to(spec, words.subspan(spec.name_words())) : std::nullopt;
+}
+
+std::string conversation::objection_to(const command_spec& spec, arguments_view words) const {
+  if (client_.only_listens() && !spec.has(trait::pubsub) && spec.id != command_id::ping &&
+      spec.id != command_id::quit && spec.id != command_id::reset)
+    return "ERR Can't execute '" + std::string{spec.name} +
+           "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
+  if (spec.has(trait::for_anybody) || (settings_->revision == 0 && !client_.needs_password)) return {};
+  const auto* who = settings_->acting_as(client_.user);
+  if (!who) return std::string{lacks_login};
+  if (client_.needs_password && who->takes_any_password) return std::string{is_unprotected};
+  const auto denied = denial_of(spec, words);
+  return denied ? denied->text() : "";
+}
+
+void conversation::note_if_denied(const command_spec* spec, arguments_view words, std::string_view fault) {
+  if (!fault.starts_with("NOPERM")) return;
+  if (spec->id == command_id::session || spec->id == command_id::stale)
+    spec = find_command(words = words.subspan(spec->id == command_id::session ? 3 : 2));
+  if (auto denied = denial_of(*spec, words))
+    server_.note_denial({*std::move(denied), std::string{client_.user_name()}, client_, transaction_.open()});
+}
+
+/// The command stays in the parser until that is decided.
+conversation::need conversation::log_in(std::string_view name, std::string_view password) {
+  if (refusal_) return reply_refusal(), need::more;
+  if (login_step_ == login_step::none) {
+    const auto wait = server_.login_turn(client_);
+    if (!wait)
+      return reply_error("BUSY Too many logins from this address have failed; nothing was done"), need::more;
+    if (*wait > duration{}) {
+      wait_ = wait;
+      awaiting_ = awaiting::turn;
+      return need::input;
+    }
+  }
+  login_step_ = login_step::is_asked;
+  login_name_ = name.substr(0, user::rule_bytes_max);
+  const auto hash = server_.hash_of_password(password);
+  begin_batch(consensus::request_kind::read, {}, true);
+  batch_->add(command_id::authenticate, std::array<std::string_view, 2>{login_name_, hash});
+  return need::submit;
+}
+
+void conversation::turn_came() {
+  if (awaiting_ != awaiting::turn) return;
+  awaiting_ = awaiting::nothing;
+  login_step_ = login_step::has_turn;
+}
+
+void conversation::login_answered(consensus::outcome result, std::string_view answer) {
+  batch_count_ = 0;
+  login_step_ = login_step::is_decided;
+  login_.reset();
+  std::size_t executed = 0;
+  std::string verdict;
+  if (result == consensus::outcome::done && read_executed(answer, executed) && executed == 1 &&
+      render(answer, protocol::resp2, verdict)) {
+    take_settings(answer);
+    if (verdict == ":1\r\n") login_ = login_name_;
+    const auto* who = login_ ? settings_->acting_as(*login_) : nullptr;
+    if (who && who->takes_any_password) server_.note_needless_password();
+  } else if (login_name_ == default_user && settings_->acting_as({})) {
+    login_ = "";  // it is as good as before, whatever the group would say
+  } else if (result != consensus::outcome::done) {
+    login_step_ = login_step::none;
+    if (parser_.parse() == request_parser::state::ready) parser_.pop();
+    refuse_the_rest(result);
+    return reply_error(explain(result));
+  }
+  if (!login_) server_.note_denial({{denial::cause::password, "AUTH"}, login_name_, client_});
+}
+
+}  // namespace bulwark::kv

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// What the table of commands says of itself.
+#include <algorithm>
+#include <vector>
+
+#include "local_call.hpp"
+#include "src/commands/rows.hpp"
+
+namespace bulwark::kv {
+
+namespace {
+
+/// Scripts say how many of their arguments are keys.
+bool counts_its_keys(const command_spec& spec) {
+  return spec.has(trait::scripting) && spec.name_words() == 1;
+}
+
+/// One row of COMMAND, with the ten fields of Redis 7.
+void describe(const command_spec& spec, reply_builder& reply) {
+  std::vector<std::string> flags{spec.kind == command_kind::local   ? "fast"
+                                 : spec.kind == command_kind::write ? "write"
+                                                                    : "readonly"};
+  if (spec.grows) flags.emplace_back("denyoom");
+  if (counts_its_keys(spec)) flags.emplace_back("movablekeys");
+  std::vector<std::string> categories;
+  for (const auto name : all_categories())
+    if ((spec.categories() & *category_named(name)) != 0) categories.push_back('@' + std::string{name});
+  const auto put_all = [&](const std::vector<std::string>& words) {
+    reply.array(words.size());
+    for (const auto& one : words) reply.status(one);
+  };
+  reply.array(10);
+  reply.bulk(spec.name);
+  reply.integer(spec.arity);
+  put_all(flags);
+  reply.integer(spec.first_key), reply.integer(spec.last_key), reply.integer(spec.key_step);
+  put_all(categories);
+  reply.array(0), reply.array(0);  // tips, key specifications
+  reply.array(subcommands_of(spec).size());
+  for (const auto& one : subcommands_of(spec)) describe(one, reply);
+}
+
+std::string_view group_of(const command_spec& spec) {
+  if (spec.has(trait::on_transaction)) return "transactions";
+  if (spec.has(trait::scripting)) return "scripting";
+  if (spec.has(trait::on_strings)) return "string";
+  if (spec.has(trait::on_keys)) return "generic";
+  return spec.has(trait::on_connection) ? "connection" : "server";
+}
+
+/// All without names; else null for each that is not known.
+std::vector<const command_spec*> commands_named(arguments_view names) {
+  std::vector<const command_spec*> all;
+  for (const auto name : names) all.push_back(find_command(name));
+  if (names.empty())
+    for (const auto& one : all_commands()) all.push_back(&one);
+  return all;
+}
+
+void command_info(local_call&, arguments_view names, reply_builder& reply) {
+  const auto all = commands_named(names);
+  reply.array(all.size());
+  for (const auto* one : all) one != nullptr ? describe(*one, reply) : reply.null();
+}
+
+void command_docs(local_call&, arguments_view names, reply_builder& reply) {
+  auto all = commands_named(names);
+  std::erase(all, nullptr);
+  reply.map(all.size());
+  for (const auto* one : all) {
+    reply.bulk(one->name);
+    reply.map(3);
+    reply.bulk("summary"), reply.bulk(one->summary);
+    reply.bulk("since"), reply.bulk("0.1.0");
+    reply.bulk("group"), reply.bulk(group_of(*one));
+  }
+}
+
+void command_count(local_call&, arguments_view, reply_builder& reply) {
+  reply.integer(std::ssize(all_commands()));
+}
+
+void command_list(local_call&, arguments_view arguments, reply_builder& reply) {
+  const auto filter =
+      arguments.size() == 3 && equal_ignoring_case(arguments[0], "filterby") ? lowered(arguments[1]) : "";
+  if (!arguments.empty() && filter != "pattern" && filter != "aclcat" && filter != "module")
+    return reply.error(syntax_error);
+  auto all = commands_named({});
+  std::erase_if(all, [&](const command_spec* one) {
+    if (filter == "pattern") return !matches(lowered(arguments[2]), one->name);
+    return filter == "aclcat" ? (one->categories() & category_named(arguments[2]).value_or(0)) == 0
+                              : !filter.empty();
+  });
+  reply.array(all.size());
+  for (const auto* one : all) reply.bulk(one->name);
+}
+
+void command_keys(local_call&, arguments_view words, reply_builder& reply) {
+  const auto* spec = find_command(words);
+  if (!spec) return reply.error("ERR Invalid command specified");
+  if (!arity_fits(*spec, words.size()))
+    return reply.error("ERR Invalid number of arguments specified for command");
+  std::vector<std::string_view> keys;
+  for_each_key(*spec, words, [&](std::size_t at) { keys.push_back(words[at]); });
+  if (counts_its_keys(*spec)) {
+    const auto count = std::clamp<std::int64_t>(to_integer(words[2]).value_or(0), 0, std::ssize(words) - 3);
+    keys.assign(words.begin() + 3, words.begin() + 3 + count);
+  } else if (keys.empty()) {
+    return reply.error("ERR The command has no key arguments");
+  }
+  reply.array(keys.size());
+  for (const auto key : keys) reply.bulk(key);
+}
+
+}  // namespace
+
+void answer_for_container(const command_spec& container, arguments_view arguments, reply_builder& reply) {
+  const auto name = raised(container.name);
+  if (!is_help(arguments))
+    return reply.error("ERR unknown subcommand '" + quotable(arguments[0]) + "'. Try " + name + " HELP.");
+  reply.array(3 + 2 * subcommands_of(container).size());
+  reply.status(name + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");
+  for (const auto& one : subcommands_of(container)) {
+    reply.status(raised(one.name.substr(name.size() + 1)));
+    reply.status("    " + std::string{one.summary} + '.');
+  }
+  reply.status("HELP");
+  reply.status("    Prints this help.");
+}
+
+command_rows description_rows() {
+  using namespace columns;
+  // clang-format off
+  static constexpr auto rows = std::to_array<command_spec>({
+      {"command",         id::command, local, -1, 0, 0, 0, false, false, "Describes the commands", container | on_connection, nullptr, command_info},
+      {"command|info",    other,       local, -2, 0, 0, 0, false, false, "Describes these commands, or all", on_connection, nullptr, command_info},
+      {"command|docs",    other,       local, -2, 0, 0, 0, false, false, "Says what they do", on_connection, nullptr, command_docs},
+      {"command|count",   other,       local, 2,  0, 0, 0, false, false, "Counts them", on_connection, nullptr, command_count},
+      {"command|list",    other,       local, -2, 0, 0, 0, false, false, "Returns their names, all or by FILTERBY PATTERN or ACLCAT", on_connection, nullptr, command_list},
+      {"command|getkeys", other,       local, -3, 0, 0, 0, false, false, "Returns the keys in a command", on_connection, nullptr, command_keys},
+  });
+  // clang-format on
+  return rows;
+}
+
+}  // namespace bulwark::kv

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Each node answers as a Sentinel and as a node of Redis Cluster would, so that clients which know only these
+// ways find one that serves.
+#include <algorithm>
+#include <vector>
+
+#include "local_call.hpp"
+#include "src/commands/rows.hpp"
+
+namespace bulwark::kv {
+
+namespace {
+
+constexpr std::size_t subscriptions_max = 64;
+constexpr std::int64_t last_slot = 16383;
+
+/// Beside the cluster's own; the one that all examples use.
+constexpr std::string_view usual_master = "mymaster";
+
+/// All that is ever published. node-redis hears the second only.
+constexpr auto sentinel_events = std::to_array<std::string_view>({"+switch-master", "+sdown"});
+
+/// As the client has reached it.
+resp_address own_address(const client_record& client, const server_view& server) {
+  auto host = client.local_address.substr(0, client.local_address.rfind(':'));
+  std::erase_if(host, [](char one) { return one == '[' || one == ']'; });
+  return {host, server.facts().port};
+}
+
+struct way {
+  std::string id;  ///< 40 digits, as clients expect
+  resp_address at;
+  bool is_own;
+};
+
+/// The nodes that are up; the one to which clients are sent comes first.
+std::vector<way> ways_of(const local_call& call) {
+  const auto id_of = [](std::string_view number) {
+    return std::string(40 - number.size(), '0').append(number);
+  };
+  std::vector<way> all{
+      {id_of(call.server.facts().node.substr(1, 40)), own_address(call.client, call.server), true}};
+  for (const auto node : call.server.peers_up())
+    if (const auto at = call.server.address_of(node))
+      all.push_back({id_of(std::to_string(node)), *at, false});
+  const auto first = address_for(call.client, call.server, call.status);
+  std::ranges::stable_partition(all, [&](const way& one) { return one.at == first; });
+  return all;
+}
+
+void describe_instance(const way& one, std::string_view name, std::string_view flags, std::size_t others,
+                       reply_builder& reply) {
+  const auto fields = std::to_array<std::pair<std::string_view, std::string>>(
+      {{"name", std::string{name}},
+       {"ip", one.at.host},
+       {"port", std::to_string(one.at.port)},
+       {"runid", one.id},
+       {"flags", std::string{flags}},
+       {"role-reported", std::string{flags}},
+       {"master-link-status", "ok"},
+       {"config-epoch", "0"},
+       {"num-slaves", std::to_string(others)},
+       {"num-other-sentinels", std::to_string(others)},
+       {"quorum", "1"}});
+  reply.map(fields.size());
+  for (const auto& [key, value] : fields) reply.bulk(key), reply.bulk(value);
+}
+
+void master_address(local_call& call, arguments_view, reply_builder& reply) {
+  const auto at = ways_of(call).front().at;
+  reply.array(2), reply.bulk(at.host), reply.bulk(std::to_string(at.port));
+}
+
+void master(local_call& call, arguments_view arguments, reply_builder& reply) {
+  const auto all = ways_of(call);
+  describe_instance(all.front(), arguments[0], "master", all.size() - 1, reply);
+}
+
+std::vector<std::string> master_names(const server_view& server) {
+  std::vector<std::string> names{std::string{usual_master}};
+  if (server.facts().cluster != usual_master) names.push_back(server.facts().cluster);
+  return names;
+}
+
+void masters(local_call& call, arguments_view, reply_builder& reply) {
+  const auto names = master_names(call.server);
+  reply.array(names.size());
+  for (const std::string_view name : names) master(call, {&name, 1}, reply);
+}
+
+template <bool AsSentinels>
+void other_instances(local_call& call, arguments_view, reply_builder& reply) {
+  const auto all = ways_of(call);
+  reply.array(all.size() - 1);
+  for (const auto& one : all)
+    if (AsSentinels ? !one.is_own : &one != &all.front())
+      describe_instance(one, one.at.host + ':' + std::to_string(one.at.port),
+                        AsSentinels ? "sentinel" : "slave", 0, reply);
+}
+
+void cluster_slots(local_call& call, arguments_view, reply_builder& reply) {
+  const auto all = ways_of(call);
+  reply.array(1);
+  reply.array(2 + all.size()), reply.integer(0), reply.integer(last_slot);
+  for (const auto& one : all)
+    reply.array(3), reply.bulk(one.at.host), reply.integer(one.at.port), reply.bulk(one.id);
+}
+
+void cluster_shards(local_call& call, arguments_view, reply_builder& reply) {
+  const auto all = ways_of(call);
+  reply.array(1), reply.map(2);
+  reply.bulk("slots"), reply.array(2), reply.integer(0), reply.integer(last_slot);
+  reply.bulk("nodes"), reply.array(all.size());
+  for (const auto& one : all) {
+    reply.map(7);
+    reply.bulk("id"), reply.bulk(one.id);
+    reply.bulk("port"), reply.integer(one.at.port);
+    reply.bulk("ip"), reply.bulk(one.at.host);
+    reply.bulk("endpoint"), reply.bulk(one.at.host);
+    reply.bulk("role"), reply.bulk(&one == &all.front() ? "master" : "replica");
+    reply.bulk("replication-offset"), reply.integer(0);
+    reply.bulk("health"), reply.bulk("online");
+  }
+}
+
+void cluster_nodes(local_call& call, arguments_view, reply_builder& reply) {
+  const auto all = ways_of(call);
+  std::string lines;
+  for (const auto& one : all)
+    lines += one.id + ' ' + one.at.host + ':' + std::to_string(one.at.port) + "@0 " +
+             (one.is_own ? "myself," : "") +
+             (&one == &all.front() ? "master - 0 0 1 connected 0-16383\n"
+                                   : "slave " + all.front().id + " 0 0 1 connected\n");
+  reply.bulk(lines);
+}
+
+void cluster_info(local_call& call, arguments_view, reply_builder& reply) {
+  reply.bulk(std::string{"cluster_state:"} + (call.status && call.status->leader != 0 ? "ok" : "fail") +
+             "\r\ncluster_slots_assigned:16384\r\ncluster_slots_ok:16384\r\ncluster_known_nodes:" +
+             std::to_string(ways_of(call).size()) + "\r\ncluster_size:1\r\n");
+}
+
+void cluster_own_id(local_call& call, arguments_view, reply_builder& reply) {
+  const auto all = ways_of(call);
+  reply.bulk(std::ranges::find_if(all, &way::is_own)->id);
+}
+
+void as_before(local_call&, arguments_view, reply_builder& reply) { reply.status("OK"); }
+
+template <bool ByPattern>
+void confirm_subscription(const local_call& call, std::string_view verb, const std::string_view* name,
+                          reply_builder& reply) {
+  reply.push(3);
+  reply.bulk((ByPattern ? "p" : "") + std::string{verb});
+  name ? reply.bulk(*name) : reply.null();
+  reply.integer(static_cast<std::int64_t>(call.client.subscriptions()));
+}
+
+/// Writes a reply for each.
+template <bool ByPattern>
+void subscribe(local_call& call, arguments_view names, reply_builder& reply) {
+  const auto is_of_sentinel = [](std::string_view name) {
+    return name.size() <= 64 && (name.starts_with('+') || name.starts_with('-') || name.starts_with("[-+]") ||
+                                 name == "switch-master" || name == "*");
+  };
+  if (!std::ranges::all_of(names, is_of_sentinel) ||
+      call.client.subscriptions() + names.size() > subscriptions_max)
+    return reply.error(
+        "ERR there is no PUBLISH: only the events of Sentinel can be subscribed to, 64 at most");
+  auto& its = ByPattern ? call.client.patterns : call.client.channels;
+  for (const auto name : names) {
+    if (std::ranges::count(its, name) == 0) its.emplace_back(name);
+    confirm_subscription<ByPattern>(call, "subscribe", &name, reply);
+  }
+  call.server.update(call.client);
+}
+
+template <bool ByPattern>
+void unsubscribe(local_call& call, arguments_view names, reply_builder& reply) {
+  auto& its = ByPattern ? call.client.patterns : call.client.channels;
+  const auto gone = names.empty() ? its : std::vector<std::string>{names.begin(), names.end()};
+  for (const std::string_view name : gone) {
+    std::erase(its, name);
+    confirm_subscription<ByPattern>(call, "unsubscribe", &name, reply);
+  }
+  if (gone.empty()) confirm_subscription<ByPattern>(call, "unsubscribe", nullptr, reply);
+  call.server.update(call.client);
+}
+
+}  // namespace
+
+resp_address address_for(const client_record& client, const server_view& server,
+                         const std::optional<replica_view>& status) {
+  const auto leader = status && !status->leads() ? server.address_of(status->leader) : std::nullopt;
+  return leader ? *leader : own_address(client, server);
+}
+
+void announce_leader(const client_record& client, const server_view& server, const resp_address& before,
+                     const resp_address& now, reply_builder& pushes) {
+  const auto words = [](const resp_address& at) { return ' ' + at.host + ' ' + std::to_string(at.port); };
+  for (const auto& name : master_names(server))
+    for (const auto event : sentinel_events) {
+      const auto text =
+          event == "+sdown" ? "master " + name + words(before) : name + words(before) + words(now);
+      if (std::ranges::count(client.channels, event) > 0)
+        pushes.push(3), pushes.bulk("message"), pushes.bulk(event), pushes.bulk(text);
+      for (const auto& pattern : client.patterns)
+        if (matches(pattern, event))
+          pushes.push(4), pushes.bulk("pmessage"), pushes.bulk(pattern), pushes.bulk(event),
+              pushes.bulk(text);
+    }
+}
+
+command_rows way_rows() {
+  using namespace columns;
+  // clang-format off
+  static constexpr auto rows = std::to_array<command_spec>({
+      {"sentinel",           other, local, -2, 0, 0, 0, false, false, "Tells clients of Sentinel where to go", container},
+      {"sentinel|get-master-addr-by-name", other, local, 3, 0, 0, 0, false, false, "Returns where the leader serves", on_connection | needs_status, nullptr, master_address},
+      {"sentinel|master",    other, local, 3,  0, 0, 0, false, false, "Describes the leader", on_connection | needs_status, nullptr, master},
+      {"sentinel|masters",   other, local, 2,  0, 0, 0, false, false, "Describes it as mymaster, and by the cluster's name", on_connection | needs_status, nullptr, masters},
+      {"sentinel|replicas",  other, local, 3,  0, 0, 0, false, false, "Describes the nodes that do not lead", on_connection | needs_status, nullptr, other_instances<false>},
+      {"sentinel|slaves",    other, local, 3,  0, 0, 0, false, false, "The same as REPLICAS", on_connection | needs_status, nullptr, other_instances<false>},
+      {"sentinel|sentinels", other, local, 3,  0, 0, 0, false, false, "Describes the other nodes", on_connection | needs_status, nullptr, other_instances<true>},
+      {"cluster",            other, local, -2, 0, 0, 0, false, false, "Tells clients of Redis Cluster where to go", container},
+      {"cluster|slots",      other, local, 2,  0, 0, 0, false, false, "Gives all slots to the leader", on_connection | needs_status, nullptr, cluster_slots},
+      {"cluster|shards",     other, local, 2,  0, 0, 0, false, false, "The same as one shard", on_connection | needs_status, nullptr, cluster_shards},
+      {"cluster|nodes",      other, local, 2,  0, 0, 0, false, false, "The same as text", on_connection | needs_status, nullptr, cluster_nodes},
+      {"cluster|info",       other, local, 2,  0, 0, 0, false, false, "Tells whether somebody leads", on_connection | needs_status, nullptr, cluster_info},
+      {"cluster|myid",       other, local, 2,  0, 0, 0, false, false, "Returns what this node is called there", on_connection, nullptr, cluster_own_id},
+      {"readonly",           other, local, 1,  0, 0, 0, false, false, "Does nothing, as each node takes each command", on_connection | fast, nullptr, as_before},
+      {"readwrite",          other, local, 1,  0, 0, 0, false, false, "Does nothing, likewise", on_connection | fast, nullptr, as_before},
+      {"subscribe",          other, local, -2, 0, 0, 0, false, false, "Listens to events of Sentinel", pubsub | needs_status, nullptr, subscribe<false>},
+      {"psubscribe",         other, local, -2, 0, 0, 0, false, false, "Listens to those that match patterns", pubsub | needs_status, nullptr, subscribe<true>},
+      {"unsubscribe",        other, local, -1, 0, 0, 0, false, false, "Listens no more", pubsub, nullptr, unsubscribe<false>},
+      {"punsubscribe",       other, local, -1, 0, 0, 0, false, false, "Listens no more by patterns", pubsub, nullptr, unsubscribe<true>},
+  });
+  // clang-format on
+  return rows;
+}
+
+}  // namespace bulwark::kv

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
+#include <charconv>
+
+#include "local_call.hpp"
+#include "src/commands/rows.hpp"
+
+namespace bulwark::kv {
+
+namespace {
+
+/// Gathers the text of INFO: sections of `key:value` lines.
+class info_text {
+ public:
+  explicit info_text(arguments_view sections) : wanted_{sections} {}
+
+  /// Whether the section was asked for; then its lines follow.
+  bool section(std::string_view title) {
+    const auto matches = [&](std::string_view wish) {
+      return equal_ignoring_case(wish, title) || equal_ignoring_case(wish, "all") ||
+             equal_ignoring_case(wish, "default") || equal_ignoring_case(wish, "everything");
+    };
+    if (!wanted_.empty() && std::none_of(wanted_.begin(), wanted_.end(), matches)) return false;
+    if (!text_.empty()) text_ += "\r\n";
+    text_.append("# ").append(title).append("\r\n");
+    return true;
+  }
+
+  void line(std::string_view key, std::string_view value) {
+    text_.append(key).append(":").append(value).append("\r\n");
+  }
+  void line(std::string_view key, std::uint64_t value) { line(key, std::to_string(value)); }
+
+  [[nodiscard]] const std::string& text() const { return text_; }
+
+ private:
+  arguments_view wanted_;
+  std::string text_;
+};
+
+void bulwark_section(info_text& info, const server_facts& facts, const server_counts& counts,
+                     const std::optional<replica_view>& status) {
+  const auto view = status.value_or(replica_view{.role = "unknown", .ballot = "0"});
+  info.line("bulwark_version", facts.version);
+  info.line("node", facts.node);
+  info.line("cluster", facts.cluster);
+  info.line("replica_role", view.role);
+  info.line("leader", view.leader == 0 ? std::string{} : "n" + std::to_string(view.leader));
+  info.line("ballot", view.ballot);
+  info.line("chosen", view.chosen);
+  info.line("applied", view.applied);
+  info.line("elections", view.elections);
+  info.line("quorum", std::uint64_t{view.quorum});
+  info.line("revision", counts.revision);
+}
+
+std::string with_decimals(double number, int decimals) {
+  std::array<char, 64> digits;
+  return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number,
+                                       std::chars_format::fixed, decimals)
+                             .ptr};
+}
+
+/// Like "1.50M".
+std::string for_humans(std::uint64_t bytes) {
+  if (bytes < 1024) return std::to_string(bytes) + 'B';
+  auto amount = static_cast<double>(bytes) / 1024;
+  std::string_view units = "KMGTPE";
+  for (; amount >= 1024; amount /= 1024) units.remove_prefix(1);
+  return with_decimals(amount, 2) + units.front();
+}
+
+void memory_section(info_text& info, const local_call& call, const server_facts& facts,
+                    const server_counts& counts) {
+  const auto bound = call.settings.memory_bound(facts.memory_bytes_max);
+  info.line("used_memory", counts.keys_bytes);
+  info.line("used_memory_human", for_humans(counts.keys_bytes));
+  info.line("maxmemory", bound);
+  info.line("maxmemory_human", for_humans(bound));
+  info.line("maxmemory_policy", name_of(call.settings.policy));
+  info.line("number_of_cached_scripts", counts.scripts);
+}
+
+void stats_section(info_text& info, const server_counts& counts) {
+  info.line("total_connections_received", counts.connections_accepted);
+  info.line("rejected_connections", counts.connections_refused);
+  info.line("total_commands_processed", counts.commands);
+  info.line("instantaneous_ops_per_sec", counts.commands_a_second);
+  info.line("expired_keys", counts.expired);
+  info.line("evicted_keys", counts.evicted);
+  info.line("keyspace_hits", counts.hits);
+  info.line("keyspace_misses", counts.misses);
+}
+
+void answer_info(local_call& call, arguments_view sections, reply_builder& reply) {
+  const auto facts = call.server.facts();
+  const auto counts = call.server.counts();
+  info_text info{sections};
+  if (info.section("Server")) {
+    info.line("redis_version", "7.0.0");  // clients choose their features by it
+    info.line("redis_mode", "standalone");
+    info.line("process_id", facts.process);
+    info.line("tcp_port", facts.port);
+    info.line("uptime_in_seconds", counts.uptime_seconds);
+    info.line("uptime_in_days", counts.uptime_seconds / 86'400);
+  }
+  if (info.section("Clients")) {
+    info.line("connected_clients", counts.connections);
+    info.line("maxclients", facts.connections_max);
+    info.line("blocked_clients", "0");  // no command blocks
+  }
+  if (info.section("Memory")) memory_section(info, call, facts, counts);
+  if (info.section("Persistence")) {
+    info.line("loading", "0");
+    info.line("aof_enabled", "1");
+    info.line("rdb_changes_since_last_save", "0");  // all that was acknowledged is on disk
+    info.line("rdb_last_save_time", counts.unix_seconds);
+  }
+  if (info.section("Stats")) stats_section(info, counts);
+  if (info.section("Replication")) {
+    info.line("role", any_node_role);
+    info.line("connected_slaves", "0");  // no other node is less than this one
+    info.line("master_repl_offset", call.status ? call.status->applied : 0);
+  }
+  if (info.section("CPU")) {
+    info.line("used_cpu_sys", with_decimals(counts.system_seconds, 6));
+    info.line("used_cpu_user", with_decimals(counts.user_seconds, 6));
+  }
+  if (info.section("Cluster")) info.line("cluster_enabled", "0");
+  if (info.section("Keyspace") && counts.keys > 0)
+    info.line("db0", "keys=" + std::to_string(counts.keys) + ",expires=" + std::to_string(counts.ending) +
+                         ",avg_ttl=0");
+  if (info.section("Bulwark")) bulwark_section(info, facts, counts, call.status);
+  reply.bulk(info.text());
+}
+
+void answer_role(local_call& call, arguments_view, reply_builder& reply) {
+  const auto& status = call.status;
+  const auto offset = static_cast<std::int64_t>(status ? status->applied : 0);
+  if (status && status->leads()) {
+    reply.array(3);
+    reply.bulk("master"), reply.integer(offset), reply.array(0);
+    return;
+  }
+  const auto leader = status ? call.server.address_of(status->leader) : std::nullopt;
+  reply.array(5);
+  reply.bulk("slave");
+  reply.bulk(leader ? leader->host : "?");
+  reply.integer(leader ? leader->port : 0);
+  reply.bulk(leader && status->quorum ? "connected" : "connect");
+  reply.integer(offset);
+}
+
+}  // namespace
+
+command_rows server_rows() {
+  using namespace columns;
+  // clang-format off
+  static constexpr auto rows = std::to_array<command_spec>({
+      {"info", id::info, local, -1, 0, 0, 0, false, false, "Describes the node", dangerous | needs_status, nullptr, answer_info},
+      {"role", id::role, local, 1,  0, 0, 0, false, false, "Tells whether the node leads", admin | dangerous | fast | needs_status, nullptr, answer_role},
+  });
+  // clang-format on
+  return rows;
+}
+
+}  // namespace bulwark::kv

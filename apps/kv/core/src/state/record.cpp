@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/kv/core/record.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <new>
+
+namespace bulwark::kv {
+
+record* record::make(std::string_view key) {
+  auto* one = new (::operator new(sizeof(record) + key.size())) record;
+  one->key_size_ = static_cast<std::uint32_t>(key.size());
+  std::ranges::copy(key, reinterpret_cast<char*>(one + 1));
+  return one;
+}
+
+void record::destroy(record* one) {
+  std::free(one->value_);
+  one->~record();
+  ::operator delete(one);
+}
+
+void record::write(std::size_t at, std::string_view bytes, bool keeps_rest) {
+  const auto size = std::max<std::size_t>(at + bytes.size(), keeps_rest ? value_size_ : 0);
+  if (size != value_size_) {
+    // The allocator knows how much room there is behind a value, so that appending copies seldom.
+    auto* moved = static_cast<char*>(std::realloc(value_, std::max<std::size_t>(size, 1)));
+    if (!moved) throw std::bad_alloc{};
+    value_ = moved;
+  }
+  if (at > value_size_) std::fill(value_ + value_size_, value_ + at, '\0');
+  std::ranges::copy(bytes, value_ + at);
+  value_size_ = static_cast<std::uint32_t>(size);
+}
+
+}  // namespace bulwark::kv

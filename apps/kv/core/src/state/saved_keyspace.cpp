@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// A keyspace as bytes, and back.
+#include <utility>
+
+#include "bulwark/kv/core/keyspace.hpp"
+#include "bulwark/kv/core/keyspace_walk.hpp"
+#include "key_hash.hpp"
+#include "saved_entry.hpp"
+
+namespace bulwark::kv {
+
+namespace {
+
+/// FNV-1a, 64 bit.
+class digest {
+ public:
+  void add(std::string_view data) {
+    add(data.size());
+    for (const char c : data) mix(static_cast<unsigned char>(c));
+  }
+  void add(std::uint64_t number) {
+    for (int shift = 0; shift < 64; shift += 8) mix(number >> shift & 0xff);
+  }
+  /// Finished as in splitmix64, so that sums of digests do not cancel out.
+  [[nodiscard]] std::uint64_t finish() const {
+    auto x = state_;
+    x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9;
+    x = (x ^ x >> 27) * 0x94d049bb133111eb;
+    return x ^ x >> 31;
+  }
+
+ private:
+  void mix(std::uint64_t byte) { state_ = (state_ ^ byte) * 0x100000001b3; }
+
+  std::uint64_t state_ = 0xcbf29ce484222325;
+};
+
+}  // namespace
+
+void keyspace::save(std::string& out) const {
+  wire_writer{out}.write(revision(), static_cast<std::uint64_t>(size()));
+  each_from({}, [&](const record& one) { return put_entry(out, version_of(*this), one), true; });
+}
+
+std::uint64_t keyspace::saved_bytes() const {
+  const auto keys_and_values = bytes() - overhead_bytes * size();
+  return 2 * sizeof(std::uint64_t) + keys_and_values + entry_frame_bytes(version_of(*this)) * size();
+}
+
+std::shared_ptr<keyspace_walk> keyspace::begin_walk() {
+  auto walk = std::make_shared<keyspace_walk>(*this);
+  it_.walks.push_back(walk);
+  return walk;
+}
+
+void keyspace::begin_restore(std::uint64_t revision) {
+  *this = {};
+  it_.revision = revision;
+}
+
+bool keyspace::restore_entry(std::string_view key, std::string_view value, std::uint64_t revision) {
+  return restore_entry(key, {std::string{value}, revision});
+}
+
+bool keyspace::restore_entry(std::string_view key, const entry& saved) {
+  if (size() > 0 && key <= it_.by_key.last()->key()) return false;
+  auto& one = add(key, hash_of(key));
+  write(one, 0, saved.value, false);
+  one.revision_ = saved.revision;
+  move_deadline(one, saved.deadline);
+  return true;
+}
+
+bool keyspace::restore(std::string_view saved) {
+  wire_reader in{saved};
+  keyspace made;
+  std::uint64_t count = 0;
+  if (!in.read(made.it_.revision, count)) return false;
+  made.it_.is_extended = is_extended();
+  for (; count > 0; --count) {
+    std::string_view key;
+    entry one;
+    if (!get_entry(in, version_of(made), key, one) || !is_sound(one) || !made.restore_entry(key, one))
+      return false;
+  }
+  if (!in.complete()) return false;
+  *this = std::move(made);
+  return true;
+}
+
+std::uint64_t keyspace::hash() const {
+  digest whole;
+  whole.add(revision());
+  std::uint64_t sum = whole.finish();
+  each_from({}, [&](const record& each) {
+    digest one;
+    one.add(each.key());
+    one.add(each.value());
+    one.add(each.revision());
+    if (each.deadline() != 0) one.add(static_cast<std::uint64_t>(each.deadline()));
+    sum += one.finish();
+    return true;
+  });
+  return sum;
+}
+
+}  // namespace bulwark::kv

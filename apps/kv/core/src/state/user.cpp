@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
+
+#include "bulwark/kv/core/settings.hpp"
+#include "src/words.hpp"
+
+namespace bulwark::kv {
+
+namespace {
+
+constexpr std::string_view syntax_of_rule = "Syntax error";
+
+/// Rules that were written for Redis may name these, to no effect; any other unknown name may be a slip.
+constexpr std::string_view absent_commands =
+    " asking bgrewriteaof bgsave bitcount bitfield bitop bitpos blmove blmpop blpop brpop brpoplpush bzmpop "
+    "bzpopmax"
+    " bzpopmin debug dump failover geoadd geodist geohash geopos geosearch hdel hexists hget hgetall hincrby"
+    " hincrbyfloat hkeys hlen hmget hmset hrandfield hscan hset hsetnx hstrlen hvals lastsave latency lindex "
+    "linsert"
+    " llen lmove lmpop lolwut lpop lpos lpush lpushx lrange lrem lset ltrim migrate module monitor move "
+    "pfadd pfcount"
+    " pfmerge psync publish pubsub replconf replicaof restore rpop rpoplpush rpush rpushx sadd save scard "
+    "sdiff"
+    " shutdown sinter sismember slaveof slowlog smembers smove sort spop spublish srandmember srem sscan "
+    "ssubscribe"
+    " sunion swapdb sync wait xack xadd xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup "
+    "xrevrange"
+    " xtrim zadd zcard zcount zincrby zpopmax zpopmin zrange zrangebyscore zrank zrem zremrangebyrank"
+    " zremrangebyscore zrevrange zscan zscore ";
+
+bool is_all(const user::key_rule& rule) { return rule.pattern == "*" && rule.reads && rule.writes; }
+
+std::string take_hash(user& one, std::string_view rule) {
+  const auto hash = rule.substr(1);
+  if (hash.size() != 64 || hash.find_first_not_of("0123456789abcdef") != std::string_view::npos)
+    return "The password hash must be exactly 64 characters and contain only lowercase hexadecimal "
+           "characters";
+  if (rule[0] == '!')
+    return std::erase(one.passwords, hash) > 0
+               ? ""
+               : "The password you are trying to remove from the user does not exist";
+  if (std::ranges::count(one.passwords, hash) == 0) one.passwords.emplace_back(hash);
+  one.takes_any_password = false;
+  return {};
+}
+
+std::string take_keys(user& one, std::string_view rule) {
+  const auto tilde = rule.find('~');
+  const auto ways = tilde == 0 ? "rw" : lowered(rule.substr(1, tilde - 1));
+  if (tilde == std::string_view::npos || ways.empty() || ways.find_first_not_of("rw") != std::string::npos)
+    return std::string{syntax_of_rule};
+  const user::key_rule wanted{std::string{rule.substr(tilde + 1)}, ways.find('r') != std::string::npos,
+                              ways.find('w') != std::string::npos};
+  auto same = std::ranges::find(one.keys, wanted.pattern, &user::key_rule::pattern);
+  if (!is_all(wanted) && std::ranges::any_of(one.keys, is_all))
+    return "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any "
+           "effect. Try 'resetkeys' to start with an empty list of patterns";
+  if (same == one.keys.end()) same = one.keys.insert(same, wanted);
+  same->reads |= wanted.reads;
+  same->writes |= wanted.writes;
+  if (is_all(*same)) one.keys = {{"*"}};
+  return {};
+}
+
+std::string take_channel(user& one, std::string_view pattern) {
+  if (pattern == "*")
+    one.channels.clear();
+  else if (std::ranges::count(one.channels, "*") > 0)
+    return "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have "
+           "any "
+           "effect. Try 'resetchannels' to start with an empty list of channels";
+  if (std::ranges::count(one.channels, pattern) == 0) one.channels.emplace_back(pattern);
+  return {};
+}
+
+/// A command without subcommands may be allowed with one first argument only.
+bool names_commands(std::string_view rule) {
+  const auto subject = rule.substr(1);
+  if (subject.starts_with('@')) return subject == "@all" || category_named(subject.substr(1));
+  const auto bar = subject.find('|');
+  const auto* named = find_command(subject.substr(0, bar));
+  if (!named)
+    return absent_commands.find(' ' + std::string{subject.substr(0, bar)} + ' ') != std::string_view::npos;
+  if (bar == std::string_view::npos) return true;
+  const std::array words{subject.substr(0, bar), subject.substr(bar + 1)};
+  if (named->has(trait::container)) return find_command(words) != named;
+  return rule[0] == '+' && !words[1].empty() && words[1].find('|') == std::string_view::npos;
+}
+
+std::string take_commands(user& one, const std::string& rule) {
+  if (!names_commands(rule)) return "Unknown command or category name in ACL";
+  const auto subject = rule.substr(1);
+  std::erase_if(one.commands, [&](std::string_view earlier) {
+    return subject == "@all" || earlier.substr(1) == subject || earlier.substr(1).starts_with(subject + '|');
+  });
+  if (rule != "-@all") one.commands.push_back(rule);
+  return {};
+}
+
+bool covers(std::string_view subject, const command_spec& spec, arguments_view arguments) {
+  if (subject.starts_with('@'))
+    return subject == "@all" || (spec.categories() & *category_named(subject.substr(1))) != 0;
+  if (subject == spec.name || subject == spec.name.substr(0, spec.name.find('|'))) return true;
+  const auto bar = subject.find('|');
+  return bar != std::string_view::npos && subject.substr(0, bar) == spec.name && !arguments.empty() &&
+         equal_ignoring_case(subject.substr(bar + 1), arguments[0]);
+}
+
+bool may_run(const user& one, const command_spec& spec, arguments_view arguments) {
+  if (spec.has(trait::for_anybody)) return true;
+  if (spec.id == command_id::revision && may_run(one, *find_command("watch"), arguments)) return true;
+  for (auto rule = one.commands.rbegin(); rule != one.commands.rend(); ++rule)
+    if (covers(std::string_view{*rule}.substr(1), spec, arguments)) return rule->front() == '+';
+  return false;
+}
+
+}  // namespace
+
+std::string denial::text() const {
+  switch (of) {
+    case cause::command: return "NOPERM this user has no permissions to run the '" + object + "' command";
+    case cause::key: return "NOPERM this user has no permissions to access one of the keys used as arguments";
+    case cause::password: break;
+  }
+  return "WRONGPASS invalid username-password pair or user is disabled.";
+}
+
+std::string user::take_rule(std::string_view rule) {
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 4> short_for{
+      {{"allkeys", "~*"}, {"allchannels", "&*"}, {"allcommands", "+@all"}, {"nocommands", "-@all"}}};
+  const auto word = lowered(rule);
+  for (const auto& [name, meaning] : short_for)
+    if (word == name) return take_rule(meaning);
+  if (word == "on" || word == "off") return is_on = word == "on", "";
+  if (word == "nopass" || word == "resetpass")
+    return passwords.clear(), takes_any_password = word == "nopass", "";
+  if (word == "resetkeys") return keys.clear(), "";
+  if (word == "resetchannels") return channels.clear(), "";
+  if (word == "reset") return *this = {}, "";
+  if (word.empty() || word == "sanitize-payload" || word == "skip-sanitize-payload") return {};
+  if (rule[0] == '(') return "Selectors are not supported";
+  if (rule.size() > rule_bytes_max ||
+      rule.find_first_of(std::string_view{" \t\r\n\0", 5}) != std::string_view::npos)
+    return std::string{syntax_of_rule};
+  switch (rule[0]) {
+    case '#':
+    case '!': return take_hash(*this, rule);
+    case '~':
+    case '%': return take_keys(*this, rule);
+    case '&': return take_channel(*this, rule.substr(1));
+    case '+':
+    case '-': return take_commands(*this, word);
+    default: return std::string{syntax_of_rule};
+  }
+}
+
+std::vector<std::string> user::command_rules() const {
+  auto all = commands;
+  if (all.empty() || all.front() != "+@all") all.insert(all.begin(), "-@all");
+  return all;
+}
+
+std::vector<std::string> user::key_rules() const {
+  std::vector<std::string> all;
+  all.reserve(keys.size());
+  for (const auto& one : keys) all.push_back((!one.writes ? "%R~" : !one.reads ? "%W~" : "~") + one.pattern);
+  return all;
+}
+
+std::vector<std::string> user::rules() const {
+  std::vector<std::string> all{is_on ? "on" : "off"};
+  if (takes_any_password) all.emplace_back("nopass");
+  for (const auto& one : passwords) all.push_back('#' + one);
+  std::ranges::move(key_rules(), std::back_inserter(all));
+  if (std::ranges::count(channels, "*") == 0) all.emplace_back("resetchannels");
+  for (const auto& one : channels) all.push_back('&' + one);
+  std::ranges::move(command_rules(), std::back_inserter(all));
+  return all;
+}
+
+bool user::takes(std::string_view password_hash) const {
+  return is_on && (takes_any_password || std::ranges::count(passwords, password_hash) > 0);
+}
+
+std::optional<denial> user::objection_to(const command_spec& spec, arguments_view arguments) const {
+  const bool has_all_keys = keys.size() == 1 && is_all(keys.front());
+  if (has_all_keys && commands.size() == 1 && commands.front() == "+@all") return std::nullopt;
+  if (!may_run(*this, spec, arguments)) return denial{denial::cause::command, std::string{spec.name}};
+  const bool writes = spec.kind == command_kind::write;
+  const bool is_blind =
+      spec.has(trait::blind) && (spec.id != command_id::set || !has_word(arguments.subspan(2), "get"));
+  std::optional<denial> found;
+  for_each_key_argument(spec, arguments, [&](std::string_view key) {
+    const auto opens = [&](const key_rule& rule) {
+      return (rule.writes || !writes) && (rule.reads || is_blind) && matches(rule.pattern, key);
+    };
+    if (!found && std::ranges::none_of(keys, opens)) found = denial{denial::cause::key, std::string{key}};
+  });
+  return found;
+}
+
+}  // namespace bulwark::kv

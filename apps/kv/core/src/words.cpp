@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "words.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+namespace bulwark::kv {
+
+namespace {
+
+/// `at` stands behind the opening bracket, and is moved behind the closing one.
+bool is_in_brackets(std::string_view pattern, std::size_t& at, char one) {
+  const bool is_negated = at < pattern.size() && pattern[at] == '^';
+  bool is_in = false;
+  for (at += is_negated ? 1 : 0; at < pattern.size() && pattern[at] != ']'; ++at) {
+    if (pattern[at] == '\\' && at + 1 < pattern.size()) {
+      is_in |= pattern[++at] == one;
+    } else if (at + 2 < pattern.size() && pattern[at + 1] == '-') {
+      const auto [low, high] = std::minmax<unsigned char>(
+          {static_cast<unsigned char>(pattern[at]), static_cast<unsigned char>(pattern[at + 2])});
+      is_in |= static_cast<unsigned char>(one) >= low && static_cast<unsigned char>(one) <= high;
+      at += 2;
+    } else {
+      is_in |= pattern[at] == one;
+    }
+  }
+  at += at < pattern.size() ? 1 : 0;
+  return is_in != is_negated;
+}
+
+/// Moves `at` behind what stands for one character.
+bool takes_character(std::string_view pattern, std::size_t& at, char one) {
+  const char sign = pattern[at++];
+  if (sign == '[') return is_in_brackets(pattern, at, one);
+  if (sign == '\\' && at < pattern.size()) return pattern[at++] == one;
+  return sign == '?' || sign == one;
+}
+
+std::string with_case(std::string_view text, char from, char to) {
+  std::string made{text};
+  for (auto& one : made)
+    if (one >= from && one < from + 26) one = static_cast<char>(one - from + to);
+  return made;
+}
+
+}  // namespace
+
+std::optional<std::int64_t> to_integer(std::string_view text) {
+  std::int64_t number = 0;
+  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (code != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  const bool negative = text.starts_with('-');
+  const auto digits = text.substr(negative ? 1 : 0);
+  if (digits[0] == '0' && (digits.size() > 1 || negative)) return std::nullopt;
+  return number;
+}
+
+std::string lowered(std::string_view text) { return with_case(text, 'A', 'a'); }
+std::string raised(std::string_view text) { return with_case(text, 'a', 'A'); }
+
+bool has_word(arguments_view words, std::string_view wanted) {
+  return std::ranges::any_of(words, [&](std::string_view one) { return equal_ignoring_case(one, wanted); });
+}
+
+std::size_t bytes_in(arguments_view words) {
+  std::size_t bytes = 0;
+  for (const auto one : words) bytes += one.size();
+  return bytes;
+}
+
+bool matches(std::string_view pattern, std::string_view text) {
+  constexpr auto none = std::string_view::npos;
+  std::size_t at = 0, behind_star = none, resumed = 0;
+  for (std::size_t read = 0; read < text.size();) {
+    if (at < pattern.size() && pattern[at] == '*') {
+      behind_star = ++at;
+      resumed = read;
+      if (at == pattern.size()) return true;
+    } else if (at < pattern.size() && takes_character(pattern, at, text[read])) {
+      ++read;
+    } else if (behind_star != none) {
+      at = behind_star;
+      read = ++resumed;
+    } else {
+      return false;
+    }
+  }
+  return pattern.find_first_not_of('*', at) == none;
+}
+
+}  // namespace bulwark::kv

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "lua_box.hpp"
+
+#include <sys/mman.h>
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <cerrno>
+#include <cstring>
+#include <new>
+#include <stdexcept>
+#include <system_error>
+#include <utility>
+
+namespace bulwark::kv::lua {
+
+namespace {
+
+constexpr std::size_t alignment = std::size_t{1} << 32;
+constexpr std::size_t kept_bytes = 1u << 20;  ///< between two runs
+constexpr int steps_by_hook = 1000;
+constexpr std::size_t bytes_by_step = 32;
+/// One instruction can compare or copy a whole string: with each so many bytes of the longest, it counts once
+/// more.
+constexpr std::size_t bytes_by_instruction = 16u << 10;
+
+/// At the beginning of the region. Blocks that are freed wait for the next of their size class.
+struct heap {
+  static constexpr std::size_t small_max = 512;
+
+  /// Multiples of 16, then four to each power of two.
+  static std::size_t rounded(std::size_t size) {
+    const auto grain = size <= small_max ? 16 : std::bit_floor(size - 1) / 4;
+    return (size + grain - 1) / grain * grain;
+  }
+  void*& free_of(std::size_t size) {
+    if (size <= small_max) return free[size / 16];
+    const auto power = std::bit_floor(size - 1);
+    return free[4 * static_cast<std::size_t>(std::countr_zero(power)) + size / (power / 4) - 5];
+  }
+
+  void* take(std::size_t size) {
+    if (auto*& first = free_of(size)) return std::exchange(first, *static_cast<void**>(first));
+    if (size > memory_bytes_max - used) return nullptr;
+    return reinterpret_cast<char*>(this) + std::exchange(used, used + size);
+  }
+  void give_back(void* block, std::size_t size) {
+    *static_cast<void**>(block) = std::exchange(free_of(size), block);
+  }
+
+  std::array<void*, 128> free{};
+  std::size_t used = rounded(sizeof(heap));
+  std::int64_t steps_left = steps_max;
+  std::size_t longest = 0;
+};
+
+heap& heap_of(lua_State* state) {
+  void* its = nullptr;
+  lua_getallocf(state, &its);
+  return *static_cast<heap*>(its);
+}
+
+/// Arrays grow in place of an earlier block, and the hashed part of a table has 40 bytes times a power of
+/// two.
+bool may_be_string(std::size_t before, std::size_t size) {
+  return before == 0 && (size % 40 != 0 || !std::has_single_bit(size / 40));
+}
+
+void* reallocate(void* its, void* block, std::size_t before, std::size_t size) {
+  auto& from = *static_cast<heap*>(its);
+  if (size > memory_bytes_max) return nullptr;
+  const auto had = block ? heap::rounded(before) : 0, wanted = heap::rounded(size);
+  if (wanted == had) return block;
+  void* moved = size == 0 ? nullptr : from.take(wanted);
+  if (size > 0 && !moved) return wanted < had ? block : nullptr;
+  if (moved && block) std::memcpy(moved, block, std::min(before, size));
+  if (block) from.give_back(block, had);
+  from.steps_left -= static_cast<std::int64_t>(size / bytes_by_step);
+  if (may_be_string(had, size)) from.longest = std::max(from.longest, size);
+  return moved;
+}
+
+void count_instructions(lua_State* state, lua_Debug*) {
+  spend(state, steps_by_hook * static_cast<std::int64_t>(1 + heap_of(state).longest / bytes_by_instruction));
+}
+
+char* map_region() {
+  constexpr auto asked = alignment + memory_bytes_max;
+  auto* const any = static_cast<char*>(
+      ::mmap(nullptr, asked, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0));
+  if (any == MAP_FAILED) throw std::system_error{errno, std::generic_category(), "no addresses for scripts"};
+  const auto ahead = (alignment - std::bit_cast<std::uintptr_t>(any) % alignment) % alignment;
+  if (ahead > 0) ::munmap(any, ahead);
+  ::munmap(any + ahead + memory_bytes_max, alignment - ahead);
+  if (::mprotect(any + ahead, memory_bytes_max, PROT_READ | PROT_WRITE) != 0)
+    throw std::system_error{errno, std::generic_category(), "no memory for scripts"};
+  return any + ahead;
+}
+
+}  // namespace
+
+box::box(lua_CFunction furnish)
+    : region_{map_region()}, state_{lua_newstate(reallocate, new (region_) heap)} {
+  if (lua_cpcall(state_, furnish, nullptr) != 0) throw std::logic_error{lua_tostring(state_, -1)};
+  lua_gc(state_, LUA_GCCOLLECT, 0);
+  lua_sethook(state_, count_instructions, LUA_MASKCOUNT, steps_by_hook);
+  heap_of(state_).steps_left = steps_max;
+  image_.assign(region_, heap_of(state_).used);
+}
+
+box::~box() { ::munmap(region_, memory_bytes_max); }
+
+lua_State* box::fresh() {
+  if (const auto used = heap_of(state_).used; used > kept_bytes)
+    ::madvise(region_ + kept_bytes, used - kept_bytes, MADV_DONTNEED);
+  image_.copy(region_, image_.size());
+  return state_;
+}
+
+void spend(lua_State* state, std::int64_t steps) {
+  auto& left = heap_of(state).steps_left;
+  if ((left -= std::clamp<std::int64_t>(steps, 0, steps_max + 1)) >= 0) return;
+  // With each instruction from now on, so that no pcall helps.
+  lua_sethook(state, count_instructions, LUA_MASKCOUNT, 1);
+  lua_pushliteral(state, "the script has used up its 10000000 steps");
+  lua_error(state);
+}
+
+}  // namespace bulwark::kv::lua
