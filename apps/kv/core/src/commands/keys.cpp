@@ -4,7 +4,7 @@
 #include <charconv>
 #include <vector>
 
-#include "execution.hpp"
+#include "make_room.hpp"
 #include "rows.hpp"
 
 namespace bulwark::kv {
@@ -53,6 +53,7 @@ void rename_key(execution& run, arguments_view arguments, reply_builder& reply) 
   if (!found) return reply.error("ERR no such key");
   const bool moves = arguments[0] != arguments[1] && (Replaces || !run.look(arguments[1]));
   if (moves) {
+    count_bytes_made(run, found->value().size());
     run.keys().put(arguments[1], found->value(), found->deadline());
     run.keys().erase(arguments[0]);
   }
@@ -72,6 +73,7 @@ void copy_key(execution& run, arguments_view arguments, reply_builder& reply) {
   if (arguments[0] == arguments[1]) return reply.error("ERR source and destination objects are the same");
   const auto* found = run.look(arguments[0]);
   const bool copies = found && (replaces || !run.look(arguments[1]));
+  if (copies && !admits_bytes_made(run, found->value().size())) return reply.error(out_of_memory);
   if (copies) run.keys().put(arguments[1], found->value(), found->deadline());
   reply.integer(copies);
 }
@@ -91,13 +93,19 @@ void reply_names(execution& run, const std::vector<const record*>& found, std::s
   }
 }
 
+/// Counts what that may cost, for a script.
+bool is_named(execution& run, std::string_view pattern, const record& one) {
+  run.walked += pattern.size() * one.key().size() / 256;
+  return !one.has_ended(run.now) && matches(pattern, one.key());
+}
+
 void list_keys(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto pattern = arguments[0];
   const auto beginning = pattern.substr(0, pattern.find_first_of("*?[\\"));
   std::vector<const record*> found;
   run.all_keys().each_from(beginning, [&](const record& one) {
     ++run.walked;
-    if (!one.has_ended(run.now) && matches(pattern, one.key())) found.push_back(&one);
+    if (is_named(run, pattern, one)) found.push_back(&one);
     return one.key().starts_with(beginning);
   });
   reply_names(run, found, reply.size(), reply);
@@ -122,7 +130,7 @@ void scan(execution& run, arguments_view arguments, reply_builder& reply) {
   cursor = run.all_keys().scan(cursor, static_cast<std::size_t>(std::min(*count, page_keys_max)), found);
   run.walked += found.size();
   std::erase_if(found, [&](const record* one) {
-    return one->has_ended(run.now) || !matches(pattern, one->key()) ||
+    return !is_named(run, pattern, *one) ||
            (!wanted_type.empty() && !equal_ignoring_case(wanted_type, type_of(one)));
   });
   const auto from = reply.size();
@@ -161,8 +169,12 @@ void untracked(execution& run, arguments_view arguments, reply_builder& reply) {
 }
 
 void memory_usage(execution& run, arguments_view arguments, reply_builder& reply) {
-  if (arguments.size() != 1 && (arguments.size() != 3 || !equal_ignoring_case(arguments[1], "samples")))
-    return reply.error(syntax_error);
+  for (std::size_t at = 1; at < arguments.size(); at += 2) {
+    if (!equal_ignoring_case(arguments[at], "samples") || at + 1 == arguments.size())
+      return reply.error(syntax_error);
+    const auto count = to_integer(arguments[at + 1]);
+    if (!count || *count < 0) return reply.error(count ? syntax_error : not_an_integer);
+  }
   const auto* found = run.look(arguments[0]);
   if (!found) return reply.null();
   reply.integer(

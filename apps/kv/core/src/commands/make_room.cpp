@@ -12,6 +12,10 @@ namespace {
 constexpr std::size_t evictions_max = 1u << 16;
 constexpr int samples = 5;
 
+/// They cost a script as many steps as going through one key.
+constexpr std::size_t bytes_like_a_key = 40;
+constexpr std::size_t few_bytes_made = 4096;
+
 const record* any_that_ends(execution& run) {
   const auto& keys = run.state.keys;
   if (keys.ending() == 0) return nullptr;
@@ -71,6 +75,14 @@ void make_room(execution& run, std::uint64_t bytes) {
     run.keys().erase(one->key());
     ++run.evicted;
   }
+}
+
+void count_bytes_made(execution& run, std::size_t bytes) { run.walked += bytes / bytes_like_a_key; }
+
+bool admits_bytes_made(execution& run, std::size_t bytes) {
+  if (bytes > few_bytes_made && !run.has_room_for(0)) return false;
+  count_bytes_made(run, bytes);
+  return true;
 }
 
 }  // namespace bulwark::kv

@@ -2,7 +2,7 @@
 // Parts of strings.
 #include <algorithm>
 
-#include "execution.hpp"
+#include "make_room.hpp"
 #include "rows.hpp"
 
 namespace bulwark::kv {
@@ -32,6 +32,9 @@ void getrange(execution& run, arguments_view arguments, reply_builder& reply) {
   reply.bulk(is_empty ? std::string_view{} : value.substr(place(*from), place(*to) - place(*from) + 1));
 }
 
+/// The zeros that a write there puts behind the value.
+std::size_t gap_behind(std::string_view value, std::size_t at) { return at - std::min(at, value.size()); }
+
 void setrange(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto offset = to_integer(arguments[1]);
   if (!offset) return reply.error(not_an_integer);
@@ -40,6 +43,7 @@ void setrange(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto old = value_in(run.look(arguments[0]));
   if (arguments[2].empty()) return reply.integer(std::ssize(old));
   if (at + arguments[2].size() > run.limits.value_bytes_max) return reply.error(run.too_long());
+  if (!admits_bytes_made(run, gap_behind(old, at))) return reply.error(out_of_memory);
   reply.integer(static_cast<std::int64_t>(run.keys().overwrite(arguments[0], at, arguments[2])));
 }
 
@@ -72,6 +76,7 @@ void setbit(execution& run, arguments_view arguments, reply_builder& reply) {
     return reply.error("ERR bit is not an integer or out of range");
   if (at->byte >= run.limits.value_bytes_max) return reply.error(run.too_long());
   const auto old = value_in(run.look(arguments[0]));
+  if (!admits_bytes_made(run, gap_behind(old, at->byte))) return reply.error(out_of_memory);
   const auto before = at->byte_of(old);
   const auto after = arguments[2] == "1" ? before | at->mask : before & ~at->mask;
   if (after != before || at->byte >= old.size())
