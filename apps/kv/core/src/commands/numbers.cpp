@@ -42,9 +42,16 @@ std::optional<long double> to_float(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
   long double number = 0;
   if (text.size() >= float_digits_max) return std::nullopt;
-  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const bool is_negative = text.starts_with('-');
+  text.remove_prefix(is_negative ? 1 : 0);
+  const bool is_hex = text.starts_with("0x") || text.starts_with("0X");
+  text.remove_prefix(is_hex ? 2 : 0);
+  if (text.starts_with('-') || (is_hex && text.find_first_of("iI") != std::string_view::npos))
+    return std::nullopt;
+  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number,
+                                           is_hex ? std::chars_format::hex : std::chars_format::general);
   if (code != std::errc{} || end != text.data() + text.size() || std::isnan(number)) return std::nullopt;
-  return number;
+  return is_negative ? -number : number;
 }
 
 void add_float(execution& run, arguments_view arguments, reply_builder& reply) {

@@ -30,7 +30,7 @@ set_options read_set_options(arguments_view words, bool of_set) {
   for (std::size_t at = 0; at < words.size() && !read.has_unknown; ++at) {
     const auto is = [&](std::string_view name) { return equal_ignoring_case(words[at], name); };
     if (const auto unit = time_unit_named(words[at])) {
-      read.contradict |= (read.unit && read.unit != unit) || ++at == words.size();
+      read.contradict |= ++at == words.size() || (read.unit && read.unit != unit);
       read.unit = unit;
       read.amount = words[std::min(at, words.size() - 1)];
     } else if (is(of_set ? "keepttl" : "persist")) {
