@@ -39,6 +39,14 @@ std::string refusal(verdict what, std::string_view client, std::uint64_t number,
   return {};
 }
 
+/// A plain batch has the commands of 0.1.0 only, also inside others. Empty if this one may be there.
+std::string fault_of_version(const execution& run, const command_spec& spec, arguments_view words) {
+  if (run.header.is_extended) return {};
+  if (spec.kind == command_kind::local)
+    return "ERR MULTI runs commands on keys, not '" + std::string{spec.name} + "'";
+  return spec.has(trait::extended) ? unknown_command(words) : "";
+}
+
 /// Why none of the commands may run; empty if they may.
 std::string refusal_of(const execution& run, const transaction_needs& needs, const transaction_words& words) {
   for (const auto& [spec, its] : words.commands)
@@ -56,6 +64,8 @@ std::string refusal_of(const execution& run, const transaction_needs& needs, con
 void run_transaction(execution& run, arguments_view arguments, reply_builder& reply) {
   transaction_words words;
   if (const auto fault = read_transaction(arguments, words); !fault.empty()) return reply.error(fault);
+  for (const auto& [spec, its] : words.commands)
+    if (const auto fault = fault_of_version(run, *spec, its); !fault.empty()) return reply.error(fault);
   transaction_needs needs{run.state.keys};
   for (const auto& command : words.commands) needs.add(command);
   if (run.header.is_extended) make_room(run, needs.memory_bytes());
@@ -83,6 +93,7 @@ void run_inner(execution& run, arguments_view words, reply_builder& reply) {
   if (words[0] == transaction_name) return run_transaction(run, words.subspan(1), reply);
   const auto* spec = find_command(words);
   if (const auto fault = fault_of_inner(spec, words); !fault.empty()) return reply.error(fault);
+  if (const auto fault = fault_of_version(run, *spec, words); !fault.empty()) return reply.error(fault);
   const auto arguments = words.subspan(spec->name_words());
   if (run.header.is_extended && spec->may_need_room()) make_room(run, bytes_in(arguments));
   run.execute(*spec, arguments, reply);
