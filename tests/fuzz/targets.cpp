@@ -193,9 +193,9 @@ void run_keys(std::string_view bytes) {
   expect(other.save() == saved, "equal machines save equal bytes");
 }
 
-std::vector<std::string> keys() { return {*kv::machine{}.save()}; }
-
 void run_command(std::string_view bytes) {
+  // With limits that no node has, SETRANGE may take all memory.
+  if (kv::batch_reader{bytes}.limits().value_bytes_max > kv::batch_limits{}.value_bytes_max) return;
   kv::machine machine;
   const std::string payload{bytes};
   static_cast<void>(machine.query(payload));
@@ -203,6 +203,23 @@ void run_command(std::string_view bytes) {
   kv::machine other;
   static_cast<void>(other.apply(payload));
   expect(other.save() == machine.save(), "equal commands give equal states");
+  expect(other.restore(*machine.save()), "what commands have made can be restored");
+  expect(other.hash() == machine.hash() && other.save() == machine.save(), "and nothing of it is lost");
+  expect(other.apply(payload) == machine.apply(payload), "a restored machine goes on alike");
+}
+
+/// The words of each command are parted by blanks.
+std::string extended_batch(std::initializer_list<std::string_view> lines) {
+  kv::batch_writer batch{{.value_bytes_max = 4096},
+                         {true, "default", kv::protocol::resp3, {7, 0, 5, 1000, 1}}};
+  for (const auto line : lines) {
+    std::vector<std::string> words;
+    kv::split_inline(line, words);
+    const std::vector<std::string_view> all{words.begin(), words.end()};
+    const auto& spec = *kv::find_command(all);
+    batch.add(spec.id, kv::arguments_view{all}.subspan(spec.name_words()));
+  }
+  return std::move(batch).take();
 }
 
 std::vector<std::string> commands() {
@@ -212,7 +229,25 @@ std::vector<std::string> commands() {
   kv::batch_writer batch{{}};
   batch.add(kv::command_id::transaction, transaction);
   batch.add(kv::command_id::session, numbered);
-  return {std::move(batch).take()};
+  return {std::move(batch).take(),
+          extended_batch({"set a 1 px 50", "setex b 9 2", "expireat a 99 gt", "getex b pxat 5000", "pttl a",
+                          "session s 1 0 rename a c", "copy c d replace", "persist d", "expiretime c"}),
+          extended_batch({"setrange a 9 xy", "setbit b 70 1", "getrange a -3 20", "incrbyfloat c 1e3",
+                          "lcs a b idx", "scan 0 match [a-c]* count 2", "keys *", "randomkey", "flushdb"}),
+          extended_batch({"acl setuser ann on nopass +@read -get +config|get %R~a* &b", "acl list",
+                          "config set maxmemory 400 maxmemory-policy volatile-lru", "psetex a 10 1",
+                          "psetex b 20 2", "mset c 3 d 4", "set e 5", "acl dryrun ann get a"}),
+          kv::machine::tick(7)};
+}
+
+std::vector<std::string> keys() {
+  std::vector<std::string> all{*kv::machine{}.save()};
+  for (const auto& batch : commands()) {
+    kv::machine machine;
+    static_cast<void>(machine.apply(batch));
+    all.push_back(*machine.save());
+  }
+  return all;
 }
 
 void run_configuration(std::string_view bytes) {
