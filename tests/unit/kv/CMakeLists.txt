@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 find_package(CAF REQUIRED COMPONENTS core)
 
-add_library(bulwark_kv_test_kit STATIC loopback_client.cpp scripts.cpp)
+add_library(bulwark_kv_test_kit STATIC loopback_client.cpp random_talker.cpp scripts.cpp)
 target_include_directories(bulwark_kv_test_kit PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(bulwark_kv_test_kit PUBLIC bulwark::kv_core)
 
@@ -17,9 +17,19 @@ target_link_libraries(bulwark_kv_front_rig PUBLIC bulwark_kv_test_kit bulwark::c
 bulwark_test(kv_front_test
   LABELS fast
   DEPENDS bulwark_kv_front_rig
-  SOURCES front_test.cpp front_connections_test.cpp front_pauses_test.cpp front_transactions_test.cpp)
+  SOURCES front_test.cpp front_connections_test.cpp front_expiry_test.cpp front_pauses_test.cpp front_transactions_test.cpp)
 
 bulwark_test(kv_redis_comparison_test
   LABELS fast
   DEPENDS bulwark_kv_front_rig
   SOURCES redis_comparison_test.cpp redis_process.cpp)
+
+add_library(bulwark_kv_store_rig STATIC store_rig.cpp)
+target_include_directories(bulwark_kv_store_rig PRIVATE "${PROJECT_SOURCE_DIR}/apps/kv")
+target_link_libraries(bulwark_kv_store_rig PUBLIC bulwark_kv_test_kit bulwark::kv)
+
+bulwark_test(kv_store_test
+  LABELS fast
+  DEPENDS bulwark_kv_store_rig
+  SOURCES every_command_test.cpp eviction_test.cpp expiry_test.cpp scan_test.cpp script_limits_test.cpp store_versions_test.cpp
+    users_test.cpp)

@@ -132,9 +132,9 @@ TEST_F(transactions_test, with_a_command_that_cannot_run_do_nothing) {
            {"nonsense", "-ERR unknown command 'nonsense'"},
            {"get", "-ERR wrong number of arguments for 'get' command"},
            {"transaction 0", "-ERR unknown command 'transaction'"},
-           {"ping", "-ERR MULTI runs commands on keys, not 'ping'"},
+           {"set k v wrong", "-ERR syntax error"},
+           {"config set maxmemory 1", "-ERR MULTI runs commands on keys, not 'config|set'"},
            {"info", "-ERR MULTI runs commands on keys, not 'info'"},
-           {"unwatch", "-ERR MULTI runs commands on keys, not 'unwatch'"},
            {"session s 1 get k", "-ERR MULTI runs commands on keys, not 'session'"},
            {"stale 5 get k", "-ERR MULTI runs commands on keys, not 'stale'"},
            {"get " + std::string(limits.key_bytes_max + 1, 'k'), "-ERR key is too long"}}) {

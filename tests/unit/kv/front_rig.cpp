@@ -56,7 +56,9 @@ class direct_replica : public caf::event_based_actor {
     if (what.kind == static_cast<std::uint8_t>(request_kind::stale_read)) result.age_ms = what.at_most_ms - 1;
     applied_ += write;
     if (!machine_) machine_ = script_->machine();
-    result.reply = write ? machine_->apply(what.payload) : machine_->query(what.payload);
+    auto payload = what.payload;
+    if (write) machine_->stamp(payload);
+    result.reply = write ? machine_->apply(payload) : machine_->query(payload);
     return result;
   }
 

@@ -97,10 +97,11 @@ std::string loopback_client::reply() {
   for (long missing = 1; missing > 0; --missing) {
     const auto start = out.size();
     append_line(out);
-    if (std::string_view{"$*%"}.find(out[start]) == std::string_view::npos) continue;
+    if (std::string_view{"$=*~>%"}.find(out[start]) == std::string_view::npos) continue;
     const long size = std::stol(out.substr(start + 1));
-    if (out[start] == '$' && size >= 0) append_bytes(out, static_cast<std::size_t>(size) + 2);
-    if (out[start] == '*' && size > 0) missing += size;
+    if ((out[start] == '$' || out[start] == '=') && size >= 0)
+      append_bytes(out, static_cast<std::size_t>(size) + 2);
+    if ((out[start] == '*' || out[start] == '~' || out[start] == '>') && size > 0) missing += size;
     if (out[start] == '%') missing += 2 * size;
   }
   return out;

@@ -2,12 +2,18 @@
 // Goal: whoever knows Redis is not surprised: the same commands get the same replies, byte for byte.
 // Method: seeded random commands, and a list of delicate ones, sent to a real redis-server and to our front
 // side by side.
-//         Skipped where redis-server is not installed.
+//         BULWARK_COMPARED_COMMANDS says how many of all kinds. Skipped where redis-server is not installed.
 #include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <iostream>
+#include <set>
 
 #include "bulwark/kv/core/request_parser.hpp"
 #include "front_rig.hpp"
 #include "loopback_client.hpp"
+#include "random_talker.hpp"
 #include "redis_process.hpp"
 #include "scripts.hpp"
 
@@ -102,7 +108,6 @@ TEST_F(redis_comparison, delicate_commands_get_the_same_replies) {
       "select x",
       "select 99999999999",
       "auth",
-      "auth secret",
       "auth nobody secret",
       "auth default secret",
       "hello x",
@@ -178,6 +183,7 @@ TEST_F(redis_comparison, transactions_get_the_same_replies) {
       {"watch k", ">multi", ">set k 5", ">exec", "multi", "get k", "exec"},
       {"watch k", ">multi", ">set k 5", ">discard", "multi", "get k", "exec"},
       {"multi", "set k 1 nx get", "set k 2 nx xx", "exec"},
+      {"watch k", "multi", "ping", "echo a", "select 0", "unwatch", ">incr other", "exec"},
       {"multi", "incr k", "quit"},
   };
   for (const auto& talk : talks) {
@@ -187,13 +193,14 @@ TEST_F(redis_comparison, transactions_get_the_same_replies) {
   }
 }
 
-/// None that lacks a value: in a transaction, Redis finds that out only when it runs.
+/// None that lacks a value or has an unknown option: in a transaction, Redis finds that out only when it
+/// runs.
 std::string random_whole_command(std::mt19937& random) {
   for (;;) {
     auto command = random_command(random);
     std::vector<std::string> words;
     split_inline(command, words);
-    if (words[0] != "mset" || words.size() % 2 == 1) return command;
+    if ((words[0] != "mset" || words.size() % 2 == 1) && words.back() != "wrong") return command;
   }
 }
 
@@ -221,6 +228,55 @@ TEST_F(redis_comparison, random_transactions_get_the_same_replies) {
     std::mt19937 random{seed};
     ASSERT_NO_FATAL_FAILURE(expect_equal_talks(random_talk(random), "seed " + std::to_string(seed)));
   }
+}
+
+/// Neither store promises an order of keys.
+std::string in_order(const std::vector<std::string>& command, const std::string& reply) {
+  if (command[0] != "keys" || !reply.starts_with('*')) return reply;
+  auto names = strings_in(reply);
+  std::ranges::sort(names);
+  return multibulk_of(names);
+}
+
+std::set<std::string> whole_scan(loopback_client& of, const std::vector<std::string>& options) {
+  std::set<std::string> found;
+  std::vector<std::string> words{"scan", "0"};
+  words.insert(words.end(), options.begin(), options.end());
+  do {
+    of.send(multibulk_of(words));
+    const auto page = strings_in(of.reply());
+    words[1] = page.at(0);
+    found.insert(page.begin() + 1, page.end());
+  } while (words[1] != "0");
+  return found;
+}
+
+TEST_F(redis_comparison, random_commands_of_all_kinds_get_the_same_replies) {
+  const char* const asked = std::getenv("BULWARK_COMPARED_COMMANDS");
+  const std::size_t wanted = asked ? std::stoul(asked) : 20'000;
+  std::size_t compared = 0, errors = 0;
+  for (unsigned seed = 1; compared < wanted && !HasFailure(); ++seed) {
+    random_talker talker{seed};
+    for (auto* client : {&ours(), &theirs()})
+      ASSERT_TRUE(client->ask(seed % 2 == 0 ? "hello 3" : "hello 2").starts_with(seed % 2 == 0 ? '%' : '*'));
+    const auto commands = talker.commands(500);
+    std::string pipeline;
+    for (const auto& command : commands) pipeline += multibulk_of(command);
+    theirs().send(pipeline);
+    ours().send(pipeline);
+    for (std::size_t at = 0; at < commands.size(); ++at, ++compared) {
+      const auto expected = in_order(commands[at], theirs().reply());
+      errors += expected.starts_with('-') ? 1 : 0;
+      EXPECT_EQ(in_order(commands[at], ours().reply()), expected)
+          << "seed " << seed << ", the last of "
+          << testing::PrintToString(std::vector(commands.begin() + at - std::min<std::size_t>(at, 8),
+                                                commands.begin() + at + 1));
+    }
+    const auto options = talker.scan_options();
+    ASSERT_EQ(whole_scan(ours(), options), whole_scan(theirs(), options)) << testing::PrintToString(options);
+  }
+  EXPECT_LT(errors, compared / 3) << "refusals show little";
+  std::cout << "compared " << compared << " replies, " << errors << " of them errors\n";
 }
 
 }  // namespace

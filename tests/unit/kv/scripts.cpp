@@ -9,8 +9,9 @@ namespace bulwark::kv {
 void add_words(batch_writer& batch, std::string_view line) {
   std::vector<std::string> words;
   split_inline(line, words);
-  const std::vector<std::string_view> arguments{words.begin() + 1, words.end()};
-  batch.add(find_command(words[0])->id, arguments);
+  const std::vector<std::string_view> all{words.begin(), words.end()};
+  const auto& spec = *find_command(all);
+  batch.add(spec.id, arguments_view{all}.subspan(spec.name_words()));
 }
 
 std::vector<std::string> transaction_of(const watched_keys& watched,
@@ -87,9 +88,32 @@ std::string random_command(std::mt19937& random) {
   }
 }
 
-std::string multibulk(std::string_view line) {
+std::vector<std::string> words_of(std::string_view line) {
   std::vector<std::string> words;
   split_inline(line, words);
+  return words;
+}
+
+std::string multibulk(std::string_view line) { return multibulk_of(words_of(line)); }
+
+std::string bulk_reply(std::string_view text) {
+  return "$" + std::to_string(text.size()) + "\r\n" + std::string{text} + "\r\n";
+}
+
+std::string integer_reply(std::int64_t number) { return ":" + std::to_string(number) + "\r\n"; }
+
+std::vector<std::string> strings_in(std::string_view replies) {
+  std::vector<std::string> all;
+  while (!replies.empty()) {
+    const std::string line{replies.substr(0, replies.find("\r\n"))};
+    replies.remove_prefix(line.size() + 2);
+    if (line[0] != '$' || line[1] == '-') continue;
+    replies.remove_prefix(all.emplace_back(replies.substr(0, std::stoul(line.substr(1)))).size() + 2);
+  }
+  return all;
+}
+
+std::string multibulk_of(const std::vector<std::string>& words) {
   std::string out = "*" + std::to_string(words.size()) + "\r\n";
   for (const auto& word : words) out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
   return out;

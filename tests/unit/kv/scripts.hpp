@@ -36,5 +36,15 @@ std::string random_command(std::mt19937& random);
 
 /// A request as clients send it.
 std::string multibulk(std::string_view line);
+std::string multibulk_of(const std::vector<std::string>& words);
+
+std::vector<std::string> words_of(std::string_view line);
+
+/// As RESP.
+std::string bulk_reply(std::string_view text);
+std::string integer_reply(std::int64_t number);
+
+/// The bulk strings in whole replies, however they are nested.
+std::vector<std::string> strings_in(std::string_view replies);
 
 }  // namespace bulwark::kv

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bulwark/kv/core/conversation.hpp"
+#include "bulwark/kv/core/door_log.hpp"
+#include "bulwark/kv/core/machine.hpp"
+
+namespace bulwark::kv {
+
+/// Two replicas with real engines for scripts, on one log and on clocks that the test moves. Clients are
+/// served by the first, which leads. Throws std::logic_error where the two answer an entry differently.
+class store_rig final : public server_view {
+ public:
+  store_rig();
+
+  machine& leader() { return *leader_; }
+  machine& follower() { return *follower_; }
+  [[nodiscard]] bool are_equal() const { return leader_->save() == follower_->save(); }
+
+  /// The other one leads.
+  void fail_over() { std::swap(leader_, follower_); }
+  /// The follower begins a new life from the leader's snapshot.
+  void restore_follower();
+  /// One that is not of the group. It has the same clocks.
+  [[nodiscard]] std::unique_ptr<machine> make_machine();
+
+  void pass(std::int64_t ms);
+  [[nodiscard]] bool is_tick_due() const { return leader_->totals().tick_due <= now.steady; }
+  void tick() { write(machine::tick(0)); }
+  std::string write(std::string batch);
+
+  [[nodiscard]] server_facts facts() const override { return {.node = "n1"}; }
+  [[nodiscard]] server_counts counts() const override { return {.keys_bytes = leader_->totals().bytes}; }
+  [[nodiscard]] std::vector<client_record> clients() const override { return clients_; }
+  [[nodiscard]] std::optional<resp_address> address_of(std::uint32_t) const override { return std::nullopt; }
+  void update(const client_record& client) override;
+  void count_commands(std::uint64_t) override {}
+  [[nodiscard]] bool take_bytes(std::size_t) override { return true; }
+  void give_back_bytes(std::size_t) override {}
+  [[nodiscard]] std::shared_ptr<const store_settings> settings() const override;
+  [[nodiscard]] std::string hash_of_password(std::string_view password) const override;
+  [[nodiscard]] std::optional<duration> login_turn(const client_record& client) override;
+  void note_denial(denied_try what) override { door_.note(std::move(what), now.steady); }
+  [[nodiscard]] std::vector<denied_try> denials() const override { return door_.denials(now.steady); }
+
+  clock_reading now{instant{} + std::chrono::hours{1}, 1'800'000'000'000};
+  conversation_limits limits;
+  std::string obstacle;                                  ///< see machine_surroundings
+  std::shared_ptr<const store_settings> stale_settings;  ///< if set, all that the clients' node knows
+  std::vector<std::string> log;
+  std::vector<std::string> questions;
+
+ private:
+  std::uint64_t lives_ = 0;
+  std::unique_ptr<machine> leader_, follower_;
+  door_log door_;
+  std::vector<client_record> clients_;
+};
+
+/// A connection to it. Replies are RESP; a login that has to wait lets that time pass.
+class store_client {
+ public:
+  explicit store_client(store_rig& store, client_record who = {});
+
+  /// An inline line.
+  std::string operator()(std::string_view line);
+  std::string say(const std::vector<std::string>& words);
+  std::string eval(const std::string& script) { return say({"eval", script, "0"}); }
+  /// The reply of EXEC.
+  std::string transact(const std::vector<std::string>& lines);
+  [[nodiscard]] bool is_closed() const { return talk_.finished(); }
+
+ private:
+  store_rig& store_;
+  conversation talk_;
+};
+
+}  // namespace bulwark::kv
