@@ -65,5 +65,24 @@ TEST_F(redis_store, losses_of_a_store_without_a_log_are_found) {
 
 TEST_F(redis_store, a_durable_store_is_not_accused) { EXPECT_TRUE(totals_after_a_kill(true).clean()); }
 
+TEST_F(redis_store, keys_that_end_early_or_never_are_found) {
+  const auto server = start(false);
+  auto meddler = client_of(where());
+  ASSERT_TRUE(call_until_done(meddler, {"PING"}).done());
+  auto options = modest_load({where()});
+  options.chains = 0;
+  checked_load load(options);
+  load.start();
+  EXPECT_TRUE(load::eventually(20s, [&] {
+    meddler.call({"DEL", "test:held"});
+    return load.totals().lost > 0;
+  }));
+  ASSERT_TRUE(load::eventually(20s, [&] {
+    return meddler.call({"PERSIST", "test:held"}).answer.number == 1;
+  }));
+  load.stop();
+  EXPECT_EQ(load.audit(500ms).unverified, 1U);
+}
+
 }  // namespace
 }  // namespace bulwark::cluster_test

@@ -89,6 +89,17 @@ TEST_F(clock_jumps, under_load_change_nothing) {
   conclude();
 }
 
+TEST_F(clock_jumps, that_ended_a_key_before_its_time_would_be_found) {
+  load::client meddler{{.endpoints = nodes.endpoints()}};
+  for (int i = 0; i < 20; ++i)
+    ASSERT_TRUE(eventually(20s, [&] {
+      return meddler.call({"PEXPIRE", "history:held", "-1"}).answer.number == 1;
+    }));
+  history.stop();
+  EXPECT_TRUE(history.read_all(20s));
+  EXPECT_EQ(history.check(), "history:lock");
+}
+
 TEST_F(clock_jumps, run_no_command_of_a_session_twice) {
   load::client client{{.endpoints = nodes.endpoints()}};
   const auto once = [&] { return client.call({"SESSION", "till", "1", "INCR", "sold"}); };

@@ -21,7 +21,11 @@ load::cluster_options patient_cluster(unsigned nodes) {
 }
 
 load::load_options modest_load(std::vector<load::endpoint> endpoints) {
-  return {.endpoints = std::move(endpoints), .clients = 10, .pause = 1ms, .prefix = "test:"};
+  return {.endpoints = std::move(endpoints),
+          .clients = 10,
+          .pause = 1ms,
+          .prefix = "test:",
+          .scripts_and_expiry = true};
 }
 
 void expect_nothing_lost(load::checked_load& load) {

@@ -12,6 +12,19 @@ namespace {
 
 using std::chrono::steady_clock;
 
+/// Whether the turn of this moment comes to its end.
+bool await_end_of_turn(checked_state& state, client& through, instant deadline) {
+  std::optional<std::uint64_t> awaited;
+  do {
+    const auto turn = state.check_turn(through);
+    if (!awaited) awaited = turn;
+    if (const std::lock_guard lock(state.turns.guard); awaited && state.turns.model.ended() >= *awaited)
+      return true;
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  } while (steady_clock::now() < deadline);
+  return false;
+}
+
 }  // namespace
 
 load_totals operator-(const load_totals& later, const load_totals& earlier) {
@@ -64,6 +77,8 @@ audit_result checked_load::audit(duration patience) {
   check_all(state_->registers);
   check_all(state_->counters);
   check_all(state_->chains);
+  if (state_->options.scripts_and_expiry)
+    ++(await_end_of_turn(*state_, through, deadline) ? result.verified : result.unverified);
   return result;
 }
 

@@ -33,7 +33,10 @@ std::uint64_t number_in(const reply& value) {
 }  // namespace
 
 checked_state::checked_state(load_options given)
-    : options(std::move(given)), watch(std::chrono::steady_clock::now()) {
+    : options(std::move(given)),
+      turns(options.prefix + "turns"),
+      turn_held(options.prefix + "held"),
+      watch(std::chrono::steady_clock::now()) {
   const auto& prefix = options.prefix;
   for (std::size_t i = 0; i < options.clients * options.registers_per_client; ++i) {
     registers.emplace_back(prefix + "register:" + std::to_string(i));
@@ -106,9 +109,25 @@ void checked_state::report(const std::string& key, const violation& found) {
 }
 
 std::optional<reply> checked_state::get(client& through, const std::string& key) {
-  auto result = call(through, {"GET", key}, false);
+  auto result = options.scripts_and_expiry && ++gets_ % 2 == 0
+                    ? call(through, {"EVAL_RO", "return redis.call('GET', KEYS[1])", "1", key}, false)
+                    : call(through, {"GET", key}, false);
   if (!result.done()) return std::nullopt;
   return std::move(result.answer);
+}
+
+std::optional<std::uint64_t> checked_state::check_turn(client& through) {
+  std::unique_lock lock(turns.guard);
+  const auto token = turns.model.begin();
+  lock.unlock();
+  const auto result = call(through, {"MGET", turns.name, turn_held}, false);
+  if (!result.done() || result.answer.elements.size() != 2) return std::nullopt;
+  const auto turn = number_in(result.answer.elements[0]);
+  const bool is_held = !result.answer.elements[1].is_nil();
+  lock.lock();
+  if (const auto found = turns.model.end_read(token, turn, is_held, std::chrono::steady_clock::now()))
+    report(turns.name, *found);
+  return turn;
 }
 
 template <class Model>

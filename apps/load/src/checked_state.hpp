@@ -6,6 +6,7 @@
 #include "bulwark/load/models.hpp"
 #include "bulwark/load/write_watch.hpp"
 
+#include <atomic>
 #include <condition_variable>
 #include <deque>
 #include <initializer_list>
@@ -37,13 +38,16 @@ struct checked_state {
 
   void report(const std::string& key, const violation& found);
 
-  /// One GET, or nothing if it did not succeed.
+  /// One GET, perhaps in a script, or nothing if it did not succeed.
   std::optional<reply> get(client& through, const std::string& key);
 
   /// Reads a key once, and again if it misses something: a repeated read tells a loss from a stale read.
   /// False if it could not be read.
   template <class Model>
   bool check(client& through, checked_key<Model>& key);
+
+  /// Reads whose turn it is. The number of the last turn, or nothing if it could not be read.
+  std::optional<std::uint64_t> check_turn(client& through);
 
   /// The client options of client number `first`.
   client_options connection(std::size_t first) const;
@@ -54,6 +58,8 @@ struct checked_state {
       registers;  ///< client i owns those from i * registers_per_client on
   std::deque<checked_key<counter_model>> counters;
   std::deque<checked_key<chain_model>> chains;
+  checked_key<turn_model> turns;  ///< the counter
+  const std::string turn_held;    ///< the key that ends
 
   write_watch watch;
   mutable std::mutex guard;
@@ -68,6 +74,8 @@ struct checked_state {
  private:
   /// Counts an outcome, and how long it took if it is done.
   void count(const call_result& result, instant sent, instant finished, bool write);
+
+  std::atomic<std::uint64_t> gets_{0};
 };
 
 /// One client's work until it is told to stop.

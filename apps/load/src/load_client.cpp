@@ -9,6 +9,16 @@ namespace bulwark::load {
 
 namespace {
 
+/// Its time to live is taken back: the value must stay.
+constexpr std::string_view write_script =
+    "redis.call('SET', KEYS[1], ARGV[1], 'PX', 1) return redis.call('PERSIST', KEYS[1])";
+constexpr std::string_view increment_script =
+    "local next = (redis.call('GET', KEYS[1]) or 0) + 1 redis.call('SET', KEYS[1], next) return next";
+constexpr std::string_view link_script =
+    "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
+constexpr std::string_view turn_script =
+    "return redis.call('SET', KEYS[2], '', 'NX', 'PX', ARGV[1]) and redis.call('INCR', KEYS[1]) or 0";
+
 /// One client: chooses operations at random, tells the models what it does and what came of it.
 class load_client {
  public:
@@ -36,6 +46,7 @@ class load_client {
  private:
   void step() {
     failed_ = false;
+    if (shared_.options.scripts_and_expiry && random_() % 8 == 0) return take_turn();
     const auto dice = random_() % 100;
     if (dice < 45) {
       write(own_register());
@@ -56,7 +67,9 @@ class load_client {
       const std::lock_guard lock(key.guard);
       value = key.model.begin_write();
     }
-    const auto result = call({"SET", key.name, std::to_string(value) + ":" + padding_});
+    const auto text = std::to_string(value) + ":" + padding_;
+    const auto result =
+        by_script() ? call({"EVAL", write_script, "1", key.name, text}) : call({"SET", key.name, text});
     const std::lock_guard lock(key.guard);
     if (const auto found = key.model.end_write(value, result.what)) shared_.report(key.name, *found);
   }
@@ -67,7 +80,8 @@ class load_client {
       const std::lock_guard lock(key.guard);
       token = key.model.begin_increment();
     }
-    const auto result = call({"INCR", key.name});
+    const auto result =
+        by_script() ? call({"EVAL", increment_script, "1", key.name}) : call({"INCR", key.name});
     const auto value = static_cast<std::uint64_t>(result.answer.number);
     const std::lock_guard lock(key.guard);
     const auto found = key.model.end_increment(token, result.what, value);
@@ -93,12 +107,36 @@ class load_client {
       const std::lock_guard lock(key.guard);
       value = key.model.begin_link(expected);
     }
-    const auto result = call({"CAS", key.name, text, std::to_string(value)});
+    const auto next = std::to_string(value);
+    const auto result = by_script() ? call({"EVAL", link_script, "1", key.name, text, next})
+                                    : call({"CAS", key.name, text, next});
     const std::lock_guard lock(key.guard);
     if (const auto found = key.model.end_link(value, result.what, result.answer.number == 1)) {
       shared_.report(key.name, *found);
     }
   }
+
+  /// Mostly it only looks, so that it is reads that meet the end of a turn.
+  void take_turn() {
+    if (random_() % 4 != 0) {
+      failed_ = !shared_.check_turn(connection_);
+      return;
+    }
+    auto& key = shared_.turns;
+    std::unique_lock lock(key.guard);
+    const auto token = key.model.begin();
+    lock.unlock();
+    const auto sent = std::chrono::steady_clock::now();
+    const auto result = call({"EVAL", turn_script, "2", key.name, shared_.turn_held,
+                              std::to_string(turn_model::time_to_live.count())});
+    if (!result.done() || result.answer.number == 0) return;
+    const auto turn = static_cast<std::uint64_t>(result.answer.number);
+    lock.lock();
+    if (const auto found = key.model.end_take(token, turn, sent, std::chrono::steady_clock::now()))
+      shared_.report(key.name, *found);
+  }
+
+  bool by_script() { return shared_.options.scripts_and_expiry && random_() % 2 == 0; }
 
   /// Sends one write and counts what came of it.
   call_result call(std::initializer_list<std::string_view> arguments) {

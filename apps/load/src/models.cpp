@@ -4,6 +4,7 @@
 #include "bulwark/actors/core/invariant.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace bulwark::load {
 
@@ -174,6 +175,42 @@ void chain_model::accept_loss(std::uint64_t seen) {
     auto& entry = links_.at(value);
     if (entry.visited != walks_) entry.written_off = true;
   }
+}
+
+// turn_model
+// ---------------------------------------------------------------------------------------------------------
+
+std::optional<violation> turn_model::end_take(read_token token, std::uint64_t turn, instant sent,
+                                              instant now) {
+  if (std::exchange(turns_[turn].asked, sent))
+    return violation{fault_kind::torn, "two clients were given turn " + text(turn)};
+  const auto of_earlier = end_read(token, turn, true, now);
+  return of_earlier ? of_earlier : judge(turn);
+}
+
+std::optional<violation> turn_model::end_read(read_token token, std::uint64_t turn, bool is_held,
+                                              instant now) {
+  if (turn == 0 && is_held) return violation{fault_kind::phantom, "it is held, and nobody took it"};
+  const auto seen = 2 * turn - (is_held ? 1 : 0);
+  if (seen < token.floor) {
+    floor_ = seen;  // not to be reported by every later read
+    return violation{fault_kind::stale, "turn " + text(turn) + (is_held ? " is held" : " is the last") +
+                                            " after " + text(token.floor) + " beginnings and ends"};
+  }
+  floor_ = std::max(floor_, seen);
+  auto& over = turns_[seen / 2].over;
+  if (over) return std::nullopt;
+  over = now;
+  return judge(seen / 2);
+}
+
+std::optional<violation> turn_model::judge(std::uint64_t turn) const {
+  const auto& [asked, over] = turns_.at(turn);
+  if (!asked || !over || *over - *asked >= time_to_live - slack) return std::nullopt;
+  const auto lasted = std::chrono::ceil<std::chrono::milliseconds>(*over - *asked);
+  return violation{fault_kind::lost, "turn " + text(turn) + " was over after " +
+                                         std::to_string(lasted.count()) + " of " +
+                                         std::to_string(time_to_live.count()) + " ms"};
 }
 
 }  // namespace bulwark::load

@@ -1,4 +1,4 @@
-# SPDX-License-Identifier: BSD-3-Clause
+#SPDX - License - Identifier : BSD - 3 - Clause
 """Goal: a cluster grows, shrinks, is replaced machine by machine and moves, and its clients lose nothing.
 Method: the commands that a person types, on machines in network namespaces, under a checked load."""
 import contextlib
@@ -35,6 +35,7 @@ class ComingAndGoing(Machines):
             self.assertEqual(self.await_voters(7, 3, 3)["voters"], ["n4", "n5", "n7"])
         self.await_healthy(4)
         self.assertIn("all states that were told are equal", self.typed(4, "hash"))
+        self.assertIn("is no node", self.typed(4, "retire", "n05", code=2))
         self.assertIn("add --force", self.typed(4, "retire", "n5", code=1))
         self.assertIn("n4 is retired", self.typed(4, "retire", "n4", "--force"))
         self.await_voters(5, 1, 2)
@@ -91,7 +92,7 @@ class ComingAndGoing(Machines):
                         for ends in ((near, far), (far, near)):
                             threading.Thread(target=carry, args=ends, daemon=True).start()
 
-        # All on one machine, as only `localhost` is a name everywhere.
+#All on one machine, as only `localhost` is a name everywhere.
         self.start(1, "create", "shop", "--address", "localhost:8000", "--listen", "127.0.0.1:7000")
         for above in (0, 200):
             with within(self.network.places[1]):

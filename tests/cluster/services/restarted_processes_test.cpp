@@ -99,7 +99,8 @@ TEST_F(restarted_processes_test, no_request_fails_while_five_processes_are_resta
                               .pause = 2ms,
                               .attempts = 200,
                               .retry_for = 60s,
-                              .prefix = "restarts:"});
+                              .prefix = "restarts:",
+                              .scripts_and_expiry = true});
   clients.start();
   ASSERT_TRUE(nodes_.await([&] {
     return prices->answered() > 0 && desks->answered() > 0 && ledgers->answered() > 0 &&

@@ -30,6 +30,8 @@ struct load_options {
   duration retry_for = std::chrono::seconds(10);
   std::uint64_t seed = 1;
   std::string prefix{};  ///< of all keys; must be new to the store, or earlier values count as phantoms
+  /// Half of all operations are scripts, and the clients take turns at a key that ends by itself.
+  bool scripts_and_expiry = false;
 };
 
 /// What a load has done and found so far.

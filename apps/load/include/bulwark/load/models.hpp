@@ -129,4 +129,35 @@ class chain_model {
   std::uint64_t walks_ = 0;
 };
 
+/// A key that many clients set if it is absent, with a time to live; a counter numbers these turns.
+///
+/// No turn ends before its time, counted from when it was asked for, and none comes back. How late it may end
+/// is not judged: the time of a store may stand still while nobody leads.
+class turn_model {
+ public:
+  static constexpr std::chrono::milliseconds time_to_live{150};
+  /// By so much a store may be wrong that has only the time of day to go by, as after a power cut.
+  static constexpr std::chrono::milliseconds slack{25};
+
+  read_token begin() const { return {.floor = floor_}; }
+  /// Somebody was given this turn, for which it had asked at `sent`.
+  std::optional<violation> end_take(read_token token, std::uint64_t turn, instant sent, instant now);
+  /// `turn` was the last one, and `is_held` says whether its key was there.
+  std::optional<violation> end_read(read_token token, std::uint64_t turn, bool is_held, instant now);
+
+  /// The turns that were seen to be over.
+  std::uint64_t ended() const { return floor_ / 2; }
+
+ private:
+  struct times {
+    std::optional<instant> asked{};
+    std::optional<instant> over{};  ///< when that was first known
+  };
+
+  std::optional<violation> judge(std::uint64_t turn) const;
+
+  std::uint64_t floor_ = 0;  ///< beginnings and ends that were seen
+  std::unordered_map<std::uint64_t, times> turns_;
+};
+
 }  // namespace bulwark::load
