@@ -2,8 +2,8 @@
 #include "bulwark/kv/core/log_clock.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <limits>
+#include <utility>
 
 namespace bulwark::kv {
 
@@ -18,22 +18,36 @@ std::int64_t saturated_sum(std::int64_t a, std::int64_t b) {
   return b < 0 ? std::numeric_limits<std::int64_t>::min() : std::numeric_limits<std::int64_t>::max();
 }
 
+constexpr std::uint64_t one_reign = std::uint64_t{1} << 32;
+
+/// The epoch in which the time of the same reign runs.
+std::uint64_t reign_of(std::uint64_t epoch) { return epoch - epoch % one_reign; }
+
 }  // namespace
 
 void log_clock::take(const time_stamp& stamp, bool is_in_use) {
-  const bool is_current = stamp.epoch == epoch;
-  if (stamp.life == 0 || (stamp.life == life && !is_current)) return;
+  if (stamp.life == 0) return;
+  const bool takes_over = stamp.life != life;
+  // Any other stamp rests on a clock that keys have been set behind since.
+  const bool counts = takes_over ? stamp.epoch == epoch : reign_of(stamp.epoch) == reign_of(epoch);
   const auto wall = sane_time(stamp.wall);
-  auto then = sane_time(stamp.time);
-  if (is_current) time = std::max(time, then);
-  if (stamp.life != life) {
-    if (stamp.trusts_wall) time = std::max(time, sane_time(from_wall(wall)));
-    life = stamp.life;
+  auto said = counts ? sane_time(stamp.time) : -1;
+  if (takes_over && stamp.trusts_wall) said = std::max(said, sane_time(from_wall(wall - wall_slack)));
+  const bool is_latest = said >= time;
+  time = std::max(time, said);
+
+  life = stamp.life;
+  if (takes_over)
+    epoch = reign_of(epoch) + one_reign + 1;
+  else if (counts)
+    epoch = reign_of(epoch);
+  else if (epoch != reign_of(epoch))
     ++epoch;
-    then = time;
-  }
-  // Both clocks are rounded down.
-  if (!is_in_use || std::abs(wall - then - wall_ahead) > wall_slack) wall_ahead = wall - then + 1;
+
+  // Both clocks are rounded down. A stamp that may be older than others must not let a cold start count from
+  // before them.
+  const auto moved = wall - time + 1 - wall_ahead;
+  if (!is_in_use || moved > wall_slack || (is_latest && moved < -wall_slack)) wall_ahead += moved;
 }
 
 std::int64_t log_clock::to_wall(std::int64_t of_log) const { return saturated_sum(of_log, wall_ahead); }
@@ -42,12 +56,18 @@ std::int64_t log_clock::from_wall(std::int64_t since_1970) const {
 }
 
 void clock_follower::saw(const log_clock& clock, instant now) {
-  if (clock.epoch != seen_.epoch || clock.time > by_steady(now)) {
+  const bool is_own = clock.life == life_;
+  const bool goes_on = is_own ? reign_of(clock.epoch) == reign_of(seen_.epoch) : clock.epoch == seen_.epoch;
+  // An entry that comes late does not set it back, but a clock that is fast must not carry it away.
+  zero_ += doubt(now);
+  if (!goes_on || seen_.epoch == 0 || clock.time > by_steady(now)) {
     base_ = clock.time;
     zero_ = now;
   }
   seen_ = clock;
-  if (clock.life == life_) anchor();
+  seen_at_ = now;
+  is_anchored_ = std::exchange(is_answered_, false) || is_own || (is_anchored_ && goes_on);
+  is_cold_ = is_cold_ && !is_anchored_;
 }
 
 std::int64_t clock_follower::by_steady(instant now) const {
@@ -55,12 +75,23 @@ std::int64_t clock_follower::by_steady(instant now) const {
   return base_ + std::chrono::floor<std::chrono::milliseconds>(now - zero_).count();
 }
 
+/// A clock that is being slewed is off by percents, but not for long.
+duration clock_follower::doubt(instant now) const {
+  if (seen_.life == life_) return {};
+  const auto passed = now - seen_at_;
+  return std::min<duration>(passed, std::chrono::seconds{1}) / 16 + passed / 1024;
+}
+
 std::int64_t clock_follower::reckon(const clock_reading& now) const {
-  return is_anchored_ ? by_steady(now.steady) : std::max(by_steady(now.steady), seen_.from_wall(now.wall));
+  return is_cold_ ? std::max(by_steady(now.steady), seen_.from_wall(now.wall)) : by_steady(now.steady);
 }
 
 time_stamp clock_follower::stamp(const clock_reading& now) {
-  return {life_, seen_.epoch, by_steady(now.steady), now.wall, ++stamps_, !is_anchored_};
+  return {life_, seen_.epoch, by_steady(now.steady - doubt(now.steady)), now.wall, ++stamps_, is_cold_};
+}
+
+instant clock_follower::when(std::int64_t time) const {
+  return std::min(zero_ + std::chrono::milliseconds{time - base_}, seen_at_ + silence_max);
 }
 
 }  // namespace bulwark::kv
