@@ -27,5 +27,6 @@ bulwark_test(consensus_simulation_test TIMEOUT 300
   SOURCES linearizability_test.cpp simulation_test.cpp)
 add_subdirectory(long)
 if(BULWARK_BUILD_APPS AND NOT BULWARK_CORES_ONLY)
+  add_subdirectory(expiry)
   add_subdirectory(growing)
 endif()

@@ -46,10 +46,10 @@ void simulated_cluster::submit_stale(std::size_t which, std::size_t key_number, 
 }
 
 void simulated_cluster::request(std::size_t which, request_kind kind, const std::string& payload,
-                                std::function<void(const answer&)> then) {
-  in_life(which, 0s, [this, which, kind, payload, then = std::move(then)](member& m) {
+                                std::function<void(const answer&)> then, duration at_most) {
+  in_life(which, 0s, [this, which, kind, payload, at_most, then = std::move(then)](member& m) {
     others_.emplace(std::pair{which, ++requests_}, then);
-    m.step(client_request{requests_, kind, payload}, clock_of(m));
+    m.step(client_request{requests_, kind, payload, at_most}, clock_of(m));
   });
 }
 

@@ -14,6 +14,15 @@ namespace {
 constexpr std::size_t save_bytes = 300;
 constexpr std::size_t restore_bytes = 500;
 
+/// The command that reaches a node with this event, from a client or from another node; null if none does.
+bytes* write_in(event& what) {
+  if (auto* asked = std::get_if<client_request>(&what))
+    return asked->kind == request_kind::write ? &asked->payload : nullptr;
+  auto* came = std::get_if<received>(&what);
+  auto* passed = came ? std::get_if<forward>(&came->what.what) : nullptr;
+  return passed && passed->kind == request_kind::write ? &passed->what.payload : nullptr;
+}
+
 }  // namespace
 
 void member::start(replica_options options, instant now) {
@@ -37,6 +46,7 @@ std::size_t member::crash(std::size_t surviving) {
 }
 
 void member::step(event what, instant now) {
+  if (auto* payload = write_in(what)) machine_->stamp(*payload);
   core_->step(std::move(what), now, effects_);
   if (std::exchange(performing_, true)) return;
   perform_all(0, false, now);

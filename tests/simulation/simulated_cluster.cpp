@@ -61,8 +61,10 @@ world_options world_options::draw(random_stream& random) {
   return w;
 }
 
-simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace, std::optional<growth_ties> growth)
+simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace, machine_wrapper wrapper,
+                                     std::optional<growth_ties> growth)
     : trace_{trace},
+      wrapper_{std::move(wrapper)},
       growth_{std::move(growth)},
       random_{seed},
       options_{growth_ ? for_growth(world_options::draw(random_), growth_->nodes_max, random_)
@@ -102,7 +104,7 @@ simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace, std::option
 simulated_cluster::~simulated_cluster() = default;
 
 std::unique_ptr<state_machine> simulated_cluster::wrap(member& of, std::unique_ptr<state_machine> machine) {
-  return growth_ ? growth_->wrap(index_of(of.id()), std::move(machine)) : std::move(machine);
+  return wrapper_ ? wrapper_(index_of(of.id()), std::move(machine)) : std::move(machine);
 }
 
 void simulated_cluster::say(const std::string& text) {

@@ -45,16 +45,18 @@ struct growth_ties {
   std::size_t nodes_max = 0;
   /// The voters that the node was told of when it came.
   std::function<std::vector<consensus::node_id>(std::size_t which)> first_voters;
-  std::function<std::unique_ptr<consensus::state_machine>(std::size_t which,
-                                                          std::unique_ptr<consensus::state_machine>)>
-      wrap;
 };
+
+/// Makes what gets the commands in one life of a node; that has to own the registers which it is given.
+using machine_wrapper = std::function<std::unique_ptr<consensus::state_machine>(
+    std::size_t which, std::unique_ptr<consensus::state_machine> registers)>;
 
 /// A whole group in one thread, under a clock of its own: replicas, disks, a network and clients. Every step
 /// is checked.
 class simulated_cluster final : public member_observer {
  public:
-  simulated_cluster(std::uint64_t seed, bool trace, std::optional<growth_ties> growth = {});
+  simulated_cluster(std::uint64_t seed, bool trace, machine_wrapper wrapper = {},
+                    std::optional<growth_ties> growth = {});
   ~simulated_cluster() override;
 
   // Faults; each is a no-op where it makes no sense.
@@ -104,9 +106,9 @@ class simulated_cluster final : public member_observer {
   void submit_stale(std::size_t which, std::size_t key, duration at_most);
 
   /// Any request at that node, of which `then` gets the answer, unless the node ends first. A write must
-  /// differ from all others.
+  /// differ from all others. `at_most`: the age of a stale read.
   void request(std::size_t which, consensus::request_kind kind, const std::string& payload,
-               std::function<void(const consensus::answer&)> then);
+               std::function<void(const consensus::answer&)> then, duration at_most = {});
 
   /// Clients that count in sessions.
   session_clients& sessions() { return sessions_; }
@@ -151,6 +153,8 @@ class simulated_cluster final : public member_observer {
   /// Looks at the histories of all clients.
   void check_history();
 
+  /// Uniform, from 0 on.
+  duration draw(duration below);
   random_stream& random() { return random_; }
   violations& found() { return violations_; }
   statistics& seen() { return statistics_; }
@@ -245,9 +249,9 @@ class simulated_cluster final : public member_observer {
   /// It has neither promised nor accepted anything, nor heard of what is chosen.
   [[nodiscard]] bool has_nothing(std::size_t which) const;
   void check_version(const consensus::envelope& what);
-  duration draw(duration below);
 
   bool trace_;
+  machine_wrapper wrapper_;
   std::optional<growth_ties> growth_;
   random_stream random_;
   world_options options_;

@@ -6,18 +6,13 @@
 //       BULWARK_SEED=N runs one seed, BULWARK_SEEDS=N that many in each shard.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <string>
 
 #include "chaos.hpp"
+#include "number_from.hpp"
 
 namespace bulwark::test {
 namespace {
-
-std::uint64_t number_from(const char* name, std::uint64_t otherwise) {
-  const auto* text = std::getenv(name);
-  return text ? std::strtoull(text, nullptr, 10) : otherwise;
-}
 
 statistics run_seeds(std::uint64_t first, std::uint64_t count) {
   statistics all;

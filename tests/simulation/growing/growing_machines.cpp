@@ -49,8 +49,8 @@ void growing_world::kill(machine& one) {
   ++one.life;
   if (!std::exchange(one.own, {})) return;
   group_.crash(one.which(), false);
-  group_.at(dice_.below(2) == 0 ? 0ms : up_to(200ms), [this] { follow_links(); });
-  group_.at(up_to(sometimes(4) ? 4s : 500ms), [this, &one] { start(one); });
+  group_.at(dice_.below(2) == 0 ? 0ms : group_.draw(200ms), [this] { follow_links(); });
+  group_.at(group_.draw(sometimes(4) ? 4s : 500ms), [this, &one] { start(one); });
 }
 
 void growing_world::take_turn(machine& one) {
@@ -81,7 +81,7 @@ void growing_world::ask_to_join(machine& one) {
     if (file.first_voters.empty() || !file.known.nodes.contains(file.id)) return;
     file.known.nodes.at(file.id).at = {1, one.address, one.zone};
     one.saved = std::move(file);
-    group_.at(up_to(sometimes(10) ? 15s : 50ms), [this, &one] { start(one); });
+    group_.at(group_.draw(sometimes(10) ? 15s : 50ms), [this, &one] { start(one); });
   });
   passes("admit", &one);
 }
@@ -105,7 +105,7 @@ void growing_world::speak(machine& one) {
 void growing_world::lead(machine& one) {
   using health = enrolment::register_keeper::health;
   if (group_.now() >= one.heard_at) {
-    one.heard_at = group_.now() + (sometimes(20) ? up_to(1s) : 0s);
+    one.heard_at = group_.now() + (sometimes(20) ? group_.draw(1s) : 0s);
     for (const auto& other : machines_)
       if (other.saved) one.heard_of[other.number()] = is_linked(one, other) ? health::up : health::down;
   }
@@ -117,7 +117,7 @@ void growing_world::lead(machine& one) {
 }
 
 void growing_world::take(machine& leader, const keeper_step& step) {
-  leader.busy_until = group_.now() + up_to(200ms);
+  leader.busy_until = group_.now() + group_.draw(200ms);
   consensus::change_members change{.node = node_id{step.node}, .address = {}};
   auto concerned = step.node;
   for (const auto voter : step.voters) {

@@ -5,26 +5,21 @@
 #include <gtest/gtest.h>
 
 #include <cstdio>
-#include <cstdlib>
 
 #include "growing_world.hpp"
+#include "number_from.hpp"
 
 namespace bulwark::test {
 namespace {
 
-std::uint64_t number_in(const char* name, std::uint64_t otherwise) {
-  const auto* text = std::getenv(name);
-  return text ? std::strtoull(text, nullptr, 10) : otherwise;
-}
-
 class growing_simulation : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(growing_simulation, each_node_is_in_or_out_in_the_end) {
-  if (const auto only = number_in("BULWARK_SEED", 0)) {
+  if (const auto only = number_from("BULWARK_SEED", 0)) {
     EXPECT_EQ(GetParam() == 0 ? growing_world(only, true).run() : "", "");
     return;
   }
-  const auto count = number_in("BULWARK_SEEDS", 150);
+  const auto count = number_from("BULWARK_SEEDS", 150);
   std::map<std::string, std::uint64_t> seen;
   for (auto seed = 1 + GetParam() * count; seed <= (GetParam() + 1) * count; ++seed) {
     growing_world world{seed, false};

@@ -21,15 +21,14 @@ constexpr duration turn_length = 25ms;
 growing_world::growing_world(std::uint64_t seed, bool trace)
     : dice_{random_stream::at(seed ^ 0x67726f77)},
       group_{seed, trace,
-             growth_ties{numbers_max,
-                         [this](std::size_t which) {
+             [this](std::size_t which, std::unique_ptr<consensus::state_machine> service) {
+               return with_register(which, std::move(service));
+             },
+             growth_ties{numbers_max, [this](std::size_t which) {
                            std::vector<consensus::node_id> voters;
                            for (const auto one : numbered(number(group_.id_of(which)))->saved->first_voters)
                              voters.push_back(consensus::node_id{one});
                            return voters;
-                         },
-                         [this](std::size_t which, std::unique_ptr<consensus::state_machine> service) {
-                           return with_register(which, std::move(service));
                          }}} {}
 
 std::unique_ptr<consensus::state_machine> growing_world::with_register(
@@ -107,8 +106,8 @@ void growing_world::operate() {
 void growing_world::disturb() {
   auto& one = machines_[dice_.below(machines_.size())];
   if (sometimes(150)) kill(one);
-  if (sometimes(200)) one.cut_off_until = group_.now() + up_to(3s);
-  if (one.own && sometimes(300)) group_.pause(one.which(), up_to(2s));
+  if (sometimes(200)) one.cut_off_until = group_.now() + group_.draw(3s);
+  if (one.own && sometimes(300)) group_.pause(one.which(), group_.draw(2s));
   if (one.own && sometimes(100)) move(one);
   if (!one.saved && sometimes(30)) ++one.life, one.is_gone = true;
   if (!sometimes(5000)) return;
@@ -130,7 +129,7 @@ void growing_world::passes(const std::string& step, machine* concerned) {
   auto* victim = !hits_leader ? concerned : leader ? numbered(number(group_.id_of(*leader))) : nullptr;
   if (!victim) return;
   ++seen_[step + (hits_leader ? ": the leader is killed" : ": the node is killed")];
-  group_.at(up_to(dice_.below(2) == 0 ? 3ms : 60ms), [this, victim] { kill(*victim); });
+  group_.at(group_.draw(dice_.below(2) == 0 ? 3ms : 60ms), [this, victim] { kill(*victim); });
 }
 
 std::string growing_world::unfinished() {

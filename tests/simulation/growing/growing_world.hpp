@@ -83,7 +83,6 @@ class growing_world {
   void prove_that_it_serves();
   [[nodiscard]] machine* any_running();
   bool sometimes(std::uint64_t one_in) { return !is_calm_ && dice_.below(one_in) == 0; }
-  duration up_to(duration most) { return duration{dice_.below(static_cast<std::uint64_t>(most.count()))}; }
   std::string new_address() { return "m" + std::to_string(++addresses_) + ":7000"; }
 
   const node::node_options options_{};
