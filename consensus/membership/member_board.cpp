@@ -6,11 +6,12 @@ namespace bulwark::consensus {
 void member_board::publish(const membership_group& group) {
   {
     const std::lock_guard guard{mutex_};
+    as_applied_ = std::make_shared<const membership_group>(group);
     if (latest_ && (group.nodes().view() < latest_->nodes().view() ||
                     group.names().revision() < latest_->names().revision() ||
                     group.children().revision() < latest_->children().revision()))
       return;
-    latest_ = std::make_shared<const membership_group>(group);
+    latest_ = as_applied_;
   }
   if (changed_) changed_();
 }
@@ -18,6 +19,11 @@ void member_board::publish(const membership_group& group) {
 std::shared_ptr<const membership_group> member_board::latest() const {
   const std::lock_guard guard{mutex_};
   return latest_;
+}
+
+std::shared_ptr<const membership_group> member_board::as_applied() const {
+  const std::lock_guard guard{mutex_};
+  return as_applied_;
 }
 
 void member_board::begin_hearing(instant now) {

@@ -14,10 +14,11 @@ namespace bulwark::node {
 inline constexpr const char* extended_store_role = "kv2";
 
 /// For one machine, which is about to read its log: names a member that lacks that role.
-inline std::function<std::string()> obstacle_to_extending(std::shared_ptr<consensus::member_board> board) {
+inline std::function<std::string()> obstacle_to_extending(
+    const std::shared_ptr<consensus::member_board>& board) {
   // What a machine before it has left on the board is no part of the log so far.
-  return [left = board->latest(), board]() -> std::string {
-    const auto group = board->latest();
+  return [left = board->as_applied(), board]() -> std::string {
+    const auto group = board->as_applied();
     if (group == left) return {};
     for (const auto& [node, one] : group->nodes().all())
       if (one.state != member_state::removed && std::ranges::count(one.roles, extended_store_role) == 0)

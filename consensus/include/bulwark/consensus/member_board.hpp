@@ -32,6 +32,10 @@ class member_board {
   /// Null before the first change.
   [[nodiscard]] std::shared_ptr<const membership_group> latest() const;
 
+  /// What was published last, also if it is behind latest(): for a machine, whose decisions must be the same
+  /// when the log is read again.
+  [[nodiscard]] std::shared_ptr<const membership_group> as_applied() const;
+
   /// Of the life in which this node is a member, or wants to be. Higher than that of its process once the
   /// group held a life of this process for over.
   [[nodiscard]] std::uint64_t incarnation() const noexcept { return incarnation_.load(); }
@@ -57,6 +61,7 @@ class member_board {
  private:
   mutable std::mutex mutex_;
   std::shared_ptr<const membership_group> latest_;
+  std::shared_ptr<const membership_group> as_applied_;
   std::atomic<std::uint64_t> incarnation_;
   std::function<void()> changed_;
   std::map<std::uint32_t, std::optional<peer_state>> verdicts_;
