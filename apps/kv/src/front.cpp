@@ -30,6 +30,10 @@ constexpr std::size_t read_bytes_max = 128u << 10;
 constexpr std::size_t replicated_bytes_max = consensus::payload_bytes_max - (1u << 20);
 
 constexpr auto look_interval = std::chrono::milliseconds{200};
+/// Until a node has learned the time of the log, it would go by its wall clock if it came to lead.
+constexpr auto asking_interval = std::chrono::milliseconds{10};
+/// Only then does a new node know that it has to ask.
+constexpr auto time_to_read_the_log = std::chrono::seconds{2};
 
 /// Gives the client port a place in the supervision tree: the port is open as long as this actor lives. And
 /// lets the time pass in a log into which nobody writes, so that keys which have ended are erased.
@@ -49,7 +53,11 @@ class front : public system_actor {
   const char* name() const override { return "bulwark.kv.front"; }
 
  private:
-  void rest() { scheduled_send(this, next_tick(system(), look_interval), caf::tick_atom_v); }
+  void rest() {
+    const bool is_new = std::chrono::steady_clock::now() < began_ + time_to_read_the_log;
+    const auto interval = is_new || service_->totals().asks_the_time ? asking_interval : look_interval;
+    scheduled_send(this, next_tick(system(), interval), caf::tick_atom_v);
+  }
 
   void look() {
     const auto now = std::chrono::steady_clock::now();
@@ -79,6 +87,7 @@ class front : public system_actor {
 
   std::shared_ptr<tcp_server> server_;
   std::shared_ptr<service::shared> service_;
+  const instant began_ = std::chrono::steady_clock::now();
 };
 
 }  // namespace

@@ -44,7 +44,7 @@ std::vector<way> ways_of(const local_call& call) {
     if (const auto at = call.server.address_of(node))
       all.push_back({id_of(std::to_string(node)), *at, false});
   const auto first = address_for(call.client, call.server, call.status);
-  std::ranges::stable_partition(all, [&](const way& one) { return one.at == first; });
+  std::stable_partition(all.begin(), all.end(), [&](const way& one) { return one.at == first; });
   return all;
 }
 
