@@ -10,6 +10,7 @@ add_subdirectory(growing)
 add_subdirectory(parts)
 add_subdirectory(power_cut)
 add_subdirectory(services)
+add_subdirectory(store)
 add_subdirectory(versions)
 
 bulwark_program(slow_office DEPENDS bulwark::program SOURCES slow_office.cpp PCH <caf/all.hpp>)

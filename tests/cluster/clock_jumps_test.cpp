@@ -138,6 +138,11 @@ TEST_F(clock_jumps, while_a_node_is_down_do_not_keep_it_out) {
     const auto next = process_of(leader);
     EXPECT_EQ(next > process, ahead > 0h);
     ASSERT_TRUE(await_life_after(leader, life)) << nodes.log_of(leader);
+    // Were it elected before that, it would end keys by its wall clock.
+    auto caller = client_of(nodes.resp(leader));
+    ASSERT_TRUE(eventually(20s, [&] {
+      return caller.call({"INFO"}).answer.text.find("knows_the_time:1") != std::string::npos;
+    }));
     ASSERT_TRUE(history.await_more(100, 20s));
   }
   conclude();
