@@ -26,7 +26,8 @@ exit_code say_done(const common_options& common, nlohmann::ordered_json facts, c
 
 std::uint32_t require_number(const std::string& name) {
   const auto number = number_of(name);
-  if (number == 0) throw failure(exit_code::usage, "\"" + name + "\" is no node; expected one like n2");
+  if (number == 0 || name != name_of_node(number))
+    throw failure(exit_code::usage, "\"" + name + "\" is no node; expected one like n2");
   return number;
 }
 

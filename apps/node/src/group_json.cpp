@@ -2,9 +2,9 @@
 #include "group_json.hpp"
 
 #include <map>
-#include "remote/node_file.hpp"
 
 #include "bulwark/consensus/core/configuration.hpp"
+#include "remote/node_file.hpp"
 
 namespace bulwark::node {
 
@@ -12,7 +12,7 @@ nlohmann::json failure(const std::string& text) { return {{"ok", false}, {"error
 
 nlohmann::json names_of(const std::vector<std::uint32_t>& nodes) {
   auto names = nlohmann::json::array();
-  for (const auto node : nodes) names.push_back("n" + std::to_string(node));
+  for (const auto node : nodes) names.push_back(cluster::name_of_node(node));
   return names;
 }
 

@@ -4,23 +4,23 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "remote/node_file.hpp"
 #include "store_upgrade.hpp"
 
 namespace bulwark::node {
 
 namespace {
 
+using cluster::name_of_node;
 using nlohmann::json;
-
-std::string node_name(std::uint32_t node) { return "n" + std::to_string(node); }
 
 json member_json(const member& one) {
   json accusers = json::array();
   for (const auto& [observer, round] : one.accusers)
-    if (round == one.round) accusers.push_back(node_name(observer));
+    if (round == one.round) accusers.push_back(name_of_node(observer));
   auto roles = one.roles;
   std::erase(roles, extended_store_role);  // nobody has given it that
-  json out{{"id", node_name(one.life.node)},
+  json out{{"id", name_of_node(one.life.node)},
            {"incarnation", one.life.incarnation},
            {"state", to_string(one.state)},
            {"address", one.address},
@@ -33,14 +33,14 @@ json member_json(const member& one) {
 
 json change_json(const membership_change& change) {
   json out{{"view", change.view},
-           {"id", node_name(change.life.node)},
+           {"id", name_of_node(change.life.node)},
            {"incarnation", change.life.incarnation},
            {"from", to_string(change.from)},
            {"to", to_string(change.to)}};
   if (change.to == member_state::down) out["cause"] = to_string(change.cause);
   if (!change.accusers.empty()) {
     out["accusers"] = json::array();
-    for (const auto accuser : change.accusers) out["accusers"].push_back(node_name(accuser));
+    for (const auto accuser : change.accusers) out["accusers"].push_back(name_of_node(accuser));
   }
   return out;
 }
@@ -58,7 +58,7 @@ json members_json(const membership_group* group) {
   for (const auto& [node, one] : group->nodes().all()) out["members"].push_back(member_json(one));
   for (const auto& [name, entry] : group->names().all())
     out["names"].push_back({{"name", name},
-                            {"owner", node_name(entry.owner.node)},
+                            {"owner", name_of_node(entry.owner.node)},
                             {"incarnation", entry.owner.incarnation},
                             {"token", entry.token}});
   for (const auto& change : group->nodes().history()) out["history"].push_back(change_json(change));
