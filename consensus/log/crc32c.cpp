@@ -40,14 +40,45 @@ std::uint32_t little_endian_word(const char* at) {
 }
 
 #ifdef BULWARK_CRC32C_SSE42
+/// The instruction takes three cycles, but one can begin in each: so three lanes are summed side by side.
+constexpr std::size_t lane_bytes = 256;
+
+/// For each byte of a state: what a lane of zeros makes of it.
+constexpr auto past_lane = [] {
+  std::array<std::array<std::uint32_t, 256>, 4> out{};
+  for (std::size_t bit = 0; bit < 32; ++bit) {
+    auto state = std::uint32_t{1} << bit;
+    for (std::size_t i = 0; i < lane_bytes; ++i) state = (state >> 8) ^ slices[0][state & 0xff];
+    for (std::size_t byte = 0; byte < 256; ++byte)
+      if ((byte >> bit % 8 & 1) != 0) out[bit / 8][byte] ^= state;
+  }
+  return out;
+}();
+
+std::uint32_t moved_past_lane(std::uint64_t state) {
+  return past_lane[0][state & 0xff] ^ past_lane[1][state >> 8 & 0xff] ^ past_lane[2][state >> 16 & 0xff] ^
+         past_lane[3][state >> 24 & 0xff];
+}
+
+std::uint64_t word_at(const char* at) {
+  std::uint64_t word = 0;
+  std::memcpy(&word, at, sizeof word);
+  return word;
+}
+
 __attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(std::string_view data, std::uint32_t crc) {
   std::uint64_t state = ~crc;
-  while (data.size() >= sizeof(std::uint64_t)) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, data.data(), sizeof word);
-    state = _mm_crc32_u64(state, word);
-    data.remove_prefix(sizeof word);
+  for (; data.size() >= 3 * lane_bytes; data.remove_prefix(3 * lane_bytes)) {
+    std::uint64_t second = 0, third = 0;
+    for (const auto* at = data.data(); at != data.data() + lane_bytes; at += sizeof state) {
+      state = _mm_crc32_u64(state, word_at(at));
+      second = _mm_crc32_u64(second, word_at(at + lane_bytes));
+      third = _mm_crc32_u64(third, word_at(at + 2 * lane_bytes));
+    }
+    state = moved_past_lane(moved_past_lane(state) ^ second) ^ third;
   }
+  for (; data.size() >= sizeof state; data.remove_prefix(sizeof state))
+    state = _mm_crc32_u64(state, word_at(data.data()));
   auto narrow = static_cast<std::uint32_t>(state);
   for (char c : data) narrow = _mm_crc32_u8(narrow, static_cast<unsigned char>(c));
   return ~narrow;

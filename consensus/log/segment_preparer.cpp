@@ -13,7 +13,8 @@ spare_file make_spare(file_layer& files, const std::filesystem::path& path, std:
   // Each chunk is synced by itself: one large flush would hold up the log's own small ones for as long as it
   // takes.
   constexpr std::size_t chunk_bytes = 1u << 20;
-  const std::string zeros(std::min<std::uint64_t>(capacity, chunk_bytes), '\0');
+  // Linux may cache what one call writes as one unit, and go through all of that for each append into it.
+  const std::string zeros(32u << 10, '\0');
   try {
     spare_file spare{files.open(path, open_mode::create), path};
     for (std::uint64_t done = 0; done < capacity;) {
@@ -21,11 +22,11 @@ spare_file make_spare(file_layer& files, const std::filesystem::path& path, std:
         files.remove(path);
         return {};
       }
-      const auto size = std::min<std::uint64_t>(zeros.size(), capacity - done);
+      const auto size = std::min<std::uint64_t>(chunk_bytes, capacity - done);
       const auto given = front.substr(std::min<std::uint64_t>(done, front.size()), size);
       write_all_at(*spare.handle, given, done);
-      write_all_at(*spare.handle, std::string_view{zeros}.substr(0, size - given.size()),
-                   done + given.size());
+      for (auto at = given.size(); at < size; at += zeros.size())
+        write_all_at(*spare.handle, std::string_view{zeros}.substr(0, size - at), done + at);
       spare.handle->sync();
       done += size;
     }

@@ -26,7 +26,7 @@ TEST(crc32c, published_vectors_hold) {
 
 TEST(crc32c, both_implementations_agree_and_continue_from_any_split) {
   std::mt19937_64 random{1};
-  for (std::size_t size = 0; size < 200; ++size) {
+  for (std::size_t size = 0; size < 2500; ++size) {
     std::string data(size, '\0');
     for (auto& c : data) c = static_cast<char>(random());
     const auto whole = crc32c(data);

@@ -62,6 +62,7 @@ void keyspace::prefetch(std::span<const std::string_view> keys) const {
     if (const auto* place = it_.by_hash.find(hash, [](const auto&) { return true; }))
       __builtin_prefetch(found.emplace_back(*place));
   for (const auto* one : found) {
+    __builtin_prefetch(one->key().data() + one->key().size());
     const auto value = one->value();
     for (std::size_t at = 0; at < std::min(value.size(), lines_max * line_bytes); at += line_bytes)
       __builtin_prefetch(value.data() + at, 1);

@@ -10,7 +10,7 @@ namespace bulwark::kv {
 record* record::make(std::string_view key) {
   auto* one = new (::operator new(sizeof(record) + key.size())) record;
   one->key_size_ = static_cast<std::uint32_t>(key.size());
-  std::ranges::copy(key, reinterpret_cast<char*>(one + 1));
+  key.copy(reinterpret_cast<char*>(one + 1), key.size());
   return one;
 }
 
@@ -29,7 +29,7 @@ void record::write(std::size_t at, std::string_view bytes, bool keeps_rest) {
     value_ = moved;
   }
   if (at > value_size_) std::fill(value_ + value_size_, value_ + at, '\0');
-  std::ranges::copy(bytes, value_ + at);
+  bytes.copy(value_ + at, bytes.size());
   value_size_ = static_cast<std::uint32_t>(size);
 }
 

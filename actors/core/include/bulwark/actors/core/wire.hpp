@@ -48,6 +48,7 @@ class wire_writer {
   static std::array<char, sizeof(Integer)> little_endian(Integer number) {
     static_assert(std::is_unsigned_v<Integer>);
     std::array<char, sizeof(Integer)> little;
+#pragma GCC unroll 8  // so that it becomes one store
     for (std::size_t i = 0; i < little.size(); ++i) little[i] = static_cast<char>(number >> (8 * i) & 0xff);
     return little;
   }
@@ -78,10 +79,11 @@ class wire_reader {
   bool get(Integer& number) {
     static_assert(std::is_unsigned_v<Integer>);
     if (!good_ || in_.size() < sizeof(Integer)) return good_ = false;
-    number = 0;
+    Integer sum = 0;
+#pragma GCC unroll 8  // so that it becomes one load
     for (std::size_t i = 0; i < sizeof(Integer); ++i)
-      number =
-          static_cast<Integer>(number | static_cast<Integer>(static_cast<unsigned char>(in_[i])) << (8 * i));
+      sum = static_cast<Integer>(sum | static_cast<Integer>(static_cast<unsigned char>(in_[i])) << (8 * i));
+    number = sum;
     in_.remove_prefix(sizeof(Integer));
     return true;
   }
