@@ -19,8 +19,10 @@ bulwark_library(kv
     lua/lua_box.cpp
     lua/lua_engine.cpp
     lua/lua_libraries.cpp
+    lua/lua_msgpack.cpp
     lua/lua_patterns.cpp
     lua/lua_replies.cpp
+    lua/lua_struct.cpp
     src/connection.cpp
     src/connection_end.cpp
     src/digests.cpp

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <random>
 #include <utility>
 #include <vector>
 
@@ -21,6 +20,7 @@
 #include "packet_inbox.hpp"
 #include "packet_outbox.hpp"
 #include "persist_queue.hpp"
+#include "random_not_zero.hpp"
 #include "report.hpp"
 #include "snapshot_work.hpp"
 #include "state_askers.hpp"
@@ -45,12 +45,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::turn_ended)
 
 namespace bulwark::consensus {
 namespace {
-
-std::uint64_t random_not_zero() {
-  std::random_device source;
-  const auto high = std::uint64_t{source()};
-  return (high << 32 | source()) | 1;
-}
 
 class replica_actor final : public actor_base {
  public:

@@ -7,6 +7,7 @@ bulwark_library(kv_core
     include/bulwark/kv/core/conversation.hpp
     include/bulwark/kv/core/door_log.hpp
     include/bulwark/kv/core/hash_index.hpp
+    include/bulwark/kv/core/inbox.hpp
     include/bulwark/kv/core/keyspace.hpp
     include/bulwark/kv/core/keyspace_walk.hpp
     include/bulwark/kv/core/log_clock.hpp
@@ -39,9 +40,12 @@ bulwark_library(kv_core
     src/commands/wrapping.cpp
     src/conversation.cpp
     src/conversation_access.cpp
+    src/conversation_channels.cpp
     src/conversation_pauses.cpp
     src/conversation_transactions.cpp
+    src/inbox.cpp
     src/inline_words.cpp
+    src/local/channels.cpp
     src/local/client_commands.cpp
     src/local/connection_commands.cpp
     src/local/descriptions.cpp

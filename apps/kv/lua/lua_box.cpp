@@ -23,7 +23,8 @@ constexpr int steps_by_hook = 1000;
 constexpr std::size_t bytes_by_step = 32;
 /// One instruction can compare or copy a whole string: with each so many bytes of the longest, it counts once
 /// more.
-constexpr std::size_t bytes_by_instruction = 16u << 10;
+constexpr std::size_t bytes_by_instruction = 32u << 10;
+constexpr std::size_t bytes_by_operand = 2u << 10;  ///< likewise, of a string that is seen in use
 
 /// At the beginning of the region. Blocks that are freed wait for the next of their size class.
 struct heap {
@@ -61,10 +62,10 @@ heap& heap_of(lua_State* state) {
   return *static_cast<heap*>(its);
 }
 
-/// Arrays grow in place of an earlier block, and the hashed part of a table has 40 bytes times a power of
-/// two.
+/// Arrays grow in place of an earlier block, the index of all strings has a power of two of bytes, and the
+/// hashed part of a table 40 times that.
 bool may_be_string(std::size_t before, std::size_t size) {
-  return before == 0 && (size % 40 != 0 || !std::has_single_bit(size / 40));
+  return before == 0 && !std::has_single_bit(size % 40 == 0 ? size / 40 : size);
 }
 
 void* reallocate(void* its, void* block, std::size_t before, std::size_t size) {
@@ -81,8 +82,37 @@ void* reallocate(void* its, void* block, std::size_t before, std::size_t size) {
   return moved;
 }
 
-void count_instructions(lua_State* state, lua_Debug*) {
-  spend(state, steps_by_hook * static_cast<std::int64_t>(1 + heap_of(state).longest / bytes_by_instruction));
+/// What the running function is working on stands right behind its variables. To join strings that were
+/// joined before takes no memory, so this is the only trace of it.
+std::size_t longest_operand(lua_State* state, lua_Debug* frame) {
+  constexpr int operands = 4;
+  std::size_t longest = 0;
+  for (int at = 1, left = operands; left > 0; ++at, lua_pop(state, 1)) {
+    const char* name = lua_getlocal(state, frame, at);
+    if (!name) break;
+    if (std::strcmp(name, "(*temporary)") != 0) continue;
+    --left;
+    if (lua_type(state, -1) == LUA_TSTRING) longest = std::max(longest, lua_objlen(state, -1));
+  }
+  return longest;
+}
+
+void count_instructions(lua_State* state, lua_Debug* frame) {
+  const auto longest = heap_of(state).longest;
+  const auto operand = longest > 4 * bytes_by_operand ? longest_operand(state, frame) : 0;
+  spend(state, steps_by_hook * static_cast<std::int64_t>(1 + longest / bytes_by_instruction +
+                                                         operand / bytes_by_operand));
+}
+
+/// The compiler goes through a list of the earlier ones for each of these words.
+std::int64_t jumps_in(std::string_view code) {
+  std::int64_t count = 0;
+  for (std::size_t from = 0, to = 0; from < code.size(); from = ++to) {
+    while (to < code.size() && code[to] >= 'a' && code[to] <= 'z') ++to;
+    const auto word = code.substr(from, to - from);
+    count += word == "and" || word == "or" || word == "elseif" || word == "break" ? 1 : 0;
+  }
+  return count;
 }
 
 char* map_region() {
@@ -90,7 +120,7 @@ char* map_region() {
   auto* const any = static_cast<char*>(
       ::mmap(nullptr, asked, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0));
   if (any == MAP_FAILED) throw std::system_error{errno, std::generic_category(), "no addresses for scripts"};
-  const auto ahead = (alignment - std::bit_cast<std::uintptr_t>(any) % alignment) % alignment;
+  const auto ahead = (alignment - reinterpret_cast<std::uintptr_t>(any) % alignment) % alignment;
   if (ahead > 0) ::munmap(any, ahead);
   ::munmap(any + ahead + memory_bytes_max, alignment - ahead);
   if (::mprotect(any + ahead, memory_bytes_max, PROT_READ | PROT_WRITE) != 0)
@@ -125,6 +155,19 @@ void spend(lua_State* state, std::int64_t steps) {
   lua_sethook(state, count_instructions, LUA_MASKCOUNT, 1);
   lua_pushliteral(state, "the script has used up its 10000000 steps");
   lua_error(state);
+}
+
+bool compile(lua_State* state, std::string_view code, const char* name) {
+  // Lua does not check bytecode.
+  if (code.starts_with(LUA_SIGNATURE[0])) return lua_pushliteral(state, "bytecode is not loaded"), false;
+  // The collector, once it is started again, may go through all memory.
+  spend(state, std::ssize(code) + std::int64_t{8} * lua_gc(state, LUA_GCCOUNT, 0));
+  const auto jumps = jumps_in(code);
+  spend(state, jumps * jumps / 16);
+  lua_gc(state, LUA_GCSTOP, 0);  // the parser does not hold on to all that it uses
+  const bool has_compiled = luaL_loadbuffer(state, code.data(), code.size(), name) == 0;
+  lua_gc(state, LUA_GCRESTART, 0);
+  return has_compiled;
 }
 
 }  // namespace bulwark::kv::lua

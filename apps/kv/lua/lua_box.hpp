@@ -38,6 +38,9 @@ class box {
 /// For work that the count of instructions does not see. Raises an error once all steps are spent.
 void spend(lua_State* state, std::int64_t steps);
 
+/// Pushes the function that this text is, or an error; then false. Spends steps, and may raise that error.
+[[nodiscard]] bool compile(lua_State* state, std::string_view code, const char* name);
+
 /// What a function of Lua has as argument.
 inline std::string_view text_at(lua_State* state, int index) {
   std::size_t size = 0;

@@ -5,8 +5,10 @@
 #include <array>
 #include <bit>
 #include <charconv>
+#include <chrono>
 #include <cstring>
 
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/random.hpp"
 #include "lua_box.hpp"
 #include "lua_libraries.hpp"
@@ -17,7 +19,7 @@ namespace bulwark::kv::lua {
 
 namespace {
 
-constexpr std::int64_t steps_by_call = 100;
+constexpr std::int64_t steps_by_call = 60;
 constexpr std::int64_t steps_by_key = 10;
 constexpr std::size_t functions_max = 256;
 constexpr std::size_t error_bytes_max = 4096;
@@ -205,10 +207,7 @@ int do_job(lua_State* state) {
   // The heading is no Lua, but counts as a line.
   const auto code =
       what.code.substr(what.code.starts_with("#!") ? std::min(what.code.find('\n'), what.code.size()) : 0);
-  if (code.starts_with(LUA_SIGNATURE[0])) return luaL_error(state, "bytecode is not loaded");
-  lua_gc(state, LUA_GCSTOP, 0);
-  if (luaL_loadbuffer(state, code.data(), code.size(), its.source()) != 0) return lua_error(state);
-  lua_gc(state, LUA_GCRESTART, 0);
+  if (!compile(state, code, its.source())) return lua_error(state);
   its.has_compiled = true;
   if (what.is_function) call_noting_line(state, 0);
   if (!its.host) return 0;
@@ -218,6 +217,7 @@ int do_job(lua_State* state) {
   push_list(state, what.arguments);
   if (!what.is_function) lua_setfield(state, -3, "ARGV"), lua_setfield(state, -2, "KEYS"), lua_pop(state, 1);
   call_noting_line(state, what.is_function ? 2 : 0);
+  lua_gc(state, LUA_GCSTOP, 0);  // or a weak table could lose entries after they were counted
   pop_reply(state, its.spoken, its.reply->size() + what.reply_bytes_max, *its.reply);
   return 0;
 }
@@ -241,7 +241,11 @@ class engine final : public script_engine {
   void run(const script_run& what, script_host& host, reply_builder& reply) override {
     job its{what, &host, &reply};
     const auto from = reply.size();
+    const auto began = std::chrono::steady_clock::now();
     const auto error = error_of(its);
+    const auto ms = (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds{1};
+    if (what.slow_ms != 0 && ms > what.slow_ms)
+      complain("slow script", "scripts: " + std::string{what.name} + " took " + std::to_string(ms) + " ms");
     if (error.empty()) return;
     reply.cut(from);
     reply.error(its.line <= 0 ? error

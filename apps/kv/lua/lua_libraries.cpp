@@ -2,12 +2,13 @@
 #include "lua_libraries.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <cmath>
 #include <cstring>
 
 #include "lua_box.hpp"
+#include "lua_msgpack.hpp"
 #include "lua_patterns.hpp"
+#include "lua_struct.hpp"
 
 extern "C" int luaopen_cjson(lua_State* state);
 extern "C" int luaopen_bit(lua_State* state);
@@ -81,11 +82,29 @@ double cost_of_json(lua_State* state) {
   return 0;
 }
 
+double cost_of_bytes(lua_State* state) {
+  const auto size = static_cast<double>(text_at(state, 1).size());
+  const auto place = [&](double given) {
+    return std::clamp(given < 0 ? given + size + 1 : given, 0.0, size);
+  };
+  const auto first = number_or(state, 2, 1);
+  return place(number_or(state, 3, first)) - place(first);
+}
+
+double cost_of_cutting(lua_State* state) {
+  const auto size = static_cast<double>(text_at(state, 1).size());
+  const auto place = [&](double given) {
+    return std::clamp(given < 0 ? given + size + 1 : given, 0.0, size);
+  };
+  return (place(luaL_optnumber(state, 3, -1)) - place(luaL_optnumber(state, 2, 1))) / 256;
+}
+
 double cost_of_digits(lua_State* state) { return 0 * number_or(state, 2, 8); }
 
 template <cost_function Cost>
 int charged(lua_State* state) {
-  spend(state, static_cast<std::int64_t>(std::min<double>(Cost(state), steps_max + 1)));
+  const auto cost = Cost(state);
+  spend(state, cost > 0 ? static_cast<std::int64_t>(std::min<double>(cost, steps_max + 1)) : 0);
   lua_pushvalue(state, lua_upvalueindex(1));
   // Called as it is, so that its errors have its name; unless it has values of its own.
   const bool is_closure = lua_getupvalue(state, -1, 1) != nullptr;
@@ -114,21 +133,13 @@ int to_text(lua_State* state) {
   if (lua_isstring(state, 1)) return push_text(state, text_at(state, 1)), 1;
   if (lua_isnil(state, 1) || lua_isboolean(state, 1))
     return lua_pushstring(state, lua_isnil(state, 1) ? "nil" : lua_toboolean(state, 1) ? "true" : "false"), 1;
-  const auto low_bits = std::bit_cast<std::uintptr_t>(lua_topointer(state, 1)) & 0x7fff'ffff;
+  const auto low_bits = reinterpret_cast<std::uintptr_t>(lua_topointer(state, 1)) & 0x7fff'ffff;
   lua_pushfstring(state, "%s: %d", luaL_typename(state, 1), static_cast<int>(low_bits));
   return 1;
 }
 
-/// Text only: Lua does not check bytecode.
 int load_text(lua_State* state) {
-  const auto code = text_at(state, 1);
-  spend(state, std::ssize(code));
-  if (code.starts_with(LUA_SIGNATURE[0]))
-    return lua_pushnil(state), lua_pushliteral(state, "bytecode is not loaded"), 2;
-  lua_gc(state, LUA_GCSTOP, 0);  // the parser does not hold on to all that it uses
-  const bool has_failed = luaL_loadbuffer(state, code.data(), code.size(), "=(loadstring)") != 0;
-  lua_gc(state, LUA_GCRESTART, 0);
-  if (!has_failed) return 1;
+  if (compile(state, text_at(state, 1), "=(loadstring)")) return 1;
   lua_pushnil(state);
   lua_insert(state, -2);
   return 2;
@@ -155,7 +166,7 @@ local function guarded(change)
 end
 
 for _, name in ipairs{'coroutine', 'dofile', 'gcinfo', 'getfenv', 'load', 'loadfile', 'newproxy', 'print', 'setfenv'} do all[name] = nil end
-string.dump, string.gfind, table.foreach, table.foreachi = nil
+string.gfind, table.foreach, table.foreachi = nil
 cjson.encode_keep_buffer(false)
 cjson.new, cjson.encode_sparse_array = nil
 function cjson.encode_keep_buffer() return false end
@@ -164,7 +175,7 @@ all.setmetatable, all.rawset = guarded(setmetatable), guarded(rawset)
 
 -- So that the comparisons are counted.
 local function less(a, b) return a < b end
-function table.sort(list, before) return sort(list, before or less) end
+function table.sort(list, before) return sort(list, before and function(a, b) return before(a, b) end or less) end
 
 local function with_text(has_succeeded, ...)
   local first = ...
@@ -172,6 +183,13 @@ local function with_text(has_succeeded, ...)
   return has_succeeded, ...
 end
 function pcall(...) return with_text(raw_pcall(...)) end
+
+-- Lua's own calls the handler where the error is raised. If that is the hook, nothing counts its steps.
+local function handled(handler, has_succeeded, ...)
+  if has_succeeded then return true, ... end
+  return false, (select(2, raw_pcall(handler, (...))))
+end
+function xpcall(action, handler) return handled(handler, raw_pcall(action)) end
 
 local draw = redis.draw
 math.randomseed, redis.draw, redis.seed = redis.seed
@@ -193,12 +211,10 @@ function redis.set_repl(how)
 end
 function redis.status_reply(text) return {ok = text} end
 
-for _, name in ipairs{'redis', 'cjson', 'bit'} do all[name] = seal(all[name]) end
-all._G = seal(function(_, name)
-  local found = all[name]
-  if found == nil then error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2) end
-  return found
-end)
+for _, name in ipairs{'redis', 'cjson', 'cmsgpack', 'struct', 'bit'} do all[name] = seal(all[name]) end
+all._G = seal(setmetatable(all, {__index = function(_, name)
+  error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
+end}))
 return all._G
 )lua";
 
@@ -213,6 +229,8 @@ void open_libraries(lua_State* state, const luaL_Reg* of_redis) {
   lua_pushcfunction(state, luaopen_cjson);
   lua_call(state, 0, 1);
   lua_setglobal(state, "cjson");
+  open_msgpack(state);
+  open_struct(state);
   luaL_register(state, "redis", of_redis);
   lua_register(state, "tostring", to_text);
   lua_register(state, "loadstring", load_text);
@@ -222,6 +240,8 @@ void open_libraries(lua_State* state, const luaL_Reg* of_redis) {
   charge(state, "table", {"insert"}, charged<cost_of_shifting<3>>);
   charge(state, "table", {"remove"}, charged<cost_of_shifting<2>>);
   charge(state, "table", {"maxn"}, charged<cost_of_walking>);
+  charge(state, "string", {"byte"}, charged<cost_of_bytes>);
+  charge(state, "string", {"sub"}, charged<cost_of_cutting>);
   charge(state, "string", {"rep"}, charged<cost_of_repeating>);
   charge(state, "string", {"format", "lower", "upper", "reverse"}, charged<cost_of_reading>);
   charge(state, "cjson", {"encode"}, charged<cost_of_json>);

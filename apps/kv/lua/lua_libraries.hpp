@@ -6,7 +6,7 @@
 namespace bulwark::kv::lua {
 
 /// Makes the globals of scripts: of Lua's libraries, `cjson` and `bit` what is the same everywhere and ends,
-/// and `redis`. Scripts cannot add to them; the registry has them as "globals".
+/// `cmsgpack`, `struct` and `redis`. Scripts cannot add to them; the registry has them as "globals".
 void open_libraries(lua_State* state, const luaL_Reg* of_redis);
 
 }  // namespace bulwark::kv::lua

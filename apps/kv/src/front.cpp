@@ -165,12 +165,17 @@ std::unique_ptr<consensus::state_machine> service::make_machine(std::function<st
               },
           .scripts = make_lua_engine(),
           .obstacle = std::move(obstacle),
-          .on_settings = [shared = shared_](const auto& settings) { shared->known_settings = settings; },
+          .on_settings = [shared = shared_](const auto& settings) { shared->take_settings(settings); },
           .on_read =
               [shared = shared_](std::uint64_t hits, std::uint64_t misses) {
                 shared->hits.fetch_add(hits, std::memory_order_relaxed);
                 shared->misses.fetch_add(misses, std::memory_order_relaxed);
-              }});
+              },
+          .on_denial =
+              [shared = shared_](std::string_view user, const denial& what) {
+                shared->note_denial({what, std::string{user}, {}, "lua"});
+              },
+          .on_published = [shared = shared_](const published_messages& all) { shared->deliver(all); }});
 }
 
 void service::drain() { shared_->drain(); }

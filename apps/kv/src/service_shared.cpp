@@ -123,21 +123,18 @@ void service::shared::opened(const std::shared_ptr<tcp_server>& server) {
 void service::shared::drain() {
   if (draining.exchange(true)) return;
   std::shared_ptr<tcp_server> server;
-  std::vector<caf::weak_actor_ptr> workers;
   {
     const std::lock_guard lock{mutex_};
     server = server_.lock();
-    workers = workers_;
   }
   if (server) server->close_port(options.hand_port_over);
-  for (const auto& one : workers)
-    if (const auto session = caf::actor_cast<caf::actor>(one.lock()))
-      caf::anon_send(session, session_drain{});
+  for (const auto& session : living_sessions()) caf::anon_send(session, session_drain{});
 }
 
 void service::shared::forget(std::uint64_t client) {
   const std::lock_guard lock{mutex_};
   clients_.erase(client);
+  subscribers_.erase(client);
 }
 
 std::size_t service::shared::connections() const {
@@ -181,13 +178,66 @@ server_counts service::shared::counts() const {
           .commands_a_second = commands_a_second_,
           .unix_seconds = static_cast<std::uint64_t>(unix_ms() / 1000),
           .user_seconds = seconds_in(used.ru_utime),
-          .system_seconds = seconds_in(used.ru_stime)};
+          .system_seconds = seconds_in(used.ru_stime),
+          .knows_the_time = !all.asks_the_time};
 }
 
 void service::shared::reset_counts() {
   accepted_ = refused_ = commands_ = hits = misses = 0;
   const std::lock_guard lock{totals_mutex_};
   totals_at_reset_ = totals_;
+  errors_.clear();
+}
+
+/// Scripts make up codes of their own: what is too odd, or too much, counts as ERR.
+void service::shared::count_error(std::string_view code) {
+  constexpr std::size_t codes_max = 128, code_bytes_max = 32;
+  const bool is_plain =
+      !code.empty() && code.size() <= code_bytes_max &&
+      code.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == std::string_view::npos;
+  const std::lock_guard lock{totals_mutex_};
+  ++errors_[is_plain && (errors_.size() < codes_max || errors_.contains(code)) ? std::string{code} : "ERR"];
+}
+
+std::map<std::string, std::uint64_t, std::less<>> service::shared::errors() const {
+  const std::lock_guard lock{totals_mutex_};
+  return errors_;
+}
+
+std::vector<caf::actor> service::shared::living_sessions() const {
+  std::vector<caf::actor> all;
+  const std::lock_guard lock{mutex_};
+  for (const auto& one : workers_)
+    if (auto session = caf::actor_cast<caf::actor>(one.lock())) all.push_back(std::move(session));
+  return all;
+}
+
+void service::shared::close_client(std::uint64_t client) {
+  forget(client);
+  for (const auto& session : living_sessions())
+    caf::anon_send(session, client_changed{client, client_change::closed});
+}
+
+std::size_t service::shared::receptions_of(std::string_view channel, bool is_sharded) const {
+  std::size_t count = 0;
+  const std::lock_guard lock{mutex_};
+  for (const auto id : subscribers_) count += clients_.at(id).receptions_of(channel, is_sharded);
+  return count;
+}
+
+void service::shared::take_settings(const std::shared_ptr<const store_settings>& told) {
+  std::vector<std::uint64_t> denied;
+  std::unique_lock lock{mutex_};
+  for (const auto id : subscribers_)
+    if (!clients_.at(id).may_listen(*told)) denied.push_back(id);
+  lock.unlock();
+  for (const auto id : denied) close_client(id);
+  known_settings = told;
+  settings_revision_ = told->revision;
+}
+
+void service::shared::deliver(const published_messages& all) {
+  for (const auto& session : living_sessions()) caf::anon_send(session, session_messages{all});
 }
 
 void service::shared::set_totals(const machine_totals& told) {
@@ -225,7 +275,10 @@ std::optional<resp_address> service::shared::address_of(std::uint32_t node) cons
 void service::shared::update(const client_record& client) {
   const std::lock_guard lock{mutex_};
   const auto found = clients_.find(client.id);
-  if (found != clients_.end()) found->second = client;
+  if (found == clients_.end()) return;
+  found->second = client;
+  subscribers_.erase(client.id);
+  if (client.subscriptions() > 0) subscribers_.insert(client.id);
 }
 
 std::vector<std::uint32_t> service::shared::peers_up() const {
@@ -247,8 +300,10 @@ std::optional<duration> service::shared::login_turn(const client_record& client)
 
 /// Without the name: people type their password there by mistake.
 void service::shared::note_denial(denied_try what) {
-  if (const auto host = host_in(what.client.address); what.what.of == denial::cause::password)
+  if (what.what.of == denial::cause::password) {
+    const auto host = host_in(what.client.address);
     complain("login " + host, "clients: a login from " + host + " has failed");
+  }
   const std::lock_guard lock{mutex_};
   door_.note(std::move(what), std::chrono::steady_clock::now());
 }

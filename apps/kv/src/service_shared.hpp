@@ -5,6 +5,7 @@
 #include <caf/actor.hpp>
 #include <caf/actor_control_block.hpp>
 #include <mutex>
+#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -45,9 +46,15 @@ struct service::shared final : server_view {
   [[nodiscard]] std::shared_ptr<const store_settings> settings() const override {
     return known_settings.load();
   }
+  [[nodiscard]] bool may_have_settings_after(std::uint64_t revision) const override {
+    return settings_revision_ > revision;
+  }
   [[nodiscard]] std::vector<std::uint32_t> peers_up() const override;
   void note_command(std::uint64_t client, std::string_view name) override;
   void reset_counts() override;
+  void count_error(std::string_view code) override;
+  [[nodiscard]] std::map<std::string, std::uint64_t, std::less<>> errors() const override;
+  void close_client(std::uint64_t client) override;
   [[nodiscard]] std::string hash_of_password(std::string_view password) const override;
   [[nodiscard]] std::string secret_digits(std::size_t count) const override;
   [[nodiscard]] std::optional<duration> login_turn(const client_record& client) override;
@@ -55,6 +62,12 @@ struct service::shared final : server_view {
   [[nodiscard]] std::vector<denied_try> denials() const override;
   void forget_denials() override;
   void note_needless_password() override;
+
+  [[nodiscard]] std::size_t receptions_of(std::string_view channel, bool is_sharded) const override;
+
+  /// Closes the subscribers that these allow no more.
+  void take_settings(const std::shared_ptr<const store_settings>& told);
+  void deliver(const published_messages& all);
 
   /// Of the machine, as it has told them last.
   void set_totals(const machine_totals& told);
@@ -71,21 +84,26 @@ struct service::shared final : server_view {
 
   std::atomic<bool> draining{false};  // open connections end once they are answered, new ones at once
   std::atomic<std::uint64_t> life{0}, hits{0}, misses{0};  // of the machine
-  std::atomic<std::shared_ptr<const store_settings>> known_settings;
+  std::atomic<std::shared_ptr<const store_settings>> known_settings{std::make_shared<const store_settings>()};
 
  private:
+  [[nodiscard]] std::vector<caf::actor> living_sessions() const;
+
   mutable std::mutex mutex_;
   std::unordered_map<std::uint64_t, client_record> clients_;
+  std::set<std::uint64_t> subscribers_;  ///< among them
   std::uint64_t last_client_ = 0;
   std::vector<caf::weak_actor_ptr> workers_;
   std::weak_ptr<tcp_server> server_;
   std::atomic<std::uint64_t> accepted_{0}, refused_{0}, commands_{0}, commands_a_second_{0};
+  std::atomic<std::uint64_t> settings_revision_{0};
   std::pair<instant, std::uint64_t> sampled_{};
   const std::shared_ptr<tls_clients> tls_;  ///< may be null
   door_log door_;
   std::atomic<bool> has_told_of_password_{false};
   mutable std::mutex totals_mutex_;
   machine_totals totals_, totals_at_reset_;
+  std::map<std::string, std::uint64_t, std::less<>> errors_;
 };
 
 }  // namespace bulwark::kv

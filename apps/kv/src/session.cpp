@@ -5,6 +5,7 @@
 #include <caf/all.hpp>
 #include <chrono>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "bulwark/actors/messages.hpp"
@@ -72,6 +73,7 @@ class session : public prompt_actor {
         },
         [this](client_received& bytes) { received(bytes.client, bytes.data); },
         [this](const client_changed& changed) { this->changed(changed.client, changed.what); },
+        [this](const session_messages& published) { hear(published.all); },
         [this](session_tick) { tick(); },
         [this](session_drain) { drain(); },
     };
@@ -99,6 +101,7 @@ class session : public prompt_actor {
   void changed(std::uint64_t id, client_change what) {
     if (what == client_change::closed) {
       clients_.erase(id);
+      listeners_.erase(id);
       return;
     }
     auto* it = find(id);
@@ -124,7 +127,18 @@ class session : public prompt_actor {
       if (left < it.unread) it.connection.consumed(it.unread - left);
       it.unread = left;
     }
+    if (it.talk.listens()) listeners_.insert(it.talk.client().id);
     await_pause(it);
+  }
+
+  /// Who does not read them is disconnected, as for replies.
+  void hear(const published_messages& all) {
+    std::erase_if(listeners_, [&](std::uint64_t id) {
+      auto& it = *find(id);
+      it.talk.heard(all);
+      say(it);
+      return !it.talk.listens() || it.talk.finished();
+    });
   }
 
   void say(client& it) {
@@ -252,6 +266,7 @@ class session : public prompt_actor {
 
   const std::shared_ptr<service::shared> service_;
   std::unordered_map<std::uint64_t, std::unique_ptr<client>> clients_;
+  std::set<std::uint64_t> listeners_;  // among them
   std::optional<std::chrono::steady_clock::time_point> draining_since_;
 };
 

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "bulwark/kv/core/inbox.hpp"
 #include "bulwark/kv/core/server_view.hpp"
 #include "channel.hpp"
 
@@ -52,6 +53,11 @@ struct client_changed {
   client_change what{};
 };
 
+/// The node has applied these.
+struct session_messages {
+  published_messages all;
+};
+
 /// Time to look for answers that never came.
 struct session_tick {};
 
@@ -63,5 +69,6 @@ struct session_drain {};
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::client_opened)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::client_received)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::client_changed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::session_messages)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::session_tick)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::session_drain)

@@ -25,6 +25,7 @@ class member_board_test : public testing::Test {
     board.publish(before);
     EXPECT_EQ(board.latest(), shown);
     EXPECT_EQ(changes, told) << "nothing has changed";
+    EXPECT_EQ(board.as_applied()->save(), before.save()) << "a machine must see what it saw the first time";
   }
 
   membership_group group;

@@ -86,21 +86,17 @@ TEST_F(memory_bound, holds_at_once_when_it_is_lowered) {
 
 TEST_F(memory_bound, is_passed_by_one_value_at_most_however_short_the_commands_that_make_it) {
   limit("noeviction");
-  for (const std::string form : {"setrange K 50000 x", "setbit K 400000 1", "copy large K"}) {
+  for (const std::string form : {"setrange K 50000 x", "setbit K 400000 1", "copy large K replace"}) {
     std::vector<std::string> lines;
-    std::string script;
-    for (int i = 0; i < 100; ++i) {
+    std::vector<std::string> scripted{
+        "eval", "for _, line in ipairs(ARGV) do redis.call(line:match('(%S+) (%S+) (%S+) (%S+)')) end", "0"};
+    for (int i = 0; i < 100; ++i)
       lines.push_back(std::string{form}.replace(form.find('K'), 1, "k" + std::to_string(i)));
-      for (const auto& word : words_of(lines.back())) script += "'" + word + "', ";
-    }
+    scripted.insert(scripted.end(), lines.begin(), lines.end());
     for (const bool by_script : {false, true}) {
       ask("flushall");
       ask("setrange large 50000 x");
-      const auto each = std::to_string(words_of(form).size());
-      EXPECT_THAT(by_script ? ask.eval("local all = {" + script + "} for i = 1, #all, " + each +
-                                       " do redis.call(unpack(all, i, i + " + each + " - 1)) end")
-                            : ask.transact(lines),
-                  HasSubstr("-OOM"));
+      EXPECT_THAT(by_script ? ask.say(scripted) : ask.transact(lines), HasSubstr("-OOM"));
       EXPECT_LE(totals().bytes, bound + 51'000) << form;
     }
   }

@@ -9,7 +9,14 @@
 namespace bulwark::kv {
 namespace {
 
-using expiry = store_fixture;
+struct expiry : store_fixture {
+  /// Between two entries of the same moment, so that the new leader has no time to doubt.
+  void hand_over() {
+    store.tick();
+    store.fail_over();
+    store.tick();
+  }
+};
 
 TEST_F(expiry, every_way_of_looking_sees_a_key_to_its_last_millisecond_and_no_longer) {
   for (const auto* line : {"get k",
@@ -72,7 +79,7 @@ TEST_F(expiry, reads_agree_with_a_model_through_idle_times_ticks_and_changes_of_
         if (is_there) ends[key] = store.now.wall + life;
         break;
       case 3: store.pass(life / 4); break;
-      case 4: life < 6 ? store.fail_over() : store.is_tick_due() ? store.tick() : void(); break;
+      case 4: life < 6 ? hand_over() : store.is_tick_due() ? store.tick() : void(); break;
       case 5: ASSERT_EQ(ask("dbsize"), integer_reply(std::ssize(ends))) << step; break;
       default:
         ASSERT_EQ(ask("pttl " + key), integer_reply(is_there ? ends[key] - store.now.wall : -2)) << step;
@@ -123,10 +130,20 @@ TEST_F(expiry, a_time_of_day_is_read_back_as_it_was_given) {
   const auto end = store.now.wall + 5000;
   ask("set k v pxat " + std::to_string(end));
   store.pass(4990);
-  store.fail_over();
-  store.tick();
+  hand_over();
   EXPECT_EQ(ask("pexpiretime k"), integer_reply(end));
   store.pass(11);
+  EXPECT_EQ(ask("get k"), null_reply);
+}
+
+TEST_F(expiry, a_leader_that_takes_over_after_silence_ends_a_key_a_little_late_and_never_early) {
+  hand_over();
+  ask("set k v px 50000");
+  store.pass(50'000);
+  store.fail_over();
+  store.tick();
+  EXPECT_EQ(ask("get k"), bulk_reply("v"));
+  store.pass(150);
   EXPECT_EQ(ask("get k"), null_reply);
 }
 

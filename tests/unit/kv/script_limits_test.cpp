@@ -17,6 +17,8 @@ TEST_F(scripting, what_would_never_end_runs_out_of_steps) {
         "local function again() return again() end again()", "while true do redis.pcall('nonsense') end",
         "local s = ('a'):rep(1e6) while true do s:upper() end",
         "local s = ('a'):rep(1e6) while true do redis.sha1hex(s) end", "return (''):rep(2e9)",
+        "local s = ('a'):rep(1e6) while true do local t = s .. 'b' end",
+        "local t = {1} for i = 1, 15 do t = {t, t, t, t} end return cmsgpack.pack(t)",
         "local t = {} for i = 1, 1e9 do table.insert(t, 1, i) end",
         "local t = {} for i = 1, 5e4 do t[i] = -i end while true do table.sort(t) end",
         "local t = {1} for i = 1, 60 do t = {t, t} end return cjson.encode(t)"}) {

@@ -75,7 +75,7 @@ TEST_F(store_versions, a_state_of_version_3_has_this_form) {
   out.write(uint64_t{1}, uint64_t{0}, uint8_t{0}, uint32_t{128}, uint32_t{5000}, uint32_t{1});
   out.write(text{"default"}, uint64_t{0}, uint32_t{5}, text{"on"}, text{"nopass"}, text{"~*"}, text{"&*"},
             text{"+@all"});
-  out.write(uint32_t{0}, uint32_t{0});
+  out.write(uint32_t{0}, uint32_t{0}, uint64_t{0});
   consensus::session_table{}.save(expected);
   EXPECT_EQ(saved(), expected);
 }
@@ -104,15 +104,16 @@ TEST_F(store_versions, nothing_new_is_done_while_an_old_node_is_a_member) {
   EXPECT_EQ(ask("persist k"), integer_reply(1));
 }
 
-TEST_F(store_versions,
-       a_plain_batch_in_an_extended_store_keeps_deadlines_and_needs_the_log_for_an_overdue_key) {
+TEST_F(store_versions, a_node_that_takes_the_store_for_plain_meets_no_key_that_has_ended) {
   store.stale_settings = store.settings();
   ask("set k 1 px 100");
   store_client behind{store};
   EXPECT_EQ(behind("incr k"), integer_reply(2));
-  EXPECT_FALSE(is_extended_batch(store.log.back()));
   store.pass(101);
   EXPECT_EQ(behind("get k"), null_reply);
+  ask("set k 1 px 100");
+  store.pass(101);
+  EXPECT_EQ(behind("incr k"), integer_reply(1));
 }
 
 TEST_F(store_versions, all_parts_of_an_extended_store_outlast_a_snapshot) {

@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <vector>
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/kv/core/hash_index.hpp"
 #include "commands/rows.hpp"
+#include "local/local_call.hpp"
 
 namespace bulwark::kv {
 
@@ -31,6 +33,8 @@ struct command_table {
     for (const auto rows : all_rows())
       for (const auto& row : rows) {
         if (!row.has(trait::hidden)) (row.name_words() == 1 ? commands : subcommands).push_back(row);
+        if (row.has(trait::container))
+          subcommands.push_back(help_row(help_names.emplace_back(std::string{row.name} + "|help")));
         if (row.kind == command_kind::local) continue;
         auto& numbered = by_id.at(static_cast<std::size_t>(row.id));
         BULWARK_INVARIANT(numbered == nullptr);
@@ -45,6 +49,7 @@ struct command_table {
       }
   }
 
+  std::deque<std::string> help_names;
   std::vector<command_spec> commands;
   std::vector<command_spec> subcommands;
   std::array<const command_spec*, 200> by_id{};
@@ -71,7 +76,8 @@ const command_spec* row_named(std::string_view name, std::string_view sub) {
 }  // namespace
 
 std::uint32_t command_spec::categories() const {
-  const bool is_on_data = has(trait::on_keys | trait::on_strings | trait::on_bits);
+  const bool is_on_data = has(trait::on_keys | trait::on_strings | trait::on_bits) ||
+                          (kind == command_kind::write && name.starts_with("function|"));
   return traits | (has(trait::fast) ? 0 : of_slow) |
          (!is_on_data                   ? 0
           : kind == command_kind::write ? of_writes

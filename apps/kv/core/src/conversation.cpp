@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/kv/core/conversation.hpp"
 
+#include <algorithm>
 #include <vector>
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "commands/secrets.hpp"
 #include "commands/set_options.hpp"
 #include "explain.hpp"
+#include "local/channels.hpp"
 #include "local/local_call.hpp"
 #include "session_words.hpp"
 #include "stale_words.hpp"
@@ -118,6 +120,7 @@ void conversation::begin_batch(request_kind kind, std::chrono::milliseconds at_m
   kind_ = kind;
   at_most_ = at_most;
   batch_returns_values_ = numbered_ = is_alone_ = by_log_ = false;
+  receptions_.clear();
 }
 
 /// A batch has one age. False if the one at hand is full, or of another.
@@ -153,6 +156,9 @@ bool conversation::add_to_batch(const command_spec& spec, arguments_view argumen
   if (!batch_) begin_batch(request_kind::read, {}, extended);
   if (spec.kind == command_kind::write) kind_ = request_kind::write;
   batch_returns_values_ |= spec.returns_values;
+  if (spec.has(trait::on_channels))
+    receptions_.emplace_back(batch_->count(),
+                             server_.receptions_of(arguments[0], spec.id == command_id::spublish));
   if (is_session)
     add_session(arguments[0], arguments[1], arguments.subspan(2));
   else
@@ -177,6 +183,7 @@ bool conversation::keys_fit(const command_spec& spec, arguments_view arguments) 
 /// Returns need::more once the command is answered.
 conversation::need conversation::answer_locally(const command_spec* spec, arguments_view arguments) {
   if (const auto fault = fault_of(spec, arguments); !fault.empty()) {
+    if (listens_behind_) follow_subscriptions();
     note_if_denied(spec, arguments, fault);
     reply_error(fault);
     return need::more;
@@ -188,6 +195,7 @@ conversation::need conversation::answer_locally(const command_spec* spec, argume
     awaiting_ = awaiting::status;
     return need::status;
   }
+  if (!listens_behind_ && subscribes_to_messages(*spec, rest)) return begin_listening();
   std::string neutral;
   reply_builder reply{neutral};
   local_call call{client_, server_, *settings_, status_, login_};
@@ -197,24 +205,15 @@ conversation::need conversation::answer_locally(const command_spec* spec, argume
     spec->answer(call, rest, reply);
   say(neutral);
   if (spec->id == command_id::reset) transaction_.forget();
+  if (spec->has(trait::pubsub) || spec->id == command_id::reset) follow_subscriptions();
   if (spec->has(trait::pubsub) && status_ && !master_) master_ = address_for(client_, server_, status_);
   status_asked_ = false;
   status_.reset();
   login_step_ = login_step::none;
   server_.count_commands(1);
-  if (!(finished_ = call.closes)) return need::more;
+  if (!(finished_ |= call.closes)) return need::more;
   parser_.pop();
   return need::input;
-}
-
-void conversation::leader_known(const replica_view& status) {
-  if (client_.subscriptions() == 0 || status.leader == 0 || finished_) return;
-  const auto now = address_for(client_, server_, status);
-  const auto before = std::exchange(master_, now).value_or(now);
-  std::string neutral;
-  reply_builder pushes{neutral};
-  if (before != now) announce_leader(client_, server_, before, now, pushes);
-  say(neutral);
 }
 
 conversation::submission conversation::take_submit() {
@@ -226,6 +225,8 @@ conversation::submission conversation::take_submit() {
   }
   BULWARK_INVARIANT(batch_.has_value());
   batch_count_ = batch_->count();
+  for (auto& one : receptions_) one.first = batch_count_ - one.first;
+  std::ranges::reverse(receptions_);
   repeatable_ = numbered_ && batch_count_ == 1;
   submission result{kind_, std::move(*batch_).take(), at_most_};
   batch_.reset();
@@ -250,6 +251,8 @@ void conversation::answered(outcome result, std::string_view reply, std::chrono:
   if (result == outcome::done && goes_on_by_log(reply, age)) return;
   if (login_step_ == login_step::is_asked) {
     login_answered(result, reply);
+  } else if (asks_for_messages_) {
+    messages_counted(result, reply);
   } else if (!watching_.empty()) {
     revisions_answered(result, reply);
   } else if (result == outcome::done) {
@@ -275,6 +278,8 @@ bool conversation::goes_on_by_log(std::string_view answer, std::chrono::millisec
 
 /// Takes one from the front. That of a stale read stands behind its age.
 bool conversation::render_answer(std::string_view& answers, std::chrono::milliseconds age) {
+  if (answers.starts_with('-')) count_error(answers);
+  if (!receptions_.empty() && render_receptions(answers)) return true;
   if (kind_ != request_kind::stale_read) return render(answers, client_.spoken, output_);
   const auto before = output_.size();
   output_ += "*2\r\n:" + std::to_string(age.count()) + "\r\n";
@@ -299,6 +304,7 @@ void conversation::render_answers(std::string_view answer, std::chrono::millisec
     // Who sets the first password is not locked out by it.
     if (has_succeeded && client_.user.empty()) client_.user = default_user;
     take_settings(answer);
+    if (has_succeeded) hold_until_applied();
   }
   if (good && batch_count_ > 0) resumed_ = without_first(kept_, executed);
   if (!resumed_.empty()) return;
@@ -322,6 +328,7 @@ void conversation::reply_refusal() {
 void conversation::say(std::string_view neutral) {
   while (!neutral.empty()) {
     last_reply_ = output_.size();
+    if (neutral.starts_with('-')) count_error(neutral);
     BULWARK_INVARIANT(render(neutral, client_.spoken, output_));
   }
 }

@@ -15,19 +15,51 @@ constexpr std::string_view is_unprotected =
     "DENIED Other machines are served only as a user with a password. Set one from this machine: CONFIG SET "
     "requirepass, or ACL SETUSER";
 
+/// A client whose user was deleted must not become the next of that name.
+void take_later(std::shared_ptr<const store_settings>& held, std::shared_ptr<const store_settings> told,
+                client_record& client) {
+  if (!told || told == held || (held && told->revision < held->revision)) return;
+  const auto* before = held && !client.user.empty() ? held->acting_as(client.user) : nullptr;
+  const auto* now = before ? told->acting_as(client.user) : nullptr;
+  if (now && now->since != before->since) client.user += " (deleted)";  // no user has a blank in its name
+  held = std::move(told);
+}
+
 }  // namespace
 
 void conversation::follow_settings() {
+  if (settings_ && !server_.may_have_settings_after(settings_->revision)) return;
   static const auto at_first = std::make_shared<const store_settings>();
-  if (auto known = server_.settings(); known && (!settings_ || known->revision >= settings_->revision))
-    settings_ = std::move(known);
+  take_later(settings_, server_.settings(), client_);
   if (!settings_) settings_ = at_first;
 }
 
 void conversation::take_settings(std::string_view saved) {
   wire_reader in{saved};
-  if (auto told = store_settings::read(in); told && told->revision >= settings_->revision)
-    settings_ = std::make_shared<const store_settings>(*std::move(told));
+  if (auto told = store_settings::read(in))
+    take_later(settings_, std::make_shared<const store_settings>(*std::move(told)), client_);
+}
+
+/// So that all which comes to this node behind the reply is judged by the new settings. Not for long, as the
+/// change is made all the same.
+void conversation::hold_until_applied() {
+  constexpr int turns_max = 500;
+  const auto known = server_.settings();
+  if (!known || known->revision >= settings_->revision || ++turns_held_ > turns_max) {
+    turns_held_ = 0;
+    if (!held_.empty()) last_reply_ = output_.size();
+    output_ += std::exchange(held_, {});
+    return;
+  }
+  if (held_.empty()) held_ = output_.substr(last_reply_), output_.resize(last_reply_);
+  wait_ = std::chrono::milliseconds{2};
+  awaiting_ = awaiting::turn;
+}
+
+void conversation::count_error(std::string_view neutral) {
+  wire_reader in{neutral.substr(1)};
+  const auto text = in.take<std::string_view>();
+  server_.count_error(text.substr(0, text.find(' ')));
 }
 
 std::optional<denial> conversation::denial_of(const command_spec& spec, arguments_view words) const {
@@ -36,7 +68,7 @@ std::optional<denial> conversation::denial_of(const command_spec& spec, argument
 }
 
 std::string conversation::objection_to(const command_spec& spec, arguments_view words) const {
-  if (client_.only_listens() && !spec.has(trait::pubsub) && spec.id != command_id::ping &&
+  if (client_.only_listens() && !spec.name.ends_with("subscribe") && spec.id != command_id::ping &&
       spec.id != command_id::quit && spec.id != command_id::reset)
     return "ERR Can't execute '" + std::string{spec.name} +
            "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
@@ -53,7 +85,8 @@ void conversation::note_if_denied(const command_spec* spec, arguments_view words
   if (spec->id == command_id::session || spec->id == command_id::stale)
     spec = find_command(words = words.subspan(spec->id == command_id::session ? 3 : 2));
   if (auto denied = denial_of(*spec, words))
-    server_.note_denial({*std::move(denied), std::string{client_.user_name()}, client_, transaction_.open()});
+    server_.note_denial({*std::move(denied), std::string{client_.user_name()}, client_,
+                         transaction_.open() ? "multi" : "toplevel"});
 }
 
 /// The command stays in the parser until that is decided.
@@ -80,6 +113,7 @@ conversation::need conversation::log_in(std::string_view name, std::string_view 
 void conversation::turn_came() {
   if (awaiting_ != awaiting::turn) return;
   awaiting_ = awaiting::nothing;
+  if (!held_.empty()) return hold_until_applied();
   login_step_ = login_step::has_turn;
 }
 

@@ -77,13 +77,18 @@ consensus::bytes machine::tick(std::uint64_t life) {
 }
 
 void machine::stamp(consensus::bytes& batch) {
-  if (around_.now && is_extended_batch(batch)) put_stamp(batch, follower_.stamp(around_.now()));
+  if (!around_.now) return;
+  // From a node that is still reading its log. Without a stamp it could meet keys that ended long ago.
+  if (!is_extended_batch(batch) && state_.keys.is_extended())
+    batch = without_first(batch, 0, {.is_extended = true});
+  if (is_extended_batch(batch)) put_stamp(batch, follower_.stamp(around_.now()));
 }
 
 consensus::bytes machine::apply(const consensus::bytes& batch) {
   batch_reader in{batch};
   const auto& header = in.header();
   execution run{state_, &state_, in.limits(), header, around_.scripts.get()};
+  run.on_denial = &around_.on_denial;
   if (header.is_extended && !state_.keys.is_extended()) {
     // A node that does not know such batches does nothing, so nobody may.
     if (const auto obstacle = around_.obstacle ? around_.obstacle() : ""; !obstacle.empty())
@@ -111,12 +116,15 @@ consensus::bytes machine::apply(const consensus::bytes& batch) {
   evicted_ += run.evicted;
   if (around_.on_read && run.hits + run.misses > 0) around_.on_read(run.hits, run.misses);
   publish();
+  if (!run.published.empty() && around_.on_published)
+    around_.on_published(std::make_shared<const std::vector<published_message>>(std::move(run.published)));
   return answer;
 }
 
 consensus::bytes machine::query(const consensus::bytes& batch) const {
   batch_reader in{batch};
   execution run{state_, nullptr, in.limits(), in.header(), around_.scripts.get()};
+  run.on_denial = &around_.on_denial;
   run.now = run.reckoned = state_.clock.time;
   if (around_.now && (in.header().is_extended || state_.keys.ending() > 0))
     run.reckoned = std::max(run.now, follower_.reckon(around_.now()));

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include "config.hpp"
+
 #include <algorithm>
 
+#include "bulwark/kv/core/door_log.hpp"
 #include "execution.hpp"
 #include "make_room.hpp"
 #include "rows.hpp"
@@ -29,6 +32,14 @@ std::optional<std::uint64_t> to_bytes(std::string_view text) {
   return std::nullopt;
 }
 
+std::string take_count(std::uint32_t& into, std::string_view value, std::int64_t most) {
+  const auto number = to_integer(value);
+  if (!number || *number < 0 || *number > most)
+    return "argument must be between 0 and " + std::to_string(most) + " inclusive";
+  into = static_cast<std::uint32_t>(*number);
+  return {};
+}
+
 /// What is wrong with the value; empty if nothing. A password comes as its hash.
 std::string take_setting(store_settings& into, const std::string& name, std::string_view value) {
   if (name == "requirepass") {
@@ -41,12 +52,13 @@ std::string take_setting(store_settings& into, const std::string& name, std::str
     into.memory_bytes_max = bytes.value_or(0);
     return bytes ? "" : "argument must be a memory value";
   }
+  if (name == "acllog-max-len") return take_count(into.denials_shown, value, door_log::denials_max);
+  if (name != "maxmemory-policy") return take_count(into.slow_script_ms, value, 86'400'000);
   const auto policy = eviction_named(value);
   into.policy = policy.value_or(eviction::none);
   return policy ? ""
                 : "argument(s) must be one of the following: volatile-lru, volatile-lfu, volatile-random, "
-                  "volatile-ttl, "
-                  "allkeys-lru, allkeys-lfu, allkeys-random, noeviction";
+                  "volatile-ttl, allkeys-lru, allkeys-lfu, allkeys-random, noeviction";
 }
 
 void config_set(execution& run, arguments_view pairs, reply_builder& reply) {
@@ -54,11 +66,14 @@ void config_set(execution& run, arguments_view pairs, reply_builder& reply) {
   auto changed = *run.state.settings;
   for (std::size_t at = 0; at < pairs.size(); at += 2) {
     const auto name = lowered(pairs[at]);
-    if (name != "requirepass" && name != "maxmemory" && name != "maxmemory-policy")
+    if (name != "requirepass" && !is_open_setting(name))
       return reply.error("ERR Unknown option or number of arguments for CONFIG SET - '" +
                          quotable(pairs[at]) + "'");
     if (const auto fault = take_setting(changed, name, pairs[at + 1]); !fault.empty())
-      return reply.error("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + fault);
+      return reply.error(std::string{"ERR CONFIG SET failed (possibly related to argument '"}
+                             .append(name)
+                             .append("') - ")
+                             .append(fault));
   }
   run.change_settings([&](store_settings& all) { all = std::move(changed); });
   make_room(run, 0);
@@ -68,8 +83,11 @@ void config_set(execution& run, arguments_view pairs, reply_builder& reply) {
 void config_get(local_call& call, arguments_view patterns, reply_builder& reply) {
   const auto facts = call.server.facts();
   const auto all = std::to_array<std::pair<std::string_view, std::string>>({
+      {"acllog-max-len", std::to_string(call.settings.denials_shown)},
       {"appendonly", "yes"},
+      {"busy-reply-threshold", std::to_string(call.settings.slow_script_ms)},
       {"databases", "1"},
+      {"lua-time-limit", std::to_string(call.settings.slow_script_ms)},
       {"maxclients", std::to_string(facts.connections_max)},
       {"maxmemory", std::to_string(call.settings.memory_bound(facts.memory_bytes_max))},
       {"maxmemory-policy", std::string{name_of(call.settings.policy)}},
@@ -95,13 +113,19 @@ void reset_counts(local_call& call, arguments_view, reply_builder& reply) {
 
 }  // namespace
 
+bool is_open_setting(std::string_view name) {
+  static constexpr auto all = std::to_array<std::string_view>(
+      {"maxmemory", "maxmemory-policy", "acllog-max-len", "lua-time-limit", "busy-reply-threshold"});
+  return has_word(all, name);
+}
+
 command_rows config_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
       {"config",           id::config, local, -2, 0, 0, 0, false, false, "Looks at the configuration, and changes it", container},
       {"config|get",       other,      local, -3, 0, 0, 0, false, false, "Returns the settings that match patterns", admin | dangerous, nullptr, config_get},
-      {"config|set",       id{79},     write, -4, 0, 0, 0, false, false, "Sets requirepass, maxmemory or maxmemory-policy for all nodes", extended | admin | dangerous | alone, config_set},
+      {"config|set",       id{79},     write, -4, 0, 0, 0, false, false, "Changes settings for all nodes", extended | admin | dangerous | alone, config_set},
       {"config|resetstat", other,      local, 2,  0, 0, 0, false, false, "Lets the counts of INFO begin anew at this node", admin | dangerous, nullptr, reset_counts},
   });
   // clang-format on

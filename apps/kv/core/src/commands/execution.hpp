@@ -31,6 +31,8 @@ struct execution {
   bool is_overdue = false;  ///< a query has met a key that ends between these two: its reply is worthless
   bool tells_settings = false;
   std::size_t walked = 0;  ///< keys, by commands that go through many
+  const std::function<void(std::string_view user, const denial&)>* on_denial = nullptr;  ///< may be empty
+  std::vector<published_message> published{};
   std::uint64_t expired = 0, evicted = 0, hits = 0, misses = 0;
 
   /// Null if there is none. Valid until that key is changed.

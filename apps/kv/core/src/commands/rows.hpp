@@ -29,12 +29,13 @@ command_rows client_rows();
 command_rows server_rows();
 command_rows description_rows();
 command_rows way_rows();
+command_rows channel_rows();
 
 inline auto all_rows() {
-  return std::array{string_rows(), substring_rows(), subsequence_rows(), number_rows(),
-                    expiry_rows(), key_rows(),       script_rows(),      function_rows(),
-                    user_rows(),   config_rows(),    wrapping_rows(),    connection_rows(),
-                    client_rows(), server_rows(),    description_rows(), way_rows()};
+  return std::array{string_rows(),   substring_rows(),  subsequence_rows(), number_rows(), expiry_rows(),
+                    key_rows(),      script_rows(),     function_rows(),    user_rows(),   config_rows(),
+                    wrapping_rows(), connection_rows(), client_rows(),      server_rows(), description_rows(),
+                    way_rows(),      channel_rows()};
 }
 
 /// For the rows.

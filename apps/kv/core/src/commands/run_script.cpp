@@ -2,7 +2,6 @@
 #include "run_script.hpp"
 
 #include <algorithm>
-#include <ranges>
 #include <vector>
 
 namespace bulwark::kv {
@@ -34,18 +33,27 @@ class store_host final : public script_host {
   }
 
  private:
+  [[nodiscard]] std::string deny(const command_spec& spec, arguments_view arguments) const {
+    const auto* who = run_.state.settings->acting_as(run_.acting_name);
+    const auto denied = who ? who->objection_to(spec, arguments) : std::nullopt;
+    if (denied && run_.on_denial && *run_.on_denial)
+      (*run_.on_denial)(run_.acting_name.empty() ? default_user : run_.acting_name, *denied);
+    if (denied && denied->of == denial::cause::channel)
+      return "ERR The user executing the script can't publish to the channel mentioned in the command";
+    return std::string{"ERR The user executing the script can't "} +
+           (denied && denied->of == denial::cause::key
+                ? "access at least one of the keys mentioned in the command arguments"
+                : "run this command or subcommand");
+  }
+
   [[nodiscard]] std::string fault_of(const command_spec* spec, arguments_view words) const {
-    if (!spec) return "ERR Unknown Redis command called from script";
+    if (!spec || (spec->has(trait::container) && words.size() > 1))
+      return "ERR Unknown Redis command called from script";
     if (!arity_fits(*spec, words.size())) return "ERR Wrong number of args calling Redis command from script";
     if (!spec->run || spec->has(trait::no_script | trait::alone))
       return "ERR This Redis command is not allowed from script";
     const auto arguments = words.subspan(spec->name_words());
-    if (const auto objection = run_.objection_to(*spec, arguments); !objection.empty())
-      return objection.ends_with("arguments")
-                 ? "ERR The user executing the script can't access at least one of the keys mentioned in the "
-                   "command "
-                   "arguments"
-                 : "ERR The user executing the script can't run this command or subcommand";
+    if (!run_.objection_to(*spec, arguments).empty()) return deny(*spec, arguments);
     if (spec->kind != command_kind::write) return {};
     if (only_reads_) return "ERR Write commands are not allowed from read-only scripts.";
     if (spec->grows && !has_memory_) return std::string{out_of_memory};
@@ -79,7 +87,7 @@ std::string read_heading(std::string_view code, bool of_library, script_heading&
   if (!equal_ignoring_case(words[0], "#!lua"))
     return of_library ? "ERR Engine '" + quotable(words[0].substr(2)) + "' not found"
                       : "ERR Unexpected engine in script shebang: " + quotable(words[0]);
-  for (const auto word : words | std::views::drop(1)) {
+  for (const auto word : arguments_view{words}.subspan(1)) {
     if (!word.starts_with(of_library ? "name=" : "flags="))
       return (of_library ? "ERR Invalid metadata value given: " : "ERR Unknown lua shebang option: ") +
              quotable(word);
@@ -112,6 +120,7 @@ void run_script(execution& run, script_run what, const function_entry* declared,
   what.seed = run.dice();
   what.spoken = run.header.spoken;
   what.reply_bytes_max = run.limits.reply_bytes_max;
+  what.slow_ms = run.state.settings->slow_script_ms;
   store_host host{run, only_reads, has_memory};
   run.scripts->run(what, host, reply);
 }

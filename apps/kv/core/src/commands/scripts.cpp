@@ -71,6 +71,7 @@ command_rows script_rows() {
       {"script|exists", id{65}, read,  -3, 0, 0, 0, false, true,  "Tells which of these scripts are kept", extended | scripting | no_script, script_exists},
       {"script|flush",  id{66}, write, -2, 0, 0, 0, false, false, "Forgets all scripts", extended | scripting | no_script, script_flush},
       {"script|kill",   other,  local, 2,  0, 0, 0, false, false, "Does nothing, as scripts end by their limits", scripting, nullptr, script_kill},
+      {"function|kill", other,  local, 2,  0, 0, 0, false, false, "Does nothing, as functions end by their limits", scripting, nullptr, script_kill},
   });
   // clang-format on
   return rows;

@@ -2,6 +2,7 @@
 // Who gets in, and what each may do.
 #include <algorithm>
 
+#include "config.hpp"
 #include "execution.hpp"
 #include "rows.hpp"
 #include "secrets.hpp"
@@ -17,6 +18,10 @@ std::string in_one_line(const std::vector<std::string>& words) {
   std::string line;
   for (const auto& one : words) line += (line.empty() ? "" : " ") + one;
   return line;
+}
+
+const char* reason_of(const denial& what) {
+  return std::array{"command", "key", "channel", "auth"}.at(static_cast<std::size_t>(what.of));
 }
 
 /// Gets a name and the hash of a password.
@@ -36,7 +41,7 @@ void set_user(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto& users = run.state.settings->users;
   if (!users.contains(name) && users.size() >= store_settings::users_max)
     return reply.error("ERR there are at most " + std::to_string(store_settings::users_max) + " users");
-  auto changed = users.contains(name) ? users.at(name) : user{};
+  auto changed = users.contains(name) ? users.at(name) : user{.since = run.state.settings->revision + 1};
   const auto too_many = "ERR a user has at most " + std::to_string(user::rules_max) + " rules";
   if (arguments.size() > user::rules_max) return reply.error(too_many);
   for (const auto rule : arguments.subspan(1))
@@ -93,16 +98,17 @@ void dry_run(execution& run, arguments_view arguments, reply_builder& reply) {
   if (!arity_fits(*spec, words.size())) return reply.error(wrong_arity(*spec));
   const auto denied = found->second.objection_to(*spec, words.subspan(spec->name_words()));
   if (!denied) return reply.status("OK");
-  reply.bulk("This user has no permissions to " + (denied->of == denial::cause::key
-                                                       ? "access the '" + denied->object + "' key"
-                                                       : "run the '" + denied->object + "' command"));
+  reply.bulk(std::string{"This user has no permissions to "} +
+             (denied->of == denial::cause::command ? "run" : "access") + " the '" + denied->object + "' " +
+             reason_of(*denied));
 }
 
 void who_am_i(local_call& call, arguments_view, reply_builder& reply) { reply.bulk(call.client.user_name()); }
 
 void list_category(local_call&, arguments_view arguments, reply_builder& reply) {
   std::vector<std::string_view> names{all_categories().begin(), all_categories().end()};
-  if (arguments.size() > 1) return reply.error(syntax_error);
+  if (arguments.size() > 1)
+    return reply.error("ERR unknown subcommand or wrong number of arguments for 'CAT'. Try ACL HELP.");
   if (arguments.size() == 1) {
     const auto wanted = category_named(arguments[0]);
     if (!wanted) return reply.error("ERR Unknown category '" + quotable(arguments[0]) + "'");
@@ -130,21 +136,24 @@ void list_denials(local_call& call, arguments_view arguments, reply_builder& rep
   const auto count = arguments.empty() ? 10 : to_integer(arguments[0]);
   if (!count || arguments.size() > 1) return reply.error(not_an_integer);
   auto all = call.server.denials();
-  all.resize(std::min(all.size(), static_cast<std::size_t>(std::max<std::int64_t>(*count, 0))));
+  const auto most = std::clamp<std::int64_t>(*count, 0, call.settings.denials_shown);
+  all.resize(std::min(all.size(), static_cast<std::size_t>(most)));
   reply.array(all.size());
   for (const auto& one : all) {
     reply.map(7);
     reply.bulk("count"), reply.integer(static_cast<std::int64_t>(one.count));
     reply.bulk("reason");
-    reply.bulk(one.what.of == denial::cause::command ? "command"
-               : one.what.of == denial::cause::key   ? "key"
-                                                     : "auth");
-    reply.bulk("context"), reply.bulk(one.is_in_transaction ? "multi" : "toplevel");
+    reply.bulk(reason_of(one.what));
+    reply.bulk("context"), reply.bulk(one.context);
     reply.bulk("object"), reply.bulk(one.what.object);
     reply.bulk("username"), reply.bulk(one.user);
     reply.bulk("age-seconds"), reply.real(std::to_string(std::chrono::duration<double>(one.age).count()));
     reply.bulk("client-info"), reply.bulk(describe_client(one.client));
   }
+}
+
+void refuse_file(local_call&, arguments_view, reply_builder& reply) {
+  reply.error("ERR This Redis instance is not configured to use an ACL file: users are kept as keys are");
 }
 
 }  // namespace
@@ -156,7 +165,8 @@ std::vector<std::string> without_secrets(const command_spec& spec, arguments_vie
     auto& one = all[at];
     if (spec.run == set_user && (one.starts_with('>') || one.starts_with('<')))
       one = (one[0] == '>' ? '#' : '!') + server.hash_of_password(arguments[at].substr(1));
-    else if (spec.run != set_user && equal_ignoring_case(arguments[at - 1], "requirepass") && !one.empty())
+    // What is meant for another setting may be a password too, like that of masterauth.
+    else if (spec.run != set_user && at % 2 == 1 && !is_open_setting(arguments[at - 1]) && !one.empty())
       one = server.hash_of_password(one);
   }
   return all;
@@ -177,6 +187,8 @@ command_rows user_rows() {
       {"acl|whoami",  other,  local, 2,  0, 0, 0, false, false, "Returns the user of this connection", 0, nullptr, who_am_i},
       {"acl|cat",     other,  local, -2, 0, 0, 0, false, false, "Returns the categories, or the commands of one", 0, nullptr, list_category},
       {"acl|genpass", other,  local, -2, 0, 0, 0, false, false, "Returns a random password", 0, nullptr, make_password},
+      {"acl|load",    other,  local, 2,  0, 0, 0, false, false, "Is refused, as users have no file", admin | dangerous, nullptr, refuse_file},
+      {"acl|save",    other,  local, 2,  0, 0, 0, false, false, "Is refused, as each change is saved at once", admin | dangerous, nullptr, refuse_file},
       {"acl|log",     other,  local, -2, 0, 0, 0, false, false, "Returns what this node has denied lately", admin | dangerous, nullptr, list_denials},
   });
   // clang-format on

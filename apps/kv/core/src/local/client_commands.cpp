@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <algorithm>
+#include <functional>
 
 #include "local_call.hpp"
 #include "src/commands/rows.hpp"
@@ -48,22 +49,72 @@ void client_info(local_call& call, arguments_view, reply_builder& reply) {
   reply.bulk(describe_client(call.client) + '\n');
 }
 
+std::string_view type_of(const client_record& client) {
+  return client.subscriptions() > 0 ? "pubsub" : "normal";
+}
+
+bool is_client_type(std::string_view word) {
+  return has_word(std::to_array<std::string_view>({"normal", "pubsub", "master", "replica", "slave"}), word);
+}
+
+/// Leaves those of `among` that fit. What is wrong with the filter; empty if nothing.
+std::string narrow_down(std::vector<client_record>& among, const std::string& filter, std::string_view value,
+                        const store_settings& settings) {
+  const auto keep = [&](auto field) {
+    std::erase_if(among, [&](const client_record& one) { return std::invoke(field, one) != value; });
+    return "";
+  };
+  if (filter == "addr") return keep(&client_record::address);
+  if (filter == "laddr") return keep(&client_record::local_address);
+  if (filter == "user")
+    return settings.users.contains(value) ? keep(&client_record::user_name)
+                                          : "ERR No such user '" + quotable(value) + "'";
+  if (filter == "id")
+    return to_integer(value).value_or(0) > 0 ? keep([](const auto& one) { return std::to_string(one.id); })
+                                             : "ERR client-id should be greater than 0";
+  if (filter != "type") return std::string{syntax_error};
+  std::erase_if(among, [&](const client_record& one) { return !equal_ignoring_case(type_of(one), value); });
+  return is_client_type(value) ? "" : "ERR Unknown client type '" + quotable(value) + "'";
+}
+
+/// Gets an address, or pairs of a filter and its value.
+void kill_clients(local_call& call, arguments_view arguments, reply_builder& reply) {
+  const bool by_address = arguments.size() == 1;
+  if (!by_address && arguments.size() % 2 != 0) return reply.error(syntax_error);
+  auto chosen = call.server.clients();
+  if (by_address)
+    std::erase_if(chosen, [&](const client_record& one) { return one.address != arguments[0]; });
+  bool spares_own = !by_address;
+  for (std::size_t at = 0; at + 1 < arguments.size(); at += 2) {
+    const auto filter = lowered(arguments[at]), value = lowered(arguments[at + 1]);
+    if (filter == "skipme" && (value == "yes" || value == "no"))
+      spares_own = value == "yes";
+    else if (const auto fault = narrow_down(chosen, filter, arguments[at + 1], call.settings); !fault.empty())
+      return reply.error(fault);
+  }
+  std::erase_if(chosen, [&](const client_record& one) { return spares_own && one.id == call.client.id; });
+  for (const auto& one : chosen)
+    if (one.id == call.client.id)
+      call.closes = true;
+    else
+      call.server.close_client(one.id);
+  if (!by_address) return reply.integer(std::ssize(chosen));
+  chosen.empty() ? reply.error("ERR No such client") : reply.status("OK");
+}
+
 void list_clients(local_call& call, arguments_view arguments, reply_builder& reply) {
   const bool by_type = arguments.size() == 2 && equal_ignoring_case(arguments[0], "type");
   const bool by_id = arguments.size() >= 2 && equal_ignoring_case(arguments[0], "id");
   if (!arguments.empty() && !by_type && !by_id) return reply.error(syntax_error);
-  if (by_type &&
-      !has_word(std::to_array<std::string_view>({"normal", "pubsub", "master", "replica", "slave"}),
-                arguments[1]))
+  if (by_type && !is_client_type(arguments[1]))
     return reply.error("ERR Unknown client type '" + quotable(arguments[1]) + "'");
   if (by_id &&
       !std::ranges::all_of(arguments.subspan(1), [](auto one) { return to_integer(one).has_value(); }))
     return reply.error("ERR Invalid client ID");
   std::string lines;
   for (const auto& one : call.server.clients())
-    if (arguments.empty() || has_word(arguments.subspan(1), by_id                     ? std::to_string(one.id)
-                                                            : one.subscriptions() > 0 ? "pubsub"
-                                                                                      : "normal"))
+    if (arguments.empty() ||
+        has_word(arguments.subspan(1), by_id ? std::to_string(one.id) : std::string{type_of(one)}))
       lines += describe_client(one) + '\n';
   reply.bulk(lines);
 }
@@ -82,7 +133,7 @@ std::string describe_client(const client_record& client) {
          " name=" + client.name + " db=0 resp=" + std::to_string(static_cast<int>(client.spoken)) +
          " lib-name=" + client.library_name + " lib-ver=" + client.library_version +
          " age=0 idle=0 sub=" + std::to_string(client.channels.size()) +
-         " psub=" + std::to_string(client.patterns.size()) +
+         " psub=" + std::to_string(client.patterns.size()) + " ssub=" + std::to_string(client.shards.size()) +
          " multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 flags=" +
          (client.subscriptions() > 0 ? "P" : "N") + " cmd=" + std::string{client.command} +
          " user=" + std::string{client.user_name()};
@@ -99,6 +150,7 @@ command_rows client_rows() {
       {"client|setinfo", other,      local, 4,  0, 0, 0, false, false, "Tells LIB-NAME or LIB-VER of the client", on_connection, nullptr, set_info},
       {"client|info",    other,      local, 2,  0, 0, 0, false, false, "Describes this connection", on_connection, nullptr, client_info},
       {"client|list",    other,      local, -2, 0, 0, 0, false, false, "Describes those of this node, all or by TYPE or ID", on_connection | admin | dangerous, nullptr, list_clients},
+      {"client|kill",    other,      local, -3, 0, 0, 0, false, false, "Closes connections to this node by ID, ADDR, LADDR, USER or TYPE", on_connection | admin | dangerous, nullptr, kill_clients},
   });
   // clang-format on
   return rows;

@@ -35,7 +35,7 @@ void reset_connection(local_call& call, arguments_view, reply_builder& reply) {
   auto& client = call.client;
   client.spoken = protocol::resp2;
   client.name = client.user = {};
-  client.channels = client.patterns = {};
+  client.channels = client.patterns = client.shards = {};
   call.server.update(client);
   reply.status("RESET");
 }

@@ -112,20 +112,31 @@ void command_keys(local_call&, arguments_view words, reply_builder& reply) {
   for (const auto key : keys) reply.bulk(key);
 }
 
-}  // namespace
-
-void answer_for_container(const command_spec& container, arguments_view arguments, reply_builder& reply) {
-  const auto name = raised(container.name);
-  if (!is_help(arguments))
-    return reply.error("ERR unknown subcommand '" + quotable(arguments[0]) + "'. Try " + name + " HELP.");
-  reply.array(3 + 2 * subcommands_of(container).size());
-  reply.status(name + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");
-  for (const auto& one : subcommands_of(container)) {
+void list_subcommands(local_call& call, arguments_view, reply_builder& reply) {
+  const auto name = call.client.command.substr(0, call.client.command.find('|'));
+  const auto all = subcommands_of(*find_command(name));
+  reply.array(1 + 2 * all.size());
+  reply.status(raised(name) + " has these subcommands:");
+  for (const auto& one : all) {
     reply.status(raised(one.name.substr(name.size() + 1)));
     reply.status("    " + std::string{one.summary} + '.');
   }
-  reply.status("HELP");
-  reply.status("    Prints this help.");
+}
+
+}  // namespace
+
+void answer_for_container(const command_spec& container, arguments_view arguments, reply_builder& reply) {
+  reply.error("ERR unknown subcommand '" + quotable(arguments[0]) + "'. Try " + raised(container.name) +
+              " HELP.");
+}
+
+command_spec help_row(std::string_view name) {
+  return {.name = name,
+          .id = command_id::other_local,
+          .kind = command_kind::local,
+          .arity = 2,
+          .summary = "Returns this list",
+          .answer = list_subcommands};
 }
 
 command_rows description_rows() {

@@ -28,8 +28,7 @@ void door_log::note(denied_try what, instant now) {
   const auto same = std::ranges::find_if(denials_, [&](const auto& earlier) {
     const auto& one = earlier.second;
     return now - earlier.first <= door_memory && one.what.of == what.what.of &&
-           one.what.object == what.what.object && one.user == what.user &&
-           one.is_in_transaction == what.is_in_transaction;
+           one.what.object == what.what.object && one.user == what.user && one.context == what.context;
   });
   if (same != denials_.end()) {
     what.count += same->second.count;

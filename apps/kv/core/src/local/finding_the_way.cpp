@@ -11,13 +11,12 @@ namespace bulwark::kv {
 
 namespace {
 
-constexpr std::size_t subscriptions_max = 64;
 constexpr std::int64_t last_slot = 16383;
 
 /// Beside the cluster's own; the one that all examples use.
 constexpr std::string_view usual_master = "mymaster";
 
-/// All that is ever published. node-redis hears the second only.
+/// All that nodes say by themselves. node-redis hears the second only.
 constexpr auto sentinel_events = std::to_array<std::string_view>({"+switch-master", "+sdown"});
 
 /// As the client has reached it.
@@ -147,46 +146,6 @@ void cluster_own_id(local_call& call, arguments_view, reply_builder& reply) {
 
 void as_before(local_call&, arguments_view, reply_builder& reply) { reply.status("OK"); }
 
-template <bool ByPattern>
-void confirm_subscription(const local_call& call, std::string_view verb, const std::string_view* name,
-                          reply_builder& reply) {
-  reply.push(3);
-  reply.bulk((ByPattern ? "p" : "") + std::string{verb});
-  name ? reply.bulk(*name) : reply.null();
-  reply.integer(static_cast<std::int64_t>(call.client.subscriptions()));
-}
-
-/// Writes a reply for each.
-template <bool ByPattern>
-void subscribe(local_call& call, arguments_view names, reply_builder& reply) {
-  const auto is_of_sentinel = [](std::string_view name) {
-    return name.size() <= 64 && (name.starts_with('+') || name.starts_with('-') || name.starts_with("[-+]") ||
-                                 name == "switch-master" || name == "*");
-  };
-  if (!std::ranges::all_of(names, is_of_sentinel) ||
-      call.client.subscriptions() + names.size() > subscriptions_max)
-    return reply.error(
-        "ERR there is no PUBLISH: only the events of Sentinel can be subscribed to, 64 at most");
-  auto& its = ByPattern ? call.client.patterns : call.client.channels;
-  for (const auto name : names) {
-    if (std::ranges::count(its, name) == 0) its.emplace_back(name);
-    confirm_subscription<ByPattern>(call, "subscribe", &name, reply);
-  }
-  call.server.update(call.client);
-}
-
-template <bool ByPattern>
-void unsubscribe(local_call& call, arguments_view names, reply_builder& reply) {
-  auto& its = ByPattern ? call.client.patterns : call.client.channels;
-  const auto gone = names.empty() ? its : std::vector<std::string>{names.begin(), names.end()};
-  for (const std::string_view name : gone) {
-    std::erase(its, name);
-    confirm_subscription<ByPattern>(call, "unsubscribe", &name, reply);
-  }
-  if (gone.empty()) confirm_subscription<ByPattern>(call, "unsubscribe", nullptr, reply);
-  call.server.update(call.client);
-}
-
 }  // namespace
 
 resp_address address_for(const client_record& client, const server_view& server,
@@ -230,10 +189,6 @@ command_rows way_rows() {
       {"cluster|myid",       other, local, 2,  0, 0, 0, false, false, "Returns what this node is called there", on_connection, nullptr, cluster_own_id},
       {"readonly",           other, local, 1,  0, 0, 0, false, false, "Does nothing, as each node takes each command", on_connection | fast, nullptr, as_before},
       {"readwrite",          other, local, 1,  0, 0, 0, false, false, "Does nothing, likewise", on_connection | fast, nullptr, as_before},
-      {"subscribe",          other, local, -2, 0, 0, 0, false, false, "Listens to events of Sentinel", pubsub | needs_status, nullptr, subscribe<false>},
-      {"psubscribe",         other, local, -2, 0, 0, 0, false, false, "Listens to those that match patterns", pubsub | needs_status, nullptr, subscribe<true>},
-      {"unsubscribe",        other, local, -1, 0, 0, 0, false, false, "Listens no more", pubsub, nullptr, unsubscribe<false>},
-      {"punsubscribe",       other, local, -1, 0, 0, 0, false, false, "Listens no more by patterns", pubsub, nullptr, unsubscribe<true>},
   });
   // clang-format on
   return rows;

@@ -41,13 +41,11 @@ struct credentials {
 /// As a line of CLIENT LIST, without its end.
 [[nodiscard]] std::string describe_client(const client_record& client);
 
-/// The subcommands of `container` for HELP; for any other, which it does not know, an error.
+/// For a subcommand that `container` does not have: an error.
 void answer_for_container(const command_spec& container, arguments_view arguments, reply_builder& reply);
 
-/// Whether it asks for that help.
-[[nodiscard]] inline bool is_help(arguments_view arguments) {
-  return arguments.size() == 1 && has_word(arguments, "help");
-}
+/// What each container has besides its own rows. `name`: like "config|help"; it must outlive the row.
+[[nodiscard]] command_spec help_row(std::string_view name);
 
 /// Tells a client that has subscribed what it has to hear of a change of the leader. Writes one push each.
 void announce_leader(const client_record& client, const server_view& server, const resp_address& before,

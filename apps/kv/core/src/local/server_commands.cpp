@@ -52,6 +52,7 @@ void bulwark_section(info_text& info, const server_facts& facts, const server_co
   info.line("elections", view.elections);
   info.line("quorum", std::uint64_t{view.quorum});
   info.line("revision", counts.revision);
+  info.line("knows_the_time", std::uint64_t{counts.knows_the_time});
 }
 
 std::string with_decimals(double number, int decimals) {
@@ -81,7 +82,9 @@ void memory_section(info_text& info, const local_call& call, const server_facts&
   info.line("number_of_cached_scripts", counts.scripts);
 }
 
-void stats_section(info_text& info, const server_counts& counts) {
+void stats_section(info_text& info, const server_counts& counts, const server_view& server) {
+  std::uint64_t errors = 0;
+  for (const auto& one : server.errors()) errors += one.second;
   info.line("total_connections_received", counts.connections_accepted);
   info.line("rejected_connections", counts.connections_refused);
   info.line("total_commands_processed", counts.commands);
@@ -90,6 +93,7 @@ void stats_section(info_text& info, const server_counts& counts) {
   info.line("evicted_keys", counts.evicted);
   info.line("keyspace_hits", counts.hits);
   info.line("keyspace_misses", counts.misses);
+  info.line("total_error_replies", errors);
 }
 
 void answer_info(local_call& call, arguments_view sections, reply_builder& reply) {
@@ -116,7 +120,7 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
     info.line("rdb_changes_since_last_save", "0");  // all that was acknowledged is on disk
     info.line("rdb_last_save_time", counts.unix_seconds);
   }
-  if (info.section("Stats")) stats_section(info, counts);
+  if (info.section("Stats")) stats_section(info, counts, call.server);
   if (info.section("Replication")) {
     info.line("role", any_node_role);
     info.line("connected_slaves", "0");  // no other node is less than this one
@@ -126,12 +130,36 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
     info.line("used_cpu_sys", with_decimals(counts.system_seconds, 6));
     info.line("used_cpu_user", with_decimals(counts.user_seconds, 6));
   }
-  if (info.section("Cluster")) info.line("cluster_enabled", "0");
+  if (info.section("Errorstats"))
+    for (const auto& [code, count] : call.server.errors())
+      info.line("errorstat_" + code, "count=" + std::to_string(count));
+  if (info.section("Cluster")) info.line("cluster_enabled", "1");  // or some clients do not ask CLUSTER SLOTS
   if (info.section("Keyspace") && counts.keys > 0)
     info.line("db0", "keys=" + std::to_string(counts.keys) + ",expires=" + std::to_string(counts.ending) +
                          ",avg_ttl=0");
   if (info.section("Bulwark")) bulwark_section(info, facts, counts, call.status);
   reply.bulk(info.text());
+}
+
+void memory_figures(local_call& call, arguments_view, reply_builder& reply) {
+  const auto counts = call.server.counts();
+  const auto all = std::to_array<std::pair<std::string_view, std::uint64_t>>(
+      {{"keys.count", counts.keys},
+       {"keys.bytes-per-key", counts.keys_bytes / std::max<std::uint64_t>(counts.keys, 1)},
+       {"dataset.bytes", counts.keys_bytes}});
+  reply.map(all.size());
+  for (const auto& [name, figure] : all) reply.bulk(name), reply.integer(static_cast<std::int64_t>(figure));
+}
+
+void memory_advice(local_call& call, arguments_view, reply_builder& reply) {
+  const auto counts = call.server.counts();
+  const auto bound = call.settings.memory_bound(call.server.facts().memory_bytes_max);
+  const auto policy = name_of(call.settings.policy);
+  const auto used = "Keys count " + for_humans(counts.keys_bytes);
+  if (bound == 0) return reply.bulk(used + ". Nothing bounds them: see CONFIG SET maxmemory.\n");
+  const bool evicts = policy.starts_with("allkeys") || (policy.starts_with("volatile") && counts.ending > 0);
+  reply.bulk(used + " of at most " + for_humans(bound) + ". At that bound " +
+             (evicts ? "keys are evicted by " + std::string{policy} : "writes are refused") + ".\n");
 }
 
 void answer_role(local_call& call, arguments_view, reply_builder& reply) {
@@ -159,6 +187,8 @@ command_rows server_rows() {
   static constexpr auto rows = std::to_array<command_spec>({
       {"info", id::info, local, -1, 0, 0, 0, false, false, "Describes the node", dangerous | needs_status, nullptr, answer_info},
       {"role", id::role, local, 1,  0, 0, 0, false, false, "Tells whether the node leads", admin | dangerous | fast | needs_status, nullptr, answer_role},
+      {"memory|stats",  other, local, 2, 0, 0, 0, false, false, "Returns what all keys count", 0, nullptr, memory_figures},
+      {"memory|doctor", other, local, 2, 0, 0, 0, false, false, "Tells how near the bound is, and what happens there", 0, nullptr, memory_advice},
   });
   // clang-format on
   return rows;

@@ -25,6 +25,7 @@ void save_behind_keys(const store_state& of, std::string& out) {
                            static_cast<std::uint64_t>(clock.wall_ahead));
     of.settings->save(out);
     of.scripts.save(out);
+    wire_writer{out}.put(of.messages);
   }
   of.sessions.save(out);
 }
@@ -41,6 +42,8 @@ bool read_behind_keys(std::string_view saved, store_state& into) {
                clock.wall_ahead < time_max);
     auto settings = store_settings::read(in);
     if (!settings || !into.scripts.read(in)) return false;
+    in.read(into.messages);
+    if (!in.good()) return false;
     into.settings = std::make_shared<const store_settings>(*std::move(settings));
   }
   return into.sessions.restore(saved.substr(saved.size() - in.left()));

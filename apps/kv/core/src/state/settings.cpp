@@ -34,12 +34,12 @@ void store_settings::save(std::string& out, std::optional<std::string_view> only
     return !only || one.first == *only || one.first == default_user;
   };
   wire_writer to{out};
-  to.write(revision, memory_bytes_max, policy,
+  to.write(revision, memory_bytes_max, policy, denials_shown, slow_script_ms,
            static_cast<std::uint32_t>(std::ranges::count_if(users, is_wanted)));
   for (const auto& one : users) {
     if (!is_wanted(one)) continue;
     const auto rules = one.second.rules();
-    to.write(one.first, static_cast<std::uint32_t>(rules.size()));
+    to.write(one.first, one.second.since, static_cast<std::uint32_t>(rules.size()));
     for (const auto& rule : rules) to.put_bytes(rule);
   }
 }
@@ -49,8 +49,10 @@ std::optional<store_settings> store_settings::read(wire_reader& in) {
   made.users.clear();
   in.read(made.revision, made.memory_bytes_max);
   made.policy = in.take_enum(eviction::ending_first);
+  in.read(made.denials_shown, made.slow_script_ms);
   for (auto count = in.take_count(8); count > 0 && in.good(); --count) {
     auto& one = made.users[in.take<std::string>()];
+    in.read(one.since);
     for (auto rules = in.take_count(4); rules > 0 && in.good(); --rules)
       in.require(one.take_rule(in.take<std::string_view>()).empty());
   }

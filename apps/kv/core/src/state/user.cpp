@@ -12,21 +12,18 @@ constexpr std::string_view syntax_of_rule = "Syntax error";
 
 /// Rules that were written for Redis may name these, to no effect; any other unknown name may be a slip.
 constexpr std::string_view absent_commands =
-    " asking bgrewriteaof bgsave bitcount bitfield bitop bitpos blmove blmpop blpop brpop brpoplpush bzmpop "
-    "bzpopmax"
-    " bzpopmin debug dump failover geoadd geodist geohash geopos geosearch hdel hexists hget hgetall hincrby"
-    " hincrbyfloat hkeys hlen hmget hmset hrandfield hscan hset hsetnx hstrlen hvals lastsave latency lindex "
-    "linsert"
-    " llen lmove lmpop lolwut lpop lpos lpush lpushx lrange lrem lset ltrim migrate module monitor move "
-    "pfadd pfcount"
-    " pfmerge psync publish pubsub replconf replicaof restore rpop rpoplpush rpush rpushx sadd save scard "
-    "sdiff"
-    " shutdown sinter sismember slaveof slowlog smembers smove sort spop spublish srandmember srem sscan "
-    "ssubscribe"
-    " sunion swapdb sync wait xack xadd xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup "
-    "xrevrange"
-    " xtrim zadd zcard zcount zincrby zpopmax zpopmin zrange zrangebyscore zrank zrem zremrangebyrank"
-    " zremrangebyscore zrevrange zscan zscore ";
+    " asking bgrewriteaof bgsave bitcount bitfield bitop bitpos blmove blmpop blpop brpop brpoplpush"
+    " bzmpop bzpopmax bzpopmin debug dump failover geoadd geodist geohash geopos georadius"
+    " georadiusbymember geosearch geosearchstore hdel hexists hget hgetall hincrby hincrbyfloat hkeys hlen"
+    " hmget hmset hrandfield hscan hset hsetnx hstrlen hvals lastsave latency lindex linsert llen lmove"
+    " lmpop lolwut lpop lpos lpush lpushx lrange lrem lset ltrim migrate module monitor move pfadd pfcount"
+    " pfmerge psync replconf replicaof restore rpop rpoplpush rpush rpushx sadd save scard sdiff"
+    " sdiffstore shutdown sinter sintercard sinterstore sismember slaveof slowlog smembers smismember"
+    " smove sort sort_ro spop srandmember srem sscan sunion sunionstore swapdb sync wait xack xadd"
+    " xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange xtrim zadd zcard"
+    " zcount zdiff zincrby zinter zinterstore zlexcount zmpop zmscore zpopmax zpopmin zrandmember zrange"
+    " zrangebylex zrangebyscore zrank zrem zremrangebyrank zremrangebyscore zrevrange zrevrangebyscore"
+    " zrevrank zscan zscore zunion zunionstore ";
 
 bool is_all(const user::key_rule& rule) { return rule.pattern == "*" && rule.reads && rule.writes; }
 
@@ -67,8 +64,7 @@ std::string take_channel(user& one, std::string_view pattern) {
     one.channels.clear();
   else if (std::ranges::count(one.channels, "*") > 0)
     return "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have "
-           "any "
-           "effect. Try 'resetchannels' to start with an empty list of channels";
+           "any effect. Try 'resetchannels' to start with an empty list of channels";
   if (std::ranges::count(one.channels, pattern) == 0) one.channels.emplace_back(pattern);
   return {};
 }
@@ -88,12 +84,19 @@ bool names_commands(std::string_view rule) {
 }
 
 std::string take_commands(user& one, const std::string& rule) {
+  if (const auto bar = rule.rfind('|'); bar != rule.find('|')) {
+    const auto* named = find_command(std::string_view{rule}.substr(1, rule.find('|') - 1));
+    if (named && named->has(trait::container)) return "Allowing first-arg of a subcommand is not supported";
+  }
   if (!names_commands(rule)) return "Unknown command or category name in ACL";
   const auto subject = rule.substr(1);
   std::erase_if(one.commands, [&](std::string_view earlier) {
     return subject == "@all" || earlier.substr(1) == subject || earlier.substr(1).starts_with(subject + '|');
   });
   if (rule != "-@all") one.commands.push_back(rule);
+  // Right behind all, one more adds nothing.
+  while (one.commands.size() > 1 && one.commands[0] == "+@all" && one.commands[1].starts_with('+'))
+    one.commands.erase(one.commands.begin() + 1);
   return {};
 }
 
@@ -120,6 +123,8 @@ std::string denial::text() const {
   switch (of) {
     case cause::command: return "NOPERM this user has no permissions to run the '" + object + "' command";
     case cause::key: return "NOPERM this user has no permissions to access one of the keys used as arguments";
+    case cause::channel:
+      return "NOPERM this user has no permissions to access one of the channels used as arguments";
     case cause::password: break;
   }
   return "WRONGPASS invalid username-password pair or user is disabled.";
@@ -136,7 +141,7 @@ std::string user::take_rule(std::string_view rule) {
     return passwords.clear(), takes_any_password = word == "nopass", "";
   if (word == "resetkeys") return keys.clear(), "";
   if (word == "resetchannels") return channels.clear(), "";
-  if (word == "reset") return *this = {}, "";
+  if (word == "reset") return *this = {.since = since}, "";
   if (word.empty() || word == "sanitize-payload" || word == "skip-sanitize-payload") return {};
   if (rule[0] == '(') return "Selectors are not supported";
   if (rule.size() > rule_bytes_max ||
@@ -182,11 +187,22 @@ bool user::takes(std::string_view password_hash) const {
   return is_on && (takes_any_password || std::ranges::count(passwords, password_hash) > 0);
 }
 
+bool user::has_channel(std::string_view name, bool is_pattern) const {
+  return std::ranges::any_of(channels, [&](const std::string& rule) {
+    return rule == "*" || (is_pattern ? rule == name : matches(rule, name));
+  });
+}
+
 std::optional<denial> user::objection_to(const command_spec& spec, arguments_view arguments) const {
   const bool has_all_keys = keys.size() == 1 && is_all(keys.front());
-  if (has_all_keys && commands.size() == 1 && commands.front() == "+@all") return std::nullopt;
+  if (has_all_keys && commands.size() == 1 && commands.front() == "+@all" && !spec.has(trait::on_channels))
+    return std::nullopt;
   if (!may_run(*this, spec, arguments)) return denial{denial::cause::command, std::string{spec.name}};
   const bool writes = spec.kind == command_kind::write;
+  if (spec.has(trait::on_channels))
+    for (const auto name : writes ? arguments.first(1) : arguments)
+      if (!has_channel(name, spec.name == "psubscribe"))
+        return denial{denial::cause::channel, std::string{name}};
   const bool is_blind =
       spec.has(trait::blind) && (spec.id != command_id::set || !has_word(arguments.subspan(2), "get"));
   std::optional<denial> found;

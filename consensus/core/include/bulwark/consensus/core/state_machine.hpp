@@ -54,8 +54,8 @@ class state_machine {
   [[nodiscard]] virtual bytes query(const bytes& question) const = 0;
 
   /// Lets the time, or chance, into a command on its way to the log. Called at each node that it reaches, and
-  /// so last at the one that proposes it; also while the machine is restored. Must keep its size, and not
-  /// throw.
+  /// so last at the one that proposes it; also while the machine is restored. May add a few bytes at most,
+  /// and must not throw.
   virtual void stamp(bytes& /*command*/) {}
 
   /// False once the machine has got a command or a state that comes from another version of the program, so

@@ -39,6 +39,9 @@ enum class command_id : std::uint8_t {
   transaction = 21,  // what EXEC becomes; has no name for clients
   tick = 22,         // nor have these two
   authenticate = 23,
+  publish = 81,
+  spublish = 82,
+  messages = 83,  // has no name for clients
 
   // answered by the session, so never logged
   ping = 200,
@@ -81,6 +84,7 @@ inline constexpr std::uint32_t for_anybody = 1u << 20;   ///< no rule of a user 
 inline constexpr std::uint32_t container = 1u << 21;     ///< its subcommands have rows like "config|get"
 inline constexpr std::uint32_t needs_status = 1u << 22;  ///< the replica is asked first how it is
 inline constexpr std::uint32_t hidden = 1u << 23;        ///< clients cannot call it by name
+inline constexpr std::uint32_t on_channels = 1u << 24;   ///< it publishes, or subscribes
 }  // namespace trait
 
 struct execution;

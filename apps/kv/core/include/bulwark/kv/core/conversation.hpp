@@ -13,6 +13,7 @@
 
 #include "bulwark/consensus/core/messages.hpp"
 #include "bulwark/kv/core/batch.hpp"
+#include "bulwark/kv/core/inbox.hpp"
 #include "bulwark/kv/core/request_parser.hpp"
 #include "bulwark/kv/core/server_view.hpp"
 #include "bulwark/kv/core/transaction.hpp"
@@ -96,12 +97,17 @@ class conversation {
   /// if none is awaited.
   void answered(consensus::outcome result, std::string_view reply, std::chrono::milliseconds age = {});
 
-  /// How long a login has to wait until `turn_came` is called; nothing if none begins to wait now.
+  /// How long a login or a reply has to wait until `turn_came` is called; nothing if none begins to wait now.
   [[nodiscard]] std::optional<duration> take_wait() { return std::exchange(wait_, std::nullopt); }
   void turn_came();
 
-  /// For a client that has subscribed: tells it if another node leads than before.
+  /// For a client that has subscribed: tells it if another node leads than before, and finishes if it waits
+  /// for messages at a node without a quorum. To be called five times a second.
   void leader_known(const replica_view& status);
+
+  /// Whether `heard` wants to be called with all that this node applies from now on.
+  [[nodiscard]] bool listens() const { return inbox_.is_open(); }
+  void heard(published_messages messages);
 
   /// nullopt if the replica did not answer. Ignored if not awaited.
   void status_known(std::optional<replica_view> status);
@@ -161,6 +167,15 @@ class conversation {
   need log_in(std::string_view name, std::string_view password);
   void login_answered(consensus::outcome result, std::string_view answer);
   void take_settings(std::string_view saved);
+  void hold_until_applied();
+  void count_error(std::string_view neutral);
+
+  // conversation_channels.cpp
+  need begin_listening();
+  void messages_counted(consensus::outcome result, std::string_view answer);
+  void follow_subscriptions();
+  void say_messages();
+  bool render_receptions(std::string_view& answers);
 
   // conversation_pauses.cpp
   [[nodiscard]] bool holds_back() const;
@@ -207,7 +222,16 @@ class conversation {
   std::string login_name_;
   std::optional<std::string> login_;
   std::optional<duration> wait_;
+  std::string held_;  // the reply to a change of the settings, which this node has yet to apply
+  int turns_held_ = 0;
   std::optional<resp_address> master_;  // as a client that has subscribed knows it
+  inbox inbox_;
+  bool asks_for_messages_ = false;               // the submission
+  std::optional<std::uint64_t> listens_behind_;  // what has come of that
+  std::uint64_t listens_by_ = 0;  // the revision of the settings that were seen to allow its subscriptions
+  int looks_without_quorum_ = 0;
+  /// For each PUBLISH its place in the batch and its subscribers here. Once submitted, both run from the end.
+  std::vector<std::pair<std::size_t, std::size_t>> receptions_;
   bool status_asked_ = false;
   std::optional<replica_view> status_;
   bool input_ended_ = false;

@@ -10,6 +10,7 @@
 
 #include "bulwark/consensus/core/session_table.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
+#include "bulwark/kv/core/inbox.hpp"
 #include "bulwark/kv/core/keyspace.hpp"
 #include "bulwark/kv/core/log_clock.hpp"
 #include "bulwark/kv/core/script_shelf.hpp"
@@ -37,6 +38,7 @@ struct store_state {
   log_clock clock;
   std::shared_ptr<const store_settings> settings = std::make_shared<const store_settings>();
   script_shelf scripts;
+  std::uint64_t messages = 0;  ///< that were ever published
 };
 
 /// What a machine has from its node. Each may be empty; all are called in the thread of the machine.
@@ -48,6 +50,8 @@ struct machine_surroundings {
   std::function<std::string()> obstacle{};
   std::function<void(const std::shared_ptr<const store_settings>&)> on_settings{};
   std::function<void(std::uint64_t hits, std::uint64_t misses)> on_read{};
+  std::function<void(std::string_view user, const denial&)> on_denial{};  ///< of what a script has called
+  std::function<void(const published_messages&)> on_published{};          ///< also when the log is read again
 };
 
 /// The replicated key-value machine. A command or question is a batch (batch.hpp); the answer is the number

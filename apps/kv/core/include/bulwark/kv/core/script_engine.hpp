@@ -32,6 +32,7 @@ struct script_run {
   std::uint64_t seed = 0;
   protocol spoken = protocol::resp2;
   std::size_t reply_bytes_max = 0;
+  std::uint32_t slow_ms = 0;  ///< if it takes longer, that is logged; 0: never
 };
 
 struct function_entry {

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,11 +34,17 @@ struct client_record {
   protocol spoken = protocol::resp2;
   std::string user{};           ///< as whom it has logged in; empty: it has not
   bool needs_password = false;  ///< it comes from another machine, and may not act as a user without one
-  std::string_view command = "NULL";                ///< its last, by the name in the table
-  std::vector<std::string> channels{}, patterns{};  ///< that it has subscribed to
+  std::string_view command = "NULL";                          ///< its last, by the name in the table
+  std::vector<std::string> channels{}, patterns{}, shards{};  ///< that it has subscribed to
 
   [[nodiscard]] std::string_view user_name() const { return user.empty() ? default_user : user; }
-  [[nodiscard]] std::size_t subscriptions() const { return channels.size() + patterns.size(); }
+  [[nodiscard]] std::size_t subscriptions() const {
+    return channels.size() + patterns.size() + shards.size();
+  }
+  /// How often it gets a message of that channel.
+  [[nodiscard]] std::size_t receptions_of(std::string_view channel, bool is_sharded) const;
+  /// Whether its user has all that it has subscribed to.
+  [[nodiscard]] bool may_listen(const store_settings& settings) const;
   [[nodiscard]] bool only_listens() const { return subscriptions() > 0 && spoken == protocol::resp2; }
 };
 
@@ -46,7 +53,7 @@ struct denied_try {
   denial what{};
   std::string user{};
   client_record client{};
-  bool is_in_transaction = false;
+  std::string_view context = "toplevel";  ///< or "multi", or "lua"; a literal
   std::uint64_t count = 1;
   duration age{};
 };
@@ -91,6 +98,7 @@ struct server_counts {
   std::uint64_t commands_a_second = 0;
   std::uint64_t unix_seconds = 0;
   double user_seconds = 0, system_seconds = 0;  ///< of the process
+  bool knows_the_time = true;                   ///< see machine_totals::asks_the_time
 };
 
 /// What a conversation with a client may ask of its surroundings. Implementations are thread-safe and do not
@@ -115,9 +123,20 @@ class server_view {
 
   /// As far as this node's replica has got; null: as they are at first.
   [[nodiscard]] virtual std::shared_ptr<const store_settings> settings() const { return nullptr; }
+  /// Asked before each command, so that a quick "no" saves settings().
+  [[nodiscard]] virtual bool may_have_settings_after(std::uint64_t /*revision*/) const { return true; }
   [[nodiscard]] virtual std::vector<std::uint32_t> peers_up() const { return {}; }
   virtual void note_command(std::uint64_t /*client*/, std::string_view /*name in the table*/) {}
   virtual void reset_counts() {}
+  /// Of all clients of this node together.
+  [[nodiscard]] virtual std::size_t receptions_of(std::string_view /*channel*/, bool /*is_sharded*/) const {
+    return 0;
+  }
+  /// `code`: the first word of an error that a client is sent.
+  virtual void count_error(std::string_view /*code*/) {}
+  [[nodiscard]] virtual std::map<std::string, std::uint64_t, std::less<>> errors() const { return {}; }
+  /// Ends its connection; what it has sent may be executed or not.
+  virtual void close_client(std::uint64_t /*client*/) {}
 
   /// SHA-256 in hexadecimal digits. Without it no password can be set.
   [[nodiscard]] virtual std::string hash_of_password(std::string_view /*password*/) const { return "none"; }

@@ -19,9 +19,9 @@ inline constexpr std::string_view default_user = "default";
 
 /// Why a command is not permitted.
 struct denial {
-  enum class cause : std::uint8_t { command, key, password };
+  enum class cause : std::uint8_t { command, key, channel, password };
   cause of = cause::command;
-  std::string object{};  ///< the command or the key
+  std::string object{};  ///< the command, the key or the channel
 
   /// The error for the client.
   [[nodiscard]] std::string text() const;
@@ -44,6 +44,7 @@ struct user {
   std::vector<std::string> commands{};
   std::vector<key_rule> keys{};
   std::vector<std::string> channels{};
+  std::uint64_t since = 0;  ///< the revision of the settings that made it: a later one of its name is another
 
   /// Of ACL SETUSER, with passwords as `#HASH` and `!HASH` only. What is wrong with it; empty if nothing.
   [[nodiscard]] std::string take_rule(std::string_view rule);
@@ -53,6 +54,8 @@ struct user {
   [[nodiscard]] std::vector<std::string> key_rules() const;
 
   [[nodiscard]] bool takes(std::string_view password_hash) const;
+  /// A pattern must be one of its own, letter for letter.
+  [[nodiscard]] bool has_channel(std::string_view name, bool is_pattern) const;
   /// `arguments`: those behind the name. @pre the arity fits
   [[nodiscard]] std::optional<denial> objection_to(const command_spec& spec, arguments_view arguments) const;
 };
@@ -80,6 +83,8 @@ struct store_settings {
   std::uint64_t revision = 0;  ///< 0: the store is not extended, see batch_header
   std::uint64_t memory_bytes_max = 0;
   eviction policy = eviction::none;
+  std::uint32_t denials_shown = 128;    ///< by ACL LOG
+  std::uint32_t slow_script_ms = 5000;  ///< a script that takes longer is logged; 0: none is
   std::map<std::string, user, std::less<>> users{
       {std::string{default_user}, {true, true, {}, {"+@all"}, {{"*"}}, {"*"}}}};
 

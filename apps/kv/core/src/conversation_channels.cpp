@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <utility>
+
+#include "bulwark/kv/core/conversation.hpp"
+#include "explain.hpp"
+#include "local/local_call.hpp"
+
+/// What a client hears without asking.
+namespace bulwark::kv {
+
+/// Asks the log where a subscription begins. The command stays in the parser until that is known.
+conversation::need conversation::begin_listening() {
+  if (refusal_) return status_asked_ = false, reply_refusal(), need::more;
+  inbox_.expect();
+  asks_for_messages_ = true;
+  begin_batch(consensus::request_kind::read, {}, true);
+  batch_->add(command_id::messages, arguments_view{});
+  return need::submit;
+}
+
+void conversation::messages_counted(consensus::outcome result, std::string_view answer) {
+  asks_for_messages_ = false;
+  batch_count_ = 0;
+  if (result == consensus::outcome::done) {
+    std::size_t executed = 0;
+    std::vector<std::int64_t> count;
+    // A leader of 0.1.0 executes nothing, and with it nothing was ever published.
+    const bool is_read = read_executed(answer, executed);
+    if (is_read && (executed == 0 || (read_integers(answer, count) && count.size() == 1))) {
+      listens_behind_ = count.empty() ? 0 : static_cast<std::uint64_t>(count[0]);
+      return;
+    }
+    (is_read && answer.starts_with('-')) ? say(answer) : reply_error(explain(result));
+  } else {
+    refuse_the_rest(result);
+    reply_error(explain(result));
+  }
+  status_asked_ = false;
+  if (parser_.parse() == request_parser::state::ready) parser_.pop();
+  follow_subscriptions();
+}
+
+void conversation::follow_subscriptions() {
+  inbox_.follow(client_, std::exchange(listens_behind_, std::nullopt));
+  say_messages();
+}
+
+void conversation::heard(published_messages messages) {
+  if (finished_) return;
+  inbox_.add(std::move(messages));
+  follow_settings();
+  say_messages();
+}
+
+void conversation::say_messages() {
+  const bool is_judged = std::exchange(listens_by_, settings_->revision) == settings_->revision;
+  std::string neutral;
+  reply_builder pushes{neutral};
+  if ((is_judged || !listens() || client_.may_listen(*settings_)) && inbox_.take(pushes))
+    say(neutral);
+  else
+    finished_ = true;
+}
+
+void conversation::leader_known(const replica_view& status) {
+  constexpr int looks_without_quorum_max = 10;
+  if (client_.subscriptions() == 0 || finished_) return;
+  // Others may be publishing meanwhile: it is better off at another node.
+  looks_without_quorum_ = status.quorum ? 0 : looks_without_quorum_ + 1;
+  if (looks_without_quorum_ > looks_without_quorum_max && listens()) finished_ = true;
+  if (status.leader == 0 || finished_) return;
+  const auto now = address_for(client_, server_, status);
+  const auto before = std::exchange(master_, now).value_or(now);
+  std::string neutral;
+  reply_builder pushes{neutral};
+  if (before != now) announce_leader(client_, server_, before, now, pushes);
+  say(neutral);
+}
+
+/// `answers`: those of the batch from the next one on. If that is of PUBLISH, it is taken and rendered.
+bool conversation::render_receptions(std::string_view& answers) {
+  if (receptions_.back().first != batch_count_) return false;
+  const auto count = receptions_.back().second;
+  receptions_.pop_back();
+  std::string of_machine;
+  if (!answers.starts_with(':') || !render(answers, client_.spoken, of_machine)) return false;
+  output_ += ':' + std::to_string(count) + "\r\n";
+  return true;
+}
+
+}  // namespace bulwark::kv

@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: BSD-3-Clause
+"""Goal: a subscriber at any node hears each later message once and in order, or loses its connection.
+Method: redis-py against real nodes, whose leader is killed and whose replicas read their logs again."""
+import itertools
+
+from nodes import until
+from stores import NODES, PATIENT, Bare, Launched, StoreTest, main, others, redis, served
+
+
+def subscriber(client, *channels):
+    """Bare, as redis-py's own would connect again without a word."""
+    connection = client.connection_pool.get_connection("SUBSCRIBE")
+    connection.send_command("SUBSCRIBE", *channels)
+    for count, channel in enumerate(channels, 1):
+        assert connection.read_response() == ["subscribe", channel, count]
+    return connection
+
+
+def heard(connection, count):
+    return [connection.read_response()[-1] for _ in range(count)]
+
+
+class Messages(StoreTest):
+    def expect_closed(self, connection):
+        with self.assertRaisesRegex(redis.ConnectionError, "closed|reset"):
+            connection.read_response()
+
+    def test_all_hear_the_same_through_a_failover_until_the_majority_is_lost(self):
+        store = self.enterContext(Bare(*PATIENT))
+        store.await_serving()
+        leader = store.leader()
+        clients, numbers = [store.client(node) for node in others(leader)], itertools.count(1)
+        served(lambda: clients[0].publish("news", "too soon"))
+        listeners = [subscriber(one, "news") for one in clients]
+        for number in itertools.islice(numbers, 200):
+            if number == 100:
+                store.kill(leader)
+            served(lambda: clients[number % 2].execute_command("SESSION", "sender", number, "PUBLISH", "news", number))
+        for one in listeners:
+            self.assertEqual(heard(one, 200), [str(number) for number in range(1, 201)])
+        store.kill(others(leader)[0])
+        self.expect_closed(listeners[1])
+
+    def test_a_log_that_is_read_again_repeats_nothing(self):
+        store = self.enterContext(Launched(*PATIENT))
+        node = others(store.leader())[0]
+        client = store.client(node)
+        listener = subscriber(client, "news")
+        self.assertEqual([client.publish("news", "first"), client.publish("other", "unheard")], [1, 0])
+        client.pipeline().publish("news", "queued").eval("redis.call('PUBLISH', 'news', 'scripted')", 0).execute()
+        store.run("kill", f"n{node}/replica")
+        store.await_serving()
+        store.client(others(node)[0]).publish("news", "last")
+        self.assertEqual(heard(listener, 4), ["first", "queued", "scripted", "last"])
+
+    def test_who_loses_a_channel_is_killed_or_does_not_read_is_disconnected(self):
+        store = self.enterContext(Launched(*PATIENT))
+        admin = store.client(NODES[0])
+        admin.execute_command("ACL", "SETUSER", "reader", "on", ">secret", "+@pubsub", "resetchannels", "&news")
+        reader = store.client(NODES[1], username="reader", password="secret")
+        with self.assertRaises(redis.exceptions.NoPermissionError):
+            subscriber(reader, "other")
+        denied, killed = subscriber(reader, "news"), subscriber(admin, "news")
+        admin.execute_command("ACL", "SETUSER", "reader", "resetchannels")
+        self.expect_closed(denied)
+        self.assertEqual(admin.client_kill_filter(_type="pubsub"), 1)
+        self.expect_closed(killed)
+        subscriber(admin, "large")  # the pool keeps it open
+        counts = [admin.publish("large", "x" * 1_000_000) for _ in range(100)]
+        self.assertEqual(counts[0], 1)
+        until(lambda: admin.pubsub_numsub("large") == [("large", 0)], "the subscriber that does not read is gone")
+
+
+if __name__ == "__main__":
+    main()
