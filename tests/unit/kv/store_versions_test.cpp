@@ -116,6 +116,14 @@ TEST_F(store_versions, a_node_that_takes_the_store_for_plain_meets_no_key_that_h
   EXPECT_EQ(behind("incr k"), integer_reply(1));
 }
 
+TEST_F(store_versions, commands_of_the_membership_and_of_applications_are_not_stamped) {
+  ask("set k 1 px 100");
+  const auto foreign = "\xff\xff\xff\xff" + std::string(100, '\1');
+  auto stamped = foreign;
+  store.leader().stamp(stamped);
+  EXPECT_EQ(stamped, foreign);
+}
+
 TEST_F(store_versions, all_parts_of_an_extended_store_outlast_a_snapshot) {
   fill_all_parts();
   store.restore_follower();

@@ -37,6 +37,10 @@ bool is_extended_batch(std::string_view payload) {
   return payload.size() >= stamp_at + stamp_bytes && payload[0] == extended_batch;
 }
 
+bool is_plain_batch(std::string_view payload) {
+  return payload.size() >= stamp_at && payload[0] == plain_batch;
+}
+
 void put_stamp(std::string& payload, const time_stamp& stamp) {
   std::string written;
   written.reserve(stamp_bytes);

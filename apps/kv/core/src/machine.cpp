@@ -79,7 +79,7 @@ consensus::bytes machine::tick(std::uint64_t life) {
 void machine::stamp(consensus::bytes& batch) {
   if (!around_.now) return;
   // From a node that is still reading its log. Without a stamp it could meet keys that ended long ago.
-  if (!is_extended_batch(batch) && state_.keys.is_extended())
+  if (state_.keys.is_extended() && is_plain_batch(batch))
     batch = without_first(batch, 0, {.is_extended = true});
   if (is_extended_batch(batch)) put_stamp(batch, follower_.stamp(around_.now()));
 }

@@ -38,6 +38,8 @@ struct batch_header {
 };
 
 [[nodiscard]] bool is_extended_batch(std::string_view payload);
+/// What the log has for others is neither.
+[[nodiscard]] bool is_plain_batch(std::string_view payload);
 /// @pre is_extended_batch(payload)
 void put_stamp(std::string& payload, const time_stamp& stamp);
 
