@@ -32,13 +32,14 @@ struct heap {
 
   /// Multiples of 16, then four to each power of two.
   static std::size_t rounded(std::size_t size) {
-    const auto grain = size <= small_max ? 16 : std::bit_floor(size - 1) / 4;
+    const auto grain = size <= small_max ? 16 : std::max<std::size_t>(std::bit_floor(size - 1) / 4, 16);
     return (size + grain - 1) / grain * grain;
   }
   void*& free_of(std::size_t size) {
     if (size <= small_max) return free[size / 16];
     const auto power = std::bit_floor(size - 1);
-    return free[4 * static_cast<std::size_t>(std::countr_zero(power)) + size / (power / 4) - 5];
+    return free[4 * static_cast<std::size_t>(std::countr_zero(power)) +
+                (size >> (std::countr_zero(power) - 2)) - 5];
   }
 
   void* take(std::size_t size) {

@@ -93,7 +93,7 @@ std::uint64_t bits_of(char letter, double number) {
 double number_of(const field& its, std::uint64_t bits) {
   if (its.letter == 'f') return std::bit_cast<float>(static_cast<std::uint32_t>(bits));
   if (its.letter == 'd') return std::bit_cast<double>(bits);
-  const auto unused = 64 - 8 * its.size;
+  const auto unused = (64 - 8 * its.size) % 64;
   return its.letter >= 'a' ? static_cast<double>(static_cast<std::int64_t>(bits << unused) >> unused)
                            : static_cast<double>(bits);
 }

@@ -99,8 +99,7 @@ TEST_F(restarted_processes_test, no_request_fails_while_five_processes_are_resta
                               .pause = 2ms,
                               .attempts = 200,
                               .retry_for = 60s,
-                              .prefix = "restarts:",
-                              .scripts_and_expiry = true});
+                              .prefix = "restarts:"});
   clients.start();
   ASSERT_TRUE(nodes_.await([&] {
     return prices->answered() > 0 && desks->answered() > 0 && ledgers->answered() > 0 &&

@@ -88,6 +88,7 @@ TEST_F(memory_bound, is_passed_by_one_value_at_most_however_short_the_commands_t
   limit("noeviction");
   for (const std::string form : {"setrange K 50000 x", "setbit K 400000 1", "copy large K replace"}) {
     std::vector<std::string> lines;
+    lines.reserve(100);
     std::vector<std::string> scripted{
         "eval", "for _, line in ipairs(ARGV) do redis.call(line:match('(%S+) (%S+) (%S+) (%S+)')) end", "0"};
     for (int i = 0; i < 100; ++i)

@@ -234,10 +234,10 @@ TEST_F(redis_comparison, scripts_pack_and_unpack_the_same_bytes) {
   const auto expect_same = [&](const std::string& script) {
     expect_equal(multibulk_of({"eval", script, "0"}), script);
   };
-  for (const std::string value :
-       {"0", "127", "128", "65536", "2^32", "2^53", "-32", "-33", "-129", "-32769", "-2^40", "0.5", "0.1",
-        "true", "''", "('x'):rep(32)", "('x'):rep(256)", "('x'):rep(65536)", "{}", "{1, {2, 'b'}}", "{a = 1}",
-        "{[2] = 1}", "{('x'):rep(16):byte(1, -1)}"}) {
+  for (const auto& value :
+       words_of("0 127 128 65536 2^32 2^53 -32 -33 -129 -32769 -2^40 0.5 0.1 true [[]] ([[x]]):rep(32) "
+                "([[x]]):rep(256) ([[x]]):rep(65536) {} {1,{2,[[b]]}} {a=1} {[2]=1} "
+                "{([[x]]):rep(16):byte(1,-1)}")) {
     expect_same("return cmsgpack.pack(" + value + ")");
     expect_same("return cmsgpack.pack(cmsgpack.unpack(cmsgpack.pack(" + value + ", 7)))");
   }
