@@ -54,11 +54,13 @@ bulwark_library(cluster
     commands/lone_node.cpp
     commands/member_command.cpp
     commands/member_plan.cpp
+    commands/page_command.cpp
     commands/rebuild_command.cpp
     commands/rebuild_plan.cpp
     commands/remove_command.cpp
     commands/rolling_restart_command.cpp
     commands/snapshot_command.cpp
+    commands/top_command.cpp
     commands/up_command.cpp
     commands/up_reporter.cpp
     control/control_client.cpp

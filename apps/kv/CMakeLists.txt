@@ -15,6 +15,7 @@ bulwark_library(kv
   HEADERS
     include/bulwark/kv/front.hpp
     include/bulwark/kv/lua_engine.hpp
+    include/bulwark/kv/traffic_meter.hpp
   SOURCES
     lua/lua_box.cpp
     lua/lua_engine.cpp
@@ -31,7 +32,8 @@ bulwark_library(kv
     src/session.cpp
     src/silence.cpp
     src/tcp_server.cpp
-    src/tls_clients.cpp)
+    src/tls_clients.cpp
+    src/traffic_meter.cpp)
 target_include_directories(bulwark_kv SYSTEM PRIVATE ${BULWARK_LUA_HEADERS})
 
 # Its header of the kernel is at odds with the one of the C library that others include.

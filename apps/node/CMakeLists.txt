@@ -5,6 +5,12 @@ find_package(nlohmann_json 3.11 REQUIRED)
 find_package(tomlplusplus REQUIRED)
 find_package(spdlog REQUIRED)
 
+set(page "${PROJECT_SOURCE_DIR}/apps/page/src")
+file(GLOB page_files CONFIGURE_DEPENDS "${page}/*")
+add_custom_command(OUTPUT page_files.cpp
+  COMMAND ${CMAKE_COMMAND} -D "FROM=${page}" -D TO=page_files.cpp -P "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake"
+  DEPENDS ${page_files} "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake" VERBATIM)
+
 bulwark_library(node
   DEPENDS bulwark::certificates bulwark::consensus bulwark::supervision
   PRIVATE_DEPENDS
@@ -29,6 +35,9 @@ bulwark_library(node
     growing/own_register.cpp
     growing/register_machine.cpp
     growing/steward.cpp
+    lookout/glance.cpp
+    lookout/look.cpp
+    lookout/lookout.cpp
     src/application.cpp
     src/application_metrics.cpp
     src/control.cpp
@@ -39,11 +48,16 @@ bulwark_library(node
     src/group_json.cpp
     src/logging.cpp
     src/members_json.cpp
-    src/monitor_page.cpp
     src/node_tree.cpp
     src/options.cpp
     src/run_node.cpp
     src/slow_port.cpp
-    src/status_json.cpp)
+    src/status_json.cpp
+    web/http_exchange.cpp
+    web/monitor_port.cpp
+    web/page_routes.cpp
+    web/page_tokens.cpp
+    ${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(bulwark_node PRIVATE "BULWARK_VERSION=\"${PROJECT_VERSION}\"")
 target_include_directories(bulwark_node PRIVATE ../cluster)

@@ -104,7 +104,11 @@ struct node_branches::impl {
     watch = std::make_shared<own_watch>(options.self.node, numbers_in(options.peers), board);
   }
 
-  child links_part() const { return base.links_child({replica, heartbeats, membership}, names->envoy()); }
+  std::array<caf::actor, link_channels> subscribers() const {
+    return {replica, heartbeats, membership, options.lookout};
+  }
+
+  child links_part() const { return base.links_child(subscribers(), names->envoy()); }
 
   child heartbeats_part() const {
     heartbeat_options settings{.self = options.self.node,
@@ -275,9 +279,10 @@ void node_branches::set_peers(const std::map<std::uint32_t, peer_address>& peers
   const auto& it = *impl_;
   if (it.base.book()->latest()->addresses == peers) return;
   it.watch->set_peers(numbers_in(peers));
-  it.base.set_peers(peers, {it.replica, it.heartbeats, it.membership}, it.names->envoy());
+  it.base.set_peers(peers, it.subscribers(), it.names->envoy());
 }
 
+std::shared_ptr<const peer_book> node_branches::peers() const { return impl_->base.book(); }
 const services& node_branches::services() const { return *impl_->names; }
 const std::shared_ptr<member_board>& node_branches::board() const { return impl_->board; }
 const std::shared_ptr<own_status>& node_branches::status() const { return impl_->status; }

@@ -133,6 +133,16 @@ class command_line {
         [this] { return run_ps(common_); });
     add("status", "Judge the cluster: leader, quorum, laggards, who hears whom; 1 unhealthy, 4 no quorum",
         [this] { return run_status(common_); });
+    add("top", "Show status, traffic and crashes, anew each second; Ctrl-C ends it",
+        [this] { return run_top(common_); });
+    auto& page =
+        add("page", "Print where a browser shows the cluster", [this] { return run_page(common_, page_); });
+    auto* operate =
+        page.add_flag("--operate", page_.may_operate, "With a token by which it may change things");
+    page.add_option("--for", page_.seconds, "Seconds until that ends (default 3600)")
+        ->check(CLI::Range(1, 30 * 86400))
+        ->needs(operate);
+    page.add_flag("--revoke", page_.revokes, "End all such tokens")->excludes(operate);
     add("members",
         "List the members as the nodes agreed on them: view, state, incarnation; 1 unless all are up",
         [this] { return run_members(common_); });
@@ -333,6 +343,7 @@ class command_line {
   up_line up_;
   growing_line growing_;
   cluster::certificate_options certificates_;
+  cluster::page_options page_;
   std::string format_ = "table";
   int wait_s_ = 60;
   std::string node_;  ///< the positional argument of most commands

@@ -79,25 +79,6 @@ std::string signal_text(int signal) {
   return std::to_string(signal) + (name ? " (" + std::string(name) + ")" : "");
 }
 
-/// What each node answers to the request, by its name; an empty text from one that does not.
-std::vector<std::pair<std::string, std::string>> told_by_all(const common_options& common,
-                                                             const cluster_directory& directory,
-                                                             const char* request) {
-  const auto config = require_config(directory);
-  std::vector<control_question> questions;
-  for (const auto& node : config.nodes) questions.push_back(to_node(directory, node.id, request));
-  const auto answers = ask_all(questions, common.timeout);
-  std::vector<std::pair<std::string, std::string>> told;
-  for (std::size_t i = 0; i < answers.size(); ++i)
-    told.emplace_back(config.nodes[i].id, answers[i].ok() ? answers[i].line : "");
-  return told;
-}
-
-failure nobody_answers(const cluster_directory& directory) {
-  return {exit_code::unreachable, "no node of " + directory.root().string() + " answers",
-          "see `bulwark ps`; `bulwark up` starts the cluster"};
-}
-
 exit_code kill_actor(const common_options& common, const std::string& id, const std::string& actor) {
   const auto directory = resolve_cluster(common);
   require_node(require_config(directory), id);
@@ -134,7 +115,7 @@ exit_code run_status(const common_options& common) {
 
 exit_code run_members(const common_options& common) {
   const auto directory = resolve_cluster(common);
-  const auto told = told_by_all(common, directory, R"({"do":"members"})");
+  const auto told = told_by_all(directory, R"({"do":"members"})", common.timeout);
   const auto shown = show_members(told, common.json, colour_for(common));
   std::cout << shown.text << std::flush;
   if (shown.any) return shown.all_are_up ? exit_code::ok : exit_code::unhealthy;
@@ -143,8 +124,8 @@ exit_code run_members(const common_options& common) {
 
 exit_code run_services(const common_options& common) {
   const auto directory = resolve_cluster(common);
-  const auto shown =
-      show_services(told_by_all(common, directory, R"({"do":"members"})"), common.json, colour_for(common));
+  const auto shown = show_services(told_by_all(directory, R"({"do":"members"})", common.timeout), common.json,
+                                   colour_for(common));
   if (!shown) throw nobody_answers(directory);
   std::cout << *shown << std::flush;
   return exit_code::ok;
@@ -152,9 +133,9 @@ exit_code run_services(const common_options& common) {
 
 exit_code run_metrics(const common_options& common) {
   const auto directory = resolve_cluster(common);
-  const auto told = told_by_all(common, directory, R"({"do":"status"})");
-  const auto trees = told_by_all(common, directory, R"({"do":"tree"})");
-  const auto own = told_by_all(common, directory, R"({"do":"application_metrics"})");
+  const auto told = told_by_all(directory, R"({"do":"status"})", common.timeout);
+  const auto trees = told_by_all(directory, R"({"do":"tree"})", common.timeout);
+  const auto own = told_by_all(directory, R"({"do":"application_metrics"})", common.timeout);
   std::cout << all_metrics_text(told, trees, own) << std::flush;
   const bool any = std::ranges::any_of(told, [](const auto& one) { return !one.second.empty(); });
   return any ? exit_code::ok : exit_code::unreachable;

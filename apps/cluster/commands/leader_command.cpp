@@ -5,6 +5,7 @@
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
+#include "bulwark/cluster/rebuild_plan.hpp"
 #include "control/json_fields.hpp"
 #include "remote/cluster_contact.hpp"
 
@@ -34,15 +35,20 @@ std::vector<warning_view> problems_of(const cluster_view& view, const std::strin
 
 }  // namespace
 
+std::string leader_to_hand_over(const cluster_view& view, const std::string& node) {
+  auto leader = leader_of(view);
+  const auto problems = problems_of(view, node);
+  // Clients would wait until the transfer has timed out.
+  if (const auto bar = std::ranges::find_if(problems, &warning_view::bars_leading); bar != problems.end())
+    throw failure(exit_code::unhealthy, node + " cannot lead: " + bar->text, leader + " goes on leading");
+  return leader;
+}
+
 exit_code run_leader_move(const common_options& common, const std::string& node) {
   const auto directory = resolve_cluster(common);
   require_node(require_config(directory), node);
   const auto view = observe(directory, common.timeout);
-  const auto before = leader_of(view);
-  const auto problems = problems_of(view, node);
-  // Clients would wait until the transfer has timed out.
-  if (const auto bar = std::ranges::find_if(problems, &warning_view::bars_leading); bar != problems.end())
-    throw failure(exit_code::unhealthy, node + " cannot lead: " + bar->text, before + " goes on leading");
+  const auto before = leader_to_hand_over(view, node);
   const ordered_json request{{"do", "move_leader"}, {"to", node}};
   // Long enough for any T_interval + T_timeout that makes sense.
   const auto answer = ask(to_node(directory, before, compact(request)), std::max(common.timeout, 10000ms));
@@ -52,7 +58,7 @@ exit_code run_leader_move(const common_options& common, const std::string& node)
   const auto told = parse_object(answer.line);
   if (!field<bool>(told, "ok").value_or(false)) {
     auto why = refusal_in(told);
-    for (const auto& one : problems) why += "; " + node + " says: " + one.text;
+    for (const auto& one : problems_of(view, node)) why += "; " + node + " says: " + one.text;
     throw failure(exit_code::unhealthy, why,
                   before + " goes on leading unless `bulwark ps` shows another node");
   }

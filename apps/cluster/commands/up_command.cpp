@@ -26,8 +26,10 @@
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/ports.hpp"
 #include "bulwark/cluster/table.hpp"
+#include "control/json_fields.hpp"
 #include "detached.hpp"
 #include "directory/node_disks.hpp"
+#include "remote/cluster_contact.hpp"
 #include "remote/state_transfer.hpp"
 #include "saved_state_files.hpp"
 #include "up_reporter.hpp"
@@ -105,7 +107,13 @@ up_reporter make_reporter(const common_options& common, const launcher_options& 
                       .colour = wants_colour(STDOUT_FILENO, common.no_colour),
                       .detached = detached,
                       .directory = common.directory.empty() ? "" : launch.directory.root().string(),
-                      .first_resp = launch.config.nodes.front().resp});
+                      .first_resp = launch.config.nodes.front().resp,
+                      .page_of = [directory = launch.directory](const std::string& node) {
+                        const auto told = ask({directory.node_data(node), R"({"do":"status"})"},
+                                              std::chrono::milliseconds{500});
+                        const auto at = field<std::string>(parse_object(told.line), "monitor");
+                        return at ? page_at(*at) : "";
+                      }});
 }
 
 /// Errors: throws failure (usage) if one of the options is among those for every node.

@@ -81,6 +81,8 @@ std::string up_reporter::summary(const launcher_event& event) const {
                      " ready in " + spoken_time(event.seconds) + ", leader " + leader_ + " (ballot " +
                      ballot_ + ")\n";
   if (!event.text.empty()) text += "  without " + event.text + "\n";
+  if (const auto page = how_.page_of ? how_.page_of(leader_) : ""; !page.empty())
+    text += "  look at it: " + page + "\n";
   const auto& program = own_command();
   if (!program.folder.empty())  // said once: three commands with a path are hard to read
     text += "  first, for " + program.name + " to be found: PATH=$PATH:" + shell_word(program.folder) + "\n";

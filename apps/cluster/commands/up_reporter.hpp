@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <set>
 #include <string>
 
@@ -20,6 +21,8 @@ class up_reporter {
     bool detached = false;
     std::string directory{};   ///< for the hints; empty if it is the default
     std::string first_resp{};  ///< host:port of a node, for the hints
+    /// The address of the page at that node; empty if it has none.
+    std::function<std::string(const std::string& node)> page_of{};
   };
 
   explicit up_reporter(options how);

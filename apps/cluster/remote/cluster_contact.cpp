@@ -19,15 +19,6 @@ constexpr std::chrono::milliseconds dial_limit{1500};
 /// For the node in between to dial, and for the way there and back.
 constexpr std::chrono::milliseconds way_limit{3000};
 
-/// Tells apart those who use the certificate of a node.
-std::string user_name() {
-  passwd entry{};
-  passwd* found = nullptr;
-  std::array<char, 4096> room{};
-  ::getpwuid_r(::getuid(), &entry, room.data(), room.size(), &found);
-  return found ? found->pw_name : std::to_string(::getuid());
-}
-
 /// Empty if the environment names none.
 std::filesystem::path place_of_contexts() {
   const char* chosen = std::getenv("XDG_CONFIG_HOME");
@@ -222,6 +213,39 @@ control_question to_node(const cluster_directory& directory, const std::string& 
 
 bool has_launcher(const cluster_directory& directory) {
   return !directory.contact() || directory.contact()->has_launcher();
+}
+
+std::vector<std::pair<std::string, std::string>> told_by_all(const cluster_directory& directory,
+                                                             const std::string& request,
+                                                             std::chrono::milliseconds limit) {
+  const auto config = require_config(directory);
+  std::vector<control_question> questions;
+  questions.reserve(config.nodes.size());
+  for (const auto& node : config.nodes) questions.push_back(to_node(directory, node.id, request));
+  const auto answers = ask_all(questions, limit);
+  std::vector<std::pair<std::string, std::string>> told;
+  for (std::size_t i = 0; i < answers.size(); ++i)
+    told.emplace_back(config.nodes[i].id, answers[i].ok() ? answers[i].line : "");
+  return told;
+}
+
+failure nobody_answers(const cluster_directory& directory) {
+  return {exit_code::unreachable, "no node of " + directory.root().string() + " answers",
+          "see `bulwark ps`; `bulwark up` starts the cluster"};
+}
+
+std::string user_name() {
+  passwd entry{};
+  passwd* found = nullptr;
+  std::array<char, 4096> room{};
+  ::getpwuid_r(::getuid(), &entry, room.data(), room.size(), &found);
+  return found ? found->pw_name : std::to_string(::getuid());
+}
+
+std::string page_at(const std::string& monitor) {
+  auto at = parse_address(monitor);
+  if (at.host == "0.0.0.0" || at.host == "::") at.host = "localhost";
+  return "http://" + to_string(at) + '/';
 }
 
 void end_node(cluster_contact& by, const std::string& node, bool restarts, std::chrono::milliseconds limit) {

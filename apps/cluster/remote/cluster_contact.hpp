@@ -70,6 +70,18 @@ class cluster_contact {
                                        std::string request);
 [[nodiscard]] bool has_launcher(const cluster_directory& directory);
 
+/// What each node answers to the request, by its name; an empty text from one that does not.
+[[nodiscard]] std::vector<std::pair<std::string, std::string>> told_by_all(const cluster_directory& directory,
+                                                                           const std::string& request,
+                                                                           std::chrono::milliseconds limit);
+[[nodiscard]] failure nobody_answers(const cluster_directory& directory);
+
+/// Of who runs this command: it tells apart those who use the certificate of a node.
+[[nodiscard]] std::string user_name();
+
+/// The address of the page, from the machine of a node with that `monitor` in its status.
+[[nodiscard]] std::string page_at(const std::string& monitor);
+
 /// Has a node drain and end, and waits for that; if it `restarts`, until it is ready again. Errors: throws
 /// failure.
 void end_node(cluster_contact& by, const std::string& node, bool restarts, std::chrono::milliseconds limit);

@@ -116,6 +116,13 @@ std::string text_of(const std::optional<T>& value) {
 
 }  // namespace
 
+node_view node_as_told(std::string id, const json& status) {
+  node_view node;
+  node.id = std::move(id);
+  add_node_fields(node, status, false);
+  return node;
+}
+
 bool cluster_view::any_answer() const {
   return launched || std::any_of(nodes.begin(), nodes.end(), [](const node_view& n) { return n.answered; });
 }

@@ -29,15 +29,31 @@ std::optional<std::string> agreed_leader(const cluster_view& view) {
   return most == named.end() ? std::nullopt : std::optional(most->first);
 }
 
+void note_problem(verdict& result, const std::string& text, std::string advice) {
+  result.problems.push_back(text);
+  result.advice[text] = std::move(advice);
+}
+
+std::string advice_on(const node_view& node) {
+  if (node.state == "starting" || node.state == "draining") return "This passes by itself.";
+  const auto log = "`bulwark logs " + node.id + "`";
+  if (node.state == "up") return "It may be overloaded, or run an earlier release. See " + log + '.';
+  return "If it does not come back, see " + log + " and the network. `bulwark restart " + node.id +
+         "` starts one that was stopped.";
+}
+
+constexpr const char* advice_on_elections =
+    "An election takes under a second. If this lasts, check the network between the nodes.";
+
 void note_nodes(const cluster_view& view, const voting_view& group, verdict& result) {
   for (const auto& node : view.nodes) {
     if (node.state == "removed") {
       if (group.votes(node.id)) result.notes.push_back(node.id + " is removed, and still has a vote");
     } else if (node.state != "up") {
-      result.problems.push_back(node.id + " is " + node.state +
-                                (node.reason.empty() ? "" : ": " + node.reason));
+      note_problem(result, node.id + " is " + node.state + (node.reason.empty() ? "" : ": " + node.reason),
+                   advice_on(node));
     } else if (!node.answered) {
-      result.problems.push_back(node.id + " runs but does not answer");
+      note_problem(result, node.id + " runs but does not answer", advice_on(node));
     }
   }
 }
@@ -46,9 +62,10 @@ void note_leaders(const cluster_view& view, verdict& result) {
   for (const auto& node : view.nodes) {
     if (!votes(node)) continue;
     if (!node.leader)
-      result.problems.push_back(node.id + " knows no leader");
+      note_problem(result, node.id + " knows no leader", advice_on_elections);
     else if (node.leader != result.leader)
-      result.problems.push_back(node.id + " follows " + *node.leader + ", not " + *result.leader);
+      note_problem(result, node.id + " follows " + *node.leader + ", not " + *result.leader,
+                   advice_on_elections);
   }
 }
 
@@ -61,7 +78,8 @@ void note_peers(const cluster_view& view, verdict& result) {
       // That nobody hears a node that is down goes without saying.
       const bool should_be_heard = target == view.nodes.end() || votes(*target);
       if (should_be_heard && !peer.is_well())
-        result.problems.push_back(node.id + " does not hear " + peer.id + " (" + peer.state + ")");
+        note_problem(result, node.id + " does not hear " + peer.id + " (" + peer.state + ")",
+                     "Check the network between these two.");
     }
   }
 }
@@ -73,7 +91,8 @@ void note_laggards(const cluster_view& view, verdict& result) {
     if (!votes(node) || !node.applied || first <= *node.applied) continue;
     const auto behind = first - *node.applied;
     if (behind > lag_slots_max)
-      result.problems.push_back(node.id + " is " + std::to_string(behind) + " slots behind");
+      note_problem(result, node.id + " is " + std::to_string(behind) + " slots behind",
+                   "It catches up by itself. If the gap grows, look at its disk and its load.");
   }
 }
 
@@ -173,14 +192,15 @@ verdict judge(const cluster_view& view) {
   const bool heard = std::any_of(view.nodes.begin(), view.nodes.end(),
                                  [](const node_view& n) { return votes(n) && n.quorum.value_or(true); });
   if (result.votes < result.quorum)
-    result.problems.push_back("only " + std::to_string(result.votes) + " of " +
-                              std::to_string(result.voters) +
-                              (result.voters < view.nodes.size() ? " voters" : " nodes") + " are up, " +
-                              std::to_string(result.quorum) + " are needed");
+    note_problem(result,
+                 "only " + std::to_string(result.votes) + " of " + std::to_string(result.voters) +
+                     (result.voters < view.nodes.size() ? " voters" : " nodes") + " are up, " +
+                     std::to_string(result.quorum) + " are needed",
+                 "Nothing is read or written until more are back. Start them, or mend the network.");
   else if (!result.leader)
-    result.problems.push_back("no node knows a leader");
+    note_problem(result, "no node knows a leader", advice_on_elections);
   else if (!heard)
-    result.problems.push_back("no node hears from a quorum");
+    note_problem(result, "no node hears from a quorum", advice_on_elections);
   const bool decides = result.problems.empty();
   if (view.has_launcher && !view.launched)
     result.problems.push_back("the launcher does not answer: " + view.launcher_error);

@@ -31,9 +31,11 @@ reader number_in(const char* key, double scale = 1) {
   };
 }
 
-reader of_scheduler(const char* key) {
-  return [key](const json& of) { return field<double>(of.value("scheduler", json::object()), key); };
+reader of_part(const char* part, const char* key) {
+  return [part, key](const json& of) { return field<double>(of.value(part, json::object()), key); };
 }
+
+reader of_scheduler(const char* key) { return of_part("scheduler", key); }
 
 reader truth_of(const char* key) {
   return [key](const json& of) -> std::optional<double> {
@@ -60,6 +62,7 @@ const std::vector<metric>& of_nodes() {
   static const std::vector<metric> all{
       {"bulwark_uptime_seconds", "gauge", "How long the node's process has run.", number_in("uptime_s")},
       {"bulwark_connections", "gauge", "Connections of clients.", number_in("connections")},
+      {"bulwark_store_commands_total", "counter", "Commands of its clients.", of_part("store", "commands")},
       {"bulwark_ready", "gauge", "Whether it serves clients and has caught up.", truth_of("ready")},
       {"bulwark_services", "gauge", "Names of services that it holds.", number_in("services")},
       {"bulwark_draining", "gauge", "Whether it is about to stop.", whether("state", "draining")},
@@ -136,6 +139,11 @@ const std::vector<metric>& of_peers() {
   };
   return all;
 }
+
+const metric store_waits{"bulwark_store_request_seconds",
+                         "histogram",
+                         "How long a command, or a pipeline of them, has waited for the cluster.",
+                         {}};
 
 json peers_in(const json& answer) {
   const auto found = answer.find("peers");
@@ -270,6 +278,11 @@ std::string metrics_text(const std::vector<std::pair<std::string, std::string>>&
   auto text = with_heading({"bulwark_up", "gauge", "Whether the node answers.", {}}, up) +
               with_heading({"bulwark_build_info", "gauge", "The version that runs; always 1.", {}}, versions);
   text += all_samples(of_nodes(), nodes);
+  std::string waits;
+  for (const auto& [label, answer] : nodes)
+    if (const auto store = answer.value("store", json{}); store.is_object())
+      waits += application_samples(store_waits.name, label, store);
+  text += with_heading(store_waits, waits);
   std::string warnings;
   for (const auto& [label, answer] : nodes)
     for (const auto& one : warnings_in(answer))

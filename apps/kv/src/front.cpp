@@ -182,6 +182,8 @@ void service::drain() { shared_->drain(); }
 
 std::size_t service::connections() const { return shared_->connections(); }
 
+std::shared_ptr<const traffic_meter> service::traffic() const { return {shared_, &shared_->traffic}; }
+
 std::uint16_t service::port() const { return shared_->port; }
 
 }  // namespace bulwark::kv

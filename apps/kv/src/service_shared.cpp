@@ -165,7 +165,7 @@ server_counts service::shared::counts() const {
           .connections = connections(),
           .connections_accepted = accepted_,
           .connections_refused = refused_,
-          .commands = commands_,
+          .commands = commands_ - commands_at_reset_,
           .keys = all.keys,
           .keys_bytes = all.bytes,
           .revision = all.revision,
@@ -175,7 +175,7 @@ server_counts service::shared::counts() const {
           .evicted = all.evicted - std::min(all.evicted, before.evicted),
           .hits = hits,
           .misses = misses,
-          .commands_a_second = commands_a_second_,
+          .commands_a_second = traffic.latest().commands_a_second(),
           .unix_seconds = static_cast<std::uint64_t>(unix_ms() / 1000),
           .user_seconds = seconds_in(used.ru_utime),
           .system_seconds = seconds_in(used.ru_stime),
@@ -183,7 +183,8 @@ server_counts service::shared::counts() const {
 }
 
 void service::shared::reset_counts() {
-  accepted_ = refused_ = commands_ = hits = misses = 0;
+  accepted_ = refused_ = hits = misses = 0;
+  commands_at_reset_ = commands_.load();
   const std::lock_guard lock{totals_mutex_};
   totals_at_reset_ = totals_;
   errors_.clear();
@@ -251,12 +252,9 @@ machine_totals service::shared::totals() const {
 }
 
 void service::shared::sample_commands(instant now) {
-  const std::chrono::duration<double> passed = now - sampled_.first;
-  if (passed < std::chrono::seconds{1}) return;
   const std::uint64_t count = commands_;
-  commands_a_second_ = static_cast<std::uint64_t>(
-      static_cast<double>(count - std::min(count, sampled_.second)) / passed.count());
-  sampled_ = {now, count};
+  traffic.add(count - sampled_.exchange(count), {});
+  traffic.tick(now);
 }
 
 std::vector<client_record> service::shared::clients() const {

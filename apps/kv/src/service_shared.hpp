@@ -82,6 +82,7 @@ struct service::shared final : server_view {
   const caf::actor sessions;  ///< router over the session workers that are there
   std::atomic<std::uint16_t> port;
 
+  traffic_meter traffic{started};
   std::atomic<bool> draining{false};  // open connections end once they are answered, new ones at once
   std::atomic<std::uint64_t> life{0}, hits{0}, misses{0};  // of the machine
   std::atomic<std::shared_ptr<const store_settings>> known_settings{std::make_shared<const store_settings>()};
@@ -95,9 +96,8 @@ struct service::shared final : server_view {
   std::uint64_t last_client_ = 0;
   std::vector<caf::weak_actor_ptr> workers_;
   std::weak_ptr<tcp_server> server_;
-  std::atomic<std::uint64_t> accepted_{0}, refused_{0}, commands_{0}, commands_a_second_{0};
+  std::atomic<std::uint64_t> accepted_{0}, refused_{0}, commands_{0}, commands_at_reset_{0}, sampled_{0};
   std::atomic<std::uint64_t> settings_revision_{0};
-  std::pair<instant, std::uint64_t> sampled_{};
   const std::shared_ptr<tls_clients> tls_;  ///< may be null
   door_log door_;
   std::atomic<bool> has_told_of_password_{false};

@@ -193,6 +193,7 @@ class session : public prompt_actor {
     auto* it = find(id);
     if (it == nullptr || it->question != question) return;
     ++it->question;
+    waits_.note(std::chrono::steady_clock::now() - it->asked);
     it->talk.answered(result, reply, age);
     // Sent before going on: what is said next may take long.
     say(*it);
@@ -218,6 +219,7 @@ class session : public prompt_actor {
   void tick() {
     scheduled_send(this, next_tick(system(), tick_interval), session_tick{});
     if (service_->draining) drain();  // clients that were on their way here, too
+    service_->traffic.add(0, std::exchange(waits_, {}));
     give_up_pauses();
     give_up_overdue();
     tell_who_leads();
@@ -267,6 +269,7 @@ class session : public prompt_actor {
   const std::shared_ptr<service::shared> service_;
   std::unordered_map<std::uint64_t, std::unique_ptr<client>> clients_;
   std::set<std::uint64_t> listeners_;  // among them
+  wait_counts waits_;                  // since the last tick
   std::optional<std::chrono::steady_clock::time_point> draining_since_;
 };
 

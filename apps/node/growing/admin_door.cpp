@@ -45,6 +45,8 @@ right right_for(const std::string& verb) {
                                                 {"read_state", right::operate},
                                                 {"write_state", right::operate},
                                                 {"take_state", right::operate},
+                                                {"page_token", right::operate},
+                                                {"revoke_page_tokens", right::operate},
                                                 {"greet", right::node}};
   return all.contains(verb) ? all.at(verb) : right::none;
 }
@@ -116,7 +118,7 @@ void log_change(const caller& who, const json& what) {
 }
 
 json answer_envelope(const growing_parts& parts, const cluster::secure_line& line, const json& envelope) {
-  const auto what = envelope.value("ask", json::object());
+  auto what = envelope.value("ask", json::object());
   const auto verb = what.value("do", "");
   if (verb == "join" || verb == "login") {
     const auto told = admit(parts, what, envelope.value("token", ""), line.peer().key);
@@ -143,18 +145,10 @@ json answer_envelope(const growing_parts& parts, const cluster::secure_line& lin
       std::clamp<std::int64_t>(envelope.value("wait_ms", 15'000), 1, 7'200'000)};
   if (const auto node = envelope.value("node", ""); !node.empty() && node != parts.facts->id)
     return pass_on(parts, cluster::number_of(node), envelope, who, limit);
+  if (verb == "page_token") what["person"] = who.name;
   if (needed == right::operate) log_change(who, what);
   const auto told = answer_admin(parts, what);
   return told.is_null() ? ask_self(parts, what, limit) : told;
-}
-
-/// Copying JSON recurses, so its depth is bounded before anybody is known.
-json read_envelope(const std::string& text) {
-  const auto is_shallow = [](int depth, json::parse_event_t, const json&) {
-    return depth <= 16 ? true : throw std::runtime_error{"a request that is nested too deeply"};
-  };
-  auto read = json::parse(text, is_shallow, false);
-  return read.is_object() ? read : json::object();
 }
 
 }  // namespace
@@ -168,7 +162,8 @@ json ask_self(const growing_parts& parts, const json& request, std::chrono::mill
 void serve_admin(const growing_parts& parts, cluster::unique_fd socket) try {
   auto line = cluster::secure_line::accept(std::move(socket), parts.own->options().tls, stranger_limit);
   const bool is_known = caller_of(parts, line, json::object()).may != right::none;
-  const auto envelope = read_envelope(line.receive(is_known ? 20 * stranger_limit : 2 * stranger_limit));
+  auto envelope = read_shallow(line.receive(is_known ? 20 * stranger_limit : 2 * stranger_limit));
+  if (!envelope.is_object()) envelope = json::object();
   json told;
   try {
     told = answer_envelope(parts, line, envelope);

@@ -85,7 +85,7 @@ void add_enrolling_options(CLI::App& to, const std::string& command, node_option
       [&into](const std::string& text) {
         into.monitor = text == "off" ? std::nullopt : std::optional{parse_endpoint(text)};
       },
-      "HOST:PORT of HTTP for /livez, /readyz and /metrics, or off; by default on loopback");
+      "HOST:PORT of HTTP for the page, /livez, /readyz and /metrics, or off; by default on loopback");
 }
 
 std::string problem_of_enrolling(const node_options& options, bool is_enrolled) {

@@ -24,9 +24,11 @@
 #include "events_json.hpp"
 #include "group_json.hpp"
 #include "instance_to_ask.hpp"
+#include "lookout/json_parcel.hpp"
 #include "members_json.hpp"
 #include "remote/node_file.hpp"
 #include "status_json.hpp"
+#include "web/page_tokens.hpp"
 
 namespace bulwark::node {
 
@@ -82,8 +84,11 @@ class control_actor final : public system_actor {
   caf::behavior make_behavior() override {
     // A weak address: the socket must not keep its own actor alive.
     const auto self = caf::actor_cast<caf::actor_addr>(this);
-    const auto pass_on = [self, facts = options_.facts, asks = options_.open_asks](json what,
-                                                                                   reply_function reply) {
+    const auto pass_on = [self, facts = options_.facts, asks = options_.open_asks, data = options_.directory](
+                             json what, reply_function reply) {
+      // In the thread of the socket, as that waits for the disk.
+      if (what["do"] == "page_token" || what["do"] == "revoke_page_tokens")
+        return reply(change_page_tokens(data, what));
       if (what["do"] == "ask") {
         // Counted first: a node that stops says so first, and then looks at the count.
         reply = counted(std::move(reply), asks);
@@ -96,7 +101,15 @@ class control_actor final : public system_actor {
         reply(failure("the node ends"));
     };
     socket_ = std::make_unique<control_socket>(options_.directory, pass_on);
-    return {[this](control_request& request) { take(request); }};
+    return {[this](control_request& request) { take(request); },
+            [this](json_parcel& asked) -> caf::result<json_parcel> {
+              auto promise = make_response_promise<json_parcel>();
+              control_request request{std::move(asked.what), [promise](const json& told) mutable {
+                                        promise.deliver(json_parcel{told});
+                                      }};
+              take(request);
+              return promise;
+            }};
   }
 
   /// Before a successor can exist, which takes over the socket's name.
@@ -126,7 +139,7 @@ class control_actor final : public system_actor {
     request.reply(failure(
         "\"" + what +
         "\" is not understood; expected status, members, tree, events, ask, kill, move_leader, change_group, "
-        "remove_member, hash, save_state, application_metrics or drain"));
+        "remove_member, hash, save_state, application_metrics, page_token, revoke_page_tokens or drain"));
   }
 
   // -- status: the replica's part, then the peers', each left out if its actor does not answer in time

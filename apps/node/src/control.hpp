@@ -13,6 +13,7 @@
 #include <string>
 
 #include "bulwark/consensus/member_board.hpp"
+#include "bulwark/kv/traffic_meter.hpp"
 #include "bulwark/node/event_ring.hpp"
 #include "bulwark/node/node_status.hpp"
 #include "bulwark/supervision/services.hpp"
@@ -32,6 +33,7 @@ struct control_options {
   std::shared_ptr<const event_ring> events;              ///< what the tree did lately
   std::function<std::string()> resp;                     ///< where clients are served
   std::function<std::size_t()> connections;
+  std::shared_ptr<const kv::traffic_meter> traffic;
   /// Counts the questions to services that it has taken and not answered.
   std::shared_ptr<std::atomic<std::size_t>> open_asks;
   std::function<void()> drain;  ///< ends the node as SIGTERM does
@@ -41,7 +43,8 @@ struct control_options {
 /// Spawns the actor that answers questions on the node's control socket: status, members, tree, events, ask,
 /// kill, move_leader, remove_member, drain. Requests and answers are one JSON object a line;
 /// docs/control-sockets.md lists their fields. Whoever may open the socket (mode 0600) may ask for
-/// everything. Throws std::exception if the socket cannot be made.
+/// everything. Actors may send it the same as a json_parcel. Throws std::exception if the socket cannot be
+/// made.
 caf::actor spawn_control(caf::actor_system& system, control_options options);
 
 }  // namespace bulwark::node

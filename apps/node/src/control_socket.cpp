@@ -27,9 +27,7 @@ struct owed_reply {
   cluster::control_server::reply send;
 
   void operator()(const json& answer) const {
-    boost::asio::post(
-        *loop,
-        [send = send, text = answer.dump(-1, ' ', false, json::error_handler_t::replace)] { send(text); });
+    boost::asio::post(*loop, [send = send, text = line_of(answer)] { send(text); });
   }
 };
 

@@ -10,6 +10,19 @@ namespace bulwark::node {
 
 nlohmann::json failure(const std::string& text) { return {{"ok", false}, {"error", text}}; }
 
+std::string line_of(const nlohmann::json& what) {
+  return what.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+nlohmann::json read_shallow(const std::string& text) try {
+  const auto is_shallow = [](int depth, nlohmann::json::parse_event_t, const nlohmann::json&) {
+    return depth <= 16 ? true : throw std::length_error{"nested too deeply"};
+  };
+  return nlohmann::json::parse(text, is_shallow, false);
+} catch (const std::length_error&) {
+  return nullptr;
+}
+
 nlohmann::json names_of(const std::vector<std::uint32_t>& nodes) {
   auto names = nlohmann::json::array();
   for (const auto node : nodes) names.push_back(cluster::name_of_node(node));

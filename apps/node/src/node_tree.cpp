@@ -21,9 +21,11 @@
 #include "control.hpp"
 #include "growing/growing_parts.hpp"
 #include "growing/register_machine.hpp"
+#include "lookout/lookout.hpp"
 #include "serving_addresses.hpp"
 #include "slow_port.hpp"
 #include "store_upgrade.hpp"
+#include "web/monitor_port.hpp"
 
 namespace bulwark::node {
 
@@ -84,6 +86,7 @@ struct node_tree::impl {
     }
     if (made.roles.size() < roles_max) made.roles.emplace_back(extended_store_role);
     made.prompt = true;
+    made.lookout = lookout;
     made.states = parts.app->states;
     made.replace_after = told.replace_after;
     made.detector = {.interval = told.interval, .timeout = told.timeout, .kind = told.detector};
@@ -136,30 +139,46 @@ struct node_tree::impl {
     return settings;
   }
 
+  control_options control_settings(const std::weak_ptr<impl>& weak) {
+    control_options settings;
+    settings.directory = parts.data->path();
+    settings.facts = parts.facts;
+    settings.node = parts.options->id;
+    settings.root = [weak]() -> caf::actor {
+      const auto strong = weak.lock();
+      if (!strong) return {};
+      const std::lock_guard guard{strong->root_mutex};
+      return strong->root;
+    };
+    settings.replica = branches.replica();
+    settings.heartbeats = branches.heartbeats();
+    settings.speaker = branches.speaker();
+    settings.board = branches.board();
+    settings.names = branches.services();
+    settings.events = parts.events;
+    settings.resp = [this] { return resp(); };
+    settings.connections = [this] { return clients.connections(); };
+    settings.traffic = clients.traffic();
+    settings.open_asks = open_asks;
+    settings.drain = parts.drain;
+    settings.has_chosen_voters = [this] { return has_chosen_voters(); };
+    return settings;
+  }
+
   child control_branch(const std::weak_ptr<impl>& weak) {
-    return member_child("control", {}, [this, weak](caf::actor_system& sys, const caf::actor&) {
-      control_options settings;
-      settings.directory = parts.data->path();
-      settings.facts = parts.facts;
-      settings.node = parts.options->id;
-      settings.root = [weak]() -> caf::actor {
-        const auto strong = weak.lock();
-        if (!strong) return {};
-        const std::lock_guard guard{strong->root_mutex};
-        return strong->root;
-      };
-      settings.replica = branches.replica();
-      settings.heartbeats = branches.heartbeats();
-      settings.speaker = branches.speaker();
-      settings.board = branches.board();
-      settings.names = branches.services();
-      settings.events = parts.events;
-      settings.resp = [this] { return resp(); };
-      settings.connections = [this] { return clients.connections(); };
-      settings.open_asks = open_asks;
-      settings.drain = parts.drain;
-      settings.has_chosen_voters = [this] { return has_chosen_voters(); };
-      return spawn_control(sys, std::move(settings));
+    return member_child("control", control, [this, weak](caf::actor_system& sys, const caf::actor&) {
+      return spawn_control(sys, control_settings(weak));
+    });
+  }
+
+  child lookout_branch(const std::weak_ptr<impl>& weak) {
+    return member_child("lookout", lookout, [this, weak](caf::actor_system& sys, const caf::actor&) {
+      return spawn_lookout(sys, {.node = control_settings(weak),
+                                 .control = control,
+                                 .peers = branches.peers(),
+                                 .host = own_host(),
+                                 .patience = std::clamp<duration>(parts.options->timeout, 300ms, 2s),
+                                 .stop = [this] { end(false); }});
     });
   }
 
@@ -213,14 +232,20 @@ struct node_tree::impl {
   std::string resp_for_others() const {
     const auto& told = *parts.options;
     if (told.resp.host != "0.0.0.0" && told.resp.host != "::") return resp();
-    return to_string(
-        endpoint{told.address.host.empty() ? told.listen.host : told.address.host, clients.port()});
+    return to_string(endpoint{own_host(), clients.port()});
+  }
+
+  std::string own_host() const {
+    const auto& told = *parts.options;
+    return told.address.host.empty() ? told.listen.host : told.address.host;
   }
 
   caf::actor_system& system;
   node_parts parts;
   const std::shared_ptr<serving_addresses> serving = std::make_shared<serving_addresses>();
   const std::shared_ptr<std::atomic<std::size_t>> open_asks = std::make_shared<std::atomic<std::size_t>>(0);
+  const caf::actor control = make_stable_ref(system, {.name = "control", .hold_max = 256});
+  const caf::actor lookout = make_stable_ref(system, {.name = "lookout", .hold_max = 256});
   consensus::node_branches branches;
   kv::service clients;
   std::mutex root_mutex;
@@ -236,10 +261,11 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
   auto root = member_tree("root", restart_strategy::one_for_one, node.branches.children(),
                           consensus::told_to(node.branches.status(), node.parts.sink));
   root.children.push_back(node.control_branch(impl_));
-  if (const auto& at = node.parts.options->monitor) {
-    const auto serve = [data = node.parts.options->data, id = node.parts.facts->id](
-                           cluster::unique_fd socket) { serve_monitor(data, id, socket); };
-    node.parts.facts->monitor = to_string(endpoint{at->host, open_slow_port(*at, serve)});
+  root.children.push_back(node.lookout_branch(impl_));
+  if (const auto& told = *node.parts.options; told.monitor) {
+    const auto chosen = open_monitor_port({*told.monitor, told.data, node.parts.facts->id, node.own_host(),
+                                           node.lookout, node.branches.peers(), told.insecure});
+    node.parts.facts->monitor = to_string(endpoint{told.monitor->host, chosen});
   }
   if (node.parts.own) std::ranges::move(node.growing_branches(impl_), std::back_inserter(root.children));
   root.children.push_back(node.clients_branch());

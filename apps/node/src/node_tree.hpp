@@ -36,6 +36,7 @@ struct node_parts {
 /// root (one_for_one)
 /// ├─ links, heartbeats, consensus, ...   see consensus::node_branches
 /// ├─ control                             the control socket
+/// ├─ lookout                             looks at the cluster for the page
 /// ├─ steward, greeter                    if other machines may join it, see growing_parts.hpp
 /// ├─ clients (rest_for_one)              sessions (one_for_one): session1, ...; front
 /// └─ app                                 the children of the application, if it has any

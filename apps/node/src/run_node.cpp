@@ -168,7 +168,8 @@ class node_run {
     std::printf("ready id=%s resp=%s listen=%s\n", facts_->id.c_str(), tree_->resp().c_str(),
                 facts_->listen.c_str());
     std::fflush(stdout);
-    if (!facts_->monitor.empty()) spdlog::info("probes and metrics are at http://{}", facts_->monitor);
+    if (!facts_->monitor.empty())
+      spdlog::info("the page, probes and metrics are at http://{}", facts_->monitor);
     node::tell_service_manager("READY=1\nSTATUS=serves");
   }
 

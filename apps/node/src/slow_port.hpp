@@ -13,8 +13,4 @@ namespace bulwark::node {
 /// Throws std::runtime_error if it cannot listen.
 std::uint16_t open_slow_port(const endpoint& at, std::function<void(cluster::unique_fd)> serve);
 
-/// Answers one HTTP request for /livez, /readyz or /metrics, by the control socket in `data`.
-void serve_monitor(const std::filesystem::path& data, const std::string& node,
-                   const cluster::unique_fd& socket);
-
 }  // namespace bulwark::node

@@ -50,6 +50,17 @@ json routers_json(const services& names) {
   return all;
 }
 
+json store_json(const kv::traffic_meter& traffic) {
+  const auto all = traffic.total(), last = traffic.latest();
+  const auto requests = static_cast<double>(last.waits.requests());
+  return {{"commands", all.commands},
+          {"commands_a_second", last.commands_a_second()},
+          {"wait_ms", requests > 0 ? json(1000 * last.waits.seconds / requests) : json()},
+          {"bounds", kv::wait_counts::bounds},
+          {"counts", all.waits.counts},
+          {"sum", all.waits.seconds}};
+}
+
 }  // namespace
 
 json status_json(const control_options& of) {
@@ -90,6 +101,7 @@ json status_json(const control_options& of) {
            {"supervised", facts.is_supervised},
            {"ready", false},
            {"routers", routers_json(*of.names)},
+           {"store", store_json(*of.traffic)},
            {"removed", json::array()},
            {"warnings", json::array()}};
   for (const auto& one : process_warnings().all())

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-namespace bulwark {
+#include "control/job_desk_name.hpp"
 
-/// The service that the command `jobs` asks. It takes and gives JSON, which is no interface for others.
-inline constexpr const char* job_desk_name = "job-desk";
+namespace bulwark {
 
 /// Gets the command line from `jobs` on; returns the exit code.
 int run_jobs_command(int argc, char** argv);

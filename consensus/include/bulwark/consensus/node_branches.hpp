@@ -55,6 +55,7 @@ struct node_branches_options {
   std::function<void(std::uint32_t peer, const std::string& address)> on_serves_at{};
   std::function<bool()> has_chosen_voters{};  ///< true: somebody else sees to that, and none is replaced here
   std::string announced{};                    ///< its address in the list of members; empty: where it listens
+  caf::actor lookout{};  ///< a stable reference that subscribes to the lookout_channel; may be null
 };
 
 /// What each node of a cluster consists of, whatever else it does: the branches of its supervision tree, and
@@ -89,6 +90,7 @@ class node_branches {
   /// a time.
   void set_peers(const std::map<std::uint32_t, peer_address>& peers) const;
 
+  [[nodiscard]] std::shared_ptr<const peer_book> peers() const;
   [[nodiscard]] const bulwark::services& services() const;
   [[nodiscard]] const std::shared_ptr<member_board>& board() const;
   [[nodiscard]] const std::shared_ptr<own_status>& status() const;

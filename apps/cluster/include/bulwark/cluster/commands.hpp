@@ -30,6 +30,16 @@ struct common_options {
 /// output and returns the program's exit code. Errors: they throw failure, for show_failure().
 exit_code run_ps(const common_options& common);
 exit_code run_status(const common_options& common);
+/// `status`, traffic and events, anew each second; once if the output is no terminal.
+exit_code run_top(const common_options& common);
+
+struct page_options {
+  bool may_operate = false;
+  bool revokes = false;
+  std::uint32_t seconds = 3600;  ///< of a token
+};
+exit_code run_page(const common_options& common, const page_options& wanted);
+
 /// The members as the nodes agreed on them; unhealthy unless all are up that were not removed.
 exit_code run_members(const common_options& common);
 /// Prints which names are served, and on which node each is, as the nodes agreed on it.

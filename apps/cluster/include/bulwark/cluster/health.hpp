@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,13 +15,14 @@ namespace bulwark::cluster {
 /// A judgement on a cluster.
 struct verdict {
   exit_code code = exit_code::ok;
-  std::string word;                   ///< healthy, unhealthy, no_quorum, unreachable
-  std::optional<std::string> leader;  ///< whom the nodes that answered agree on
-  std::uint32_t votes = 0;            ///< voters that are up and answered
-  std::uint32_t voters = 0;           ///< nodes that have a vote; all, if none answered
-  std::uint32_t quorum = 0;           ///< votes that are needed to decide
-  std::vector<std::string> problems;  ///< one sentence each, the worst first
-  std::vector<std::string> notes;     ///< what is unusual, but no fault; one sentence each
+  std::string word;                             ///< healthy, unhealthy, no_quorum, unreachable
+  std::optional<std::string> leader;            ///< whom the nodes that answered agree on
+  std::uint32_t votes = 0;                      ///< voters that are up and answered
+  std::uint32_t voters = 0;                     ///< nodes that have a vote; all, if none answered
+  std::uint32_t quorum = 0;                     ///< votes that are needed to decide
+  std::vector<std::string> problems;            ///< one sentence each, the worst first
+  std::vector<std::string> notes;               ///< what is unusual, but no fault; one sentence each
+  std::map<std::string, std::string> advice{};  ///< what to do, for those problems that do not say it
 };
 
 /// How many log slots a node may be behind the first before it is called a laggard.

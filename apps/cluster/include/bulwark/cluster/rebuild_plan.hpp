@@ -47,4 +47,7 @@ void require_quorum_of_others(const cluster_view& view, const std::string& node)
 /// write and to elect a leader. Pure.
 void require_quorum_without(const cluster_view& view, const std::string& node);
 
+/// Who leads now. Errors: throws failure if nobody does, or if `node` says that it cannot.
+[[nodiscard]] std::string leader_to_hand_over(const cluster_view& view, const std::string& node);
+
 }  // namespace bulwark::cluster

@@ -16,6 +16,7 @@
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
 #include "bulwark/kv/core/conversation.hpp"
+#include "bulwark/kv/traffic_meter.hpp"
 
 /// The client side of a node: a RESP port whose commands go to the node's replica.
 ///
@@ -107,6 +108,8 @@ class service {
 
   /// Client connections that are open now.
   [[nodiscard]] std::size_t connections() const;
+
+  [[nodiscard]] std::shared_ptr<const traffic_meter> traffic() const;
 
   /// 0 before the front first listened.
   [[nodiscard]] std::uint16_t port() const;

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+namespace bulwark {
+
+/// The service that the command `jobs` and the page ask. Its JSON is no interface for others.
+inline constexpr const char* job_desk_name = "job-desk";
+
+}  // namespace bulwark
