@@ -14,6 +14,7 @@ if(NOT BULWARK_CORES_ONLY)
     add_subdirectory(actor)
     add_subdirectory(cluster)
     add_subdirectory(docs)
+    add_subdirectory(page)
   endif()
 endif()
 

@@ -2,6 +2,8 @@
 """Goal: commands, probes and service managers work with any cluster from any machine, each within its rights.
 Method: a person's machine in a network namespace beside those of the nodes."""
 import contextlib
+import http.client
+import json
 import os
 import shutil
 import signal
@@ -10,7 +12,7 @@ import subprocess
 import threading
 import unittest
 
-from islands import Door, address
+from islands import Door, address, within
 from machines import Machines, door
 from nodes import say, until
 
@@ -61,6 +63,29 @@ class FromAfar(Machines):
         until(lambda: "not let in" in self.typed(EVA, "status", code=None), "eva is out")
         (self.home(EVA) / "token").write_text(self.invitation(1, "--person", "robot")[2] + "\r\n")
         self.typed(EVA, "status", "--at", door(2), "--token-file", self.home(EVA) / "token")
+
+    def test_the_page_shows_all_machines_and_takes_tokens_from_its_own_only(self):
+        self.found(3, "--monitor", "0.0.0.0:7300")
+        self.await_healthy(1)
+        self.typed(EVA, *self.invitation(1, "--person", "eva"))
+        self.typed(MAX, *self.invitation(1, "--person", "max", "--may", "operate"))
+        self.assertIn("eva may only read", self.typed(EVA, "page", "--operate", code=1))
+        token = self.typed(MAX, "page", "--operate").split("token=")[1].strip()
+
+        def post(machine, host, path, body, **headers):
+            with within(self.network.places[machine]), contextlib.closing(http.client.HTTPConnection(host, 7300, timeout=30)) as port:
+                port.request("POST", path, json.dumps(body), {"Authorization": "Bearer " + token, **headers})
+                answer = port.getresponse()
+                return answer.status, answer.read()
+
+        def doors():
+            return [one.get("door") for one in json.loads(post(EVA, address(2), "/look", {}, Origin=f"http://{address(1)}:7300")[1])["nodes"]]
+
+        until(lambda: doors() == [f"http://{address(one)}:7300" for one in (1, 2, 3)], "the page learns where else it may ask")
+        self.assertEqual(post(EVA, address(2), "/look", {}, Origin="http://localhost:7300")[0], 403)
+        kill = {"do": "kill", "node": "n3", "actor": "speaker"}
+        self.assertEqual([post(MAX, address(2), "/change", kill)[0], post(2, "127.0.0.1", "/change", kill)[0]], [403, 200])
+        self.assertIn("page: max at 127.0.0.1 asks for", self.log(2))
 
     def test_a_state_travels_in_both_directions(self):
         self.found(2)
@@ -178,7 +203,7 @@ class OfAnApplication(Machines):
         if shutil.which("promtool"):
             subprocess.run(["promtool", "check", "metrics"], input=metrics, text=True, check=True)
             print("promtool finds nothing")
-        self.assertIn("404", self.page(2, "/"))
+        self.assertIn("403", self.page(2, "/"))  # asked for under a name that is not of loopback
 
 
 if __name__ == "__main__":

@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# For `promtool test rules`: all is well for ten minutes, and then nothing is.
+rule_files: [../../apps/package/monitoring/alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="shop", instance="a"}', values: 1x30}
+      - {series: 'up{job="shop", instance="b"}', values: 1x10 0x20}
+      - {series: 'up{job="another", instance="c"}', values: 0x30}
+      - {series: 'bulwark_up{job="shop", instance="b", node="n2"}', values: 1x10 stale}
+      - {series: 'bulwark_ready{job="shop", node="n1"}', values: 1x10 0x20}
+      - {series: 'bulwark_paxos_is_leader{job="shop", node="n1"}', values: 1x10 0x20}
+      - {series: 'bulwark_paxos_chosen_index{job="shop", node="n1"}', values: 0+1000x30}
+      - {series: 'bulwark_paxos_applied_index{job="shop", node="n1"}', values: 0+1000x10 10000x20}
+      - {series: 'bulwark_warning{job="shop", node="n1", about="disk", level="problem"}', values: _x11 1x20}
+      - {series: 'bulwark_child_restarts_total{job="shop", node="n1", child="app/till"}', values: 0x10 0+5x20}
+      - {series: 'bulwark_handler_blocking_seconds{job="shop", node="n1", child="app/till"}', values: 0x10 0+60x20}
+      - {series: 'bulwark_router_rejected_total{job="shop", node="n1", service="till"}', values: 0x10 0+60x20}
+      - {series: 'bulwark_store_request_seconds_bucket{job="shop", le="0.01"}', values: 0+100x10 1000x20}
+      - {series: 'bulwark_store_request_seconds_bucket{job="shop", le="1.0"}', values: 0+100x30}
+      - {series: 'bulwark_store_request_seconds_bucket{job="shop", le="+Inf"}', values: 0+100x30}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 10m, exp_samples: []}
+      - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 29m, exp_samples: [{labels: '{}', value: 9}]}
+      - {expr: 'count(count by (alertname) (ALERTS{alertstate="firing", job="shop"}))', eval_time: 29m, exp_samples: [{labels: '{}', value: 9}]}

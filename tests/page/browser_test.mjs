@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: the page shows faults and their ends, changes things only when asked twice, keeps text as text, and is of use to everybody.
+// Method: Chromium on real nodes; axe-core in both themes and widths; a stand-in for a cluster that no test machine can run.
+import assert from 'node:assert/strict';
+import {readFileSync} from 'node:fs';
+import {after, test} from 'node:test';
+import {crowd} from './crowd.mjs';
+import {faults} from './faults.mjs';
+import {launched, openPage, require, say, startBrowser, until} from './rig.mjs';
+
+const browser = await startBrowser();
+after(() => browser.close());
+
+async function pageFor(t, address, options) {
+  const page = await openPage(browser, address, options);
+  t.after(() => page.close().then(() => assert.deepEqual(page.faults, [])));
+  return page;
+}
+
+async function clusterFor(t, ...how) {
+  const cluster = await launched(...how);
+  t.after(cluster.end);
+  return cluster;
+}
+
+const officeFor = t => clusterFor(t, 'example_jobs', 3, base => ['--lines-base-port', base + 110]);
+const press = (page, name) => page.getByRole('button', {name}).click();
+
+for (const [name, play] of Object.entries(faults))
+  test(`${name} shows, and ends`, async t => t.diagnostic(`shown after ${Math.round(await play(browser))} ms`));
+
+test('with no node left it says so, and goes on when they are back', async t => {
+  const cluster = await clusterFor(t), page = await pageFor(t, cluster.greeting.match(/look at it: (\S+)/)[1]);
+  await cluster.run('down');
+  await page.shows('#attention', /No node answers/);
+  await cluster.run('up', '--detach');
+  await page.shows('#attention', /All is well/);
+});
+
+test('commands of clients show as throughput and latency, also those from before it was opened', async t => {
+  const cluster = await clusterFor(t);
+  for (let left = 300; left > 0; --left) await say(cluster.base + 102, 'INCR count');
+  const page = await pageFor(t, await cluster.run('page'));
+  for (const [title, figure] of [['Throughput', '[1-9]'], ['Latency', '(?!0 )']])
+    await page.getByRole('img', {name: new RegExp(`^${title}.*at most ${figure}`)}).waitFor();
+});
+
+test('a token lets it change things, each asked once more and logged', async t => {
+  const cluster = await clusterFor(t), address = await cluster.run('page', '--operate'), page = await pageFor(t, address);
+  assert.doesNotMatch(page.url(), /token/);
+  await page.locator('[data-path=speaker]').click();
+  await press(page, /^Kill: /);
+  await press(page, 'Cancel');
+  assert.doesNotMatch(cluster.log('n1'), /page: /);
+  await press(page, /^Kill: /);
+  await press(page, 'Kill it');
+  await page.shows('#events', /n1\/speaker is back/);
+  assert.match(cluster.log('n1'), /page: \S+ at 127.0.0.1 asks for .*"speaker".*"kill"/);
+
+  const follower = page.locator('.node', {hasText: 'follower'}).last(), id = (await follower.getAttribute('id')).slice(-2);
+  await follower.click();
+  await press(page, /^Let it lead/);
+  await press(page, 'Move the leader');
+  await page.shows('#attention', new RegExp(`${id} leads`));
+
+  for (const [node, outcome] of [['n1', /Drain n1: (done|the node has not answered)/], ['n2', /Drain n2: .*without n2/]]) {
+    await page.locator(`#node-${node}`).click();
+    await press(page, /^Drain: /);
+    await press(page, 'Drain it');
+    await page.shows('#outcome', outcome);
+    await page.shows('#node-n1', /out of reach/);
+  }
+  assert.equal(JSON.parse(await cluster.run('ps', '-o', 'json')).map(one => one.state).join(), 'down,up,up');
+  for (const file of ['n1.log', 'n2.log', 'n2/page-tokens.json']) assert.ok(!readFileSync(`${cluster.folder}/${file}`, 'utf8').includes(address.split('=')[1]));
+
+  const other = await pageFor(t, await cluster.run('page'));
+  await other.locator('[data-path=speaker]').click();
+  assert.equal(await other.locator('button.change').count(), 0);
+});
+
+test('jobs, services and reasons show as text, and a job can be retried', async t => {
+  const cluster = await officeFor(t), id = '<img/src=x/onerror=alert(1)>`&amp;"';
+  await until(async () => /^(OK|KNOWN)/.test(await say(cluster.base + 111, `SUBMIT ${id} poison x`)), 'a job is taken');
+  const page = await pageFor(t, await cluster.run('page', '--operate'));
+  await page.shows('#services', /schedulerone in the clustern\d.*countsinstancesn1, n2, n3/);
+  await page.shows('#attention', /1 job of the kind task failed/);
+  await page.shows('#jobs', /cannot digest/);
+  for (const part of ['#jobs', '#events']) assert.ok((await page.locator(part).textContent()).includes(`cannot digest ${id}`), part);
+  assert.equal(await page.locator('main img').count(), 0);
+  await press(page, /^Retry: /);
+  await press(page, 'Retry it');
+  await page.shows('#outcome', /done/);
+  await until(async () => /dead=1 retries=(9|10) /.test(await say(cluster.base + 111, 'COUNTS')), 'it has had its tries again');
+});
+
+test('routers show their workers, and keyed services where they live', async t => {
+  const cluster = await clusterFor(t, 'tutorial_6_front', 3, base => ['--http-base-port', base + 120]);
+  await until(async () => (await fetch(`http://127.0.0.1:${cluster.base + 121}/services/pricer/quote`, {method: 'POST', body: '{"pieces": 4}'})).ok, 'a quote');
+  const page = await pageFor(t, await cluster.run('page'));
+  await page.shows('#routers', /pricer 1 done.*pricer\/\S*1.*pricer\/\S*2.*pricer\/\S*3/);
+  await page.shows('#services', /cartan actor for each keyn1, n2, n3/);
+});
+
+test('the keyboard reaches an actor and kills it, and keeps its place meanwhile', async t => {
+  const cluster = await clusterFor(t), page = await pageFor(t, await cluster.run('page', '--operate'));
+  const focused = () => page.evaluate(() => document.activeElement.getAttribute('aria-label') ?? document.activeElement.textContent);
+  const keys = async (...all) => { for (const one of all) await page.keyboard.press(one); };
+  await until(async () => await keys('Tab') || /^root /.test(await focused()), 'the tree has the focus');
+  await keys('End', 'Enter', 'Tab');
+  assert.equal(await focused(), 'Kill: Kill n1/clients/front?');
+  await keys('Enter');
+  assert.equal(await focused(), 'Cancel');
+  await keys('Escape');
+  await page.waitForSelector('dialog:empty', {state: 'attached'});
+  await keys('Enter', 'Tab', 'Enter');
+  await page.shows('#events', /clients\/front is back/);
+  assert.equal(await focused(), 'Kill: Kill n1/clients/front?');
+});
+
+test('no rule of accessibility is broken, in any theme or width', async t => {
+  const cluster = await officeFor(t), address = await cluster.run('page', '--operate');
+  await until(async () => /^(OK|KNOWN)/.test(await say(cluster.base + 111, 'SUBMIT j1 poison x')), 'a job is taken');
+  await until(async () => /dead=1/.test(await say(cluster.base + 111, 'COUNTS')), 'it is put aside');
+  await cluster.run('drain', 'n3');
+  for (const colorScheme of ['light', 'dark'])
+    for (const width of [1280, 320]) {
+      const page = await pageFor(t, address, {colorScheme, reducedMotion: 'reduce', viewport: {width, height: 800}});
+      await cluster.run('kill', 'n1/front');
+      await page.locator('.fresh[data-path="clients/front"]').click();
+      await page.shows('#jobs', /Put asidej1/);
+      await press(page, 'Pause');
+      assert.equal(await page.evaluate(() => getComputedStyle(document.querySelector('.fresh')).animationName), 'none');
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
+      await page.evaluate(require('axe-core').source);
+      const found = await page.evaluate(() => axe.run({preload: false}));
+      assert.deepEqual(found.violations.map(one => `${one.id}: ${one.nodes.map(node => node.target)}`), [], `${colorScheme}, ${width}`);
+    }
+});
+
+test('of a crowd it draws a bounded part, and finds the rest', async t => {
+  const standIn = await crowd(), page = await pageFor(t, standIn.address);
+  t.after(standIn.end);
+  assert.equal(await page.locator('.node').count(), 100);
+  await page.shows('#attention', /needs attention.*Many actors crash/);
+  assert.ok(await page.locator('*').count() < 5000);
+  await page.getByRole('searchbox').fill('pool7/worker999');
+  await page.shows('.tree', /^root.*pool7[^\d]*worker999[^\d]*$/);
+});

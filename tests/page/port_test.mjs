@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: the port of the page lets no other site read, nobody change anything without a token, and no nonsense do harm; `top` and the files for
+// Prometheus and Grafana fit what nodes tell.
+// Method: plain HTTP to real nodes.
+import assert from 'node:assert/strict';
+import {spawnSync} from 'node:child_process';
+import {readFileSync, writeFileSync} from 'node:fs';
+import http from 'node:http';
+import {text} from 'node:stream/consumers';
+import {after, test} from 'node:test';
+import {bin, launched, say, until} from './rig.mjs';
+
+const cluster = await launched('tutorial_6_front', 3, base => ['--http-base-port', base + 120]), [door] = await cluster.pages();
+after(cluster.end);
+
+/** Unlike fetch, it sends any header. */
+const call = (path, body, headers = {}, method = 'POST') => new Promise((then, fail) =>
+  http.request(door + path, {method, headers, agent: false}, async got => then({status: got.statusCode, headers: got.headers, body: await text(got)}))
+    .on('error', fail).end(typeof body === 'string' ? body : JSON.stringify(body)));
+const tokenFor = async (...words) => ({authorization: `Bearer ${(await cluster.run('page', '--operate', ...words)).split('=')[1]}`});
+const kill = {do: 'kill', node: 'n2', actor: 'speaker'};
+
+test('other sites read nothing', async () => {
+  for (const headers of [{origin: 'http://other.example'}, {origin: 'null'}, {origin: 'http://127.0.0.1.other.example'}, {host: 'other.example', origin: 'http://other.example'}]) {
+    const got = await call('look', {}, headers);
+    assert.deepEqual([got.status, got.headers['access-control-allow-origin']], [403, undefined], JSON.stringify(headers));
+  }
+  assert.equal((await call('look', {}, {origin: 'http://localhost:1'})).headers['access-control-allow-origin'], 'http://localhost:1');
+  assert.equal((await call('livez', '', {host: 'other.example'}, 'GET')).status, 200);
+  assert.match((await call('', '', {}, 'GET')).headers['content-security-policy'], /^default-src 'none'; script-src 'self';.*connect-src 'self' http:..127.0.0.1:\* http:..localhost:\*$/);
+});
+
+test('a change takes a token that has not ended and was not revoked', async () => {
+  for (const headers of [{}, {authorization: 'Bearer '}, {authorization: 'Bearer wrong'}]) assert.equal((await call('change', kill, headers)).status, 401);
+  assert.equal((await call('look', kill)).status, 200);
+  assert.doesNotMatch(await cluster.run('events', 'n2'), /exited/);
+  const lasting = await tokenFor(), short = await tokenFor('--for', 1);
+  await cluster.run('restart', 'n1');
+  await until(async () => (await call('change', kill, lasting)).status === 200, 'the token counts behind a restart');
+  await until(async () => (await call('change', {}, short)).status === 401, 'the token ends');
+  await cluster.run('page', '--revoke');
+  assert.equal((await call('change', kill, lasting)).status, 401);
+});
+
+test('nonsense gets an answer, and crashes nothing', async () => {
+  const token = await tokenFor(), odd = [null, -1, 1e300, '', 'n1', 'n99', '/', 'control/x', 'a\n\u0000', [], [1], {}, {n1: 1}, {n1: {life: 1, events: -1}}, true];
+  for (const body of ['', '[]', '{', `${'['.repeat(30000)}${']'.repeat(30000)}`, `{"a":${'['.repeat(20000)}${']'.repeat(20000)}}`]) assert.equal((await call('look', body)).status, 400);
+  for (const value of odd) {
+    for (const name of ['seen', 'node', 'tree', 'actor', 'routers', 'jobs', 'jobs_after']) assert.equal((await call('look', {node: 'n1', [name]: value})).status, 200, name + value);
+    for (const order of [{do: value}, {do: 'kill', node: 'n1', actor: value}, {do: 'retry_job', job: value}, {do: 'save_state', node: value}])
+      assert.equal((await call('change', order, token)).status, 409, JSON.stringify(order));
+  }
+  assert.equal((await call('../monitor.port', '', {}, 'GET')).status, 404);
+  assert.doesNotMatch(await cluster.run('events', 'n1'), /exited/);
+});
+
+test('top shows verdict, traffic and crashes, on a terminal again and again', async () => {
+  await cluster.run('kill', 'n3/speaker');
+  await until(async () => await say(cluster.base + 101, 'INCR n') && /healthy[^]*COMMANDS\/S.*\nn1 +\d+ +[1-9][^]*n3 .*exited +speaker/.test(await cluster.run('top')), 'top');
+  const line = `timeout --foreground 4 ${bin}/tutorial_6_front top --dir ${cluster.folder}`;
+  const {stdout} = spawnSync('python3', ['-c', 'import pty, sys; pty.spawn(sys.argv[1:])', ...line.split(' ')], {encoding: 'utf8'});
+  assert.ok(stdout.split('\x1b[H').length > 2, stdout);
+});
+
+test('alerts and the dashboard ask for metrics and labels that exist', async t => {
+  const folder = new URL('../../apps/package/monitoring/', import.meta.url).pathname;
+  await until(async () => (await fetch(`http://127.0.0.1:${cluster.base + 121}/services/pricer/quote`, {method: 'POST', body: '{}'})).ok, 'a router is made');
+  const metrics = (await call('metrics', '', {}, 'GET')).body, program = readFileSync(`${bin}/bulwark`);
+  const onlyInTrouble = {bulwark_warning: 'node about level', bulwark_handler_blocking_seconds: 'node child'};
+  const targets = JSON.parse(readFileSync(`${folder}dashboard.json`)).panels.flatMap(one => one.targets);
+  const asked = [...targets.map(one => `${one.expr} ${one.legendFormat}`), ...readFileSync(`${folder}alerts.yml`, 'utf8').split('- alert:').slice(1)];
+  assert.ok(asked.length > 15);
+  for (const one of asked) {
+    const known = [...one.matchAll(/bulwark_\w+/g)].map(([name]) =>
+      program.includes(`${name}\0`) && onlyInTrouble[name] || metrics.match(new RegExp(`^${name}\\{.*`, 'm'))?.[0] || assert.fail(`there is no ${name}`));
+    for (const [, label] of one.matchAll(/(?:\{\{|\$labels\.)(\w+)/g)) assert.match(`job instance ${known}`, new RegExp(`\\b${label}\\b`), one);
+  }
+  const rules = spawnSync('promtool', ['test', 'rules', new URL('alerts_test.yml', import.meta.url).pathname], {encoding: 'utf8'});
+  if (rules.error) return t.diagnostic('no query is run: promtool is not installed');
+  const asRules = targets.map(one => ({record: 'panel', expr: one.expr.replace(/\$__\w+/g, '1m')}));
+  writeFileSync(`${cluster.folder}/panels.yml`, JSON.stringify({groups: [{name: 'panels', rules: asRules}]}));
+  for (const one of [rules, spawnSync('promtool', ['check', 'rules', `${cluster.folder}/panels.yml`], {encoding: 'utf8'})]) assert.equal(one.status, 0, one.stdout + one.stderr);
+});
