@@ -142,7 +142,9 @@ TEST_F(services_test, what_ends_is_looked_for_again_by_all_who_had_it) {
   at(2).names().withdraw("wanted");
   ASSERT_TRUE(await_owner("wanted", 0));
   serve(1, "wanted");
-  for (std::uint32_t from = 1; from <= 3; ++from) EXPECT_EQ(answer(from, "wanted", 2), 102);
+  // A reference follows a moment behind its node's registry; until then the former owner answers.
+  for (std::uint32_t from = 1; from <= 3; ++from)
+    EXPECT_TRUE(await([&] { return answer(from, "wanted", 2) == 102; })) << "n" << from;
 }
 
 TEST_F(services_test, a_name_that_two_serve_has_one_owner_and_the_other_takes_over) {
