@@ -27,6 +27,7 @@ bulwark_library(consensus_store
     log/log_files.cpp
     log/log_inspector.cpp
     log/memory_log_store.cpp
+    log/overwritten_file.cpp
     log/record_codec.cpp
     log/segment_cleaning.cpp
     log/segment_format.cpp

@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "errno_error.hpp"
+#include "overwritten_file.hpp"
 
 namespace bulwark::consensus {
 namespace {
@@ -75,6 +76,14 @@ class system_file_layer final : public file_layer {
   std::unique_ptr<file> open(const fs::path& path, open_mode mode) override {
     const int flags = mode == open_mode::read ? O_RDONLY : O_RDWR | O_CREAT | O_TRUNC;
     return std::make_unique<system_file>(path, flags);
+  }
+
+  std::unique_ptr<file> overwrite(const fs::path& path, std::uint64_t bytes) override {
+    // A second name is somebody's copy.
+    if (struct stat facts{}; ::stat(path.c_str(), &facts) == 0 &&
+                             (facts.st_nlink > 1 || static_cast<std::uint64_t>(facts.st_size) > bytes))
+      remove(path);
+    return past_the_cache(std::make_unique<system_file>(path, O_RDWR | O_CREAT), path, bytes);
   }
 
   void create_directories(const fs::path& path) override { fs::create_directories(path); }

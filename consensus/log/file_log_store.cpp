@@ -172,7 +172,7 @@ class file_log_store::impl {
     beginning_ = std::move(beginning);
     try {
       reader_.forget_before(first);
-      for (; first_file_ < first; ++first_file_) files_.remove(segment_path(options_.directory, first_file_));
+      for (; first_file_ < first; ++first_file_) tail_.discard(first_file_);
     } catch (const std::system_error& error) {
       if (!is_for_want_of_room(error)) latch(error);
     }

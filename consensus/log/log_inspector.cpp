@@ -71,6 +71,7 @@ class inspection {
       if (error.code() != std::errc::no_such_file_or_directory) throw;
       return next_.reset();  // a running node has removed it
     }
+    if (is_removed(number)) return next_.reset();  // it may have been written over while it was read
     const auto header = decode_segment_header(contents);
     if (!header) return damage(path, 0, "the segment header is damaged or of an unknown version");
     ++totals_.segments;

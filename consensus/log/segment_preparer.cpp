@@ -7,16 +7,25 @@
 #include <utility>
 
 namespace bulwark::consensus {
+namespace {
+
+/// If even that fails, the next open of the log removes the file.
+void remove_if_possible(file_layer& files, const std::filesystem::path& path) {
+  try {
+    files.remove(path);
+  } catch (const std::exception&) {
+  }
+}
+
+}  // namespace
 
 spare_file make_spare(file_layer& files, const std::filesystem::path& path, std::uint64_t capacity,
                       const std::stop_token& stop, std::string_view front) {
-  // Each chunk is synced by itself: one large flush would hold up the log's own small ones for as long as it
-  // takes.
-  constexpr std::size_t chunk_bytes = 1u << 20;
-  // Linux may cache what one call writes as one unit, and go through all of that for each append into it.
-  const std::string zeros(32u << 10, '\0');
+  // Small, so that the appends of the log get in between.
+  constexpr std::size_t chunk_bytes = 128u << 10;
+  const std::string zeros(std::min<std::uint64_t>(capacity, chunk_bytes), '\0');
   try {
-    spare_file spare{files.open(path, open_mode::create), path};
+    spare_file spare{files.overwrite(path, capacity), path};
     for (std::uint64_t done = 0; done < capacity;) {
       if (stop.stop_requested()) {
         files.remove(path);
@@ -25,18 +34,14 @@ spare_file make_spare(file_layer& files, const std::filesystem::path& path, std:
       const auto size = std::min<std::uint64_t>(chunk_bytes, capacity - done);
       const auto given = front.substr(std::min<std::uint64_t>(done, front.size()), size);
       write_all_at(*spare.handle, given, done);
-      for (auto at = given.size(); at < size; at += zeros.size())
-        write_all_at(*spare.handle, std::string_view{zeros}.substr(0, size - at), done + at);
-      spare.handle->sync();
+      write_all_at(*spare.handle, std::string_view{zeros}.substr(0, size - given.size()),
+                   done + given.size());
       done += size;
     }
+    spare.handle->sync();
     return spare;
   } catch (const std::system_error&) {
-    // Give the room back at once; if even that fails, the next open of the log removes the file.
-    try {
-      files.remove(path);
-    } catch (const std::system_error&) {
-    }
+    remove_if_possible(files, path);  // gives the room back at once
     throw;
   }
 }
@@ -62,6 +67,7 @@ void segment_preparer::prefetch() {
 spare_file segment_preparer::take() {
   if (!background_) return spare_.handle ? std::move(spare_) : make_spare(files_, spare_path(), bytes_);
   std::unique_lock lock{mutex_};
+  busy_until_ = std::chrono::steady_clock::now() + busy_for;
   // A failure of the past may be over by now (a disk that was full): try again before reporting one.
   if (phase_ == phase::failed || phase_ == phase::idle) {
     phase_ = phase::wanted;
@@ -80,24 +86,62 @@ void segment_preparer::give_back(spare_file unused) {
   phase_ = phase::ready;
 }
 
+void segment_preparer::discard(const std::filesystem::path& segment) {
+  const std::lock_guard lock{mutex_};
+  if (spent_.size() >= spent_max || std::chrono::steady_clock::now() >= busy_until_)
+    return files_.remove(segment);
+  auto name = segment;
+  name += ".tmp";
+  files_.rename(segment, name);
+  spent_.push_back(std::move(name));
+  changed_.notify_all();
+}
+
 void segment_preparer::run(const std::stop_token& stop) {
   std::unique_lock lock{mutex_};
-  while (changed_.wait(lock, stop, [this] { return phase_ == phase::wanted; })) {
-    lock.unlock();
-    spare_file made;
-    std::exception_ptr failure;
-    try {
-      made = make_spare(files_, spare_path(), bytes_, stop);
-    } catch (...) {
-      failure = std::current_exception();
-    }
-    lock.lock();
-    if (stop.stop_requested()) return;
-    spare_ = std::move(made);
-    failure_ = failure;
-    phase_ = failure ? phase::failed : phase::ready;
-    changed_.notify_all();
+  const auto is_wanted = [this] { return phase_ == phase::wanted; };
+  while (changed_.wait(lock, stop, [&] { return is_wanted() || !spent_.empty(); })) {
+    // Also at the end, until all that is spent is gone.
+    const auto calm_at = busy_until_;
+    if (changed_.wait_until(lock, stop, calm_at, is_wanted) && !stop.stop_requested())
+      make_next(lock, stop);
+    else if (!spent_.empty())
+      remove_one_spent(lock);
+    else
+      return;
   }
+}
+
+void segment_preparer::make_next(std::unique_lock<std::mutex>& lock, const std::stop_token& stop) {
+  const auto old = take_spent();
+  lock.unlock();
+  spare_file made;
+  std::exception_ptr failure;
+  try {
+    made = make_spare(files_, old.empty() ? spare_path() : old, bytes_, stop);
+  } catch (...) {
+    failure = std::current_exception();
+  }
+  lock.lock();
+  spare_ = std::move(made);
+  failure_ = failure;
+  phase_ = failure ? phase::failed : phase::ready;
+  changed_.notify_all();
+}
+
+void segment_preparer::remove_one_spent(std::unique_lock<std::mutex>& lock) {
+  const auto old = take_spent();
+  lock.unlock();
+  remove_if_possible(files_, old);
+  lock.lock();
+}
+
+/// Empty if there is none. @pre mutex_ is held
+std::filesystem::path segment_preparer::take_spent() {
+  if (spent_.empty()) return {};
+  auto one = std::move(spent_.back());
+  spent_.pop_back();
+  return one;
 }
 
 }  // namespace bulwark::consensus

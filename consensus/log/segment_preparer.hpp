@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <exception>
@@ -9,6 +10,7 @@
 #include <mutex>
 #include <string_view>
 #include <thread>
+#include <vector>
 
 #include "bulwark/consensus/file_layer.hpp"
 
@@ -20,7 +22,7 @@ struct spare_file {
   std::filesystem::path path;
 };
 
-/// Writes `bytes` zeros, the first of which give way to `front`, to a new file at `path` and syncs it;
+/// Writes `bytes` zeros, the first of which give way to `front`, to the file at `path` and syncs it;
 /// removes it if that fails or is given up. Throws std::system_error. Returns an empty handle once `stop` is
 /// requested.
 spare_file make_spare(file_layer& files, const std::filesystem::path& path, std::uint64_t bytes,
@@ -49,10 +51,20 @@ class segment_preparer {
   /// written.
   void give_back(spare_file unused);
 
+  /// A segment is not needed any more. While the log is busy, it becomes a later one: to free its blocks and
+  /// find others would hold up the appends. Otherwise it is removed. Throws std::system_error.
+  void discard(const std::filesystem::path& segment);
+
  private:
+  static constexpr std::size_t spent_max = 8;
+  static constexpr std::chrono::seconds busy_for{1};  ///< behind a take()
+
   enum class phase : std::uint8_t { idle, wanted, ready, failed };
 
   void run(const std::stop_token& stop);
+  void make_next(std::unique_lock<std::mutex>& lock, const std::stop_token& stop);
+  void remove_one_spent(std::unique_lock<std::mutex>& lock);
+  std::filesystem::path take_spent();
   [[nodiscard]] std::filesystem::path spare_path() const;
 
   file_layer& files_;
@@ -65,7 +77,9 @@ class segment_preparer {
   phase phase_ = phase::idle;
   spare_file spare_;            ///< if ready
   std::exception_ptr failure_;  ///< if failed
-  std::jthread worker_;         ///< last member: it ends before the others do
+  std::vector<std::filesystem::path> spent_;
+  std::chrono::steady_clock::time_point busy_until_;
+  std::jthread worker_;  ///< last member: it ends before the others do
 };
 
 }  // namespace bulwark::consensus

@@ -37,6 +37,10 @@ void segment_writer::prepare() {
   preparer_->prefetch();
 }
 
+void segment_writer::discard(std::uint64_t number) {
+  preparer_->discard(segment_path(options_.directory, number));
+}
+
 void segment_writer::write(std::string& batch) {
   if (unsure_) renew();
   const auto whole = batch_bytes(batch.size() - batch_header_bytes);

@@ -36,6 +36,9 @@ class segment_writer {
   /// Begins to make the next segment ahead of its use.
   void prepare();
 
+  /// Takes a segment before the last out of the directory. Throws std::system_error. @pre behind prepare()
+  void discard(std::uint64_t number);
+
   /// Seals the batch (see seal_batch) and returns once it is durable.
   void write(std::string& batch);
 

@@ -29,18 +29,19 @@ void plain_close(int fd) { ::syscall(SYS_close, fd); }
   ::abort();
 }
 
-/// What stands in the file there; empty if it is all zeros.
+/// What stands in the file there; empty if it is all zeros. @pre it is that long
 std::string_view content(int fd, std::uint64_t offset, std::uint64_t bytes) {
-  thread_local std::vector<char> buffer;
-  buffer.resize(std::max<std::size_t>(buffer.size(), bytes));
-  std::uint64_t done = 0;
-  while (done < bytes) {
-    const auto got = ::pread(fd, buffer.data() + done, bytes - done, static_cast<off_t>(offset + done));
-    if (got < 0) die("read before a write");
-    if (got == 0) break;
-    done += static_cast<std::uint64_t>(got);
-  }
-  const std::string_view all{buffer.data(), done};
+  // In whole blocks, as the descriptor may be one of direct I/O.
+  struct alignas(4096) block {
+    char bytes[4096];
+  };
+  thread_local std::vector<block> buffer;
+  const auto before = offset % sizeof(block), blocks = (before + bytes + sizeof(block) - 1) / sizeof(block);
+  buffer.resize(std::max<std::size_t>(buffer.size(), blocks));
+  auto* const out = reinterpret_cast<char*>(buffer.data());
+  const auto got = ::pread(fd, out, blocks * sizeof(block), static_cast<off_t>(offset - before));
+  if (got < static_cast<ssize_t>(before + bytes)) die("read before a write");
+  const std::string_view all{out + before, bytes};
   return all.find_first_not_of('\0') == std::string_view::npos ? std::string_view{} : all;
 }
 

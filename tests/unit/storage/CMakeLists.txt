@@ -11,10 +11,12 @@ bulwark_test(storage_test LABELS fast
     groups_at_rest_test.cpp
     log_inspector_test.cpp
     memory_log_store_test.cpp
+    overwritten_file_test.cpp
     record_codec_test.cpp
     saved_state_test.cpp
     simulated_disk.cpp
     snapshot_store_test.cpp
     shared_log_store_test.cpp
     snapshot_faults_test.cpp
-    snapshot_writer_test.cpp)
+    snapshot_writer_test.cpp
+    spent_segments_test.cpp)

@@ -207,5 +207,20 @@ TEST(log_inspector, takes_what_a_running_node_removes_meanwhile_for_no_damage) {
   }
 }
 
+TEST(log_inspector, takes_a_segment_that_is_written_over_as_it_is_read_for_no_damage) {
+  const auto first = std::filesystem::path{log_directory} / "0000000000000001.log";
+  simulated_disk disk;
+  file_log_store log{log_options_on(disk)};
+  fill(log, 1, 20);
+  busy_disk busy{disk, first, [&] {
+                   save(log, 10);
+                   save(log, 20);
+                   disk.put(first, std::string(8192, '\0'));
+                 }};
+  log_notes notes;
+  inspect_log(log_directory, notes, busy);
+  EXPECT_THAT(notes.damages, IsEmpty());
+}
+
 }  // namespace
 }  // namespace bulwark::test

@@ -148,6 +148,20 @@ std::unique_ptr<consensus::file> simulated_disk::open(const std::filesystem::pat
   return std::make_unique<open_file>(*this, found->second);
 }
 
+std::unique_ptr<consensus::file> simulated_disk::overwrite(const std::filesystem::path& path,
+                                                           std::uint64_t bytes) {
+  {
+    const std::lock_guard lock{mutex_};
+    if (const auto found = seen_.find(path.string());
+        found != seen_.end() && found->second->seen.size() <= bytes) {
+      begin_call();
+      ++overwritten_;
+      return std::make_unique<open_file>(*this, found->second);
+    }
+  }
+  return open(path, consensus::open_mode::create);
+}
+
 void simulated_disk::create_directories(const std::filesystem::path& /*path*/) {}
 
 void simulated_disk::rename(const std::filesystem::path& from, const std::filesystem::path& to) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -46,12 +47,17 @@ class simulated_disk final : public consensus::file_layer {
   /// The machine starts again, with what survived.
   void restore_power(std::uint64_t seed);
 
+  /// How often a file was there to be written over.
+  [[nodiscard]] std::uint64_t overwritten() const { return overwritten_; }
+
   /// A file's contents as a reader sees them, for tests that look at or damage them; made durable by put().
   [[nodiscard]] std::string contents(const std::filesystem::path& path) const;
   void put(const std::filesystem::path& path, std::string contents);
 
   std::unique_ptr<consensus::file> open(const std::filesystem::path& path,
                                         consensus::open_mode mode) override;
+  /// What the file holds stays until it is written over.
+  std::unique_ptr<consensus::file> overwrite(const std::filesystem::path& path, std::uint64_t bytes) override;
   void create_directories(const std::filesystem::path& path) override;
   void rename(const std::filesystem::path& from, const std::filesystem::path& to) override;
   void remove(const std::filesystem::path& path) override;
@@ -75,6 +81,7 @@ class simulated_disk final : public consensus::file_layer {
   void change_names(const std::function<void(names&)>& change);
 
   mutable std::mutex mutex_;
+  std::atomic<std::uint64_t> overwritten_ = 0;
   names seen_;
   names durable_;
   std::vector<std::function<void(names&)>> unsynced_;  ///< changes of names, in order

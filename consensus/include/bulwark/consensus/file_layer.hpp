@@ -43,6 +43,11 @@ class file_layer {
   virtual ~file_layer() = default;
 
   virtual std::unique_ptr<file> open(const std::filesystem::path& path, open_mode mode) = 0;
+  /// Like open_mode::create, for one who will write all `bytes` of the file and no more: it need not be
+  /// emptied, so that it keeps its place on the disk.
+  virtual std::unique_ptr<file> overwrite(const std::filesystem::path& path, std::uint64_t /*bytes*/) {
+    return open(path, open_mode::create);
+  }
   virtual void create_directories(const std::filesystem::path& path) = 0;
   virtual void rename(const std::filesystem::path& from, const std::filesystem::path& to) = 0;
   /// Removing what is not there is fine.

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: a file that is written past the page cache holds what was written, whatever blocks that touches.
+// Method: seeded writes to real files, compared with a string; sizes that direct I/O takes, and others.
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <random>
+
+#include "bulwark/consensus/file_layer.hpp"
+
+namespace bulwark::consensus {
+namespace {
+
+class overwritten_file : public testing::Test {
+ protected:
+  void SetUp() override { std::filesystem::create_directories(folder_); }
+  void TearDown() override { std::filesystem::remove_all(folder_); }
+
+  void put_old(std::size_t bytes) {
+    write_all_at(*system_files().open(path_, open_mode::create), std::string(bytes, 'o'), 0);
+  }
+
+  static std::string contents_of(const std::filesystem::path& path) {
+    return read_all(*system_files().open(path, open_mode::read));
+  }
+
+  const std::filesystem::path folder_ =
+      std::filesystem::path{testing::TempDir()} / ("bulwark_overwritten_" + std::to_string(::getpid()));
+  const std::filesystem::path path_ = folder_ / "file";
+};
+
+TEST_F(overwritten_file, holds_what_was_written_wherever_that_begins_and_ends) {
+  for (const std::size_t bytes : {4096u, 20'000u, 40'960u, 3u << 20}) {
+    for (const std::size_t old_bytes : {std::size_t{0}, bytes / 2, bytes, bytes + 1}) {
+      std::mt19937_64 random{bytes + old_bytes};
+      put_old(old_bytes);
+      const auto file = system_files().overwrite(path_, bytes);
+      std::string model(bytes, '\0');
+      model.replace(0, 100, 100, 'f');
+      write_all_at(*file, std::string_view{model}.substr(0, 100), 0);
+      write_all_at(*file, std::string_view{model}.substr(100), 100);
+      for (std::size_t step = 0, end = 0; step < 40; ++step) {
+        const auto at = (random() % 3 == 0 ? random() : end) % bytes;
+        const auto most = std::min(bytes - at, random() % 8 == 0 ? bytes : std::size_t{6000});
+        const std::string data(1 + random() % most, static_cast<char>(random() % 4));
+        write_all_at(*file, data, at);
+        model.replace(at, data.size(), data);
+        end = at + data.size();
+        ASSERT_TRUE(contents_of(path_) == model) << bytes << " over " << old_bytes << ", step " << step;
+      }
+      file->sync();
+      EXPECT_TRUE(read_all(*file) == model);
+    }
+  }
+}
+
+TEST_F(overwritten_file, leaves_a_copy_by_a_hard_link_alone) {
+  put_old(8192);
+  std::filesystem::create_hard_link(path_, folder_ / "copy");
+  write_all_at(*system_files().overwrite(path_, 8192), std::string(8192, 'n'), 0);
+  EXPECT_EQ(contents_of(folder_ / "copy"), std::string(8192, 'o'));
+  EXPECT_EQ(contents_of(path_), std::string(8192, 'n'));
+}
+
+}  // namespace
+}  // namespace bulwark::consensus
