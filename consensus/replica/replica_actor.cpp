@@ -16,11 +16,11 @@
 #include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "disk_notes.hpp"
+#include "random_not_zero.hpp"
 #include "open_requests.hpp"
 #include "packet_inbox.hpp"
 #include "packet_outbox.hpp"
 #include "persist_queue.hpp"
-#include "random_not_zero.hpp"
 #include "report.hpp"
 #include "snapshot_work.hpp"
 #include "state_askers.hpp"
@@ -52,7 +52,7 @@ class replica_actor final : public actor_base {
       : actor_base{config, options.prompt},
         options_{std::move(options)},
         inbox_{options_.core.group, options_.core.self},
-        outbox_{options_.core.group, options_.packet_bytes},
+        outbox_{options_.core.group, options_.packet_bytes, options_.spare_pause},
         snapshots_{*this,
                    options_,
                    {[this](event what) { step(std::move(what)); }, [this] { askers_.forget_gathered(); },
@@ -152,7 +152,9 @@ class replica_actor final : public actor_base {
 
   void take(const peer_packet& packet) {
     if (packet.channel != 0) return;
-    inbox_.take(packet, now(), [this](envelope& message) {
+    const auto came = now();
+    inbox_.take(packet, came, [this, came](envelope& message) {
+      outbox_.heard(message, core_->awaits(message.what), came);
       if (auto* passed = std::get_if<forward>(&message.what); passed && passed->kind == request_kind::write)
         machine_->stamp(passed->what.payload);
       step(received{std::move(message)});
@@ -213,7 +215,7 @@ class replica_actor final : public actor_base {
     step(replied{what.number, {machine_->query(what.payload)}});
   }
 
-  void perform(answer& what) { open_.finish(what, now()); }
+  void perform(answer& what) { open_.finish(what, what.as_of ? now() : instant{}); }
 
   void perform(fetch& what) {
     request(options_.log, caf::infinite, log_read{options_.core.group, what.first, what.last, what.bytes_max})
@@ -294,10 +296,11 @@ class replica_actor final : public actor_base {
     if (!arrived_.empty()) step(client_requests{std::exchange(arrived_, {})});
     tell_understanding();
     turn_open_ = false;
-    outbox_.flush([this](node_id peer, std::string packet) { send_packet(peer, std::move(packet)); });
+    const auto held_until = outbox_.flush(
+        now(), [this](node_id peer, std::string packet) { send_packet(peer, std::move(packet)); });
     start_append();
     if (!turn_open_) catch_up();
-    set_timer();
+    set_timer(std::min(held_until, core_->next_wakeup()));
   }
 
   void tell_understanding() {
@@ -342,8 +345,7 @@ class replica_actor final : public actor_base {
 
   /// Keeps at most one timer that matters. One that comes too early does no harm, so an earlier one is never
   /// replaced by a later.
-  void set_timer() {
-    auto due = core_->next_wakeup();
+  void set_timer(instant due) {
     const auto append = persists_.started();
     if (append && writable_) due = std::min(due, *append + options_.stall_after);
     if (due == instant::max() || (timer_due_ && *timer_due_ <= due)) return;

@@ -69,7 +69,7 @@ void reads::ask() {
 }
 
 void reads::on_confirmed(std::size_t from, const confirmed& what) {
-  if (!running_ || what.under != running_->under || what.round != number_) return;
+  if (!awaits(what)) return;
   running_->confirmed_by.add(from);
   running_->lease_given_ms = std::min(running_->lease_given_ms, what.lease_ms);
   conclude_if_confirmed();

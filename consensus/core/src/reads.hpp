@@ -62,6 +62,9 @@ class reads {
   /// Gives the lease back, so that another may be elected at once, and asks for none until lease_again().
   void give_lease_back(ballot under, slot chosen, instant now);
   void lease_again() { leases_wanted_ = true; }
+  [[nodiscard]] bool awaits(const confirmed& what) const {
+    return running_ && what.under == running_->under && what.round == number_;
+  }
   void on_confirmed(std::size_t from, const confirmed& what);
   void on_interval();
   /// The reads whose index is applied; they may be answered from the state as it is now.

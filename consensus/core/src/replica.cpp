@@ -338,6 +338,12 @@ instant replica::next_wakeup() const {
                    state_->given_lease_ends()});
 }
 
+bool replica::awaits(const message& what) const {
+  if (const auto* vote = std::get_if<confirmed>(&what)) return state_->reading.awaits(*vote);
+  const auto* vote = std::get_if<accepted>(&what);
+  return vote != nullptr && vote->last > state_->log.chosen();
+}
+
 replica_status replica::status() const { return state_->status(); }
 const replica_options& replica::options() const { return state_->options; }
 const configuration& replica::group() const { return state_->group.current(); }

@@ -6,8 +6,11 @@ namespace bulwark::test {
 using namespace consensus;
 using namespace std::chrono_literals;
 
-replica_group::replica_group(std::uint32_t nodes, std::size_t snapshot_entries)
-    : nodes_{nodes}, snapshot_entries_{snapshot_entries}, system_{add_consensus_messages} {
+replica_group::replica_group(std::uint32_t nodes, std::size_t snapshot_entries, duration spare_pause)
+    : nodes_{nodes},
+      snapshot_entries_{snapshot_entries},
+      spare_pause_{spare_pause},
+      system_{add_consensus_messages} {
   for (std::uint32_t node = 1; node <= nodes; ++node) {
     media_[node] = std::make_shared<memory_log_medium>();
     relays_[node] = system_.get().spawn<relay>(node, wires_);
@@ -35,6 +38,7 @@ void replica_group::start(std::uint32_t node) {
   options.core.snapshot_entries = snapshot_entries_;
   options.core.learn_bytes = 64;  // snapshots go in pieces
   options.save_piece_bytes = 32;
+  options.spare_pause = spare_pause_;
   for (std::uint32_t member = 1; member <= nodes_; ++member) {
     options.core.members.push_back(node_id{member});
     if (member != node) options.links[node_id{member}] = relays_[node];

@@ -50,6 +50,7 @@ class history_machine final : public consensus::state_machine {
 struct wiring {
   std::map<std::uint32_t, caf::actor> replicas;
   std::map<std::uint32_t, bool> isolated;
+  std::map<std::uint32_t, std::size_t> packets_to;
 };
 
 /// Stands for the link of node `from` to all its peers.
@@ -63,6 +64,7 @@ class relay final : public caf::event_based_actor {
       const auto to = wires_->replicas.find(packet.peer);
       if (to == wires_->replicas.end() || !to->second) return;
       if (wires_->isolated[from_] || wires_->isolated[packet.peer]) return;
+      ++wires_->packets_to[packet.peer];
       send(to->second, peer_packet{from_, packet.channel, std::move(packet.bytes)});
     }};
   }
@@ -109,7 +111,7 @@ class submitter final : public caf::event_based_actor {
 class replica_group {
  public:
   /// A replica takes a snapshot after that many commands; 0: never.
-  explicit replica_group(std::uint32_t nodes, std::size_t snapshot_entries = 0);
+  explicit replica_group(std::uint32_t nodes, std::size_t snapshot_entries = 0, duration spare_pause = {});
   ~replica_group();
 
   virtual_system& system() { return system_; }
@@ -124,6 +126,7 @@ class replica_group {
   /// Ends both at once.
   void kill(std::uint32_t node);
   void isolate(std::uint32_t node, bool on) { wires_->isolated[node] = on; }
+  [[nodiscard]] std::size_t packets_to(std::uint32_t node) const { return wires_->packets_to[node]; }
 
   std::shared_ptr<asked> submit(std::uint32_t node, consensus::request_kind kind, std::string payload);
   std::shared_ptr<asked> write(std::uint32_t node, std::string payload) {
@@ -140,6 +143,7 @@ class replica_group {
  private:
   const std::uint32_t nodes_;
   const std::size_t snapshot_entries_;
+  const duration spare_pause_;
   const std::shared_ptr<wiring> wires_ = std::make_shared<wiring>();
   std::map<std::uint32_t, std::shared_ptr<consensus::memory_log_medium>> media_;
   std::map<std::uint32_t, caf::actor> logs_;

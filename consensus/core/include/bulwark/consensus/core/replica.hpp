@@ -362,6 +362,9 @@ class replica {
   /// The moment by which a `tick` is due.
   [[nodiscard]] instant next_wakeup() const;
 
+  /// Whether this is a vote on a slot or on a round of reads that is not decided yet.
+  [[nodiscard]] bool awaits(const message& what) const;
+
   [[nodiscard]] replica_status status() const;
   [[nodiscard]] const replica_options& options() const;
   /// Who belongs to the group, as far as this replica has applied the log.
