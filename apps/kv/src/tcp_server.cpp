@@ -70,6 +70,7 @@ struct tcp_server::state {
   void listen();
   void accept(door& by);
   void serve(tcp::socket stream);
+  void serve_waiting(door& by);
   void close_all();
   void run();
 
@@ -130,6 +131,14 @@ void tcp_server::state::serve(tcp::socket stream) {
   made->start();
 }
 
+/// Those whom the kernel has let in already would be reset as the port closes.
+void tcp_server::state::serve_waiting(door& by) {
+  boost::system::error_code failed;
+  by.acceptor.non_blocking(true, failed);
+  for (int left = SOMAXCONN; left > 0 && !failed; --left)
+    if (auto stream = by.acceptor.accept(failed); !failed) serve(std::move(stream));
+}
+
 void tcp_server::state::close_all() {
   closing = true;
   in_service.reset();
@@ -176,7 +185,10 @@ void tcp_server::close_port(std::function<void(const std::vector<int>&)> heir) {
     for (auto& one : it->doors) sockets.push_back(one.acceptor.native_handle());
     if (heir) heir(sockets);
     boost::system::error_code ignored;
-    for (auto& one : it->doors) one.acceptor.close(ignored);
+    for (auto& one : it->doors) {
+      if (!heir) it->serve_waiting(one);
+      one.acceptor.close(ignored);
+    }
   });
   in_loop([] {});  // behind a connection that was accepted and not yet admitted
 }

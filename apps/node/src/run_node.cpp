@@ -56,6 +56,9 @@ constexpr auto leave_patience = 300ms;
 /// What a node served goes on for so long after others have taken over, for those who use it in this process.
 constexpr auto hand_over_grace = 1s;
 
+/// Who has just been told that the node is ready still gets in.
+constexpr auto ready_grace = 100ms;
+
 /// For the whole tree to stop; who has not by then is left behind.
 constexpr std::uint32_t stop_limit_ms = 4000;
 
@@ -195,6 +198,7 @@ class node_run {
     spdlog::info("got {}; drains for at most {} ms", strsignal(signal), options_.drain.count());
     node::tell_service_manager("STOPPING=1");
     const auto before = facts_->phase.exchange(node::node_phase::draining);
+    const auto open_until = clock::now() + std::min<clock::duration>(options_.drain, ready_grace);
     // While clients are still served: their requests go on to the next leader, which need not be elected
     // then.
     if (before == node::node_phase::up) tree_->hand_leadership_over();
@@ -207,6 +211,7 @@ class node_run {
     tree_->drain_services();
     while (!tree_->is_relieved() && clock::now() < drained_by) rest_for(10ms);
     if (app_.children && tree_->has_successor()) rest_for(hand_over_grace);
+    while (before == node::node_phase::up && clock::now() < open_until) rest_for(2ms);
     // Last: a client that knows no other address misses the node from here on until it is started again.
     tree_->drain_clients();
     const auto parted_by = std::max(drained_by, clock::now() + std::min<clock::duration>(options_.drain, 1s));

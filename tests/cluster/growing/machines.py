@@ -143,9 +143,6 @@ class Machines(unittest.TestCase):
                 except ConnectionRefusedError:
                     continue
                 except OSError as problem:
-                    # The kernel took the connection as the port closed. Had that been executed, the next number would be wrong.
-                    if not may_fail and isinstance(problem, ConnectionResetError) and not self.page(machine, "/readyz").startswith("HTTP/1.1 200"):
-                        continue
                     told = str(problem)
                 most += 1
                 if not told.startswith(":"):

@@ -191,6 +191,16 @@ TEST(front_pauses, who_connects_while_the_port_is_handed_over_is_served_by_one_o
   }
 }
 
+TEST(front_pauses, who_has_connected_before_the_port_closes_is_served) {
+  for (int round = 0; round < 20; ++round) {
+    front_rig rig;
+    std::vector<loopback_client> clients;
+    while (clients.size() < 50) clients.emplace_back(rig.port()).send("ping\r\n");
+    rig.drain();
+    for (auto& client : clients) ASSERT_EQ(client.reply(), "+PONG\r\n");
+  }
+}
+
 TEST(front_pauses, a_node_that_stops_parts_with_a_last_client_that_only_waits_for_its_reply) {
   front_rig rig{[](front_options& options) { options.answer_timeout = 300ms; }};
   rig.replica().answers = false;
