@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 import {execFile} from 'node:child_process';
+import {once} from 'node:events';
 import {readFileSync} from 'node:fs';
+import http from 'node:http';
+import {json} from 'node:stream/consumers';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {parseArgs, promisify} from 'node:util';
 import {crowd} from '../../../tests/page/crowd.mjs';
@@ -38,22 +41,24 @@ const fluency = () => withBrowser(async browser => {
 });
 
 /** Asks what the page asks. A browser would take the cores of this machine from the nodes. */
-async function whileLookedAt(address, measure) {
-  const model = new Model();
+async function whileLookedAt(address, model, measure) {
   let goesOn = true;
   const look = async () => {
     const question = model.question({node: 'n1', actor: null}, Date.now());
-    model.take(question, await (await fetch(`${address}look`, {method: 'POST', body: JSON.stringify(question)})).json(), Date.now());
+    const [answer] = await once(http.request(`${address}look`, {method: 'POST'}).end(JSON.stringify(question)), 'response');
+    model.take(question, await json(answer), Date.now());
   };
   await look();
   const looking = (async () => { while (goesOn) await Promise.all([sleep(lookEveryMs), look()]); })();
   return measure().finally(() => { goesOn = false; return looking; });
 }
 
+const median = all => all.sort((a, b) => a - b)[all.length >> 1];
+
 async function cost(round) {
   const cluster = await launched('bulwark', 5);
   try {
-    const [address] = await cluster.pages(), nodes = JSON.parse(await cluster.run('ps', '-o', 'json')), seconds = 20;
+    const [address] = await cluster.pages(), nodes = JSON.parse(await cluster.run('ps', '-o', 'json')), seconds = 20, model = new Model();
     const ticks = () => nodes.map(one => readFileSync(`/proc/${one.pid}/stat`, 'utf8').split(' ').slice(13, 15).reduce((sum, its) => sum + Number(its), 0));
     const percents = async () => {
       const before = ticks();
@@ -61,12 +66,17 @@ async function cost(round) {
       return ticks().map((one, at) => (one - before[at]) / seconds);
     };
     const port = nodes.find(one => one.role === 'leader').resp.split(':')[1];
-    const puts = async () => Number((await promisify(execFile)('redis-benchmark', `-p ${port} -t set -d 256 -r 10000 -c 64 -n 300000 --csv`.split(' '))).stdout.trim().split('\n').pop().split('"')[3]);
-    const inTurn = async measure => round % 2 ? [await measure(), await whileLookedAt(address, measure)] : [await whileLookedAt(address, measure), await measure()].reverse();
+    const puts = async () => Number((await promisify(execFile)('redis-benchmark', `-p ${port} -t set -d 256 -r 10000 -c 64 -n 80000 --csv`.split(' '))).stdout.trim().split('\n').pop().split('"')[3]);
+    const inTurn = async (turn, measure) => {
+      const looking = () => whileLookedAt(address, model, measure);
+      return turn % 2 ? [await measure(), await looking()] : [await looking(), await measure()].reverse();
+    };
     await sleep(3000);
-    const [rest, looked] = await inTurn(percents), more = looked.map((one, at) => one - rest[at]), [alone, beside] = await inTurn(puts);
+    const [rest, looked] = await inTurn(round, percents), more = looked.map((one, at) => one - rest[at]), pairs = [];
+    // Many short ones, as the machine's speed changes by more than a page costs.
+    while (pairs.length < 15) pairs.push(await inTurn(round + pairs.length, puts));
     return {'% of a core without a page': rest[0], '% more at the node of the page': more[0], '% more at each other': more.slice(1).reduce((a, b) => a + b) / 4,
-            'puts a second without a page': alone, 'puts with a page, ratio': beside / alone};
+            'puts a second without a page': median(pairs.map(([alone]) => alone)), 'puts with a page, ratio': median(pairs.map(([alone, beside]) => beside / alone))};
   } finally {
     await cluster.end();
   }
