@@ -2,10 +2,10 @@
 #include "holder_actor.hpp"
 
 #include <chrono>
-#include <random>
 #include <stdexcept>
 
 #include "bulwark/consensus/unreplicated.hpp"
+#include "log/random_not_zero.hpp"
 #include "replicated/replicated_envelope.hpp"
 
 namespace bulwark::consensus {
@@ -38,10 +38,8 @@ holder_actor::holder_actor(caf::actor_config& config, node_ties given)
 }
 
 void holder_actor::join_anew() {
-  std::random_device source;
   // A test gets the same run every time.
-  const auto drawn = has_virtual_time(home_system()) ? home_system().next_actor_id()
-                                                     : std::uint64_t{source()} << 32 | source() | 1;
+  const auto drawn = has_virtual_time(home_system()) ? home_system().next_actor_id() : random_not_zero();
   self_on_roll_ = {drawn, ties_.node, 0};
 }
 

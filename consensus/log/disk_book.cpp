@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdio>
-#include <random>
 #include <sstream>
 #include <string>
 #include <system_error>
@@ -14,6 +13,7 @@
 #include "bulwark/consensus/log_store.hpp"
 #include "checked_text.hpp"
 #include "log_files.hpp"
+#include "random_not_zero.hpp"
 
 namespace bulwark::consensus {
 namespace {
@@ -69,11 +69,7 @@ own_disk decode_book(const std::string& text) {
   return found;
 }
 
-own_disk new_disk(disk_standing standing) {
-  std::random_device source;
-  const auto high = std::uint64_t{source()};
-  return {disk_id{(high << 32 | source()) | 1}, standing, {}};
-}
+own_disk new_disk(disk_standing standing) { return {disk_id{random_not_zero()}, standing, {}}; }
 
 }  // namespace
 

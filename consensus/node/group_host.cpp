@@ -14,6 +14,7 @@
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "log/disk_book.hpp"
+#include "log/random_not_zero.hpp"
 #include "member_children.hpp"
 #include "node_assembly.hpp"
 #include "node_settings.hpp"
@@ -98,9 +99,7 @@ struct group_host::impl {
       : system{sys},
         options{std::move(given)},
         data{options.directory, {options.cluster, node_id{options.self}}},
-        node{
-            sys, {options.cluster, options.self, random_incarnation()}, options.peers, tls_of_node(options)} {
-  }
+        node{sys, {options.cluster, options.self, random_not_zero()}, options.peers, tls_of_node(options)} {}
 
   [[nodiscard]] child exchange_child() const {
     group_exchange_options settings;

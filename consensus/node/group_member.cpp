@@ -16,6 +16,7 @@
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "log/disk_book.hpp"
+#include "log/random_not_zero.hpp"
 #include "member_children.hpp"
 #include "node_assembly.hpp"
 #include "node_settings.hpp"
@@ -126,9 +127,7 @@ struct group_member::impl {
   impl(caf::actor_system& sys, const group_member_options& options)
       : system{sys},
         data{options.directory, {options.cluster, node_id{options.self}}},
-        node{
-            sys, {options.cluster, options.self, random_incarnation()}, options.peers, tls_of_node(options)} {
-  }
+        node{sys, {options.cluster, options.self, random_not_zero()}, options.peers, tls_of_node(options)} {}
 
   caf::actor_system& system;
   const data_directory data;

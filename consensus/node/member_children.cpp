@@ -5,7 +5,6 @@
 #include <chrono>
 #include <future>
 #include <mutex>
-#include <random>
 #include <utility>
 
 #include "bulwark/actors/messages.hpp"
@@ -110,12 +109,6 @@ child front_child(std::string id, const caf::actor& ref, const caf::actor& repli
                       [replica, make = std::move(make)](caf::actor_system& system, const caf::actor&) {
                         return make(system, replica);
                       });
-}
-
-std::uint64_t random_incarnation() {
-  std::random_device source;
-  const auto high = std::uint64_t{source()};
-  return (high << 32 | source()) | 1;
 }
 
 void stop_and_wait(caf::actor_system& system, const caf::actor& root) {

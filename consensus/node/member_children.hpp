@@ -25,8 +25,6 @@ namespace bulwark::consensus {
 [[nodiscard]] child front_child(std::string id, const caf::actor& ref, const caf::actor& replica,
                                 group_member::front_factory make);
 
-[[nodiscard]] std::uint64_t random_incarnation();
-
 /// Asks the tree to stop, and waits; kills it if it takes too long.
 void stop_and_wait(caf::actor_system& system, const caf::actor& root);
 

@@ -16,7 +16,7 @@
 #include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "disk_notes.hpp"
-#include "random_not_zero.hpp"
+#include "log/random_not_zero.hpp"
 #include "open_requests.hpp"
 #include "packet_inbox.hpp"
 #include "packet_outbox.hpp"

@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <random>
 #include <utility>
 
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/messages.hpp"
+#include "log/random_not_zero.hpp"
 #include "replicated_envelope.hpp"
 
 namespace bulwark::consensus {
@@ -25,15 +25,10 @@ constexpr duration answer_delay = 5ms;
 constexpr duration question_age_max = 60s;  ///< clocks may differ by less
 constexpr std::size_t part_bytes = 1u << 20;
 
-std::uint64_t draw() {
-  std::random_device source;
-  return (std::uint64_t{source()} << 32 | source()) | 1;
-}
-
 }  // namespace
 
 forms_speaker::forms_speaker(replicated_front& self, const state_forms& own)
-    : self_{self}, board_{self.board_}, own_{own}, token_{draw()}, pause_{first_pause} {
+    : self_{self}, board_{self.board_}, own_{own}, token_{random_not_zero()}, pause_{first_pause} {
   board_->join(token_, [whom = self_.address()](forms_board::news what) {
     if (const auto front = caf::actor_cast<caf::actor>(whom))
       caf::anon_send(front, forms_news{std::move(what)});
@@ -89,7 +84,7 @@ void forms_speaker::ask() {
 }
 
 void forms_speaker::ask(const replica_report& group) {
-  question_ = draw();
+  question_ = random_not_zero();
   members_ = group.voters;
   members_.insert(members_.end(), group.learners.begin(), group.learners.end());
   is_due_ = false;
@@ -107,7 +102,7 @@ void forms_speaker::conclude() {
   question_ = 0;
   auto next = consensus::conclude(answers_, board_->now().agreed, members_.size());
   if (!next) return;
-  next->number = draw();
+  next->number = random_not_zero();
   say(*std::move(next));
 }
 

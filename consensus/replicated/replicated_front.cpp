@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <caf/all.hpp>
 #include <chrono>
-#include <random>
 #include <utility>
 
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "forms_speaker.hpp"
+#include "log/random_not_zero.hpp"
 #include "replicated_envelope.hpp"
 
 namespace bulwark::consensus {
@@ -80,8 +80,7 @@ replicated_front::when_replied without_form(replicated_front::when_answered then
 replicated_front::replicated_front(caf::actor_config& config, caf::actor replica, std::string state,
                                    std::shared_ptr<forms_board> board)
     : system_actor{config}, replica_{std::move(replica)}, state_{std::move(state)}, board_{std::move(board)} {
-  std::random_device source;
-  seed_ = std::uint64_t{source()} << 32 | source();
+  seed_ = random_not_zero();
 }
 
 replicated_front::~replicated_front() = default;

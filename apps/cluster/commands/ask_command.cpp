@@ -67,9 +67,7 @@ std::string ask_service(const common_options& common, const std::string& service
     std::this_thread::sleep_for(ask_again);
     if (auto again = ask_in_turn(directory, nodes, request, limit)) told = std::move(again);
   }
-  if (!told)
-    throw failure(exit_code::unreachable, "no node of " + directory.root().string() + " answers",
-                  "see `bulwark ps`; `bulwark up` starts the cluster");
+  if (!told) throw nobody_answers(directory);
   if (!field<bool>(*told, "ok").value_or(false))
     throw failure(exit_code::unhealthy, refusal_in(*told), "`bulwark services` lists what can be asked");
   return field<std::string>(*told, "answer").value_or("");

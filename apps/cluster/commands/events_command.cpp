@@ -95,9 +95,7 @@ exit_code run_events(const common_options& common, const std::string& node, std:
     std::this_thread::sleep_for(between_questions);
     print_new(common, nodes, lines);
   }
-  if (answered == 0)
-    throw failure(exit_code::unreachable, "no node of " + directory.root().string() + " answers",
-                  "see `bulwark ps`; `bulwark up` starts the cluster");
+  if (answered == 0) throw nobody_answers(directory);
   return answered == nodes.size() ? exit_code::ok : exit_code::unhealthy;
 }
 

@@ -39,8 +39,7 @@ exit_code run_remove(const common_options& common, const std::string& node) {
       std::cout << node << " removed" << std::endl;
     return exit_code::ok;
   }
-  throw failure(exit_code::unreachable, "no node of " + directory.root().string() + " answers",
-                "see `bulwark ps`; `bulwark up` starts the cluster");
+  throw nobody_answers(directory);
 }
 
 }  // namespace bulwark::cluster

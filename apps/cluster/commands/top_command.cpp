@@ -30,7 +30,7 @@ std::string figure_in(const nlohmann::json& of, const char* name, const char* fo
   return text;
 }
 
-std::string traffic_table(const common_options& common, const cluster_directory& directory, bool colour) {
+std::string traffic_table(const cluster_view& view, bool colour) {
   constexpr auto right = table::align::right;
   table out{{{"ID"},
              {"CLIENTS", right},
@@ -38,9 +38,9 @@ std::string traffic_table(const common_options& common, const cluster_directory&
              {"MEAN WAIT", right},
              {"WAITING ACTORS", right},
              {"BLOCKED THREADS", right}}};
-  for (const auto& [node, line] : told_by_all(directory, R"({"do":"status"})", common.timeout)) {
-    auto told = parse_object(line);
-    out.add({{node},
+  for (const auto& node : view.nodes) {
+    auto told = parse_object(node.status_line);
+    out.add({{node.id},
              {figure_in(told, "connections", "%.0f")},
              {figure_in(told["store"], "commands_a_second", "%.0f")},
              {figure_in(told["store"], "wait_ms", "%.2fms")},
@@ -83,8 +83,8 @@ exit_code run_top(const common_options& common) {
     const auto directory = resolve_cluster(common);  // anew, as nodes come and go
     const auto view = observe(directory, common.timeout);
     const auto judged = judge(view);
-    const auto frame = status_text(view, judged, colour) + '\n' + traffic_table(common, directory, colour) +
-                       '\n' + latest_events(common, directory, colour);
+    const auto frame = status_text(view, judged, colour) + '\n' + traffic_table(view, colour) + '\n' +
+                       latest_events(common, directory, colour);
     std::cout << (is_live ? on_screen(frame) : frame) << std::flush;
     if (!is_live || !std::cout) return judged.code;
   }

@@ -54,7 +54,8 @@ inline std::string pretty(const nlohmann::ordered_json& json) {
 }
 
 /// JSON on one line.
-inline std::string compact(const nlohmann::ordered_json& json) {
+template <class Json = nlohmann::ordered_json>
+std::string compact(const Json& json) {
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 

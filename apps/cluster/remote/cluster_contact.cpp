@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <thread>
 
+#include "bulwark/actors/link.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "control/json_fields.hpp"
 
@@ -244,7 +245,7 @@ std::string user_name() {
 
 std::string page_at(const std::string& monitor) {
   auto at = parse_address(monitor);
-  if (at.host == "0.0.0.0" || at.host == "::") at.host = "localhost";
+  if (is_wildcard(at.host)) at.host = "localhost";
   return "http://" + to_string(at) + '/';
 }
 

@@ -175,6 +175,7 @@ cluster_view observe(const cluster_directory& directory, std::chrono::millisecon
   std::vector<std::string> lines;
   for (const auto& answer : answers) lines.push_back(answer.line);
   auto view = merge(directory, config, lines.front(), {lines.begin() + 1, lines.end()});
+  for (std::size_t i = 0; i < view.nodes.size(); ++i) view.nodes[i].status_line = std::move(lines.at(i + 1));
   if (!view.launched)
     view.launcher_error =
         answers.front().error.empty() ? "its answer was not understood" : answers.front().error;

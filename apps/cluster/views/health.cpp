@@ -191,7 +191,10 @@ verdict judge(const cluster_view& view) {
     result.quorum = static_cast<std::uint32_t>(result.leader ? group.accept_votes : group.prepare_votes);
   const bool heard = std::any_of(view.nodes.begin(), view.nodes.end(),
                                  [](const node_view& n) { return votes(n) && n.quorum.value_or(true); });
-  if (result.votes < result.quorum)
+  const auto writes = [](const node_view& n) { return n.leader && n.quorum.value_or(false); };
+  const bool others_vote = std::ranges::any_of(view.nodes, &node_view::may_vote_unasked) &&
+                           std::ranges::any_of(view.nodes, writes);
+  if (result.votes < result.quorum && !others_vote)
     note_problem(result,
                  "only " + std::to_string(result.votes) + " of " + std::to_string(result.voters) +
                      (result.voters < view.nodes.size() ? " voters" : " nodes") + " are up, " +

@@ -66,7 +66,7 @@ std::size_t room_for_clients(std::size_t wanted) {
 std::string host_in(std::string address) {
   address.erase(address.rfind(':'));
   std::erase_if(address, [](char one) { return one == '[' || one == ']'; });
-  return address.starts_with("::ffff:") ? address.substr(7) : address;
+  return unmapped(address);
 }
 
 double seconds_in(timeval time) {

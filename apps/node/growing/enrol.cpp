@@ -232,9 +232,9 @@ void settle_address(node_options& options, cluster::node_file& file) {
   if (options.resp.port == 0) options.resp.port = options.listen.port + cluster::resp_above;
   if (options.monitor && options.monitor->port == 0)
     options.monitor->port = options.listen.port + cluster::monitor_above;
-  file.doors = {to_string(peer_address{
-      options.listen.host == "0.0.0.0" || options.listen.host == "::" ? "localhost" : options.listen.host,
-      static_cast<std::uint16_t>(options.listen.port + cluster::admin_above)})};
+  file.doors = {
+      to_string(peer_address{is_wildcard(options.listen.host) ? "localhost" : options.listen.host,
+                             static_cast<std::uint16_t>(options.listen.port + cluster::admin_above)})};
 }
 
 }  // namespace

@@ -48,21 +48,9 @@ cluster::cluster_view view_of(const node_hosts& hosts, const membership_group* g
     if (node.answered || node.state == "removed") continue;
     const bool runs = !part_of(glances, node.id).is_null() || heard_of(view, node.id);
     node.state = runs ? "up" : "out of reach";
+    node.may_vote_unasked = runs;
   }
   return view;
-}
-
-/// Nodes of an earlier release vote, and answer no lookout.
-cluster::verdict verdict_on(const cluster::cluster_view& view) {
-  auto judged = judge(view);
-  const auto writes = [](const cluster::node_view& one) { return one.leader && one.quorum.value_or(false); };
-  const auto is_mute = [](const cluster::node_view& one) { return one.state == "up" && !one.answered; };
-  if (judged.votes < judged.quorum && std::ranges::any_of(view.nodes, writes) &&
-      std::ranges::any_of(view.nodes, is_mute)) {
-    judged.word = "unhealthy";
-    judged.problems.erase(judged.problems.begin());
-  }
-  return judged;
 }
 
 json attention_json(const cluster::verdict& judged) {
@@ -79,7 +67,7 @@ json attention_json(const cluster::verdict& judged) {
 /// Where a browser that reaches this node may reach that one. Null: nowhere.
 json door_json(const json& status, const std::string& host) try {
   auto at = cluster::parse_address(field<std::string>(status, "monitor").value_or(""));
-  if (at.host == "0.0.0.0" || at.host == "::") at.host = host;
+  if (is_wildcard(at.host)) at.host = host;
   return is_loopback(at.host) && !is_loopback(host) ? json{} : json("http://" + to_string(at));
 } catch (const std::invalid_argument&) {
   return nullptr;
@@ -94,7 +82,7 @@ json node_in_look(const cluster::cluster_view& view, const cluster::node_view& n
   out["state"] = node.state == "up" && !node.answered ? "silent" : node.state;
   out["peers"] = json::array();
   if (!node.answered) return out;
-  for (const auto* name : {"role", "chosen", "applied", "uptime_s", "version", "connections", "resp"})
+  for (const auto* name : {"role", "chosen", "applied", "uptime_s", "connections"})
     out[name] = part_of(status, name);
   out["door"] = door_json(status, host);
   for (const auto& peer : node.peers)
@@ -109,7 +97,7 @@ json node_in_look(const cluster::cluster_view& view, const cluster::node_view& n
 
 json look_json(const node_facts& own, const node_hosts& hosts, const membership_group* group, json glances) {
   const auto view = view_of(hosts, group, glances);
-  const auto judged = verdict_on(view);
+  const auto judged = judge(view);
   auto nodes = json::array(), names = json::array();
   for (const auto& node : view.nodes) {
     nodes.push_back(

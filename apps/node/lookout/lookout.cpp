@@ -193,7 +193,7 @@ class lookout_actor final : public service_actor {
   }
 
   void ask_desk(const json& what, duration limit, const json_taker& then) {
-    ask_control({{"do", "ask"}, {"service", job_desk_name}, {"text", line_of(what)}}, limit,
+    ask_control({{"do", "ask"}, {"service", job_desk_name}, {"text", cluster::compact(what)}}, limit,
                 [then](json told) {
                   const auto text = field<std::string>(told, "answer");
                   then(text ? cluster::parse_object(*text) : std::move(told));
@@ -242,7 +242,7 @@ class lookout_actor final : public service_actor {
 
   void send_to(std::uint32_t node, const json& what) {
     if (const auto link = options_.peers->link_to(node))
-      caf::anon_send(link, peer_packet{node, lookout_channel, line_of(what)});
+      caf::anon_send(link, peer_packet{node, lookout_channel, cluster::compact(what)});
   }
 
   void take(const peer_packet& packet) {

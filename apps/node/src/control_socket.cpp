@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "bulwark/cluster/control_server.hpp"
+#include "control/json_fields.hpp"
 #include "group_json.hpp"
 
 namespace bulwark::node {
@@ -27,7 +28,7 @@ struct owed_reply {
   cluster::control_server::reply send;
 
   void operator()(const json& answer) const {
-    boost::asio::post(*loop, [send = send, text = line_of(answer)] { send(text); });
+    boost::asio::post(*loop, [send = send, text = cluster::compact(answer)] { send(text); });
   }
 };
 

@@ -10,10 +10,6 @@ namespace bulwark::node {
 
 nlohmann::json failure(const std::string& text) { return {{"ok", false}, {"error", text}}; }
 
-std::string line_of(const nlohmann::json& what) {
-  return what.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
 nlohmann::json read_shallow(const std::string& text) try {
   const auto is_shallow = [](int depth, nlohmann::json::parse_event_t, const nlohmann::json&) {
     return depth <= 16 ? true : throw std::length_error{"nested too deeply"};

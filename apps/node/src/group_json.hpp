@@ -15,9 +15,6 @@ namespace bulwark::node {
 /// {"ok": false, "error": TEXT}
 nlohmann::json failure(const std::string& text);
 
-/// On one line; bytes that are no UTF-8 are replaced.
-std::string line_of(const nlohmann::json& what);
-
 /// For what strangers send: copying JSON recurses. No object if the text is none, or is nested too deeply.
 nlohmann::json read_shallow(const std::string& text);
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/link.hpp"
 #include "bulwark/actors/tls.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
@@ -231,7 +232,7 @@ struct node_tree::impl {
   /// Nobody can be sent to "all addresses".
   std::string resp_for_others() const {
     const auto& told = *parts.options;
-    if (told.resp.host != "0.0.0.0" && told.resp.host != "::") return resp();
+    if (!is_wildcard(told.resp.host)) return resp();
     return to_string(endpoint{own_host(), clients.port()});
   }
 

@@ -9,6 +9,8 @@
 #include <boost/beast/http/string_body.hpp>
 #include <chrono>
 
+#include "bulwark/actors/link.hpp"
+
 namespace bulwark::node {
 
 namespace {
@@ -24,8 +26,7 @@ std::string peer_of(const cluster::unique_fd& socket) {
   std::array<char, NI_MAXHOST> text{};
   if (::getpeername(socket.get(), any, &size) == 0)
     ::getnameinfo(any, size, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST);
-  const std::string host = text.data();
-  return host.starts_with("::ffff:") ? host.substr(7) : host;
+  return unmapped(text.data());
 }
 
 }  // namespace

@@ -39,7 +39,7 @@ std::set<std::string> hosts_of_cluster(const monitor_options& options, const web
   for (const auto& [number, at] : known->addresses) all.insert(at.host);
   std::erase_if(all, [](const std::string& one) {
     // A policy cannot name an IPv6 address.
-    return is_loopback(one) || one == "0.0.0.0" || !std::ranges::all_of(one, [](unsigned char letter) {
+    return is_loopback(one) || is_wildcard(one) || !std::ranges::all_of(one, [](unsigned char letter) {
              return std::isalnum(letter) != 0 || letter == '.' || letter == '-';
            });
   });
@@ -74,7 +74,7 @@ web_answer answer_with_file(const monitor_options& options, const web_request& a
 }
 
 web_answer with_json(std::string status, const json& told) {
-  return {std::move(status), line_of(told), "application/json"};
+  return {std::move(status), cluster::compact(told), "application/json"};
 }
 
 json ask_lookout(const monitor_options& options, json what) {
@@ -110,7 +110,7 @@ web_answer answer_change(const monitor_options& options, const web_request& aske
   for (const auto* name : {"do", "node", "actor", "job"})
     if (const auto text = cluster::field<std::string>(what, name)) order[name] = *text;
   spdlog::info("page: {} at {} asks for {}", one_line(*person), asked.peer,
-               one_line(line_of(order).substr(0, 600)));
+               one_line(cluster::compact(order).substr(0, 600)));
   const auto told = ask_lookout(options, order);
   return with_json(told.value("ok", false) ? "200 OK" : "409 Conflict", told);
 }

@@ -5,7 +5,6 @@
 #include "bulwark/actors/unix_time.hpp"
 #include "control/json_fields.hpp"
 #include "directory/whole_file.hpp"
-#include "src/group_json.hpp"
 
 namespace bulwark::node {
 
@@ -39,7 +38,7 @@ json change_page_tokens(const std::filesystem::path& data, const json& request) 
         {"person", request.at("person").get<std::string>().substr(0, 128)},
         {"ends_ms", unix_ms() + std::int64_t{request.at("seconds").get<std::uint32_t>()} * 1000}};
   }
-  cluster::write_whole(tokens_in(data), line_of(all));
+  cluster::write_whole(tokens_in(data), cluster::compact(all));
   return {{"ok", true}};
 } catch (const json::exception&) {
   return failure(R"(expected texts in "token" and "person", and a number in "seconds")");

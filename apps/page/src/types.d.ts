@@ -30,8 +30,8 @@ interface Router {
 /** Of a node that does not answer: `id`, `state` and no peers. */
 interface NodeLook {
   id: string; state: string; peers: { id: string; state: string; rtt_ms: number }[];
-  life?: string; role?: string | null; chosen?: number | null; applied?: number | null; uptime_s?: number; version?: string;
-  connections?: number; resp?: string; door?: string | null; cpu?: number; memory_mib?: number;
+  life?: string; role?: string | null; chosen?: number | null; applied?: number | null; uptime_s?: number;
+  connections?: number; door?: string | null; cpu?: number; memory_mib?: number;
   events?: { last: number; skipped: number; list: TreeEvent[] }; samples?: Sample[]; routers?: Router[];
   tree?: { tree?: Actor }; spec?: Spec | null;
 }

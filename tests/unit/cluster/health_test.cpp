@@ -83,6 +83,11 @@ const row rows[] = {
     {"one_down", [](auto& v) { take_down(v, 1); }, exit_code::unhealthy, "n5 is down"},
     {"two_down", [](auto& v) { take_down(v, 2); }, exit_code::unhealthy, "n4 is down"},
     {"three_down", [](auto& v) { take_down(v, 3); }, exit_code::no_quorum, "only 2 of 5"},
+    {"three_of_an_earlier_release",
+     [](auto& v) {
+       for (std::size_t i = 2; i < 5; ++i) v.nodes[i].answered = false, v.nodes[i].may_vote_unasked = true;
+     },
+     exit_code::unhealthy, "n3 runs but does not answer"},
     {"three_down_where_two_write",
      [](auto& v) {
        choose_quorum(v, 2);

@@ -122,6 +122,14 @@ struct connector_options {
 /// needed.
 [[nodiscard]] bool is_loopback(std::string_view host);
 
+/// True if the host stands for all addresses of the machine that listens at it.
+[[nodiscard]] inline bool is_wildcard(std::string_view host) { return host == "0.0.0.0" || host == "::"; }
+
+/// Without what makes an IPv4 address one of IPv6.
+[[nodiscard]] inline std::string unmapped(std::string_view host) {
+  return std::string{host.starts_with("::ffff:") ? host.substr(7) : host};
+}
+
 /// Asks a link how it is. Answered by one link_report, at once.
 struct get_link_report {};
 

@@ -69,6 +69,8 @@ struct node_view {
   std::optional<std::uint32_t> accept_votes;   ///< so many of the voters write
   std::optional<std::uint32_t> prepare_votes;  ///< so many of them elect a leader
   std::vector<warning_view> warnings;
+  bool may_vote_unasked = false;  ///< it runs, and may be of a release that does not know the question
+  std::string status_line{};      ///< its whole answer, if observe() has got one
 };
 
 /// What is known of a cluster at one moment.
