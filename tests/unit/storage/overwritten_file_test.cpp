@@ -14,20 +14,20 @@ namespace {
 
 class overwritten_file : public testing::Test {
  protected:
-  void SetUp() override { std::filesystem::create_directories(folder_); }
-  void TearDown() override { std::filesystem::remove_all(folder_); }
+  void SetUp() override { std::filesystem::create_directories(folder); }
+  void TearDown() override { std::filesystem::remove_all(folder); }
 
   void put_old(std::size_t bytes) {
-    write_all_at(*system_files().open(path_, open_mode::create), std::string(bytes, 'o'), 0);
+    write_all_at(*system_files().open(path, open_mode::create), std::string(bytes, 'o'), 0);
   }
 
-  static std::string contents_of(const std::filesystem::path& path) {
-    return read_all(*system_files().open(path, open_mode::read));
+  static std::string contents_of(const std::filesystem::path& one) {
+    return read_all(*system_files().open(one, open_mode::read));
   }
 
-  const std::filesystem::path folder_ =
+  const std::filesystem::path folder =
       std::filesystem::path{testing::TempDir()} / ("bulwark_overwritten_" + std::to_string(::getpid()));
-  const std::filesystem::path path_ = folder_ / "file";
+  const std::filesystem::path path = folder / "file";
 };
 
 TEST_F(overwritten_file, holds_what_was_written_wherever_that_begins_and_ends) {
@@ -35,7 +35,7 @@ TEST_F(overwritten_file, holds_what_was_written_wherever_that_begins_and_ends) {
     for (const std::size_t old_bytes : {std::size_t{0}, bytes / 2, bytes, bytes + 1}) {
       std::mt19937_64 random{bytes + old_bytes};
       put_old(old_bytes);
-      const auto file = system_files().overwrite(path_, bytes);
+      const auto file = system_files().overwrite(path, bytes);
       std::string model(bytes, '\0');
       model.replace(0, 100, 100, 'f');
       write_all_at(*file, std::string_view{model}.substr(0, 100), 0);
@@ -47,7 +47,7 @@ TEST_F(overwritten_file, holds_what_was_written_wherever_that_begins_and_ends) {
         write_all_at(*file, data, at);
         model.replace(at, data.size(), data);
         end = at + data.size();
-        ASSERT_TRUE(contents_of(path_) == model) << bytes << " over " << old_bytes << ", step " << step;
+        ASSERT_TRUE(contents_of(path) == model) << bytes << " over " << old_bytes << ", step " << step;
       }
       file->sync();
       EXPECT_TRUE(read_all(*file) == model);
@@ -57,10 +57,10 @@ TEST_F(overwritten_file, holds_what_was_written_wherever_that_begins_and_ends) {
 
 TEST_F(overwritten_file, leaves_a_copy_by_a_hard_link_alone) {
   put_old(8192);
-  std::filesystem::create_hard_link(path_, folder_ / "copy");
-  write_all_at(*system_files().overwrite(path_, 8192), std::string(8192, 'n'), 0);
-  EXPECT_EQ(contents_of(folder_ / "copy"), std::string(8192, 'o'));
-  EXPECT_EQ(contents_of(path_), std::string(8192, 'n'));
+  std::filesystem::create_hard_link(path, folder / "copy");
+  write_all_at(*system_files().overwrite(path, 8192), std::string(8192, 'n'), 0);
+  EXPECT_EQ(contents_of(folder / "copy"), std::string(8192, 'o'));
+  EXPECT_EQ(contents_of(path), std::string(8192, 'n'));
 }
 
 }  // namespace
