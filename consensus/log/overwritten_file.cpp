@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "all_zero.hpp"
 #include "errno_error.hpp"
 
 namespace bulwark::consensus {
@@ -57,10 +58,6 @@ class overwritten_file final : public file {
     std::array<char, 256 * block_bytes> all;
   };
 
-  static bool is_all_zeros(std::string_view data) {
-    return data.front() == '\0' && std::memcmp(data.data(), data.data() + 1, data.size() - 1) == 0;
-  }
-
   std::size_t write_to_cache(std::string_view data, std::uint64_t offset) {
     // One large flush would hold up the small ones of other files for as long as it takes.
     if (unsynced_ >= 1u << 20) sync();
@@ -78,7 +75,7 @@ class overwritten_file final : public file {
     if (before > 0) load_block(out, begin);
     if (used < whole && (last > 0 || before == 0)) load_block(out + last, begin + last);
     data.copy(out + before, data.size());
-    if (!is_all_zeros(data)) zeros_from_ = std::max(zeros_from_, offset + data.size());
+    if (!all_zero(data)) zeros_from_ = std::max(zeros_from_, offset + data.size());
     latest_at_.reset();
     for (std::size_t done = 0; done < whole;) {
       const auto put = ::pwrite(direct_, out + done, whole - done, static_cast<off_t>(begin + done));
@@ -111,8 +108,8 @@ class overwritten_file final : public file {
 
   const std::unique_ptr<file> cached_;
   const std::string path_;
-  const std::unique_ptr<blocks> buffer_ = std::make_unique_for_overwrite<blocks>();
   int direct_;
+  const std::unique_ptr<blocks> buffer_ = direct_ >= 0 ? std::make_unique_for_overwrite<blocks>() : nullptr;
   std::size_t unsynced_ = 0;                ///< bytes in the cache
   std::uint64_t zeros_from_ = 0;            ///< nothing else was written from here on
   std::array<char, block_bytes> latest_{};  ///< the block that was written last

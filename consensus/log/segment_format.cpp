@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "all_zero.hpp"
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/consensus/core/wire.hpp"
 #include "bulwark/consensus/crc32c.hpp"
@@ -44,10 +45,6 @@ std::optional<batch_header> decode_batch_header(std::string_view encoded, std::u
   if (!in.get(header.body_crc) || !in.get(crc)) return std::nullopt;
   if (crc != crc32c(encoded.substr(0, batch_header_bytes - crc_bytes), salt)) return std::nullopt;
   return header;
-}
-
-bool all_zero(std::string_view bytes) {
-  return std::all_of(bytes.begin(), bytes.end(), [](char c) { return c == 0; });
 }
 
 /// Whether a sector of the range, as far as it lies in the range, was never written.

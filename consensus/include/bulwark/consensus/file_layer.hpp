@@ -44,7 +44,8 @@ class file_layer {
 
   virtual std::unique_ptr<file> open(const std::filesystem::path& path, open_mode mode) = 0;
   /// Like open_mode::create, for one who will write all `bytes` of the file and no more: it need not be
-  /// emptied, so that it keeps its place on the disk.
+  /// emptied, so that it keeps its place on the disk. It is first synced when all are written: a layer in
+  /// which so large a flush would hold up other files spreads that by itself.
   virtual std::unique_ptr<file> overwrite(const std::filesystem::path& path, std::uint64_t /*bytes*/) {
     return open(path, open_mode::create);
   }
