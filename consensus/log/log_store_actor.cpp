@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "bulwark/consensus/messages.hpp"
+#include "bytes_to_write.hpp"
 #include "disk_watch.hpp"
 #include "log/snapshots/snapshot_desk.hpp"
 #include "replica/actor_base.hpp"
@@ -39,16 +40,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::look_at_disk)
 
 namespace bulwark::consensus {
 namespace {
-
-/// No less than they take when they are encoded.
-std::size_t bytes_to_write(const std::vector<group_record>& records) {
-  constexpr std::size_t without_payload = 64;
-  auto bytes_used = records.size() * without_payload;
-  for (const auto& one : records)
-    if (const auto* entry = std::get_if<accepted_entry>(&one.what))
-      for (const auto& what : entry->what.commands) bytes_used += without_payload + what.payload.size();
-  return bytes_used;
-}
 
 class log_store_actor final : public actor_base {
  public:

@@ -4,6 +4,8 @@
 #include <exception>
 #include <utility>
 
+#include "bytes_to_write.hpp"
+
 namespace bulwark::consensus {
 namespace {
 
@@ -53,7 +55,7 @@ void shared_log_store::append(std::span<const group_record> records) {
 void shared_log_store::append_and_time(std::span<const group_record> records) {
   const auto begin = now_();
   store_->append(records);
-  pace_.add(begin, now_());
+  pace_.add(begin, now_(), bytes_to_write(records));
 }
 
 recovered_state shared_log_store::recover(group_id group) {

@@ -19,7 +19,7 @@ namespace bulwark {
 class shared_output {
  public:
   /// A longer frame takes more time than to wake the network's thread, and is left to it.
-  static constexpr std::size_t quick_bytes_max = 16u << 10;
+  static constexpr std::size_t quick_bytes_max = 64u << 10;
 
   /// `socket` does not block. `rest_is_left` is called, by any thread, when write_out is due.
   shared_output(int socket, std::function<void()> rest_is_left)

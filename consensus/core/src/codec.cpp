@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/core/codec.hpp"
 
+#include <algorithm>
 #include <concepts>
 #include <cstdint>
 #include <tuple>
@@ -83,9 +84,18 @@ template <class F, either<disk_known> T> bool fields(F&& f, T& x) { return f(x.d
 
 // -- writing --------------------------------------------------------------------------------------
 
+/// The fewest bytes that an element takes: bounds what a forged count can make us allocate.
+template <class Element>
+constexpr std::size_t bytes_min() {
+  if constexpr (std::is_same_v<Element, command>) return 24;
+  if constexpr (std::is_same_v<Element, value>) return 4;
+  if constexpr (std::is_same_v<Element, accepted_entry>) return 24;
+  if constexpr (std::is_same_v<Element, chosen_entry>) return 12;
+}
+
 class field_writer {
  public:
-  explicit field_writer(std::string& out) : out_{out} {}
+  explicit field_writer(std::string& out) : packet_{out}, out_{out} {}
 
   template <class... Fields>
   bool operator()(const Fields&... all) {
@@ -122,7 +132,13 @@ class field_writer {
   void write(const std::vector<Element>& all) {
     write_list(all);
   }
-  void write(const command_list& all) { write_list(all); }
+  void write(const command_list& all) {
+    std::size_t needed = packet_.size() + bytes_behind_commands;
+    for (const auto& one : all) needed += bytes_min<command>() + one.payload.size();
+    // At once: while it grows, it is copied again and again.
+    if (needed > packet_.capacity()) packet_.reserve(std::max(needed, 2 * packet_.capacity()));
+    write_list(all);
+  }
 
   template <class List>
   void write_list(const List& all) {
@@ -130,19 +146,13 @@ class field_writer {
     for (const auto& one : all) write(one);
   }
 
+  static constexpr std::size_t bytes_behind_commands = 128;  ///< about what else a turn has for that peer
+
+  std::string& packet_;
   wire_writer out_;
 };
 
 // -- reading --------------------------------------------------------------------------------------
-
-/// The fewest bytes that an element takes: bounds what a forged count can make us allocate.
-template <class Element>
-constexpr std::size_t bytes_min() {
-  if constexpr (std::is_same_v<Element, command>) return 24;
-  if constexpr (std::is_same_v<Element, value>) return 4;
-  if constexpr (std::is_same_v<Element, accepted_entry>) return 24;
-  if constexpr (std::is_same_v<Element, chosen_entry>) return 12;
-}
 
 class field_reader {
  public:

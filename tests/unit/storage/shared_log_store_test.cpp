@@ -47,6 +47,17 @@ TEST_F(calm_store, leaves_large_appends_to_its_owner) {
   EXPECT_EQ(entries(), written_);
 }
 
+TEST_F(calm_store, leaves_all_to_its_owner_while_the_appends_have_many_bytes) {
+  const std::string payload(append_pace::remembered * append_pace::mean_bytes_max, 'x');
+  const accepted_entry large{slot{++written_}, {1, node_id{1}}, {{command{node_id{1}, 1, 1, payload}}}};
+  log_.append(std::vector<group_record>{{shared_group, large}});
+  for (std::size_t i = 0; i < append_pace::remembered; ++i) {
+    EXPECT_FALSE(log_.append_quickly(shared_entry(written_ + 1)));
+    log_.append(shared_entry(++written_));
+  }
+  EXPECT_TRUE(log_.append_quickly(shared_entry(++written_)));
+}
+
 TEST_F(calm_store, leaves_failures_to_its_owner) {
   medium_->fail_appends(log_error::no_space);
   EXPECT_FALSE(log_.append_quickly(shared_entry(written_ + 1)));

@@ -57,9 +57,17 @@ consensus::bytes answer_batch(execution& run, batch_reader& batch, Execute execu
   return answer;
 }
 
+/// Each command tells where the next begins, so their reader would wait for one cache line after the other.
+void prefetch(std::string_view batch) {
+  constexpr std::size_t line_bytes = 64, bytes_max = 8u << 10;
+  for (std::size_t at = 0; at < std::min(batch.size(), bytes_max); at += line_bytes)
+    __builtin_prefetch(&batch[at]);
+}
+
 /// The keys of the command that was read last and of all behind it.
 void prefetch(const keyspace& keys, std::vector<std::string_view> arguments, batch_reader rest) {
   std::vector<std::string_view> all;
+  all.reserve(32);
   command_id id{};
   do
     if (!arguments.empty()) all.push_back(arguments.front());
@@ -85,6 +93,7 @@ void machine::stamp(consensus::bytes& batch) {
 }
 
 consensus::bytes machine::apply(const consensus::bytes& batch) {
+  prefetch(batch);
   batch_reader in{batch};
   const auto& header = in.header();
   execution run{state_, &state_, in.limits(), header, around_.scripts.get()};
