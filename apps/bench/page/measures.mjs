@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 import {execFile} from 'node:child_process';
-import {once} from 'node:events';
 import {readFileSync} from 'node:fs';
-import http from 'node:http';
-import {json} from 'node:stream/consumers';
+import net from 'node:net';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {parseArgs, promisify} from 'node:util';
 import {crowd} from '../../../tests/page/crowd.mjs';
@@ -40,13 +38,19 @@ const fluency = () => withBrowser(async browser => {
   return {'frames a second': gaps.length / 10, 'ms between frames, p99': gaps[Math.floor(0.99 * gaps.length)], 'ms between frames, longest': gaps.at(-1)};
 });
 
+/** The HTTP client of Node.js takes about as much of a processor as the five nodes that answer it. */
+const askForLook = (address, question) => new Promise((then, fail) => {
+  const {port, hostname} = new URL(address), body = JSON.stringify(question), parts = [];
+  net.connect(port, hostname).on('data', one => parts.push(one)).on('error', fail).on('end', () => then(Buffer.concat(parts).toString()))
+      .write(`POST /look HTTP/1.1\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
+}).then(answer => JSON.parse(answer.slice(answer.indexOf('\r\n\r\n'))));
+
 /** Asks what the page asks. A browser would take the cores of this machine from the nodes. */
 async function whileLookedAt(address, model, measure) {
   let goesOn = true;
   const look = async () => {
     const question = model.question({node: 'n1', actor: null}, Date.now());
-    const [answer] = await once(http.request(`${address}look`, {method: 'POST'}).end(JSON.stringify(question)), 'response');
-    model.take(question, await json(answer), Date.now());
+    model.take(question, await askForLook(address, question), Date.now());
   };
   await look();
   const looking = (async () => { while (goesOn) await Promise.all([sleep(lookEveryMs), look()]); })();
@@ -66,7 +70,7 @@ async function cost(round) {
       return ticks().map((one, at) => (one - before[at]) / seconds);
     };
     const port = nodes.find(one => one.role === 'leader').resp.split(':')[1];
-    const puts = async () => Number((await promisify(execFile)('redis-benchmark', `-p ${port} -t set -d 256 -r 10000 -c 64 -n 80000 --csv`.split(' '))).stdout.trim().split('\n').pop().split('"')[3]);
+    const puts = async () => Number((await promisify(execFile)('redis-benchmark', `-p ${port} -t set -d 256 -r 10000 -c 64 -n 40000 --csv`.split(' '))).stdout.trim().split('\n').pop().split('"')[3]);
     const inTurn = async (turn, measure) => {
       const looking = () => whileLookedAt(address, model, measure);
       return turn % 2 ? [await measure(), await looking()] : [await looking(), await measure()].reverse();
@@ -76,7 +80,8 @@ async function cost(round) {
     // Many short ones, as the machine's speed changes by more than a page costs.
     while (pairs.length < 15) pairs.push(await inTurn(round + pairs.length, puts));
     return {'% of a core without a page': rest[0], '% more at the node of the page': more[0], '% more at each other': more.slice(1).reduce((a, b) => a + b) / 4,
-            'puts a second without a page': median(pairs.map(([alone]) => alone)), 'puts with a page, ratio': median(pairs.map(([alone, beside]) => beside / alone))};
+            'puts a second without a page': median(pairs.map(([alone]) => alone)), 'puts with a page, ratio': median(pairs.map(([alone, beside]) => beside / alone)),
+            'puts without, to those of the pair before (the noise)': median(pairs.slice(1).map(([alone], at) => alone / pairs[at][0]))};
   } finally {
     await cluster.end();
   }
@@ -92,7 +97,7 @@ for (const what of positionals) {
   const rounds = [];
   while (rounds.length < values.rounds) rounds.push(await measures[what](rounds.length));
   for (const name in rounds[0]) {
-    const all = rounds.map(one => one[name]).sort((a, b) => a - b).map(one => Number(one.toPrecision(3)));
-    console.log(`${name}: ${all[all.length >> 1]} (${all[0]} to ${all.at(-1)})`);
+    const all = rounds.map(one => Number(one[name].toPrecision(3)));
+    console.log(`${name}: ${median(all)} (${Math.min(...all)} to ${Math.max(...all)})`);
   }
 }

@@ -2,7 +2,7 @@
 // What the page knows: the latest look, and what the earlier ones have told of the last minutes. Pure, and bounded.
 import {JobList} from './job_list.js';
 
-export const lookEveryMs = 250, binMs = 3000, binsKept = 100;
+export const lookEveryMs = 400, binMs = 3000, binsKept = 100;
 const eventsKept = 200, actorsRemembered = 2000, endsByActor = 5;
 
 /** The events by which an incarnation is lost. */
