@@ -125,6 +125,7 @@ bulwark_library(durable
     include/bulwark/consensus/node_ties.hpp
     include/bulwark/consensus/replicated_jobs.hpp
     include/bulwark/consensus/replicated_keys.hpp
+    include/bulwark/consensus/submit_several.hpp
     include/bulwark/consensus/unreplicated.hpp
   SOURCES
     holders/holder_actor.cpp

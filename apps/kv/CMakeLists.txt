@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 add_subdirectory(core)
 find_package(CAF REQUIRED COMPONENTS core)
-find_package(Boost 1.74 REQUIRED)  # Asio, headers only
 find_package(OpenSSL 3.0 REQUIRED)
 find_path(BULWARK_LUA_HEADERS lua.hpp PATH_SUFFIXES lua5.1 REQUIRED)
 foreach(name lua5.1-cjson lua5.1-bitop lua5.1)
@@ -11,7 +10,7 @@ endforeach()
 
 bulwark_library(kv
   DEPENDS bulwark::kv_core CAF::core
-  PRIVATE_DEPENDS bulwark::actors bulwark::consensus $<BUILD_INTERFACE:Boost::headers> OpenSSL::SSL OpenSSL::Crypto ${lua_libraries}
+  PRIVATE_DEPENDS bulwark::actors bulwark::consensus OpenSSL::SSL OpenSSL::Crypto ${lua_libraries}
   HEADERS
     include/bulwark/kv/front.hpp
     include/bulwark/kv/lua_engine.hpp
@@ -28,6 +27,7 @@ bulwark_library(kv
     src/connection_end.cpp
     src/digests.cpp
     src/front.cpp
+    src/io_loop.cpp
     src/service_shared.cpp
     src/session.cpp
     src/silence.cpp

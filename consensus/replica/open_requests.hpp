@@ -4,12 +4,15 @@
 #include <caf/typed_response_promise.hpp>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "bulwark/consensus/messages.hpp"
+#include "bulwark/consensus/submit_several.hpp"
 
 namespace bulwark::consensus {
 
@@ -18,6 +21,12 @@ class open_requests {
  public:
   std::uint64_t add(caf::typed_response_promise<submit_result> asker) {
     return add(submits_, std::move(asker));
+  }
+  /// The first of `count` numbers in a row. @pre count > 0
+  std::uint64_t add(caf::typed_response_promise<submit_results> asker, std::size_t count) {
+    requests_ += count;
+    bundles_.emplace(requests_, bundle{std::move(asker), std::vector(count, unknown()), count});
+    return requests_ - count + 1;
   }
   std::uint64_t add(caf::typed_response_promise<transfer_result> asker) {
     return add(transfers_, std::move(asker));
@@ -29,9 +38,16 @@ class open_requests {
   void finish(answer& what, instant now) {
     const auto age = what.as_of ? age_of(*what.as_of, now) : duration{0};
     const auto age_ms = std::chrono::ceil<std::chrono::milliseconds>(age).count();
-    take(submits_, what.request)
-        .deliver(submit_result{static_cast<std::uint8_t>(what.result), std::move(what.reply),
-                               static_cast<std::uint64_t>(age_ms)});
+    submit_result result{static_cast<std::uint8_t>(what.result), std::move(what.reply),
+                         static_cast<std::uint64_t>(age_ms)};
+    if (auto alone = submits_.extract(what.request)) return void(alone.mapped().deliver(std::move(result)));
+    const auto found = bundles_.lower_bound(what.request);
+    BULWARK_INVARIANT(found != bundles_.end() && found->first - what.request < found->second.results.size());
+    auto& [asker, results, missing] = found->second;
+    results[results.size() - 1 - (found->first - what.request)] = std::move(result);
+    if (--missing > 0) return;
+    asker.deliver(submit_results{std::move(results)});
+    bundles_.erase(found);
   }
   void finish(const transferred& what) {
     take(transfers_, what.number)
@@ -44,8 +60,9 @@ class open_requests {
 
   /// The replica ends. A promise that is merely dropped would leave its asker waiting for ever.
   void give_up() {
-    for (auto& [number, asker] : std::exchange(submits_, {}))
-      asker.deliver(submit_result{static_cast<std::uint8_t>(outcome::unknown), {}, 0});
+    for (auto& [number, asker] : std::exchange(submits_, {})) asker.deliver(unknown());
+    for (auto& [number, one] : std::exchange(bundles_, {}))
+      one.asker.deliver(submit_results{std::move(one.results)});
     for (auto& [number, asker] : std::exchange(transfers_, {}))
       asker.deliver(transfer_result{static_cast<std::uint8_t>(transfer_outcome::lost), 0});
     for (auto& [number, asker] : std::exchange(changes_, {}))
@@ -53,6 +70,14 @@ class open_requests {
   }
 
  private:
+  struct bundle {
+    caf::typed_response_promise<submit_results> asker;
+    std::vector<submit_result> results;
+    std::size_t missing = 0;
+  };
+
+  static submit_result unknown() { return {static_cast<std::uint8_t>(outcome::unknown), {}, 0}; }
+
   template <class Result>
   using waiting = std::unordered_map<std::uint64_t, caf::typed_response_promise<Result>>;
 
@@ -70,6 +95,7 @@ class open_requests {
   }
 
   waiting<submit_result> submits_;
+  std::map<std::uint64_t, bundle> bundles_;  ///< by their last number
   waiting<transfer_result> transfers_;
   waiting<group_change_result> changes_;
   std::uint64_t requests_ = 0;

@@ -15,6 +15,7 @@
 #include "bulwark/consensus/group_exchange.hpp"
 #include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/consensus/messages.hpp"
+#include "change_log.hpp"
 #include "disk_notes.hpp"
 #include "log/random_not_zero.hpp"
 #include "open_requests.hpp"
@@ -24,6 +25,7 @@
 #include "report.hpp"
 #include "snapshot_work.hpp"
 #include "state_askers.hpp"
+#include "submit_rules.hpp"
 #include "vote_warning.hpp"
 
 namespace bulwark::consensus {
@@ -92,7 +94,8 @@ class replica_actor final : public actor_base {
     if (options_.disk) options_.core.disk = options_.disk->now();
     core_.emplace(options_.core, std::move(log.state), now());
     refuse_unknown_messages();
-    become([this](submit& what) { return take(what); }, [this](const peer_packet& packet) { take(packet); },
+    become([this](submit& what) { return take(what); }, [this](submit_several& what) { return take(what); },
+           [this](const peer_packet& packet) { take(packet); },
            [this](const peer_link_state& link) {
              step(link_state{node_id{link.peer}, link.up});
            },
@@ -110,20 +113,26 @@ class replica_actor final : public actor_base {
   }
 
   caf::result<submit_result> take(submit& what) {
-    const request_kind kind{what.kind};
-    if (kind != request_kind::write && kind != request_kind::read && kind != request_kind::stale_read)
-      return caf::make_error(caf::sec::invalid_argument);
-    if (what.payload.size() > payload_bytes_max)
-      return caf::make_error(caf::sec::invalid_argument,
-                             "a request of " + std::to_string(what.payload.size()) +
-                                 " bytes; expected at most " + std::to_string(payload_bytes_max));
-    const std::chrono::milliseconds at_most{std::min<std::uint64_t>(what.at_most_ms, age_limit_max.count())};
+    if (auto objection = objection_to(what)) return objection;
     auto promise = make_response_promise<submit_result>();
-    const auto number = open_.add(promise);
-    if (kind == request_kind::write) machine_->stamp(what.payload);
-    arrived_.push_back({number, kind, std::move(what.payload), at_most});
-    end_turn_later();
+    arrive(open_.add(promise), what);
     return promise;
+  }
+
+  caf::result<submit_results> take(submit_several& what) {
+    for (const auto& one : what.all)
+      if (auto objection = objection_to(one)) return objection;
+    if (what.all.empty()) return submit_results{};
+    auto promise = make_response_promise<submit_results>();
+    auto number = open_.add(promise, what.all.size());
+    for (auto& one : what.all) arrive(number++, one);
+    return promise;
+  }
+
+  void arrive(std::uint64_t number, submit& what) {
+    if (request_kind{what.kind} == request_kind::write) machine_->stamp(what.payload);
+    arrived_.push_back(to_request(number, std::move(what)));
+    end_turn_later();
   }
 
   caf::result<transfer_result> take(transfer_leadership what) {
@@ -226,27 +235,17 @@ class replica_actor final : public actor_base {
             [this](caf::error& why) { log_lost(std::move(why)); });
   }
 
-  void perform(leader_changed& what) {
-    spdlog::info("replica {}: follows {}", to_string(options_.core.self),
-                 what.leader == ballot{} ? "no leader" : to_string(what.leader));
-  }
+  void perform(leader_changed& what) { log_change(options_.core.self, what); }
+  void perform(configured& what) { log_change(options_.core.self, what); }
 
   void perform(transferred& what) {
-    spdlog::info("replica {}: a transfer of leadership ended with {}; {} leads",
-                 to_string(options_.core.self), to_string(what.result),
-                 what.leader == node_id::none ? "nobody" : to_string(what.leader));
+    log_change(options_.core.self, what);
     open_.finish(what);
   }
 
   void perform(members_changed& what) {
-    spdlog::info("replica {}: a change of the group ended with {}", to_string(options_.core.self),
-                 to_string(what.result));
+    log_change(options_.core.self, what);
     open_.finish(what);
-  }
-
-  void perform(configured& what) {
-    spdlog::info("replica {}: the group is {}, by slot {}", to_string(options_.core.self),
-                 to_string(what.group), to_string(what.group.at));
   }
 
   /// Seldom enough to be done at once; what fails is asked for again.

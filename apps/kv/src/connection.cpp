@@ -4,6 +4,7 @@
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -12,8 +13,6 @@
 namespace bulwark::kv {
 
 namespace {
-
-namespace asio = boost::asio;
 
 // What a client may send while it is to close: closing on unread input would reset the connection, and the
 // client could lose the last reply.
@@ -26,16 +25,13 @@ constexpr std::size_t spared_bytes = 16 * 1024;
 // A client that takes nothing for so long while it may send nothing does not read before it has sent all.
 constexpr auto stall_time = std::chrono::seconds{1};
 
-// Others get their turn after so many reads.
-constexpr int reads_per_turn = 4;
-
 }  // namespace
 
-connection::connection(std::shared_ptr<io_loop> loop, socket stream, const channel_limits& limits,
+connection::connection(std::shared_ptr<io_loop> loop, int socket, const channel_limits& limits,
                        std::shared_ptr<byte_budget> budget, std::unique_ptr<client_sink> sink,
                        std::function<void(connection*)> on_closed)
     : loop_{std::move(loop)},
-      socket_{std::move(stream)},
+      socket_{socket},
       limits_{limits},
       budget_{std::move(budget)},
       sink_{std::move(sink)},
@@ -45,23 +41,32 @@ connection::~connection() { budget_->give_back(held()); }
 
 void connection::start() {
   sink_->opened(shared_from_this());
-  wait_readable();
+  await(&readiness::to_read, true);
 }
 
 void connection::drop() {
+  const auto self = shared_from_this();  // the loop, or on_closed_, may hold the last reference
   {
     const std::lock_guard lock{mutex_};
     if (closed_) return;
     closed_ = true;
-    boost::system::error_code ignored;
-    socket_.close(ignored);
+    loop_->forget(socket_);
+    ::close(socket_);
   }
-  if (timer_) timer_->cancel();
-  if (watch_) watch_->cancel();
-  const auto self = shared_from_this();  // on_closed_ may hold the last reference
   sink_->closed();
   sink_.reset();
   on_closed_(this);
+}
+
+void connection::await(bool readiness::*way, bool is_wanted) {
+  if (!sink_) return;  // dropped: the descriptor may be another's by now
+  awaited_.*way = is_wanted;
+  if (!loop_->watch(socket_, awaited_, shared_from_this())) drop();
+}
+
+void connection::on_ready(readiness what) {
+  if (what.to_write) on_writable();
+  if (what.to_read) on_readable();
 }
 
 // -- input: I/O thread ----------------------------------------------------------------------------
@@ -81,60 +86,24 @@ std::size_t connection::room() {
   return 0;
 }
 
-/// Waits by reading the beginning: for a mere wait, asio would ask the kernel anew each time.
-void connection::wait_readable() {
-  const auto most = std::min(room(), beginning_.size());
-  if (most == 0) return;
-  reading_ = true;
-  socket_.async_read_some(
-      asio::buffer(beginning_, most),
-      [self = shared_from_this(), most](const boost::system::error_code& failed, std::size_t size) {
-        self->reading_ = false;
-        if (failed == asio::error::operation_aborted) return;
-        if (failed && failed != asio::error::eof) return self->drop();
-        std::copy_n(self->beginning_.data(), size, self->loop_->scratch);
-        if (size == most) return self->on_readable(size);
-        if (self->take(size)) self->wait_readable();
-      });
-}
-
-void connection::on_readable(std::size_t begun) {
-  for (int i = 0; i < reads_per_turn; ++i)
-    if (!read_once(std::exchange(begun, 0))) return;
-  wait_readable();
-}
-
-/// Whether to read again at once. If not, it has seen to what happens next. So many bytes are in `scratch`
-/// already.
-bool connection::read_once(std::size_t begun) {
+/// One read: others get their turn before the next.
+void connection::on_readable() {
   const auto most = room();
-  if (most == 0) return false;
-  const auto count = ::recv(socket_.native_handle(), loop_->scratch + begun, most - begun, MSG_DONTWAIT);
-  const bool is_empty = count < 0 && (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR);
-  if (begun == 0 && is_empty) {
-    wait_readable();
-    return false;
-  }
-  if (begun == 0 && count < 0) {
+  if (most == 0) return await(&readiness::to_read, false);
+  const auto count = ::recv(socket_, loop_->scratch.data(), most, MSG_DONTWAIT);
+  if (count >= 0)
+    take(static_cast<std::size_t>(count));
+  else if (errno != EAGAIN && errno != EINTR)
     drop();
-    return false;
-  }
-  // An end, or an error, behind what had begun is met again by the next read.
-  const auto size = begun + static_cast<std::size_t>(std::max<ssize_t>(count, 0));
-  if (!take(size)) return false;
-  if (size == most) return true;
-  wait_readable();
-  return false;
 }
 
-/// Passes on what is in `scratch`; nothing there is the end of the input. Whether there may be more.
-bool connection::take(std::size_t size) {
+/// Passes on what is in `scratch`; nothing there is the end of the input.
+void connection::take(std::size_t size) {
   bool finishing = false;
   bool lingering = false;
   bool fits = true;
   {
     const std::lock_guard lock{mutex_};
-    if (closed_) return false;
     finishing = finishing_;
     lingering = lingering_;
     if (!finishing) {
@@ -145,16 +114,12 @@ bool connection::take(std::size_t size) {
   }
   if (size == 0) {
     input_ended_ = true;
-    if (lingering) drop();
+    if (lingering) return drop();
     if (!finishing) sink_->input_ended();
-    return false;
+    return await(&readiness::to_read, false);
   }
-  if (!fits || (finishing && (discarded_ += size) > linger_bytes_max)) {
-    drop();
-    return false;
-  }
-  if (!finishing) sink_->received(std::string{loop_->scratch, size});
-  return true;
+  if (!fits || (finishing && (discarded_ += size) > linger_bytes_max)) return drop();
+  if (!finishing) sink_->received(std::string{loop_->scratch.data(), size});
 }
 
 void connection::consumed(std::size_t bytes) {
@@ -168,7 +133,7 @@ void connection::consumed(std::size_t bytes) {
 }
 
 void connection::resume_reading() {
-  if (!reading_ && !input_ended_) on_readable(0);
+  if (!input_ended_) await(&readiness::to_read, true);
 }
 
 // -- output: any thread ---------------------------------------------------------------------------
@@ -177,8 +142,8 @@ void connection::resume_reading() {
 std::size_t connection::write_some(std::string_view data, int flags) {
   std::size_t done = 0;
   while (done < data.size()) {
-    const auto count = ::send(socket_.native_handle(), data.data() + done, data.size() - done,
-                              MSG_DONTWAIT | MSG_NOSIGNAL | flags);
+    const auto count =
+        ::send(socket_, data.data() + done, data.size() - done, MSG_DONTWAIT | MSG_NOSIGNAL | flags);
     if (count >= 0) {
       done += static_cast<std::size_t>(count);
     } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
@@ -212,7 +177,7 @@ void connection::put(std::string_view data, int flags) {
     post([](connection& self) { self.drop(); });
   } else if (!writing_) {
     writing_ = true;
-    post([](connection& self) { self.wait_writable(); });
+    post([](connection& self) { self.await(&readiness::to_write, true); });
   }
 }
 
@@ -227,28 +192,26 @@ bool connection::must_pause() {
 /// third of its buffer is free, which takes a slow reader seconds. @pre mutex_ is held and !closed_
 int connection::on_its_way() {
   int bytes = 0;
-  ::ioctl(socket_.native_handle(), SIOCOUTQ, &bytes);
+  ::ioctl(socket_, SIOCOUTQ, &bytes);
   return bytes;
 }
 
 /// Neither way goes on before the client reads. One that sends all before it does would wait for ever, so its
 /// replies are let grow; whoever reads, however slowly, is waited for. I/O thread.
 void connection::watch_for_stall() {
-  if (watch_) return;
+  if (watches_) return;
   {
     const std::lock_guard lock{mutex_};
     if (closed_) return;
     takes_some_ = false;
     queued_ = on_its_way();
   }
-  watch_ = std::make_unique<asio::steady_timer>(loop_->context, stall_time);
-  watch_->async_wait([self = shared_from_this()](const boost::system::error_code& cancelled) {
-    if (!cancelled) self->look_for_stall();
-  });
+  watches_ = true;
+  after(stall_time, [](connection& self) { self.look_for_stall(); });
 }
 
 void connection::look_for_stall() {
-  watch_.reset();
+  watches_ = false;
   bool takes_some = false;
   {
     const std::lock_guard lock{mutex_};
@@ -260,15 +223,9 @@ void connection::look_for_stall() {
   takes_some ? watch_for_stall() : sink_->drained();
 }
 
-void connection::wait_writable() {
-  socket_.async_wait(socket::wait_write,
-                     [self = shared_from_this()](const boost::system::error_code& failed) {
-                       if (!failed) self->on_writable();
-                     });
-}
-
 void connection::on_writable() {
   bool drained = false;
+  bool is_all_sent = false;
   {
     const std::lock_guard lock{mutex_};
     if (closed_ || broken_) return;
@@ -282,9 +239,8 @@ void connection::on_writable() {
     const auto left = unsent_.size() - sent_;
     drained = drain_wanted_ && left < limits_.output_bytes_pause;
     if (drained) drain_wanted_ = false;
-    if (left > 0) {
-      wait_writable();
-    } else {
+    is_all_sent = left == 0;
+    if (is_all_sent) {
       writing_ = false;
       sent_ = 0;
       std::string{}.swap(unsent_);  // an assignment would keep its memory
@@ -292,6 +248,7 @@ void connection::on_writable() {
     }
   }
   if (drained) sink_->drained();
+  if (is_all_sent) await(&readiness::to_write, false);
 }
 
 }  // namespace bulwark::kv

@@ -1,26 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <array>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <mutex>
-#include <span>
 
 #include "channel.hpp"
+#include "io_loop.hpp"
 
 namespace bulwark::kv {
-
-/// The I/O loop of a front, and what its one thread reads into. Connections keep it alive.
-struct io_loop {
-  static constexpr std::size_t read_bytes = 64 * 1024;
-
-  boost::asio::io_context context{1};
-  char scratch[read_bytes];
-};
 
 /// A client connection over plain TCP.
 ///
@@ -31,11 +18,12 @@ struct io_loop {
 /// Invariants: (1) the descriptor is used and closed under mutex_ (reads: only by the I/O thread, which is
 ///                 also who closes)
 ///             (2) nothing is posted to the loop once closed_
-class connection final : public channel, public std::enable_shared_from_this<connection> {
+class connection final : public channel,
+                         public io_loop::watcher,
+                         public std::enable_shared_from_this<connection> {
  public:
-  using socket = boost::asio::ip::tcp::socket;
-
-  connection(std::shared_ptr<io_loop> loop, socket stream, const channel_limits& limits,
+  /// Owns the socket, which drop() closes.
+  connection(std::shared_ptr<io_loop> loop, int socket, const channel_limits& limits,
              std::shared_ptr<byte_budget> budget, std::unique_ptr<client_sink> sink,
              std::function<void(connection*)> on_closed);
   ~connection() override;
@@ -50,12 +38,11 @@ class connection final : public channel, public std::enable_shared_from_this<con
   void finish(std::string_view last) override;
 
  private:
-  void wait_readable();
-  void on_readable(std::size_t begun);
-  bool read_once(std::size_t begun);
-  bool take(std::size_t size);
+  void on_ready(readiness what) override;
+  void await(bool readiness::*way, bool is_wanted);
+  void on_readable();
+  void take(std::size_t size);
   std::size_t room();
-  void wait_writable();
   void on_writable();
   void watch_for_stall();
   void look_for_stall();
@@ -70,21 +57,27 @@ class connection final : public channel, public std::enable_shared_from_this<con
   /// Runs an action in the I/O thread. @pre mutex_ is held and !closed_
   template <class Action>
   void post(Action action) {
-    boost::asio::post(loop_->context, [self = shared_from_this(), action] { action(*self); });
+    loop_->post([self = shared_from_this(), action] { action(*self); });
+  }
+
+  /// Runs an action later, unless the connection is gone by then. I/O thread.
+  template <class Action>
+  void after(duration wait, Action action) {
+    loop_->after(wait, [weak = weak_from_this(), action] {
+      if (const auto self = weak.lock()) action(*self);
+    });
   }
 
   const std::shared_ptr<io_loop> loop_;
-  socket socket_;
+  const int socket_;
   const channel_limits limits_;
   const std::shared_ptr<byte_budget> budget_;
-  std::unique_ptr<client_sink> sink_;                 // I/O thread only
-  std::function<void(connection*)> on_closed_;        // I/O thread only
-  std::unique_ptr<boost::asio::steady_timer> timer_;  // I/O thread only: ends the lingering
-  std::unique_ptr<boost::asio::steady_timer> watch_;  // I/O thread only: runs while both ways are full
-  std::array<char, 512> beginning_;                   // I/O thread only: of what comes next
-  bool reading_ = false;                              // I/O thread only
-  bool input_ended_ = false;                          // I/O thread only
-  std::size_t discarded_ = 0;                         // I/O thread only
+  std::unique_ptr<client_sink> sink_;           // I/O thread only
+  std::function<void(connection*)> on_closed_;  // I/O thread only
+  readiness awaited_;                           // I/O thread only
+  bool watches_ = false;                        // I/O thread only: for a stall, while both ways are full
+  bool input_ended_ = false;                    // I/O thread only
+  std::size_t discarded_ = 0;                   // I/O thread only
 
   std::mutex mutex_;
   bool closed_ = false;

@@ -12,7 +12,6 @@ namespace bulwark::kv {
 
 namespace {
 
-namespace asio = boost::asio;
 using namespace std::chrono_literals;
 
 // After the last byte is sent, a client gets this long to close.
@@ -30,9 +29,9 @@ std::chrono::milliseconds connection::until_quiet(std::chrono::milliseconds paus
   const std::lock_guard lock{mutex_};
   if (closed_ || finishing_) return 0ms;
   int waiting = 0;
-  ::ioctl(socket_.native_handle(), FIONREAD, &waiting);
+  ::ioctl(socket_, FIONREAD, &waiting);
   if (unread_ > 0 || waiting > 0) return pause;
-  const auto now = silence_of(socket_.native_handle());
+  const auto now = silence_of(socket_);
   const auto arrives = std::chrono::duration_cast<std::chrono::milliseconds>(round_trips * now.round_trip);
   // The kernel knows of bytes that are being read just now, but counts in ticks of up to 10 ms.
   const auto exactly =
@@ -46,7 +45,7 @@ void connection::finish(std::string_view last) {
   if (!broken_ && !last.empty()) put(last, MSG_MORE);
   finishing_ = true;
   if (writing_ || broken_) return;
-  ::shutdown(socket_.native_handle(), SHUT_WR);
+  ::shutdown(socket_, SHUT_WR);
   post([](connection& self) { self.linger(); });
 }
 
@@ -56,10 +55,9 @@ void connection::linger() {
     const std::lock_guard lock{mutex_};
     if (closed_ || lingering_) return;
     lingering_ = true;
-    ::shutdown(socket_.native_handle(), SHUT_WR);
+    ::shutdown(socket_, SHUT_WR);
   }
   if (input_ended_) return drop();
-  timer_ = std::make_unique<asio::steady_timer>(loop_->context);
   await_end(std::chrono::steady_clock::now() + linger_time);
   resume_reading();
 }
@@ -72,14 +70,11 @@ void connection::await_end(std::chrono::steady_clock::time_point latest) {
     has_all = on_its_way() == 0;
   }
   if (has_all) sink_->parted();
-  const auto now = std::chrono::steady_clock::now();
-  timer_->expires_at(has_all ? latest : std::min(latest, now + look_again));
-  timer_->async_wait(
-      [self = shared_from_this(), latest, has_all](const boost::system::error_code& cancelled) {
-        if (cancelled) return;
-        const bool is_over = has_all || std::chrono::steady_clock::now() >= latest;
-        is_over ? self->drop() : self->await_end(latest);
-      });
+  const duration left = latest - std::chrono::steady_clock::now();
+  after(has_all ? left : std::min<duration>(left, look_again), [latest, has_all](connection& self) {
+    const bool is_over = has_all || std::chrono::steady_clock::now() >= latest;
+    is_over ? self.drop() : self.await_end(latest);
+  });
 }
 
 }  // namespace bulwark::kv

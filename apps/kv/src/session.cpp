@@ -13,6 +13,7 @@
 #include "bulwark/actors/own_turn.hpp"
 #include "bulwark/actors/router.hpp"
 #include "bulwark/consensus/messages.hpp"
+#include "bulwark/consensus/submit_several.hpp"
 #include "session_messages.hpp"
 
 namespace bulwark::kv {
@@ -59,6 +60,23 @@ struct client {
   std::optional<instant> refuses_since;  // the rest of a pipeline
 };
 
+/// Whom an answer of the replica is for.
+struct asker {
+  std::uint64_t client = 0;
+  std::uint64_t question = 0;
+};
+
+/// What the clients of one turn submit of one kind.
+struct bundle {
+  std::vector<asker> askers;
+  consensus::submit_several what;
+};
+
+outcome outcome_of(const caf::error& problem) {
+  // A full stable reference never passed it on.
+  return problem == caf::make_error(service_error::overloaded) ? outcome::overloaded : outcome::unknown;
+}
+
 class session : public prompt_actor {
  public:
   session(caf::actor_config& config, std::shared_ptr<service::shared> service)
@@ -74,6 +92,7 @@ class session : public prompt_actor {
         [this](client_received& bytes) { received(bytes.client, bytes.data); },
         [this](const client_changed& changed) { this->changed(changed.client, changed.what); },
         [this](const session_messages& published) { hear(published.all); },
+        [this](session_turn_ended) { submit_bundles(); },
         [this](session_tick) { tick(); },
         [this](session_drain) { drain(); },
     };
@@ -168,33 +187,62 @@ class session : public prompt_actor {
   }
 
   void submit(client& it) {
-    auto what = it.talk.take_submit();
-    const auto id = it.talk.client().id;
-    const auto question = ++it.question;
-    it.asked = std::chrono::steady_clock::now();
-    request(service_->options.replica, caf::infinite,
-            consensus::submit{static_cast<std::uint8_t>(what.kind), std::move(what.payload),
-                              static_cast<std::uint64_t>(what.at_most.count())})
-        .then(
-            [this, id, question](const consensus::submit_result& result) {
-              answered(id, question, static_cast<outcome>(result.outcome), result.reply,
-                       std::chrono::milliseconds{result.age_ms});
-            },
-            [this, id, question](const caf::error& problem) {
-              // A full stable reference never passed it on.
-              if (problem == caf::make_error(service_error::overloaded))
-                return answered(id, question, outcome::overloaded, {});
-              answered(id, question, outcome::unknown, {});
-            });
+    auto taken = it.talk.take_submit();
+    const asker who{it.talk.client().id, ++it.question};
+    consensus::submit what{static_cast<std::uint8_t>(taken.kind), std::move(taken.payload),
+                           static_cast<std::uint64_t>(taken.at_most.count())};
+    // One stale read may need the leader where the next does not.
+    if (!service_->options.replica_takes_several || clients_.size() == 1 ||
+        taken.kind == request_kind::stale_read)
+      return submit_alone(it, who, std::move(what));
+    if (reads_.askers.empty() && writes_.askers.empty()) {
+      turn_began_ = std::chrono::steady_clock::now();
+      send(this, session_turn_ended{});
+    }
+    it.asked = turn_began_;
+    auto& to = taken.kind == request_kind::read ? reads_ : writes_;
+    to.askers.push_back(who);
+    to.what.all.push_back(std::move(what));
   }
 
-  void answered(std::uint64_t id, std::uint64_t question, outcome result, std::string_view reply,
-                std::chrono::milliseconds age = {}) {
-    auto* it = find(id);
-    if (it == nullptr || it->question != question) return;
+  void submit_alone(client& it, asker who, consensus::submit what) {
+    it.asked = std::chrono::steady_clock::now();
+    request(service_->options.replica, caf::infinite, std::move(what))
+        .then(
+            [this, who](const consensus::submit_result& result) {
+              answered(who, result, std::chrono::steady_clock::now());
+            },
+            [this, who](const caf::error& problem) { failed(who, outcome_of(problem)); });
+  }
+
+  void submit_bundles() {
+    for (auto* gathered : {&reads_, &writes_}) {
+      if (gathered->askers.empty()) continue;
+      const auto askers = std::make_shared<const std::vector<asker>>(std::exchange(gathered->askers, {}));
+      request(service_->options.replica, caf::infinite, std::exchange(gathered->what, {}))
+          .then(
+              [this, askers](consensus::submit_results& results) {
+                const auto now = std::chrono::steady_clock::now();
+                for (std::size_t i = 0; i < askers->size(); ++i)
+                  answered((*askers)[i], std::exchange(results.all.at(i), {}), now);
+              },
+              [this, askers](const caf::error& problem) {
+                for (const auto who : *askers) failed(who, outcome_of(problem));
+              });
+    }
+  }
+
+  void failed(asker who, outcome why) {
+    answered(who, {static_cast<std::uint8_t>(why), {}, 0}, std::chrono::steady_clock::now());
+  }
+
+  void answered(asker who, const consensus::submit_result& result, instant now) {
+    auto* it = find(who.client);
+    if (it == nullptr || it->question != who.question) return;
     ++it->question;
-    waits_.note(std::chrono::steady_clock::now() - it->asked);
-    it->talk.answered(result, reply, age);
+    waits_.note(now - it->asked);
+    it->talk.answered(static_cast<outcome>(result.outcome), result.reply,
+                      std::chrono::milliseconds{result.age_ms});
     // Sent before going on: what is said next may take long.
     say(*it);
     advance(*it);
@@ -260,16 +308,18 @@ class session : public prompt_actor {
   /// A replica that is killed forgets what it was asked.
   void give_up_overdue() {
     const auto latest = std::chrono::steady_clock::now() - service_->options.answer_timeout;
-    std::vector<std::pair<std::uint64_t, std::uint64_t>> overdue;
+    std::vector<asker> overdue;
     for (const auto& [id, it] : clients_)
-      if (it->talk.awaits_answer() && it->asked <= latest) overdue.emplace_back(id, it->question);
-    for (const auto& [id, question] : overdue) answered(id, question, outcome::unknown, {});
+      if (it->talk.awaits_answer() && it->asked <= latest) overdue.push_back({id, it->question});
+    for (const auto who : overdue) failed(who, outcome::unknown);
   }
 
   const std::shared_ptr<service::shared> service_;
   std::unordered_map<std::uint64_t, std::unique_ptr<client>> clients_;
   std::set<std::uint64_t> listeners_;  // among them
-  wait_counts waits_;                  // since the last tick
+  bundle reads_, writes_;              // of this turn
+  instant turn_began_;
+  wait_counts waits_;  // since the last tick
   std::optional<std::chrono::steady_clock::time_point> draining_since_;
 };
 

@@ -61,6 +61,9 @@ struct session_messages {
 /// Time to look for answers that never came.
 struct session_tick {};
 
+/// All that was in the mailbox before has been taken in.
+struct session_turn_ended {};
+
 /// The node is about to stop.
 struct session_drain {};
 
@@ -71,4 +74,5 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::client_received)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::client_changed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::session_messages)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::session_tick)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::session_turn_ended)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::kv::session_drain)

@@ -119,6 +119,7 @@ struct node_tree::impl {
     settings.port = parts.options->resp.port;
     settings.sessions = parts.options->sessions;
     settings.replica = branches.replica();
+    settings.replica_takes_several = true;
     settings.node = parts.facts->id;
     settings.cluster = parts.facts->cluster;
     settings.version = BULWARK_VERSION;

@@ -16,6 +16,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/consensus/core/src/replica.cpp")
       replica_words_test.cpp
       snapshot_beside_traffic_test.cpp
       spare_member_test.cpp
+      submit_several_test.cpp
       snapshot_restore_test.cpp
       snapshot_install_test.cpp)
 endif()

@@ -17,8 +17,9 @@ target_link_libraries(bulwark_kv_front_rig PUBLIC bulwark_kv_test_kit bulwark::c
 bulwark_test(kv_front_test
   LABELS fast
   DEPENDS bulwark_kv_front_rig
-  SOURCES front_test.cpp front_connections_test.cpp front_expiry_test.cpp front_pauses_test.cpp front_transactions_test.cpp
-    traffic_meter_test.cpp)
+  SOURCES front_test.cpp front_bundles_test.cpp front_connections_test.cpp front_expiry_test.cpp front_pauses_test.cpp
+    front_transactions_test.cpp io_loop_test.cpp traffic_meter_test.cpp)
+target_include_directories(kv_front_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/kv")
 
 bulwark_test(kv_redis_comparison_test
   LABELS fast

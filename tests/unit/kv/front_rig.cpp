@@ -4,6 +4,7 @@
 #include <caf/all.hpp>
 
 #include "bulwark/consensus/messages.hpp"
+#include "bulwark/consensus/submit_several.hpp"
 
 namespace bulwark::kv {
 
@@ -20,6 +21,12 @@ class direct_replica : public caf::event_based_actor {
   caf::behavior make_behavior() override {
     return {
         [this](const consensus::submit& what) { return submit(what); },
+        [this](const consensus::submit_several& what) {
+          ++script_->bundles;
+          consensus::submit_results results;
+          for (const auto& one : what.all) results.all.push_back(carry_out(one));
+          return results;
+        },
         [this](consensus::get_replica_status) {
           consensus::replica_report report;
           report.role = script_->leads ? "leader" : "follower";
@@ -41,13 +48,22 @@ class direct_replica : public caf::event_based_actor {
 
  private:
   caf::result<consensus::submit_result> submit(const consensus::submit& what) {
+    if (script_->answers) return carry_out(what);
+    count(what);
+    kept_.push_back(make_response_promise<consensus::submit_result>());
+    return kept_.back();
+  }
+
+  /// Whether it is a write.
+  bool count(const consensus::submit& what) {
     ++script_->submits;
     const bool write = what.kind == static_cast<std::uint8_t>(request_kind::write);
     script_->writes += write;
-    if (!script_->answers) {
-      kept_.push_back(make_response_promise<consensus::submit_result>());
-      return kept_.back();
-    }
+    return write;
+  }
+
+  consensus::submit_result carry_out(const consensus::submit& what) {
+    const bool write = count(what);
     consensus::submit_result result;
     const auto end =
         script_->lacks_leader_once.exchange(false) ? outcome::no_leader : script_->outcome.load();

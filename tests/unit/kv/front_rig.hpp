@@ -20,6 +20,7 @@ struct replica_script {
   std::atomic<bool> leads{true};
   std::atomic<int> submits{0};                                         ///< seen so far
   std::atomic<int> writes{0};                                          ///< of them
+  std::atomic<int> bundles{0};                                         ///< in which some have come
   std::function<std::unique_ptr<consensus::state_machine>()> machine;  ///< set before the first submit
 };
 

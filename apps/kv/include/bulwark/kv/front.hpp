@@ -73,6 +73,7 @@ struct front_options {
   std::filesystem::path certificate{}, key{};  ///< PEM; with them the port speaks TLS only
   bool guards_far_clients = false;  ///< those of other machines are served only as a user with a password
   std::function<std::vector<std::uint32_t>()> peers_up{};  ///< thread-safe
+  bool replica_takes_several = false;  ///< it also answers consensus::submit_several, as a replica_actor does
 
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;
