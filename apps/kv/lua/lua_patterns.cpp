@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <locale>
 
 #include "lua_box.hpp"
@@ -84,7 +85,10 @@ class matcher {
   };
   static constexpr int depth_max = 200;
 
-  void fail(const char* why) const { luaL_error(state_, "%s", why); }
+  [[noreturn]] void fail(const char* why) const {
+    luaL_error(state_, "%s", why);
+    std::abort();  // it has jumped
+  }
 
   [[nodiscard]] std::string_view item_of(std::string_view rest) const {
     if (rest == "%") fail("malformed pattern (ends with '%')");

@@ -27,7 +27,7 @@ struct readiness {
 /// Threads: post() from any; all else in the thread that runs the rounds, or before the first
 class io_loop {
  public:
-  static constexpr std::size_t read_bytes = 64 * 1024;
+  static constexpr std::size_t read_bytes = 64u << 10;
 
   class watcher {
    public:
