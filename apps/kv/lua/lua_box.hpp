@@ -14,6 +14,7 @@ namespace bulwark::kv::lua {
 /// These are a part of what an entry of the log means: never change them for batches of this version.
 inline constexpr std::size_t memory_bytes_max = 64u << 20;
 inline constexpr std::int64_t steps_max = 10'000'000;
+inline constexpr std::int64_t steps_by_number = 16;  ///< that is made into text
 
 /// A Lua whose memory, time and addresses are the same on every replica. It lives in a region of its own
 /// whose address ends in 32 zero bits, as tables are ordered by those of their keys; and each run begins with
@@ -41,8 +42,13 @@ void spend(lua_State* state, std::int64_t steps);
 /// Pushes the function that this text is, or an error; then false. Spends steps, and may raise that error.
 [[nodiscard]] bool compile(lua_State* state, std::string_view code, const char* name);
 
+inline void spend_if_number(lua_State* state, int index) {
+  if (lua_type(state, index) == LUA_TNUMBER) spend(state, steps_by_number);
+}
+
 /// What a function of Lua has as argument.
 inline std::string_view text_at(lua_State* state, int index) {
+  spend_if_number(state, index);
   std::size_t size = 0;
   const char* text = luaL_checklstring(state, index, &size);
   return {text, size};

@@ -33,9 +33,8 @@ double length_of_first(lua_State* state) {
 /// The steps that a function of the library is about to take.
 using cost_function = double (*)(lua_State*);
 
-template <int From>
 double cost_of_range(lua_State* state) {
-  return number_or(state, From + 1, length_of_first(state)) - number_or(state, From, 1);
+  return number_or(state, 3, length_of_first(state)) - number_or(state, 2, 1);
 }
 
 template <int Arguments>
@@ -53,6 +52,38 @@ double cost_of_reading(lua_State* state) {
   for (int at = lua_gettop(state); at > 0; --at)
     bytes += lua_type(state, at) == LUA_TSTRING ? lua_objlen(state, at) : 0;
   return static_cast<double>(bytes) / 16;
+}
+
+double cost_of_parsing(lua_State* state) { return 4 * cost_of_reading(state); }
+
+double cost_of_length(lua_State* state) { return spend_if_number(state, 1), 0; }
+
+double cost_of_copying(lua_State* state) { return cost_of_length(state) + cost_of_reading(state); }
+
+/// To print or divide a number takes the longer, the further it is from 1.
+double cost_of_magnitudes(lua_State* state) {
+  int bits = 0;
+  for (int at = lua_gettop(state); at > 0; --at)
+    if (const auto one = lua_tonumber(state, at); std::isnormal(one) || std::fpclassify(one) == FP_SUBNORMAL)
+      bits += std::abs(std::ilogb(one));
+  return bits / 4.0;
+}
+
+double cost_of_formatting(lua_State* state) {
+  for (int at = lua_gettop(state); at > 0; --at)
+    if (lua_isnumber(state, at)) spend(state, steps_by_number);
+  return cost_of_reading(state) + cost_of_magnitudes(state);
+}
+
+double cost_of_joining(lua_State* state) {
+  luaL_checktype(state, 1, LUA_TTABLE);
+  const auto last = static_cast<int>(number_or(state, 4, length_of_first(state)));
+  for (std::int64_t at = static_cast<int>(number_or(state, 3, 1)); at <= last; ++at, lua_pop(state, 1)) {
+    lua_rawgeti(state, 1, static_cast<int>(at));
+    spend(state, 1);
+    spend_if_number(state, -1);
+  }
+  return 0;
 }
 
 double cost_of_walking(lua_State* state) {
@@ -234,18 +265,21 @@ void open_libraries(lua_State* state, const luaL_Reg* of_redis) {
   luaL_register(state, "redis", of_redis);
   lua_register(state, "tostring", to_text);
   lua_register(state, "loadstring", load_text);
-  charge(state, "_G", {"unpack"}, charged<cost_of_range<2>>);
-  charge(state, "_G", {"tonumber"}, charged<cost_of_reading>);
-  charge(state, "table", {"concat"}, charged<cost_of_range<3>>);
+  charge(state, "_G", {"unpack"}, charged<cost_of_range>);
+  charge(state, "_G", {"tonumber"}, charged<cost_of_parsing>);
+  charge(state, "table", {"concat"}, charged<cost_of_joining>);
   charge(state, "table", {"insert"}, charged<cost_of_shifting<3>>);
   charge(state, "table", {"remove"}, charged<cost_of_shifting<2>>);
   charge(state, "table", {"maxn"}, charged<cost_of_walking>);
   charge(state, "string", {"byte"}, charged<cost_of_bytes>);
   charge(state, "string", {"sub"}, charged<cost_of_cutting>);
   charge(state, "string", {"rep"}, charged<cost_of_repeating>);
-  charge(state, "string", {"format", "lower", "upper", "reverse"}, charged<cost_of_reading>);
+  charge(state, "string", {"len"}, charged<cost_of_length>);
+  charge(state, "string", {"lower", "upper", "reverse"}, charged<cost_of_copying>);
+  charge(state, "string", {"format"}, charged<cost_of_formatting>);
+  charge(state, "math", {"fmod", "mod"}, charged<cost_of_magnitudes>);
   charge(state, "cjson", {"encode"}, charged<cost_of_json>);
-  charge(state, "cjson", {"decode"}, charged<cost_of_reading>);
+  charge(state, "cjson", {"decode"}, charged<cost_of_parsing>);
   charge(state, "bit", {"tohex"}, charged<cost_of_digits>);
   lua_pushvalue(state, LUA_GLOBALSINDEX);
   lua_setfield(state, LUA_REGISTRYINDEX, "globals");

@@ -279,6 +279,7 @@ void add_replacement(lua_State* state, const matcher& by, std::string_view text,
     lua_pop(state, 1), push_text(state, text.substr(from, to - from));
   else if (!lua_isstring(state, -1))
     luaL_error(state, "invalid replacement value (a %s)", luaL_typename(state, -1));
+  spend_if_number(state, -1);
   luaL_addvalue(&out);
 }
 

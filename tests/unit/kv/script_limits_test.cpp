@@ -55,6 +55,23 @@ TEST_F(scripting, the_work_of_commands_counts_as_steps) {
         << call;
 }
 
+/// As a few instructions each, all of these would fit, and keep every node busy for up to minutes at the
+/// limit.
+TEST_F(scripting, digits_of_numbers_count_as_steps) {
+  const std::string begin =
+      "local x, list = 1 / 3, {} for i = 1, 100 do list[i] = x end local json = cjson.encode(list) "
+      "for i = 1, ";
+  for (const auto* loop :
+       {"6e5 do tostring(x)", "6e5 do string.len(x)", "6e5 do string.upper(x)", "6e5 do string.rep(x, 1)",
+        "6e5 do ('%g'):format(x)", "5e4 do ('%f'):format(1e300)", "5e4 do ('%f'):format('1e300')",
+        "5e4 do math.fmod(1e300, 1e-300)", "5e4 do math.mod(1e300, 1e-300)", "1e4 do table.concat(list)",
+        "3e4 do cjson.decode(json)", "1e5 do ('aaaaaaaa'):gsub('a', {a = x})",
+        "500 do redis.call('set', 'n', '1e4000') redis.call('incrbyfloat', 'n', 1)"})
+    EXPECT_THAT(ask.eval(begin + loop + " end"), HasSubstr(out_of_steps)) << loop;
+  EXPECT_EQ(ask.eval(begin + "1e5 do list[1] = ('%d: %.2f'):format(i, x) end return list[1]"),
+            bulk_reply("100000: 0.33"));
+}
+
 TEST_F(scripting, what_was_written_before_the_limit_stays_and_is_the_same_everywhere) {
   EXPECT_THAT(ask.eval("while true do redis.call('incr', 'n') end"), HasSubstr(out_of_steps));
   const auto first = ask("getdel n");

@@ -64,6 +64,7 @@ void add_float(execution& run, arguments_view arguments, reply_builder& reply) {
   std::string_view text{
       digits.data(),
       std::to_chars(digits.data(), digits.data() + digits.size(), sum, std::chars_format::fixed, 17).ptr};
+  run.walked += text.size();  // each digit takes about as long as a key
   text = text.substr(0, text.find_last_not_of('0') + 1);
   if (text.ends_with('.')) text.remove_suffix(1);
   if (text == "-0") text = "0";
