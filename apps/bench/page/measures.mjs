@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
-import {execFile} from 'node:child_process';
+import {spawn} from 'node:child_process';
+import {once} from 'node:events';
 import {readFileSync} from 'node:fs';
 import net from 'node:net';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {parseArgs, promisify} from 'node:util';
+import {parseArgs} from 'node:util';
 import {crowd} from '../../../tests/page/crowd.mjs';
 import {faults} from '../../../tests/page/faults.mjs';
 import {launched, openPage, startBrowser} from '../../../tests/page/rig.mjs';
@@ -45,57 +46,88 @@ const askForLook = (address, question) => new Promise((then, fail) => {
       .write(`POST /look HTTP/1.1\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
 }).then(answer => JSON.parse(answer.slice(answer.indexOf('\r\n\r\n'))));
 
-/** Asks what the page asks. A browser would take the cores of this machine from the nodes. */
-async function whileLookedAt(address, model, measure) {
-  let goesOn = true;
-  const look = async () => {
-    const question = model.question({node: 'n1', actor: null}, Date.now());
-    model.take(question, await askForLook(address, question), Date.now());
-  };
-  await look();
-  const looking = (async () => { while (goesOn) await Promise.all([sleep(lookEveryMs), look()]); })();
-  return measure().finally(() => { goesOn = false; return looking; });
-}
-
-const median = all => all.sort((a, b) => a - b)[all.length >> 1];
-
-async function cost(round) {
+/** `look` asks what the page of n1 asks when its time has come. A browser would take the cores of this machine from the nodes. */
+async function withFiveNodes(use) {
   const cluster = await launched('bulwark', 5);
   try {
-    const [address] = await cluster.pages(), nodes = JSON.parse(await cluster.run('ps', '-o', 'json')), seconds = 20, model = new Model();
-    const ticks = () => nodes.map(one => readFileSync(`/proc/${one.pid}/stat`, 'utf8').split(' ').slice(13, 15).reduce((sum, its) => sum + Number(its), 0));
-    const percents = async () => {
-      const before = ticks();
-      await sleep(1000 * seconds);
-      return ticks().map((one, at) => (one - before[at]) / seconds);
-    };
-    const port = nodes.find(one => one.role === 'leader').resp.split(':')[1];
-    const puts = async () => Number((await promisify(execFile)('redis-benchmark', `-p ${port} -t set -d 256 -r 10000 -c 64 -n 40000 --csv`.split(' '))).stdout.trim().split('\n').pop().split('"')[3]);
-    const inTurn = async (turn, measure) => {
-      const looking = () => whileLookedAt(address, model, measure);
-      return turn % 2 ? [await measure(), await looking()] : [await looking(), await measure()].reverse();
+    const [address] = await cluster.pages(), model = new Model();
+    let now = Date.now();
+    const look = async () => {
+      const question = model.question({node: 'n1', actor: null}, now += lookEveryMs);
+      model.take(question, await askForLook(address, question), now);
     };
     await sleep(3000);
-    const [rest, looked] = await inTurn(round, percents), more = looked.map((one, at) => one - rest[at]), pairs = [];
-    // Many short ones, as the machine's speed changes by more than a page costs.
-    while (pairs.length < 15) pairs.push(await inTurn(round + pairs.length, puts));
-    return {'% of a core without a page': rest[0], '% more at the node of the page': more[0], '% more at each other': more.slice(1).reduce((a, b) => a + b) / 4,
-            'puts a second without a page': median(pairs.map(([alone]) => alone)), 'puts with a page, ratio': median(pairs.map(([alone, beside]) => beside / alone)),
-            'puts without, to those of the pair before (the noise)': median(pairs.slice(1).map(([alone], at) => alone / pairs[at][0]))};
+    await look();
+    return await use(JSON.parse(await cluster.run('ps', '-o', 'json')), look);
   } finally {
     await cluster.end();
   }
 }
 
-const measures = {shows, crowd: fluency, cost};
+const sum = all => all.reduce((a, b) => a + b);
+const median = all => all.sort((a, b) => a - b)[all.length >> 1];
+
+/** What `measure(false)` and `measure(true)` give. Which goes first is drawn, so that nothing that recurs favours one. */
+const pairOf = async measure => Math.random() < 0.5 ? [await measure(false), await measure(true)] : [await measure(true), await measure(false)].reverse();
+
+const cost = () => withFiveNodes(async (nodes, look) => {
+  const seconds = 20, ticks = () => nodes.map(one => sum(readFileSync(`/proc/${one.pid}/stat`, 'utf8').split(' ').slice(13, 15).map(Number)));
+  const [rest, looked] = await pairOf(async looks => {
+    const before = ticks();
+    for (let ms = 0; ms < 1000 * seconds; ms += lookEveryMs) await Promise.all([sleep(lookEveryMs), looks && look()]);
+    return ticks().map((one, at) => (one - before[at]) / seconds);
+  });
+  const [own, ...others] = looked.map((one, at) => one - rest[at]);
+  return {'% of a core without a page': rest[0], '% more at the node of the page': own, '% more at each other': sum(others) / others.length};
+});
+
+/** Keeps the node busy with puts. `use` gets a function that tells how many commands it has taken by when. */
+async function underLoad(node, clients, use) {
+  const port = node.resp.split(':')[1], socket = net.connect(port, '127.0.0.1');
+  const load = spawn('redis-benchmark', `-p ${port} -t set -d 256 -r 10000 -c ${clients} -n 100000000 --csv`.split(' '), {stdio: 'ignore'});
+  const count = async () => {
+    socket.write('INFO stats\r\n');
+    const [told] = await once(socket, 'data');
+    if (load.exitCode !== null) throw new Error('redis-benchmark has ended');
+    return {commands: Number(/total_commands_processed:(\d+)/.exec(told)[1]), ms: performance.now()};
+  };
+  try {
+    await once(load, 'spawn');
+    await sleep(1000);
+    return await use(count);
+  } finally {
+    socket.destroy();
+    load.kill();
+  }
+}
+
+/** The machine's speed changes by far more than a page costs, so the load goes on, and many short turns with and without a look alternate. */
+const puts = () => withFiveNodes(async (nodes, look) => {
+  const all = {};
+  for (const clients of [1, 64]) await underLoad(nodes.find(one => one.role === 'leader'), clients, async count => {
+    for (const [name, ms, seconds] of [['a page', lookEveryMs, 40], ['eight pages', lookEveryMs / 8, 10]]) {
+      const pairs = [];
+      while (pairs.length * 2 * ms < 1000 * seconds) pairs.push(await pairOf(async looks => {
+        const before = await count();
+        await Promise.all([sleep(ms), looks && look()]);
+        const after = await count();
+        return (after.commands - before.commands) / (after.ms - before.ms);
+      }));
+      all[`puts of ${clients} clients with ${name}, % more than without`] = 100 * (sum(pairs.map(([, beside]) => beside)) / sum(pairs.map(([alone]) => alone)) - 1);
+    }
+  });
+  return all;
+});
+
+const measures = {shows, crowd: fluency, cost, puts};
 const {values, positionals} = parseArgs({allowPositionals: true, options: {rounds: {type: 'string', default: '5'}}});
 if (positionals.length === 0 || positionals.some(one => !(one in measures)) || !(values.rounds >= 1)) {
-  console.error('expected shows, crowd or cost, and perhaps --rounds N');
+  console.error('expected shows, crowd, cost or puts, and perhaps --rounds N');
   process.exit(2);
 }
 for (const what of positionals) {
   const rounds = [];
-  while (rounds.length < values.rounds) rounds.push(await measures[what](rounds.length));
+  while (rounds.length < values.rounds) rounds.push(await measures[what]());
   for (const name in rounds[0]) {
     const all = rounds.map(one => Number(one[name].toPrecision(3)));
     console.log(`${name}: ${median(all)} (${Math.min(...all)} to ${Math.max(...all)})`);
