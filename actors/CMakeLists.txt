@@ -108,6 +108,7 @@ bulwark_library(actors
     links/link.cpp
     links/link_traffic.cpp
     links/link_troubles.cpp
+    links/packet_frames.cpp
     links/packet_lane.cpp
     links/tcp/shared_output.cpp
     links/tcp/tcp_addresses.cpp

@@ -60,7 +60,7 @@ link_traffic::result link_traffic::send_out(peer_packet&& out, const caf::actor&
   } else {
     const auto lane = lane_;
     guard.unlock();
-    lane->send(std::move(packet));
+    lane->send(packet);
   }
   return done;
 }
@@ -77,7 +77,7 @@ void link_traffic::go(std::uint64_t session, std::shared_ptr<const packet_lane> 
 /// A lane that does not take it is that of a session that is over, of which the link is about to hear.
 void link_traffic::transmit(wire::packet&& out, const caf::actor& self) const {
   if (lane_)
-    lane_->send(std::move(out));
+    lane_->send(out);
   else
     send_from(self, remote_, std::move(out));
 }

@@ -7,31 +7,53 @@
 
 #include "links/tcp/tcp_stream.hpp"
 #include "runtime/basp.hpp"
+#include "runtime/elements.hpp"
 
 namespace bulwark {
 
 namespace {
 
-/// About what the message of CAF around the bytes of a packet takes.
-constexpr std::size_t around_bytes = 128;
+/// Hands a link the packets of its other end, as CAF would. Keeps neither alive.
+class packet_taker final : public frame_taker {
+ public:
+  packet_taker(const caf::actor& link, const caf::actor& remote)
+      : link_{link.address()},
+        remote_{remote.address()},
+        frames_{link->home_system(), remote.id(), link.id()} {}
+
+  /// To a link that has ended CAF has something to say.
+  bool wants(std::string_view header, std::string_view behind) const override {
+    return frames_.is_announced(header, behind) && caf::actor_cast<caf::strong_actor_ptr>(link_);
+  }
+
+  bool take(std::string_view payload, detail::host_of_caf* host) const override {
+    auto packet = frames_.packet_in(payload);
+    if (!packet) return false;
+    if (const auto link = caf::actor_cast<caf::strong_actor_ptr>(link_))
+      link->enqueue(new_element(caf::actor_cast<caf::strong_actor_ptr>(remote_), caf::make_message_id(),
+                                caf::make_message(std::move(*packet))),
+                    host);
+    return true;
+  }
+
+ private:
+  const caf::actor_addr link_;
+  const caf::actor_addr remote_;
+  const packet_frames frames_;
+};
 
 /// In the network's thread.
 void tell_lane(const caf::actor& link, const caf::actor& remote, std::uint64_t session) {
   lane_found found{session, nullptr};
   if (const auto connection = connection_to(remote.node(), basp_of(link->home_system())))
-    if (auto output = output_of(*connection))
-      found.lane = std::make_shared<const packet_lane>(std::move(output), link, remote);
+    if (const auto ways = ways_of(*connection)) {
+      found.lane = std::make_shared<const packet_lane>(ways->output, link, remote);
+      ways->taker = std::make_shared<const packet_taker>(link, remote);
+    }
   caf::anon_send(link, std::move(found));
 }
 
 }  // namespace
-
-bool packet_lane::send(wire::packet packet) const {
-  network_bytes frame;
-  frame.reserve(packet.bytes.size() + around_bytes);
-  append_frame(system_, frame, from_, to_, caf::make_message(std::move(packet)));
-  return output_->write({reinterpret_cast<const char*>(frame.data()), frame.size()});
-}
 
 void find_lane(const caf::actor& link, const caf::actor& remote, std::uint64_t session) {
   auto& network = link->home_system().middleman().backend();

@@ -7,6 +7,7 @@
 
 #include "link_messages.hpp"
 #include "links/tcp/shared_output.hpp"
+#include "packet_frames.hpp"
 
 namespace bulwark {
 
@@ -18,16 +19,14 @@ namespace bulwark {
 class packet_lane {
  public:
   packet_lane(std::shared_ptr<shared_output> output, const caf::actor& from, const caf::actor& to)
-      : system_{from->home_system()}, output_{std::move(output)}, from_{from.id()}, to_{to.id()} {}
+      : output_{std::move(output)}, frames_{from->home_system(), from.id(), to.id()} {}
 
   /// False: the connection is over, and nothing was sent.
-  bool send(wire::packet packet) const;
+  bool send(const wire::packet& packet) const { return output_->write(frames_.frame_of(packet)); }
 
  private:
-  caf::actor_system& system_;
   const std::shared_ptr<shared_output> output_;
-  const caf::actor_id from_;
-  const caf::actor_id to_;
+  const packet_frames frames_;
 };
 
 /// To the link that looked for one. None: there is no connection, or it belongs to one thread alone, as with
@@ -38,7 +37,7 @@ struct lane_found {
 };
 
 /// Sends `link` a lane_found once all that `link` has sent to `remote` so far is on its way, so that what
-/// goes by the lane is behind it.
+/// goes by the lane is behind it. From then on the packets of `remote` come past that actor, too.
 void find_lane(const caf::actor& link, const caf::actor& remote, std::uint64_t session);
 
 }  // namespace bulwark

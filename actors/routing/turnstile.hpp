@@ -11,6 +11,8 @@
 #include <mutex>
 #include <vector>
 
+#include "bulwark/actors/compat.hpp"
+
 namespace bulwark {
 
 class service_actor;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <caf/io/basp/header.hpp>
 #include <caf/io/basp/instance.hpp>
 #include <caf/io/basp/version.hpp>
 #include <caf/io/basp_broker.hpp>
@@ -25,7 +24,28 @@ struct release_of_caf {
 constexpr std::array releases_of_caf{release_of_caf{"0.17", 3, 32}, release_of_caf{"1", 8, 25}};
 constexpr const auto& own_release = releases_of_caf[CAF_MAJOR_VERSION];
 
+/// Where in a header the length of the payload stands.
+constexpr std::size_t length_begin = 4;
+constexpr std::size_t length_end = 8;
+
 }  // namespace
+
+std::size_t payload_bytes_of(std::string_view header) {
+  header.remove_prefix(length_begin);
+  std::uint32_t length = 0;
+  plain_bytes::take(header, length);
+  return length;
+}
+
+void set_payload_bytes(std::string& frame) {
+  std::string length;
+  plain_bytes::put(length, static_cast<std::uint32_t>(frame.size() - frame_header_bytes));
+  frame.replace(length_begin, length.size(), length);
+}
+
+bool is_same_but_for_length(std::string_view header, std::string_view other) {
+  return header.starts_with(other.substr(0, length_begin)) && header.ends_with(other.substr(length_end));
+}
 
 std::optional<caf::io::connection_handle> connection_to(const caf::node_id& node, const caf::actor& basp) {
   auto* const broker = dynamic_cast<caf::io::basp_broker*>(caf::actor_cast<caf::abstract_actor*>(basp));

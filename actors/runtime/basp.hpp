@@ -5,6 +5,7 @@
 
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
+#include <caf/io/basp/header.hpp>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -23,6 +24,15 @@ using network_bytes = std::remove_reference_t<decltype(std::declval<caf::io::scr
 /// The connection to a node; none if there is none. For the network's thread, which alone may look it up.
 [[nodiscard]] std::optional<caf::io::connection_handle> connection_to(const caf::node_id& node,
                                                                       const caf::actor& basp);
+
+/// A frame is a header, which tells the length of the payload, and that.
+inline constexpr std::size_t frame_header_bytes = caf::io::basp::header_size;
+
+/// @pre of these three: a header is whole
+[[nodiscard]] std::size_t payload_bytes_of(std::string_view header);
+/// Has its header tell the length that the frame has.
+void set_payload_bytes(std::string& frame);
+[[nodiscard]] bool is_same_but_for_length(std::string_view header, std::string_view other);
 
 /// Appends what CAF would write for an asynchronous message to the node at the other end.
 void append_frame(caf::actor_system& system, network_bytes& out, caf::actor_id from, caf::actor_id to,

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <string_view>
 #include <utility>
 
 #include "tcp_dial.hpp"
@@ -51,6 +52,9 @@ class tcp_policy {
   bool must_read_more(native_socket, std::size_t threshold) const {
     return end_ - begin_ >= std::max<std::size_t>(threshold, 1);
   }
+
+  /// What has come, and was not asked for yet.
+  [[nodiscard]] std::string_view ahead() const { return {ahead_.data() + begin_, end_ - begin_}; }
 
  private:
   rw_state ask(native_socket socket, std::size_t& got, void* into, std::size_t size) {

@@ -21,18 +21,19 @@ using caf::io::network::native_socket;
 
 /// By the numbers that CAF gives to connections, and uses again. One map for each network, which has one
 /// thread.
-thread_local std::unordered_map<std::int64_t, std::weak_ptr<shared_output>> outputs;
+thread_local std::unordered_map<std::int64_t, std::weak_ptr<ways_past_caf>> connections;
 
 /// Tells when CAF has written what was left.
-class tcp_stream final : public caf::io::network::stream_impl<tcp_policy> {
+class tcp_stream final : public caf::io::network::stream {
  public:
-  using stream_impl::stream_impl;
+  using stream::stream;
 
   void handle_event(caf::io::network::operation what) override {
-    stream_impl::handle_event(what);
+    handle_event_impl(what, policy);
     if (what == caf::io::network::operation::write && !state_.writing && on_written) on_written();
   }
 
+  tcp_policy policy;
   std::function<void()> on_written;
 };
 
@@ -45,6 +46,7 @@ class tcp_scribe final : public stream_scribe<tcp_stream> {
         if (const auto open = output.lock(); open && !open->is_closed()) write_out();
       });
     });
+    ways_->output = output_;
     stream().on_written = [this] {
       output_->resume();
       write_out();
@@ -52,6 +54,20 @@ class tcp_scribe final : public stream_scribe<tcp_stream> {
   }
 
   ~tcp_scribe() override { output_->close(); }
+
+  /// CAF's broker has headers and payloads read in turn. It hears of neither if a frame is for the taker.
+  bool consume(detail::host_of_caf* host, const void* bytes, std::size_t size) override {
+    if (detached()) return false;
+    const std::string_view came{static_cast<const char*>(bytes), size};
+    if (std::exchange(is_payload_due_, false))
+      return taking_ ? pass_to_taker(came, host) : stream_scribe::consume(host, bytes, size);
+    is_payload_due_ = size == frame_header_bytes && payload_bytes_of(came) > 0;
+    if (!is_payload_due_ || !ways_->taker || !ways_->taker->wants(came, stream().policy.ahead()))
+      return stream_scribe::consume(host, bytes, size);
+    taking_ = ways_->taker;
+    configure_read(caf::io::receive_policy::exactly(payload_bytes_of(came)));
+    return true;
+  }
 
   /// What the actors of this turn have to say is written together.
   void flush() override {
@@ -68,13 +84,23 @@ class tcp_scribe final : public stream_scribe<tcp_stream> {
   }
 
  private:
-  void launched() override { outputs.insert_or_assign(hdl().id(), output_); }
+  void launched() override { connections.insert_or_assign(hdl().id(), ways_); }
+
+  bool pass_to_taker(std::string_view payload, detail::host_of_caf* host) {
+    configure_read(caf::io::receive_policy::exactly(frame_header_bytes));
+    if (std::exchange(taking_, nullptr)->take(payload, host)) return true;
+    io_failure(host, caf::io::network::operation::read);
+    return false;
+  }
 
   void write_out() {
     if (output_->write_out(wr_buf())) stream_scribe::flush();
   }
 
   std::shared_ptr<shared_output> output_;
+  const std::shared_ptr<ways_past_caf> ways_ = std::make_shared<ways_past_caf>();
+  std::shared_ptr<const frame_taker> taking_;  ///< who wants the payload that is due
+  bool is_payload_due_ = false;
   bool flush_due_ = false;
 };
 
@@ -133,9 +159,9 @@ caf::io::doorman_ptr make_tcp_doorman(caf::actor_system& system, tcp_listener li
   return caf::make_counted<tcp_doorman>(backend_of(system), std::move(listener));
 }
 
-std::shared_ptr<shared_output> output_of(caf::io::connection_handle connection) {
-  const auto found = outputs.find(connection.id());
-  return found == outputs.end() ? nullptr : found->second.lock();
+std::shared_ptr<ways_past_caf> ways_of(caf::io::connection_handle connection) {
+  const auto found = connections.find(connection.id());
+  return found == connections.end() ? nullptr : found->second.lock();
 }
 
 }  // namespace bulwark

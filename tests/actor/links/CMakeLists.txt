@@ -7,7 +7,8 @@ bulwark_test(link_test LABELS fast
   DEPENDS bulwark::actors CAF::io spdlog::spdlog
   SOURCES link_credit_test.cpp link_node.cpp link_test.cpp unanswered_dials_test.cpp wire_test.cpp
           connector_test.cpp shared_output_test.cpp lane_test.cpp tcp_dialler_test.cpp tcp_listener_test.cpp
-          tcp_policy_test.cpp tcp_scribe_test.cpp unreached_peers_test.cpp)
+          tcp_policy_test.cpp tcp_scribe_test.cpp unreached_peers_test.cpp packet_frames_test.cpp
+          frame_taker_test.cpp)
 # The messages between links are no public header, but what a peer could send.
 target_include_directories(link_test PRIVATE "${PROJECT_SOURCE_DIR}/actors")
 

@@ -45,7 +45,10 @@ class tcp_scribe_test : public ::testing::Test {
     far = tcp_socket{ends[1]};
     scribe = make_tcp_scribe(system, tcp_socket{ends[0]});
     system.middleman().spawn_broker(owner_of, scribe);
-    ASSERT_TRUE(await([this] { return (output = output_of(scribe->hdl())) != nullptr; }));
+    ASSERT_TRUE(await([this] {
+      if (const auto ways = ways_of(scribe->hdl())) output = ways->output;
+      return output != nullptr;
+    }));
   }
   void TearDown() override {
     in_network([this] { scribe.reset(); });
@@ -146,7 +149,7 @@ TEST_F(tcp_scribe_test, a_connection_that_is_over_is_found_no_more) {
   end();
   output.reset();
   far = {};
-  EXPECT_TRUE(await([&] { return output_of(handle) == nullptr; }));
+  EXPECT_TRUE(await([&] { return ways_of(handle) == nullptr; }));
 }
 
 }  // namespace
