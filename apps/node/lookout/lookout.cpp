@@ -178,7 +178,7 @@ class lookout_actor final : public service_actor {
     // Less than who asks waits: a part that is stuck must not hide the others.
     const auto limit = options_.patience * 2 / 3;
     json_gathering all{glance_json(options_.node, asked), then};
-    ask_control({{"do", "status"}}, limit, all.taker_of("status"));
+    ask_control({{"do", "status"}, {"brief", true}}, limit, all.taker_of("status"));
     if (field<bool>(asked, "tree").value_or(false))
       ask_control({{"do", "tree"}}, limit, all.taker_of("tree"));
     if (const auto path = field<std::string>(asked, "actor"))

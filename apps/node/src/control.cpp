@@ -71,7 +71,7 @@ json ask_another(const std::string& why) {
 reply_function counted(reply_function reply, const std::shared_ptr<std::atomic<std::size_t>>& open) {
   ++*open;
   const std::shared_ptr<void> share{nullptr, [open](void*) { --*open; }};
-  return [reply = std::move(reply), share](const json& answer) { reply(answer); };
+  return [reply = std::move(reply), share](json answer) { reply(std::move(answer)); };
 }
 
 class control_actor final : public system_actor {
@@ -104,8 +104,8 @@ class control_actor final : public system_actor {
     return {[this](control_request& request) { take(request); },
             [this](json_parcel& asked) -> caf::result<json_parcel> {
               auto promise = make_response_promise<json_parcel>();
-              control_request request{std::move(asked.what), [promise](const json& told) mutable {
-                                        promise.deliver(json_parcel{told});
+              control_request request{std::move(asked.what), [promise](json told) mutable {
+                                        promise.deliver(json_parcel{std::move(told)});
                                       }};
               take(request);
               return promise;
@@ -118,7 +118,7 @@ class control_actor final : public system_actor {
  private:
   void take(control_request& request) {
     const auto what = request.what["do"].get<std::string>();
-    if (what == "status") return status(std::move(request.reply));
+    if (what == "status") return status(request.what["brief"] == true, request.reply);
     if (what == "application_metrics")
       return request.reply({{"ok", true}, {"metrics", application_metrics_json()}});
     if (what == "members") return request.reply(members_json(options_.board->latest().get()));
@@ -144,29 +144,33 @@ class control_actor final : public system_actor {
 
   // -- status: the replica's part, then the peers', each left out if its actor does not answer in time
 
-  void status(reply_function reply) {
+  void status(bool is_brief, const reply_function& reply) {
     auto out = std::make_shared<json>(status_json(options_));
-    (*out)["scheduler"] = to_json(scheduler_stats_of(system()));
+    if (!is_brief) {
+      add_work(*out, options_);
+      (*out)["scheduler"] = to_json(scheduler_stats_of(system()));
+    }
     request(options_.replica, answer_limit, consensus::get_replica_status{})
         .then(
-            [this, out, reply](const consensus::replica_report& report) {
+            [this, out, is_brief, reply](const consensus::replica_report& report) {
               add_replica(*out, report);
-              add_peers(out, reply);
+              add_peers(out, is_brief, reply);
             },
-            [this, out, reply](caf::error&) {
+            [this, out, is_brief, reply](caf::error&) {
               (*out)["ready"] = false;
-              add_peers(out, reply);
+              add_peers(out, is_brief, reply);
             });
   }
 
-  void add_peers(const std::shared_ptr<json>& out, const reply_function& reply) {
+  void add_peers(const std::shared_ptr<json>& out, bool is_brief, const reply_function& reply) {
     request(options_.heartbeats, answer_limit, get_peers{})
         .then(
-            [out, reply](const peer_table& table) {
-              for (const auto& peer : table.peers) (*out)["peers"].push_back(to_json(peer));
-              reply(*out);
+            [out, is_brief, reply](const peer_table& table) {
+              for (const auto& peer : table.peers)
+                (*out)["peers"].push_back(is_brief ? brief_json(peer) : to_json(peer));
+              reply(std::move(*out));
             },
-            [out, reply](caf::error&) { reply(*out); });
+            [out, reply](caf::error&) { reply(std::move(*out)); });
   }
 
   /// `to` is "n2".

@@ -12,7 +12,7 @@ namespace bulwark::node {
 class control_socket {
  public:
   /// Any thread, at any time, and once.
-  using reply_function = std::function<void(const nlohmann::json&)>;
+  using reply_function = std::function<void(nlohmann::json)>;
   /// Gets each request, an object with a text in "do", in the thread of the socket.
   using take_function = std::function<void(nlohmann::json what, reply_function reply)>;
 

@@ -61,6 +61,17 @@ json store_json(const kv::traffic_meter& traffic) {
           {"sum", all.waits.seconds}};
 }
 
+/// Those that the page shows, or the others.
+void add_vitals(json& one, const peer_entry& peer, bool shown) {
+  for (std::size_t i = 0; i < vital_fields.size(); ++i) {
+    const auto& field = vital_fields[i];
+    if ((field.which == vital::cpu || field.which == vital::memory) != shown) continue;
+    const auto scaled = static_cast<double>(peer.load[i]) / field.json_divisor;
+    one[field.json_name] = field.json_divisor == 1 ? json(peer.load[i])
+                                                   : json(field.json_is_whole ? std::floor(scaled) : scaled);
+  }
+}
+
 }  // namespace
 
 json status_json(const control_options& of) {
@@ -100,8 +111,6 @@ json status_json(const control_options& of) {
            {"admin", facts.admin.empty() ? json() : json(facts.admin)},
            {"supervised", facts.is_supervised},
            {"ready", false},
-           {"routers", routers_json(*of.names)},
-           {"store", store_json(*of.traffic)},
            {"removed", json::array()},
            {"warnings", json::array()}};
   for (const auto& one : process_warnings().all())
@@ -122,6 +131,11 @@ json status_json(const control_options& of) {
       if (one.state == member_state::removed) out["removed"].push_back("n" + std::to_string(node));
   }
   return out;
+}
+
+void add_work(json& out, const control_options& of) {
+  out["routers"] = routers_json(*of.names);
+  out["store"] = store_json(*of.traffic);
 }
 
 void add_replica(json& out, const consensus::replica_report& report) {
@@ -149,23 +163,25 @@ json to_json(const scheduler_stats& threads) {
           {"waiting", threads.waiting}, {"replaced", threads.replaced}, {"wakeups", threads.wakeups}};
 }
 
-json to_json(const peer_entry& peer) {
-  json one{{"id", "n" + std::to_string(peer.peer)},
-           {"state", peer.state},
-           {"status", peer.status},
-           {"incarnation", peer.incarnation},
-           {"uptime_s", static_cast<double>(peer.uptime_ms) / 1000}};
+json brief_json(const peer_entry& peer) {
+  json one;
+  one["id"] = "n" + std::to_string(peer.peer);
+  one["state"] = peer.state;
   one["rtt_ms"] = peer.rtt_us < 0 ? json() : json(static_cast<double>(peer.rtt_us) / 1000);
-  one["silent_ms"] = peer.silent_us < 0 ? json() : json(static_cast<double>(peer.silent_us) / 1000);
-  one["phi"] = std::round(peer.phi * 100) / 100;
-  for (std::size_t i = 0; i < vital_fields.size(); ++i) {
-    const auto& vital = vital_fields[i];
-    const auto scaled = static_cast<double>(peer.load[i]) / vital.json_divisor;
-    one[vital.json_name] = vital.json_divisor == 1 ? json(peer.load[i])
-                                                   : json(vital.json_is_whole ? std::floor(scaled) : scaled);
-  }
+  add_vitals(one, peer, true);
   one["anomaly"] = std::round(peer.anomaly * 10) / 10;
   one["anomaly_of"] = peer.anomaly_of;
+  return one;
+}
+
+json to_json(const peer_entry& peer) {
+  auto one = brief_json(peer);
+  one["status"] = peer.status;
+  one["incarnation"] = peer.incarnation;
+  one["uptime_s"] = static_cast<double>(peer.uptime_ms) / 1000;
+  one["silent_ms"] = peer.silent_us < 0 ? json() : json(static_cast<double>(peer.silent_us) / 1000);
+  one["phi"] = std::round(peer.phi * 100) / 100;
+  add_vitals(one, peer, false);
   return one;
 }
 
