@@ -39,7 +39,8 @@ bulwark_test(cluster_test LABELS cluster TIMEOUT 90 SERIAL
     tls_test.cpp
     voters_test.cpp
     transactions_test.cpp
-    control_end_test.cpp)
+    control_end_test.cpp
+    brief_status_test.cpp)
 target_compile_definitions(cluster_test PRIVATE
   "BULWARK_PROGRAM=\"$<TARGET_FILE:bulwark>\"" "EXAMPLE_SHOP=\"$<TARGET_FILE:example_shop>\""
   "SLOW_OFFICE=\"$<TARGET_FILE:slow_office>\"" "LATE_OFFICE=\"$<TARGET_FILE:late_office>\""
