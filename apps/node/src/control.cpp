@@ -122,11 +122,11 @@ class control_actor final : public system_actor {
     if (what == "application_metrics")
       return request.reply({{"ok", true}, {"metrics", application_metrics_json()}});
     if (what == "members") return request.reply(members_json(options_.board->latest().get()));
-    if (what == "tree") return tree(std::move(request.reply));
+    if (what == "tree") return tree(request.reply);
     if (what == "events")
       return request.reply(events_json(*options_.events, options_.facts->incarnation, request.what));
     if (what == "ask") return ask(request.what, request.reply);
-    if (what == "kill") return kill(request.what.value("actor", json{}), std::move(request.reply));
+    if (what == "kill") return kill(request.what.value("actor", json{}), request.reply);
     if (what == "move_leader") return move_leader(request.what.value("to", json{}), request.reply);
     if (what == "change_group") return change_group(request.what, request.reply);
     if (what == "remove_member") return remove_member(request.what.value("node", json{}), request.reply);
@@ -303,7 +303,7 @@ class control_actor final : public system_actor {
 
   // -- the tree
 
-  void tree(reply_function reply) {
+  void tree(const reply_function& reply) {
     const auto root = options_.root();
     if (!root) return reply(failure("the node starts"));
     request(root, answer_limit, get_tree{300})
@@ -314,13 +314,13 @@ class control_actor final : public system_actor {
             [reply](caf::error&) { reply(failure("the root supervisor did not answer in time")); });
   }
 
-  void kill(const json& target, reply_function reply) {
+  void kill(const json& target, const reply_function& reply) {
     if (!target.is_string())
       return reply(failure("expected the path of an actor in \"actor\", such as clients/sessions/session1"));
     const auto path = target.get<std::string>();
     const auto root = options_.root();
     if (!root) return reply(failure("the node starts"));
-    if (path.find('/') != std::string::npos) return kill_path(root, path, std::move(reply));
+    if (path.find('/') != std::string::npos) return kill_path(root, path, reply);
     request(root, answer_limit, get_tree{300})
         .then(
             [this, root, path, reply](const tree_node& tree) {
