@@ -40,20 +40,19 @@ class tcp_stream final : public caf::io::network::stream {
 class tcp_scribe final : public stream_scribe<tcp_stream> {
  public:
   tcp_scribe(default_multiplexer& backend, native_socket socket) : stream_scribe{backend, socket} {
-    output_ = std::make_shared<shared_output>(socket, [this, &backend] {
+    ways_->output = std::make_shared<shared_output>(socket, [this, &backend] {
       // It is there while its output is open; by the time that this runs it may no longer be.
-      backend.post([this, output = std::weak_ptr{output_}] {
+      backend.post([this, output = std::weak_ptr{ways_->output}] {
         if (const auto open = output.lock(); open && !open->is_closed()) write_out();
       });
     });
-    ways_->output = output_;
     stream().on_written = [this] {
-      output_->resume();
+      ways_->output->resume();
       write_out();
     };
   }
 
-  ~tcp_scribe() override { output_->close(); }
+  ~tcp_scribe() override { ways_->output->close(); }
 
   /// CAF's broker has headers and payloads read in turn. It hears of neither if a frame is for the taker.
   bool consume(detail::host_of_caf* host, const void* bytes, std::size_t size) override {
@@ -94,10 +93,9 @@ class tcp_scribe final : public stream_scribe<tcp_stream> {
   }
 
   void write_out() {
-    if (output_->write_out(wr_buf())) stream_scribe::flush();
+    if (ways_->output->write_out(wr_buf())) stream_scribe::flush();
   }
 
-  std::shared_ptr<shared_output> output_;
   const std::shared_ptr<ways_past_caf> ways_ = std::make_shared<ways_past_caf>();
   std::shared_ptr<const frame_taker> taking_;  ///< who wants the payload that is due
   bool is_payload_due_ = false;

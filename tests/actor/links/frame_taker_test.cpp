@@ -10,7 +10,6 @@
 #include <caf/io/all.hpp>
 #include <chrono>
 #include <condition_variable>
-#include <future>
 #include <memory>
 #include <mutex>
 #include <random>
@@ -20,6 +19,7 @@
 #include <vector>
 
 #include "bulwark/actors/node_config.hpp"
+#include "in_network.hpp"
 #include "links/tcp/stream_scribe.hpp"
 #include "links/tcp/tcp_dial.hpp"
 #include "links/tcp/tcp_stream.hpp"
@@ -92,9 +92,7 @@ class frame_taker_test : public ::testing::Test {
   /// Then lets the network's thread have its turn.
   void write(std::string_view bytes) {
     EXPECT_EQ(::send(far.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL), std::ssize(bytes));
-    std::promise<void> done;
-    backend_of(system).post([&] { done.set_value(); });
-    done.get_future().get();
+    in_network(system, [] {});
   }
 
   const std::shared_ptr<arrivals> got = std::make_shared<arrivals>();

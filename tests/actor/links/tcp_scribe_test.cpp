@@ -10,13 +10,13 @@
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
 #include <chrono>
-#include <future>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "bulwark/actors/node_config.hpp"
+#include "in_network.hpp"
 #include "links/tcp/shared_output.hpp"
 #include "links/tcp/stream_scribe.hpp"
 #include "links/tcp/tcp_dial.hpp"
@@ -51,32 +51,22 @@ class tcp_scribe_test : public ::testing::Test {
     }));
   }
   void TearDown() override {
-    in_network([this] { scribe.reset(); });
+    in_network(system, [this] { scribe.reset(); });
     far = {};
   }
 
-  /// Runs `what` in the thread of the network, behind all that waits for it.
-  template <class What>
-  void in_network(What what) {
-    std::promise<void> done;
-    backend_of(system).post([&] {
-      what();
-      done.set_value();
-    });
-    done.get_future().get();
-  }
   /// Asks in the thread of the network until `holds`; false if it does not within ten seconds.
   template <class Condition>
   bool await(Condition holds) {
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{10};
     bool is_so = false;
-    while (!is_so && std::chrono::steady_clock::now() < end) in_network([&] { is_so = holds(); });
+    while (!is_so && std::chrono::steady_clock::now() < end) in_network(system, [&] { is_so = holds(); });
     return is_so;
   }
 
   /// Its owner has no more to do with the connection.
   void end() {
-    in_network([this] {
+    in_network(system, [this] {
       scribe->graceful_shutdown();
       scribe.reset();
     });
@@ -109,25 +99,25 @@ class tcp_scribe_test : public ::testing::Test {
 TEST_F(tcp_scribe_test, what_the_socket_does_not_take_goes_out_as_it_does_and_then_what_came_meanwhile) {
   const std::string word = "from CAF";
   auto frames = write_plenty('a');
-  in_network([] {});  // it has taken over what was left
+  in_network(system, [] {});  // it has taken over what was left
   frames += write_plenty('b');
-  in_network([&] { say(word); });
-  in_network([] {});
+  in_network(system, [&] { say(word); });
+  in_network(system, [] {});
   frames += write_plenty('c');
   auto came = read(frames.size() + word.size());
   const auto at = came.find(word);
   ASSERT_NE(at, std::string::npos);
   EXPECT_EQ(at % 1000, 0u);  // within no frame
   EXPECT_TRUE(came.erase(at, word.size()) == frames);
-  in_network([] {});  // it knows that nothing is left
+  in_network(system, [] {});  // it knows that nothing is left
   EXPECT_TRUE(output->write("later"));
   EXPECT_EQ(read(5), "later");
-  in_network([&] { say(word); });
+  in_network(system, [&] { say(word); });
   EXPECT_EQ(read(word.size()), word);
 }
 
 TEST_F(tcp_scribe_test, what_was_said_in_the_turn_in_which_it_is_closed_arrives) {
-  in_network([&] {
+  in_network(system, [&] {
     say("the last ");
     say("words");
     scribe->graceful_shutdown();
