@@ -2,9 +2,9 @@
 #pragma once
 
 #include <caf/actor_system.hpp>
+#include <caf/io/middleman.hpp>
+#include <caf/io/network/multiplexer.hpp>
 #include <future>
-
-#include "links/tcp/stream_scribe.hpp"
 
 namespace bulwark::test {
 
@@ -12,7 +12,7 @@ namespace bulwark::test {
 template <class What>
 void in_network(caf::actor_system& system, What what) {
   std::promise<void> done;
-  backend_of(system).post([&] {
+  system.middleman().backend().post([&] {
     what();
     done.set_value();
   });
