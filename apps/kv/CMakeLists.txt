@@ -28,6 +28,7 @@ bulwark_library(kv
     src/digests.cpp
     src/front.cpp
     src/io_loop.cpp
+    src/monitors.cpp
     src/service_shared.cpp
     src/session.cpp
     src/silence.cpp

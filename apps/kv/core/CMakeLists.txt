@@ -26,6 +26,7 @@ bulwark_library(kv_core
     src/commands.cpp
     src/commands/common_subsequence.cpp
     src/commands/config.cpp
+    src/commands/dumping.cpp
     src/commands/execution.cpp
     src/commands/expiry.cpp
     src/commands/functions.cpp
@@ -41,6 +42,7 @@ bulwark_library(kv_core
     src/conversation.cpp
     src/conversation_access.cpp
     src/conversation_channels.cpp
+    src/conversation_dump.cpp
     src/conversation_pauses.cpp
     src/conversation_transactions.cpp
     src/inbox.cpp
@@ -51,15 +53,18 @@ bulwark_library(kv_core
     src/local/descriptions.cpp
     src/local/door_log.cpp
     src/local/finding_the_way.cpp
+    src/local/monitor.cpp
     src/local/server_commands.cpp
     src/machine.cpp
     src/reply.cpp
     src/request_parser.cpp
     src/session_words.cpp
     src/stale_words.cpp
+    src/state/dumps.cpp
     src/state/keyspace.cpp
     src/state/keyspace_walk.cpp
     src/state/log_clock.cpp
+    src/state/rdb_format.cpp
     src/state/record.cpp
     src/state/saved_keyspace.cpp
     src/state/saved_machine.cpp

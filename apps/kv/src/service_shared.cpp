@@ -12,7 +12,6 @@
 #include "bulwark/actors/router.hpp"
 #include "bulwark/actors/unix_time.hpp"
 #include "digests.hpp"
-#include "session_messages.hpp"
 #include "tls_clients.hpp"
 
 namespace bulwark::kv {
@@ -135,6 +134,7 @@ void service::shared::forget(std::uint64_t client) {
   const std::lock_guard lock{mutex_};
   clients_.erase(client);
   subscribers_.erase(client);
+  monitors_.remove(client);
 }
 
 std::size_t service::shared::connections() const {
@@ -213,10 +213,19 @@ std::vector<caf::actor> service::shared::living_sessions() const {
   return all;
 }
 
+void service::shared::tell_its_session(std::uint64_t client, client_change what) const {
+  for (const auto& session : living_sessions()) caf::anon_send(session, client_changed{client, what});
+}
+
 void service::shared::close_client(std::uint64_t client) {
   forget(client);
-  for (const auto& session : living_sessions())
-    caf::anon_send(session, client_changed{client, client_change::closed});
+  tell_its_session(client, client_change::closed);
+}
+
+void service::shared::show_to_monitors(std::string_view line) {
+  const auto told = monitors_.show(line);
+  for (const auto client : told.to_wake) tell_its_session(client, client_change::is_shown);
+  for (const auto client : told.left_behind) close_client(client);
 }
 
 std::size_t service::shared::receptions_of(std::string_view channel, bool is_sharded) const {
@@ -276,7 +285,8 @@ void service::shared::update(const client_record& client) {
   if (found == clients_.end()) return;
   found->second = client;
   subscribers_.erase(client.id);
-  if (client.subscriptions() > 0) subscribers_.insert(client.id);
+  if (client.subscriptions() > 0 || client.monitors) subscribers_.insert(client.id);
+  client.monitors ? monitors_.add(client.id) : monitors_.remove(client.id);
 }
 
 std::vector<std::uint32_t> service::shared::peers_up() const {

@@ -13,6 +13,8 @@
 #include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/front.hpp"
 #include "channel.hpp"
+#include "monitors.hpp"
+#include "session_messages.hpp"
 #include "tcp_server.hpp"
 
 namespace bulwark::kv {
@@ -65,7 +67,11 @@ struct service::shared final : server_view {
 
   [[nodiscard]] std::size_t receptions_of(std::string_view channel, bool is_sharded) const override;
 
-  /// Closes the subscribers that these allow no more.
+  [[nodiscard]] bool is_monitored() const override { return monitors_.any(); }
+  void show_to_monitors(std::string_view line) override;
+  [[nodiscard]] std::string take_shown(std::uint64_t client) override { return monitors_.take(client); }
+
+  /// Closes the subscribers and monitors that these allow no more.
   void take_settings(const std::shared_ptr<const store_settings>& told);
   void deliver(const published_messages& all);
 
@@ -89,10 +95,12 @@ struct service::shared final : server_view {
 
  private:
   [[nodiscard]] std::vector<caf::actor> living_sessions() const;
+  void tell_its_session(std::uint64_t client, client_change what) const;
 
   mutable std::mutex mutex_;
   std::unordered_map<std::uint64_t, client_record> clients_;
-  std::set<std::uint64_t> subscribers_;  ///< among them
+  std::set<std::uint64_t> subscribers_;  ///< among them; also those that monitor
+  monitors monitors_{budget, options.output_bytes_max};
   std::uint64_t last_client_ = 0;
   std::vector<caf::weak_actor_ptr> workers_;
   std::weak_ptr<tcp_server> server_;

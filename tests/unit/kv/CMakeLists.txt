@@ -33,5 +33,5 @@ target_link_libraries(bulwark_kv_store_rig PUBLIC bulwark_kv_test_kit bulwark::k
 bulwark_test(kv_store_test
   LABELS fast
   DEPENDS bulwark_kv_store_rig
-  SOURCES every_command_test.cpp eviction_test.cpp expiry_test.cpp scan_test.cpp script_limits_test.cpp store_versions_test.cpp
+  SOURCES dump_test.cpp every_command_test.cpp eviction_test.cpp expiry_test.cpp scan_test.cpp script_limits_test.cpp store_versions_test.cpp
     users_test.cpp)

@@ -56,6 +56,7 @@ std::shared_ptr<const store_settings> store_rig::settings() const {
 }
 
 std::string store_rig::hash_of_password(std::string_view password) const { return sha256_of(password); }
+std::string store_rig::secret_digits(std::size_t count) const { return random_digits(count); }
 
 std::optional<duration> store_rig::login_turn(const client_record& client) {
   return door_.turn_of(client, now.steady);

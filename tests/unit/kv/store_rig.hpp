@@ -45,6 +45,7 @@ class store_rig final : public server_view {
   void give_back_bytes(std::size_t) override {}
   [[nodiscard]] std::shared_ptr<const store_settings> settings() const override;
   [[nodiscard]] std::string hash_of_password(std::string_view password) const override;
+  [[nodiscard]] std::string secret_digits(std::size_t count) const override;
   [[nodiscard]] std::optional<duration> login_turn(const client_record& client) override;
   void note_denial(denied_try what) override { door_.note(std::move(what), now.steady); }
   [[nodiscard]] std::vector<denied_try> denials() const override { return door_.denials(now.steady); }

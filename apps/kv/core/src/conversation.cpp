@@ -37,7 +37,10 @@ conversation::conversation(const conversation_limits& limits, client_record clie
 conversation::need conversation::advance() {
   if (awaiting_ != awaiting::nothing || finished_) return need::input;
   if (!resumed_.empty()) return need::submit;
+  if (dump_) return go_on_dumping();
   follow_settings();
+  if (client_.monitors) say_shown();
+  if (finished_) return need::input;
   for (;;) {
     if (ready_output() >= limits_.output_bytes_step) return stop_or_submit(need::more);
     parser_.set_stranger(settings_->revision > 0 && client_.user.empty() && !settings_->acting_as({}));
@@ -75,8 +78,11 @@ conversation::need conversation::carry_out(const command_spec* spec, arguments_v
   const bool replicated =
       spec != nullptr && spec->kind != command_kind::local && fault_of(spec, arguments).empty();
   if (batch_ && is_alone_) return need::submit;  // what may be done next depends on it
-  if (replicated && !refusal_)
-    return add_to_batch(*spec, arguments.subspan(spec->name_words())) ? need::more : need::submit;
+  if (replicated && !refusal_) {
+    if (!add_to_batch(*spec, arguments.subspan(spec->name_words()))) return need::submit;
+    show_to_monitors(*spec, arguments);
+    return need::more;
+  }
   if (batch_) return need::submit;  // the replies of the batch come first
   if (!replicated) return answer_locally(spec, arguments);
   reply_refusal();
@@ -196,6 +202,8 @@ conversation::need conversation::answer_locally(const command_spec* spec, argume
     return need::status;
   }
   if (!listens_behind_ && subscribes_to_messages(*spec, rest)) return begin_listening();
+  if (spec->id == command_id::sync && client_.wants_dump) return begin_dump();
+  show_to_monitors(*spec, arguments);
   std::string neutral;
   reply_builder reply{neutral};
   local_call call{client_, server_, *settings_, status_, login_};
@@ -251,6 +259,8 @@ void conversation::answered(outcome result, std::string_view reply, std::chrono:
   if (result == outcome::done && goes_on_by_log(reply, age)) return;
   if (login_step_ == login_step::is_asked) {
     login_answered(result, reply);
+  } else if (dump_) {
+    piece_answered(result, reply);
   } else if (asks_for_messages_) {
     messages_counted(result, reply);
   } else if (!watching_.empty()) {

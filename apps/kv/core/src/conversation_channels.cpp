@@ -4,6 +4,7 @@
 #include "bulwark/kv/core/conversation.hpp"
 #include "explain.hpp"
 #include "local/local_call.hpp"
+#include "local/monitor.hpp"
 
 /// What a client hears without asking.
 namespace bulwark::kv {
@@ -86,6 +87,18 @@ bool conversation::render_receptions(std::string_view& answers) {
   if (!answers.starts_with(':') || !render(answers, client_.spoken, of_machine)) return false;
   output_ += ':' + std::to_string(count) + "\r\n";
   return true;
+}
+
+void conversation::show_to_monitors(const command_spec& spec, arguments_view words) {
+  if (!server_.is_monitored()) return;
+  if (const auto line = monitor_line(client_, spec, words); !line.empty()) server_.show_to_monitors(line);
+}
+
+void conversation::say_shown() {
+  if (!client_.may_listen(*settings_)) return void(finished_ = true);
+  const auto lines = server_.take_shown(client_.id);
+  if (!lines.empty()) last_reply_ = output_.size();
+  output_ += lines;
 }
 
 }  // namespace bulwark::kv

@@ -49,6 +49,8 @@ conversation::need conversation::go_on_in_transaction(const command_spec* spec, 
     refuse_in_transaction(numbered_exec ? find_command(arguments[3]) : spec, fault);
     return need::more;
   }
+  if (spec->id == command_id::quit || spec->id == command_id::reset) return answer_locally(spec, arguments);
+  show_to_monitors(*spec, arguments);
   if (numbered_exec) {
     submit_transaction(arguments);
     return need::more;
@@ -59,8 +61,6 @@ conversation::need conversation::go_on_in_transaction(const command_spec* spec, 
     case command_id::exec: submit_transaction({}); break;
     case command_id::watch: return watch(arguments.subspan(1));
     case command_id::watchat: watch_at(arguments.subspan(1)); break;
-    case command_id::quit:
-    case command_id::reset: return answer_locally(spec, arguments);
     case command_id::unwatch:
       if (!transaction_.open()) {
         transaction_.forget();

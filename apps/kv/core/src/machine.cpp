@@ -8,6 +8,7 @@
 #include "bulwark/kv/core/batch.hpp"
 #include "commands/execution.hpp"
 #include "commands/make_room.hpp"
+#include "state/dumps.hpp"
 
 namespace bulwark::kv {
 
@@ -94,6 +95,7 @@ void machine::stamp(consensus::bytes& batch) {
 
 consensus::bytes machine::apply(const consensus::bytes& batch) {
   prefetch(batch);
+  if (dumps_ && !dumps_->empty() && around_.now) dumps_->forget_idle(around_.now().steady);
   batch_reader in{batch};
   const auto& header = in.header();
   execution run{state_, &state_, in.limits(), header, around_.scripts.get()};
@@ -135,8 +137,13 @@ consensus::bytes machine::query(const consensus::bytes& batch) const {
   execution run{state_, nullptr, in.limits(), in.header(), around_.scripts.get()};
   run.on_denial = &around_.on_denial;
   run.now = run.reckoned = state_.clock.time;
-  if (around_.now && (in.header().is_extended || state_.keys.ending() > 0))
-    run.reckoned = std::max(run.now, follower_.reckon(around_.now()));
+  if (around_.now && (in.header().is_extended || state_.keys.ending() > 0)) {
+    const auto now = around_.now();
+    run.reckoned = std::max(run.now, follower_.reckon(now));
+    run.asked = now.steady;
+  }
+  if (!dumps_) dumps_ = std::make_shared<dumps>();
+  run.fetched = dumps_.get();
   run.dice = random_stream{around_.life + ++questions_};
   auto answer = answer_batch(run, in, [&](command_id id, const auto& arguments, reply_builder& reply) {
     execute_numbered(run, id, arguments, reply);

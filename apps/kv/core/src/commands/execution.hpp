@@ -32,6 +32,8 @@ struct execution {
   bool tells_settings = false;
   std::size_t walked = 0;  ///< keys, by commands that go through many
   const std::function<void(std::string_view user, const denial&)>* on_denial = nullptr;  ///< may be empty
+  dumps* fetched = nullptr;                                                              ///< only in a query
+  instant asked{};                                                                       ///< when, for these
   std::vector<published_message> published{};
   std::uint64_t expired = 0, evicted = 0, hits = 0, misses = 0;
 

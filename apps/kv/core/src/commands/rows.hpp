@@ -30,12 +30,14 @@ command_rows server_rows();
 command_rows description_rows();
 command_rows way_rows();
 command_rows channel_rows();
+command_rows monitor_rows();
+command_rows dump_rows();
 
 inline auto all_rows() {
   return std::array{string_rows(),   substring_rows(),  subsequence_rows(), number_rows(), expiry_rows(),
                     key_rows(),      script_rows(),     function_rows(),    user_rows(),   config_rows(),
                     wrapping_rows(), connection_rows(), client_rows(),      server_rows(), description_rows(),
-                    way_rows(),      channel_rows()};
+                    way_rows(),      channel_rows(),    monitor_rows(),     dump_rows()};
 }
 
 /// For the rows.

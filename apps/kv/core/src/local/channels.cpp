@@ -116,7 +116,7 @@ std::size_t client_record::receptions_of(std::string_view channel, bool is_shard
 
 bool client_record::may_listen(const store_settings& settings) const {
   const auto* who = settings.acting_as(user);
-  if (!who) return false;
+  if (!who || (monitors && who->objection_to(*find_command("monitor"), {}))) return false;
   const auto hears = [&](const std::string& one) { return who->has_channel(one, false); };
   return std::ranges::all_of(channels, hears) && std::ranges::all_of(shards, hears) &&
          std::ranges::all_of(patterns, [&](const std::string& one) { return who->has_channel(one, true); });

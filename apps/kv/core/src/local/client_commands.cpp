@@ -135,8 +135,10 @@ std::string describe_client(const client_record& client) {
          " age=0 idle=0 sub=" + std::to_string(client.channels.size()) +
          " psub=" + std::to_string(client.patterns.size()) + " ssub=" + std::to_string(client.shards.size()) +
          " multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 flags=" +
-         (client.subscriptions() > 0 ? "P" : "N") + " cmd=" + std::string{client.command} +
-         " user=" + std::string{client.user_name()};
+         (client.monitors              ? "O"
+          : client.subscriptions() > 0 ? "P"
+                                       : "N") +
+         " cmd=" + std::string{client.command} + " user=" + std::string{client.user_name()};
 }
 
 command_rows client_rows() {

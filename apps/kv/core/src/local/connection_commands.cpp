@@ -36,6 +36,7 @@ void reset_connection(local_call& call, arguments_view, reply_builder& reply) {
   client.spoken = protocol::resp2;
   client.name = client.user = {};
   client.channels = client.patterns = client.shards = {};
+  client.monitors = client.wants_dump = false;
   call.server.update(client);
   reply.status("RESET");
 }

@@ -47,7 +47,7 @@ std::uint64_t keyspace::saved_bytes() const {
   return 2 * sizeof(std::uint64_t) + keys_and_values + entry_frame_bytes(version_of(*this)) * size();
 }
 
-std::shared_ptr<keyspace_walk> keyspace::begin_walk() {
+std::shared_ptr<keyspace_walk> keyspace::begin_walk() const {
   auto walk = std::make_shared<keyspace_walk>(*this);
   it_.walks.push_back(walk);
   return walk;

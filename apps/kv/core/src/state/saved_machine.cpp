@@ -100,7 +100,7 @@ bool machine_restorer::read(std::string_view& from) {
       if (!in.get(revision) || !in.get(keys_)) return false;
       good_ = keys_bytes_ >= 2 * sizeof(std::uint64_t);
       keys_bytes_ -= 2 * sizeof(std::uint64_t);
-      to_.state_ = store_state();
+      to_.replace_state(store_state());
       to_.state_.keys.begin_restore(revision);
       if (version_ >= extended_version) to_.state_.keys.extend();
       return advance(part::keys);
@@ -141,6 +141,11 @@ bool machine_restorer::finish() {
   return true;
 }
 
+void machine::replace_state(store_state by) {
+  dumps_.reset();
+  state_ = std::move(by);
+}
+
 std::optional<consensus::bytes> machine::save() const {
   auto saved = ahead_of(state_.keys);
   state_.keys.save(saved);
@@ -155,7 +160,7 @@ bool machine::restore(std::string_view saved) {
   for (std::size_t at = 0; at < saved.size(); at += piece_bytes)
     if (!restorer.take(saved.substr(at, piece_bytes))) return false;
   if (!restorer.finish()) return false;
-  state_ = std::move(made.state_);
+  replace_state(std::move(made.state_));
   publish();
   return true;
 }

@@ -16,10 +16,10 @@ constexpr std::string_view absent_commands =
     " bzmpop bzpopmax bzpopmin debug dump failover geoadd geodist geohash geopos georadius"
     " georadiusbymember geosearch geosearchstore hdel hexists hget hgetall hincrby hincrbyfloat hkeys hlen"
     " hmget hmset hrandfield hscan hset hsetnx hstrlen hvals lastsave latency lindex linsert llen lmove"
-    " lmpop lolwut lpop lpos lpush lpushx lrange lrem lset ltrim migrate module monitor move pfadd pfcount"
-    " pfmerge psync replconf replicaof restore rpop rpoplpush rpush rpushx sadd save scard sdiff"
+    " lmpop lolwut lpop lpos lpush lpushx lrange lrem lset ltrim migrate module move pfadd pfcount"
+    " pfmerge psync replicaof restore rpop rpoplpush rpush rpushx sadd save scard sdiff"
     " sdiffstore shutdown sinter sintercard sinterstore sismember slaveof slowlog smembers smismember"
-    " smove sort sort_ro spop srandmember srem sscan sunion sunionstore swapdb sync wait xack xadd"
+    " smove sort sort_ro spop srandmember srem sscan sunion sunionstore swapdb wait xack xadd"
     " xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange xtrim zadd zcard"
     " zcount zdiff zincrby zinter zinterstore zlexcount zmpop zmscore zpopmax zpopmin zrandmember zrange"
     " zrangebylex zrangebyscore zrank zrem zremrangebyrank zremrangebyscore zrevrange zrevrangebyscore"
@@ -198,6 +198,9 @@ std::optional<denial> user::objection_to(const command_spec& spec, arguments_vie
   if (has_all_keys && commands.size() == 1 && commands.front() == "+@all" && !spec.has(trait::on_channels))
     return std::nullopt;
   if (!may_run(*this, spec, arguments)) return denial{denial::cause::command, std::string{spec.name}};
+  const auto reads_all = [](const key_rule& rule) { return rule.pattern == "*" && rule.reads; };
+  if (spec.has(trait::shows_all) && std::ranges::none_of(keys, reads_all))
+    return denial{denial::cause::key, "*"};
   const bool writes = spec.kind == command_kind::write;
   if (spec.has(trait::on_channels))
     for (const auto name : writes ? arguments.first(1) : arguments)

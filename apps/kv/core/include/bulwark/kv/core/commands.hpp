@@ -41,7 +41,8 @@ enum class command_id : std::uint8_t {
   authenticate = 23,
   publish = 81,
   spublish = 82,
-  messages = 83,  // has no name for clients
+  messages = 83,  // these two have no name for clients
+  piece = 84,
 
   // answered by the session, so never logged
   ping = 200,
@@ -62,6 +63,7 @@ enum class command_id : std::uint8_t {
   watch,
   watchat,
   unwatch,
+  sync,
   other_local = 255,
 };
 
@@ -85,6 +87,7 @@ inline constexpr std::uint32_t container = 1u << 21;     ///< its subcommands ha
 inline constexpr std::uint32_t needs_status = 1u << 22;  ///< the replica is asked first how it is
 inline constexpr std::uint32_t hidden = 1u << 23;        ///< clients cannot call it by name
 inline constexpr std::uint32_t on_channels = 1u << 24;   ///< it publishes, or subscribes
+inline constexpr std::uint32_t shows_all = 1u << 25;     ///< its user must be allowed to read every key
 }  // namespace trait
 
 struct execution;

@@ -138,6 +138,12 @@ class conversation {
     std::size_t commands = 0;  ///< refused so far
   };
 
+  /// The reply to SYNC, while it is under way.
+  struct dump_progress {
+    std::string mark;
+    std::uint64_t given = 0;  ///< bytes of the file
+  };
+
   need carry_out(const command_spec* spec, arguments_view arguments);
   std::string fault_of(const command_spec* spec, arguments_view arguments) const;
   void add_session(std::string_view client, std::string_view number, arguments_view inner);
@@ -176,6 +182,13 @@ class conversation {
   void follow_subscriptions();
   void say_messages();
   bool render_receptions(std::string_view& answers);
+  void show_to_monitors(const command_spec& spec, arguments_view words);
+  void say_shown();
+
+  // conversation_dump.cpp
+  need begin_dump();
+  need go_on_dumping();
+  void piece_answered(consensus::outcome result, std::string_view answer);
 
   // conversation_pauses.cpp
   [[nodiscard]] bool holds_back() const;
@@ -232,6 +245,7 @@ class conversation {
   int looks_without_quorum_ = 0;
   /// For each PUBLISH its place in the batch and its subscribers here. Once submitted, both run from the end.
   std::vector<std::pair<std::size_t, std::size_t>> receptions_;
+  std::optional<dump_progress> dump_;
   bool status_asked_ = false;
   std::optional<replica_view> status_;
   bool input_ended_ = false;

@@ -93,7 +93,7 @@ class keyspace {
   [[nodiscard]] std::uint64_t saved_bytes() const;
   /// What save() would append now, piece by piece while this changes. Costs each later change of a key that
   /// the walk has not passed a copy of its value as it is now, once.
-  [[nodiscard]] std::shared_ptr<keyspace_walk> begin_walk();
+  [[nodiscard]] std::shared_ptr<keyspace_walk> begin_walk() const;
 
   /// Becomes what was saved by one that is extended if this one is. False, and no change, if these bytes are
   /// not what save() writes.
@@ -127,7 +127,7 @@ class keyspace {
     sorted_chunks<record, key_order> by_key;  ///< owns them; the order in which they are saved
     sorted_chunks<record, deadline_order> by_deadline;
     hash_index<record*> by_hash;
-    std::vector<std::weak_ptr<keyspace_walk>> walks;
+    mutable std::vector<std::weak_ptr<keyspace_walk>> walks;
     mutable std::map<const record*, entry> copies;  ///< that find() has given
     std::uint64_t bytes = 0;
     std::uint64_t revision = 0;

@@ -18,6 +18,8 @@
 
 namespace bulwark::kv {
 
+class dumps;
+
 /// Sizes of a replica's state, for people; and what its node needs to know of it.
 struct machine_totals {
   std::uint64_t keys = 0;
@@ -100,6 +102,8 @@ class machine final : public consensus::state_machine {
 
   /// Tells what has become of the state.
   void publish();
+  /// The state is another from now on.
+  void replace_state(store_state by);
 
   store_state state_;
   observer changed_;
@@ -109,6 +113,7 @@ class machine final : public consensus::state_machine {
   std::uint64_t expired_ = 0;
   std::uint64_t evicted_ = 0;
   mutable std::uint64_t questions_ = 0;
+  mutable std::shared_ptr<dumps> dumps_;  ///< null until the first question
 };
 
 }  // namespace bulwark::kv

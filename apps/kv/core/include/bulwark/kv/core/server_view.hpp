@@ -36,6 +36,8 @@ struct client_record {
   bool needs_password = false;  ///< it comes from another machine, and may not act as a user without one
   std::string_view command = "NULL";                          ///< its last, by the name in the table
   std::vector<std::string> channels{}, patterns{}, shards{};  ///< that it has subscribed to
+  bool monitors = false;                                      ///< it has said MONITOR
+  bool wants_dump = false;                                    ///< it has said REPLCONF RDB-ONLY 1
 
   [[nodiscard]] std::string_view user_name() const { return user.empty() ? default_user : user; }
   [[nodiscard]] std::size_t subscriptions() const {
@@ -43,7 +45,7 @@ struct client_record {
   }
   /// How often it gets a message of that channel.
   [[nodiscard]] std::size_t receptions_of(std::string_view channel, bool is_sharded) const;
-  /// Whether its user has all that it has subscribed to.
+  /// Whether its user has all that it has subscribed to, and MONITOR if it monitors.
   [[nodiscard]] bool may_listen(const store_settings& settings) const;
   [[nodiscard]] bool only_listens() const { return subscriptions() > 0 && spoken == protocol::resp2; }
 };
@@ -137,6 +139,13 @@ class server_view {
   [[nodiscard]] virtual std::map<std::string, std::uint64_t, std::less<>> errors() const { return {}; }
   /// Ends its connection; what it has sent may be executed or not.
   virtual void close_client(std::uint64_t /*client*/) {}
+
+  /// Whether a client of this node has said MONITOR. Asked for each command.
+  [[nodiscard]] virtual bool is_monitored() const { return false; }
+  /// `line` is all but the time, and has no line break.
+  virtual void show_to_monitors(std::string_view /*line*/) {}
+  /// What that monitor has yet to get, as RESP.
+  [[nodiscard]] virtual std::string take_shown(std::uint64_t /*client*/) { return {}; }
 
   /// SHA-256 in hexadecimal digits. Without it no password can be set.
   [[nodiscard]] virtual std::string hash_of_password(std::string_view /*password*/) const { return "none"; }
