@@ -7,7 +7,6 @@
 #include <caf/all.hpp>
 #include <chrono>
 #include <optional>
-#include <ranges>
 #include <stdexcept>
 #include <string_view>
 #include <thread>
@@ -49,8 +48,10 @@ void require_names(const std::vector<replicated_state>& states) {
 }
 
 std::vector<std::uint32_t> numbers_in(const std::map<std::uint32_t, peer_address>& peers) {
-  const auto all = std::views::keys(peers);
-  return {all.begin(), all.end()};
+  std::vector<std::uint32_t> all;
+  all.reserve(peers.size());
+  for (const auto& [number, address] : peers) all.push_back(number);
+  return all;
 }
 
 std::unique_ptr<state_machine> compose(const node_branches_options& node,

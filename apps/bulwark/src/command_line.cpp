@@ -60,7 +60,8 @@ class command_line {
     app_.add_subcommand("create", "Found a cluster that other machines can join, and run its first node");
     app_.add_subcommand("join", "Join a cluster by the line that `invite` has printed, and run the node");
     for (const auto& [name, help] : others) {
-      const auto own = app_.get_subcommands([&](const CLI::App* one) { return one->get_name() == name; });
+      const auto own =
+          app_.get_subcommands([&name = name](const CLI::App* one) { return one->get_name() == name; });
       for (auto* one : own) app_.remove_subcommand(one);  // the caller's comes first
       app_.add_subcommand(name, help);
     }

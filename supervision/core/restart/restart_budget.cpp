@@ -22,7 +22,7 @@ void restart_budget::change(std::uint32_t intensity, duration period) {
   period_ = period;
   if (intensity == intensity_) return;
   intensity_ = intensity;
-  std::ranges::rotate(stamps_, stamps_.begin() + static_cast<std::ptrdiff_t>(oldest_));
+  std::rotate(stamps_.begin(), stamps_.begin() + static_cast<std::ptrdiff_t>(oldest_), stamps_.end());
   oldest_ = 0;
   if (stamps_.size() > intensity)
     stamps_.erase(stamps_.begin(), stamps_.end() - static_cast<std::ptrdiff_t>(intensity));

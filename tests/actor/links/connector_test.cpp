@@ -89,11 +89,12 @@ class connector_test : public ::testing::Test {
   static bool turn_away(turnstile& peer) { return static_cast<bool>(peer.let_in()); }
 
   /// The sanitizer's check of types asks through a pipe whether memory can be read, and takes none for "no".
-  static constexpr bool types_are_checked =
-#ifdef __SANITIZE_ADDRESS__
-      true;
+#if defined(__SANITIZE_ADDRESS__)
+  static constexpr bool types_are_checked = true;
+#elif defined(__has_feature)
+  static constexpr bool types_are_checked = __has_feature(address_sanitizer);
 #else
-      false;
+  static constexpr bool types_are_checked = false;
 #endif
 
   /// So that a third delay is longer than any test.

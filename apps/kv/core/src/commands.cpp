@@ -104,10 +104,11 @@ const command_spec* find_command(arguments_view words) {
 }
 
 std::span<const command_spec> subcommands_of(const command_spec& container) {
-  const auto found = std::ranges::equal_range(
-      table().subcommands, std::string{container.name} + '|', {},
-      [&](const command_spec& row) { return row.name.substr(0, container.name.size() + 1); });
-  return {found.begin(), found.end()};
+  const auto& all = table().subcommands;
+  const auto prefix = std::string{container.name} + '|';
+  const auto start_of = [&](const command_spec& row) { return row.name.substr(0, prefix.size()); };
+  return {std::ranges::lower_bound(all, prefix, {}, start_of),
+          std::ranges::upper_bound(all, prefix, {}, start_of)};
 }
 
 const command_spec* find_command(command_id wanted) {
