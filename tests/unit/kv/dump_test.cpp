@@ -47,7 +47,7 @@ TEST_F(dumping, gives_the_moment_at_which_it_began) {
   std::string file;
   for (int pieces = 1; fetch("slow", file); ++pieces) {
     for (const std::string change : {"del", "incr", "persist", "getdel"})
-      for (int times = 0; times < 20; ++times) ask(change + " k" + std::to_string(dice.below(2 * keys)));
+      for (int times = 0; times < 20; ++times) ask(change + " k" + std::to_string(dice.below(2UL * keys)));
     store.pass(3000);
     if (pieces == 5) ask("flushall");
   }
