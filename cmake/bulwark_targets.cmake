@@ -4,7 +4,8 @@ include_guard(GLOBAL)
 include(CheckLinkerFlag)
 
 set(BULWARK_TEST_OPTIMIZATION "$<$<CONFIG:Release>:-Og>" CACHE STRING "Compiler option for the sources of test programs alone")
-mark_as_advanced(BULWARK_TEST_OPTIMIZATION)
+set(BULWARK_CORE_OPTIMIZATION "" CACHE STRING "Compiler option for the libraries without CAF, in which the long tests spend their time")
+mark_as_advanced(BULWARK_TEST_OPTIMIZATION BULWARK_CORE_OPTIMIZATION)
 
 # Of libraries and programs. A restart calls CAF and the C++ library at some hundred places, a part of them in the templates that a program
 # instantiates when it spawns and sends.
@@ -25,6 +26,9 @@ function(bulwark_library name)
     target_include_directories(${target} PRIVATE .) # a private header of another topic is "topic/name.hpp"
     # Fit for shared libraries, too; within a program the linker makes that as quick as without.
     target_compile_options(${target} PRIVATE ${BULWARK_DIRECT_CALLS} -fPIC -fno-semantic-interposition)
+    if(name MATCHES "_(core|store)$")
+      target_compile_options(${target} PRIVATE ${BULWARK_CORE_OPTIMIZATION})
+    endif()
     set(scope PUBLIC)
   else()
     add_library(${target} INTERFACE)
