@@ -62,7 +62,6 @@ replica::state::state(replica_options wanted, recovered_state recovered, instant
                    [this](request_kind kind, command&& what) { return submit(kind, std::move(what)); },
                    [this](node_id member) { return is_reached(member); }},
       seen{seen_window(options)},
-      seen_before{seen_window(options)},
       snapshots{options, group, recovered.snapshot, recovered.kept, out},
       incoming{options, group, log, out},
       learning{options, group, log, memory, out},
@@ -140,7 +139,6 @@ void replica::state::decide_who_leads() {
 
 void replica::state::begin_leadership() {
   if (proposer.now_in() != leader::phase::idle) end_leadership();  // it goes on under a higher ballot
-  std::swap(seen, seen_before);
   seen.begin(ballots.own());
   proposer.take_over(ballots.own(), now);
 }
@@ -149,6 +147,7 @@ void replica::state::end_leadership() {
   auto left = proposer.step_down();
   for (const auto& proposed : left.in_flight)
     for (const auto& one : proposed.commands) conclude(one, outcome::unknown, {});
+  for (const auto& one : left.waiting) seen.erase(one);
   give_back(std::move(left.waiting));
   give_back(reading.drain());
 }

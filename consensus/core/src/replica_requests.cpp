@@ -140,13 +140,10 @@ void replica::state::on(std::size_t from, forward& what) {
     }
     return;
   }
-  // Only the memory of that leadership can tell whether this is a double of what was proposed.
-  auto& seen_then = what.under == seen.under() ? seen : seen_before;
-  if (what.under != seen_then.under() || !seen_then.insert(what.what)) return;
-  if (!current)
-    conclude(what.what, what.under, outcome::not_done, {});
-  else if (!proposer.submit(std::move(what.what), now))
-    conclude(what.what, outcome::overloaded, {});
+  if (!seen.covers(what.under) || seen.contains(what.what)) return;
+  if (!current) return conclude(what.what, what.under, outcome::not_done, {});
+  seen.insert(what.what);
+  if (!proposer.submit(std::move(what.what), now)) conclude(what.what, outcome::overloaded, {});
 }
 
 void replica::state::on(std::size_t from, forward_reply& what) {

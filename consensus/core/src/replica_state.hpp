@@ -167,8 +167,7 @@ struct replica::state {
   staleness aging;
   given_lease given;
   requests own_requests;
-  seen_requests seen;         ///< by the own leadership, or the last there was
-  seen_requests seen_before;  ///< by the one before: a leader that begins anew hears of both for a while
+  seen_requests seen;
   snapshot_giver snapshots;
   snapshot_receiver incoming;
   learner learning;

@@ -59,8 +59,15 @@ void requests::send_forward(entry which, instant now) {
 
 void requests::dispatch_parked(instant now) {
   if (leader_ == ballot{}) return;
-  for (const auto number : std::exchange(parked_, {}))
-    if (is_parked(number)) dispatch(open_.find(number), now);
+  for (const auto number : std::exchange(parked_, {})) {
+    if (!is_parked(number)) continue;
+    const auto which = open_.find(number);
+    // The leadership that gave a write back is over. Of an earlier release, it would not say so again.
+    if (which->second.kind == request_kind::write && which->second.under == leader_)
+      parked_.push_back(number);
+    else
+      dispatch(which, now);
+  }
 }
 
 void requests::follow(ballot leader, instant now) {
@@ -107,7 +114,7 @@ void requests::on_reply(node_id from, forward_reply what, instant now) {
   if (what.result == outcome::done && request.kind == request_kind::read)
     return finish(which, what.result, std::move(what.reply));
   if (request.now_in != stage::forwarded || request.under != what.under || from != what.under.node) return;
-  // Whoever says so has just ceased to lead: parked, until there is another or the next interval comes.
+  // Whoever says so has just ceased to lead: parked until there is another, a read until the next interval.
   if (what.result == outcome::not_done && (leader_ == ballot{} || leader_ == what.under))
     return park(which, now);
   if (what.result == outcome::not_done) return dispatch(which, now);

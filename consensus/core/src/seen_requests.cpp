@@ -5,12 +5,11 @@
 
 namespace bulwark::consensus {
 
-seen_requests::life& seen_requests::life_of(const command& what) {
-  for (auto& one : lives_)
-    if (one.origin == what.origin && one.incarnation == what.incarnation) return one;
-  if (lives_.size() == lives_max) forget_one();
-  lives_.push_back({what.origin, what.incarnation, what.request, std::vector<std::uint64_t>(words_)});
-  return lives_.back();
+std::size_t seen_requests::index_of(const command& what) const {
+  const auto found = std::find_if(lives_.begin(), lives_.end(), [&](const life& one) {
+    return one.origin == what.origin && one.incarnation == what.incarnation;
+  });
+  return static_cast<std::size_t>(found - lives_.begin());
 }
 
 /// The oldest life that another of the same node has followed: one node that starts again and again must not
@@ -24,25 +23,35 @@ void seen_requests::forget_one() {
   lives_.erase(gone == lives_.end() ? lives_.begin() : gone);
 }
 
-bool seen_requests::insert(const command& what) {
-  auto& known = life_of(what);
-  const std::uint64_t window = words_ * 64;
-  if (what.request > known.highest) {
-    const auto steps = std::min(what.request - known.highest, window);
-    for (std::uint64_t i = 0; i < steps; ++i) {
-      const auto position = (what.request - i) % window;
-      known.bits[position / 64] &= ~(std::uint64_t{1} << position % 64);
-    }
-    known.highest = what.request;
-  } else if (known.highest - what.request >= window) {
-    return false;
+bool seen_requests::contains(const command& what) const {
+  const auto index = index_of(what);
+  if (index == lives_.size()) return false;
+  const auto& known = lives_[index];
+  if (what.request > known.highest) return false;
+  return known.highest - what.request >= window_ || known.bits[what.request % window_];
+}
+
+void seen_requests::insert(const command& what) {
+  auto index = index_of(what);
+  if (index == lives_.size()) {
+    if (lives_.size() == lives_max) forget_one();
+    index = lives_.size();
+    lives_.push_back({what.origin, what.incarnation, what.request, std::vector<bool>(window_)});
   }
-  const auto position = what.request % window;
-  auto& word = known.bits[position / 64];
-  const auto bit = std::uint64_t{1} << position % 64;
-  if ((word & bit) != 0) return false;
-  word |= bit;
-  return true;
+  auto& known = lives_[index];
+  if (what.request > known.highest) {
+    const auto steps = std::min<std::uint64_t>(what.request - known.highest, window_);
+    for (std::uint64_t i = 0; i < steps; ++i) known.bits[(what.request - i) % window_] = false;
+    known.highest = what.request;
+  }
+  known.bits[what.request % window_] = true;
+}
+
+void seen_requests::erase(const command& what) {
+  const auto index = index_of(what);
+  if (index == lives_.size()) return;
+  auto& known = lives_[index];
+  if (known.highest - what.request < window_) known.bits[what.request % window_] = false;
 }
 
 }  // namespace bulwark::consensus

@@ -10,24 +10,29 @@
 
 namespace bulwark::consensus {
 
-/// Remembers which forwarded writes came in during one leadership, so that one that the network doubled is
-/// never proposed twice.
+/// Remembers which forwarded writes the leaderships of this life have taken, so that one that the network
+/// doubled is never proposed twice, and one that comes late is known not to have been.
 ///
 /// Bounds: the last `window` request numbers of the present life of each node, and of a few before it; an
 /// older number counts as seen.
 class seen_requests {
  public:
-  explicit seen_requests(std::size_t window) : words_{window / 64 + 1} {}
+  explicit seen_requests(std::size_t window) : window_{window} {}
 
-  /// A new leadership: forwards for others do not count.
   void begin(ballot under) {
-    under_ = under;
-    lives_.clear();
+    if (first_ == ballot{}) first_ = under;
+    latest_ = under;
   }
-  [[nodiscard]] ballot under() const { return under_; }
+  /// It knows all that was taken under that ballot, which an earlier life may have led by.
+  [[nodiscard]] bool covers(ballot under) const {
+    return under.node == latest_.node && first_ <= under && under <= latest_;
+  }
 
-  /// True the first time.
-  bool insert(const command& what);
+  [[nodiscard]] bool contains(const command& what) const;
+  /// @pre !contains(what)
+  void insert(const command& what);
+  /// It was given back, and may come to a later leadership.
+  void erase(const command& what);
 
  private:
   static constexpr std::size_t lives_max = 256;
@@ -36,14 +41,15 @@ class seen_requests {
     node_id origin;
     std::uint64_t incarnation;
     std::uint64_t highest;
-    std::vector<std::uint64_t> bits;  ///< a ring, by request number
+    std::vector<bool> bits;  ///< a ring, by request number
   };
 
-  life& life_of(const command& what);
+  /// The number of lives if it is of none.
+  [[nodiscard]] std::size_t index_of(const command& what) const;
   void forget_one();
 
-  std::size_t words_;
-  ballot under_;
+  std::size_t window_;
+  ballot first_, latest_;
   std::deque<life> lives_;  ///< oldest first
 };
 

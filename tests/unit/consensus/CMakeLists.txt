@@ -11,6 +11,7 @@ bulwark_test(consensus_core_test LABELS fast
     lost_vote_test.cpp
     reconfiguration_test.cpp
     requests_test.cpp
+    seen_requests_test.cpp
     session_table_test.cpp
     staleness_test.cpp
     snapshot_test.cpp

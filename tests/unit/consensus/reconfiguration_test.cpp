@@ -295,7 +295,8 @@ TEST(reconfiguration, a_write_on_its_way_to_the_leadership_before_is_not_in_doub
   bench.clear();
   const command late{node_id{2}, 5, 9, "late"};
   for (int i = 0; i < 2; ++i) bench.receive(2, forward{under, request_kind::write, late});
-  EXPECT_THAT(bench.sent_of<forward_reply>(), ElementsAre(forward_reply{under, 5, 9, outcome::not_done, {}}));
+  const forward_reply given_back{under, 5, 9, outcome::not_done, {}};
+  EXPECT_THAT(bench.sent_of<forward_reply>(), ElementsAre(given_back, given_back)) << "the first may be lost";
 }
 
 // -- the others -----------------------------------------------------------------------------------------

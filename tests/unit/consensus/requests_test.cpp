@@ -64,6 +64,18 @@ TEST(requests, a_write_certainly_not_done_goes_to_the_next_leader) {
   EXPECT_THAT(bench.answers, IsEmpty());
 }
 
+TEST(requests, a_write_does_not_go_again_to_the_leadership_that_gave_it_back) {
+  replica_bench bench;
+  follow_two(bench);
+  bench.step(client_request{1, request_kind::write, "x"});
+  bench.receive(2, forward_reply{under_two, 11, 1, outcome::not_done, ""});
+  bench.clear();
+  bench.pass(250ms);
+  bench.receive(3, prepare{under_three, slot{}});
+  EXPECT_THAT(bench.sent_of<forward>(),
+              ElementsAre(forward{under_three, request_kind::write, {node_id{1}, 11, 1, "x"}}));
+}
+
 TEST(requests, when_the_leader_is_lost_a_write_is_unknown_and_a_read_is_asked_again) {
   replica_bench bench;
   follow_two(bench);
