@@ -28,6 +28,7 @@ bulwark_library(consensus_core
     src/configuration.cpp
     src/disks.cpp
     src/election.cpp
+    src/gathering.cpp
     src/job_board.cpp
     src/key_table.cpp
     src/leader.cpp

@@ -168,7 +168,10 @@ struct node_branches::impl {
     replica_actor_options settings;
     settings.core = options.core;
     settings.prompt = options.prompt && options.states.empty();
-    if (options.prompt) settings.spare_pause = std::chrono::milliseconds{2};
+    if (options.prompt) {
+      settings.spare_pause = std::chrono::milliseconds{2};
+      settings.core.gather_max = std::chrono::milliseconds{3};
+    }
     settings.machine = [node = options, shown = board] { return compose(node, shown); };
     std::vector<child> fronts;
     for (const auto& state : options.states)

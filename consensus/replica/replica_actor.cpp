@@ -296,7 +296,8 @@ class replica_actor final : public actor_base {
     tell_understanding();
     turn_open_ = false;
     const auto held_until = outbox_.flush(
-        now(), [this](node_id peer, std::string packet) { send_packet(peer, std::move(packet)); });
+        now(), [this](const message& vote) { return core_->awaits(vote); },
+        [this](node_id peer, std::string packet) { send_packet(peer, std::move(packet)); });
     start_append();
     if (!turn_open_) catch_up();
     set_timer(std::min(held_until, core_->next_wakeup()));

@@ -91,6 +91,7 @@ simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace, machine_wra
   random_stream apart{random_stream::at(seed ^ 0x71)};
   options_.replica.quiet_after = pick<duration>(apart, {0ms, 0ms, 30ms, 200ms});
   const bool is_upgraded = apart.below(4) == 0;
+  options_.replica.gather_max = pick<duration>(apart, {0ms, 3ms, 20ms});
   for (std::size_t i = 0; i < size(); ++i) {
     if (is_upgraded)
       old_.insert(i);

@@ -74,6 +74,11 @@ bool leader::is_stuck(instant now) const {
   return phase_ == phase::catching_up && now - progress_since_ > options_.interval + options_.timeout;
 }
 
+instant leader::next_deadline() const {
+  const bool may_open = phase_ == phase::proposing && flying_.empty() && !paused_ && !closed_;
+  return may_open ? gathering_.ends(waiting_.size()) : instant::max();
+}
+
 value leader::next_batch(instant now, const std::function<bool(const command&)>& still_wanted) {
   std::vector<command> batch;
   std::size_t batch_bytes = 0;
@@ -106,9 +111,11 @@ std::optional<value> leader::next_value(instant now,
   // slot costs every node a packet and its share of an fsync.
   const auto eager_slots = std::max<std::size_t>(1, options_.window / 32);
   const bool full = waiting_.size() >= options_.batch_commands || waiting_bytes_ >= options_.batch_bytes;
-  if (waiting_.empty() || (!full && flying_.size() >= eager_slots)) return std::nullopt;
+  if (waiting_.empty()) return std::nullopt;
+  if (!full && (flying_.size() >= eager_slots || gathering_.holds(waiting_.size(), now))) return std::nullopt;
   auto batch = next_batch(now, still_wanted);
   if (batch.commands.empty()) return std::nullopt;
+  gathering_.on_opened(batch.commands.size(), now);
   return batch;
 }
 
@@ -122,6 +129,7 @@ void leader::advance(const election& links, instant now,
     if (log_.chosen() >= catch_up_to_) start_proposing();
   }
   if (phase_ != phase::proposing) return;
+  if (flying_.empty()) gathering_.on_landed(waiting_.size(), now);
 
   const auto first = next_;
   const auto governing = roster_.current().at;

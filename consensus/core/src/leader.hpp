@@ -15,6 +15,7 @@
 #include "bulwark/consensus/core/messages.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "election.hpp"
+#include "gathering.hpp"
 #include "output.hpp"
 #include "phase_one.hpp"
 #include "roster.hpp"
@@ -47,7 +48,12 @@ class leader {
 
   leader(const replica_options& options, const roster& group, slot_log& log, acceptor& own_acceptor,
          output& out)
-      : options_{options}, roster_{group}, log_{log}, acceptor_{own_acceptor}, out_{out} {}
+      : options_{options},
+        roster_{group},
+        log_{log},
+        acceptor_{own_acceptor},
+        out_{out},
+        gathering_{options.gather_max} {}
 
   [[nodiscard]] phase now_in() const { return phase_; }
   [[nodiscard]] ballot under() const { return under_; }
@@ -84,6 +90,8 @@ class leader {
   void tell_chosen(const election& links);
   /// The source of what it must learn is gone: only a new ballot helps.
   [[nodiscard]] bool is_stuck(instant now) const;
+  /// When advance() is due; instant::max() if nothing waits for a time.
+  [[nodiscard]] instant next_deadline() const;
 
  private:
   /// A slot in flight: proposed, not chosen.
@@ -112,6 +120,7 @@ class leader {
   slot_log& log_;
   acceptor& acceptor_;
   output& out_;
+  gathering gathering_;
 
   phase phase_ = phase::idle;
   bool paused_ = false;

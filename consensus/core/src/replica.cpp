@@ -334,7 +334,7 @@ void replica::step(event what, instant now, std::vector<effect>& effects) {
 instant replica::next_wakeup() const {
   return std::min({state_->ballots.next_wakeup(), state_->own_requests.next_deadline(),
                    state_->moving.next_deadline(), state_->changing.next_deadline(),
-                   state_->given_lease_ends()});
+                   state_->proposer.next_deadline(), state_->given_lease_ends()});
 }
 
 bool replica::awaits(const message& what) const {

@@ -41,14 +41,18 @@ TEST_F(spare_member, gets_one_packet_for_many_writes_and_reads_and_misses_none) 
   for (int i = 0; i < 40; ++i)
     ASSERT_TRUE(is_done_at_once(leader, i % 2 == 0 ? request_kind::read : request_kind::write));
   EXPECT_EQ(group.packets_to(spare), before);
-  group.system().advance(spare_pause);
+  group.system().advance(4 * spare_pause);
   EXPECT_GE(group.status(spare).applied + 1, group.status(leader).applied);
 }
 
-TEST_F(spare_member, gets_the_writes_of_many_clients_at_once) {
+TEST_F(spare_member, is_left_alone_beyond_the_pause_while_the_others_decide) {
   const auto before = group.packets_to(spare);
-  for (int i = 0; i < 8; ++i) group.write(leader, "x");
-  group.system().settle();
+  for (int round = 0; round < 3; ++round) {
+    for (int i = 0; i < 8; ++i) group.write(leader, "x");
+    group.system().advance(spare_pause);
+  }
+  EXPECT_EQ(group.packets_to(spare), before);
+  group.system().advance(spare_pause);
   EXPECT_GT(group.packets_to(spare), before);
 }
 
@@ -67,6 +71,16 @@ TEST_F(spare_member, takes_the_place_of_one_that_fails_within_the_pause) {
   EXPECT_EQ(first->result->outcome, done);
   for (const auto kind : {request_kind::write, request_kind::read, request_kind::write})
     EXPECT_TRUE(is_done_at_once(leader, kind));
+}
+
+TEST_F(spare_member, is_asked_within_the_pause_for_a_read_that_the_others_leave_open) {
+  group.isolate(quick, true);
+  const auto asked = group.submit(leader, request_kind::read, "x");
+  group.system().settle();
+  EXPECT_FALSE(asked->result);
+  group.system().advance(spare_pause);
+  ASSERT_TRUE(asked->result);
+  EXPECT_EQ(asked->result->outcome, done);
 }
 
 }  // namespace

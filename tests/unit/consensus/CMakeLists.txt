@@ -23,6 +23,7 @@ bulwark_test(consensus_core_test LABELS fast
     quiet_test.cpp
     append_pace_test.cpp
     named_machines_test.cpp
+    gathering_test.cpp
     job_board_test.cpp
     key_table_test.cpp
     disks_test.cpp)

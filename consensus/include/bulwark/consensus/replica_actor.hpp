@@ -42,8 +42,8 @@ struct replica_actor_options {
       256u << 10;  ///< of its state, saved in one turn: other messages wait for so much at most
   std::shared_ptr<disk_book> disk{};  ///< of the log; null: it never forgets, as far as the replica knows
   std::shared_ptr<const peer_book> book{};  ///< has the links to peers that came later; may be null
-  /// A busy leader gathers for so long what it asks of a member whose votes come too late to count; and so
-  /// long a request may wait if another member fails. 0: never.
+  /// A busy leader gathers for four times as long what it asks of a member whose votes come too late to
+  /// count; so long a request may wait if another member fails. 0: never.
   duration spare_pause{};
 };
 

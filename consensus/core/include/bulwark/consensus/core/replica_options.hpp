@@ -90,6 +90,10 @@ struct replica_options {
 
   own_disk disk{};  ///< of self
 
+  /// How long a leader may wait with its next slot for the clients that it has just answered, see
+  /// docs/protocol.md#gathering; 0: not at all.
+  duration gather_max{0};
+
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;
 };
