@@ -201,6 +201,14 @@ TEST_F(conversation_test, what_was_not_executed_is_sent_again_and_only_that) {
   EXPECT_GT(kinds.size(), 1u);
 }
 
+TEST_F(conversation_test, so_it_is_with_writes_whose_short_replies_reach_a_low_limit) {
+  limits.batches.reply_bytes_stop = 1;
+  it.received("incr n\r\nincr n\r\n");
+  EXPECT_EQ(talk_on(), ":1\r\n:2\r\n");
+  it.received("set k a\r\nset k b\r\n");
+  EXPECT_EQ(talk_on(), "+OK\r\n+OK\r\n");
+}
+
 TEST_F(conversation_test, an_outcome_ends_what_was_left_of_a_batch) {
   limits.batches.reply_bytes_stop = 1;
   it.received("get k\r\nget k\r\nget k\r\n");

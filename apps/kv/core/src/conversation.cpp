@@ -20,6 +20,9 @@ namespace {
 using consensus::outcome;
 using consensus::request_kind;
 
+/// Of one that holds no value; errors are the longest.
+constexpr std::size_t short_reply_bytes_max = 1024;
+
 /// A web page can have a browser send an HTTP request here, with commands in its body.
 bool is_http(std::string_view command) {
   return equal_ignoring_case(command, "post") || equal_ignoring_case(command, "host:");
@@ -161,7 +164,7 @@ bool conversation::add_to_batch(const command_spec& spec, arguments_view argumen
   if (batch_ && (kind_ == request_kind::stale_read || !fits_into_batch(arguments, extended))) return false;
   if (!batch_) begin_batch(request_kind::read, {}, extended);
   if (spec.kind == command_kind::write) kind_ = request_kind::write;
-  batch_returns_values_ |= spec.returns_values;
+  batch_returns_values_ |= spec.may_return_values(arguments.size());
   if (spec.has(trait::on_channels))
     receptions_.emplace_back(batch_->count(),
                              server_.receptions_of(arguments[0], spec.id == command_id::spublish));
@@ -238,8 +241,9 @@ conversation::submission conversation::take_submit() {
   repeatable_ = numbered_ && batch_count_ == 1;
   submission result{kind_, std::move(*batch_).take(), at_most_};
   batch_.reset();
-  kept_ =
-      batch_returns_values_ || repeatable_ || kind_ != request_kind::write ? result.payload : std::string{};
+  const bool may_come_in_parts =
+      batch_returns_values_ || batch_count_ * short_reply_bytes_max >= limits_.batches.reply_bytes_stop;
+  kept_ = may_come_in_parts || repeatable_ || kind_ != request_kind::write ? result.payload : std::string{};
   server_.count_commands(batch_count_);
   return result;
 }

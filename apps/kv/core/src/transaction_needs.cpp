@@ -24,8 +24,7 @@ void transaction_needs::add_replies(const queued_command& command) {
   replies_ += reply_bytes_each;
   const auto& spec = *command.spec;
   const auto& words = command.words;
-  constexpr std::size_t words_of_plain_set = 3;
-  if (!spec.returns_values || (spec.id == command_id::set && words.size() == words_of_plain_set)) return;
+  if (!spec.may_return_values(words.size() - spec.name_words())) return;
   for_each_key(spec, words, [&](std::size_t at) {
     replies_ += spec.id == command_id::revision ? integer_bytes : header_bytes + value_bytes(words[at]);
   });
