@@ -6,6 +6,7 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/kv/core/batch.hpp"
+#include "bulwark/kv/core/prefetch.hpp"
 #include "commands/execution.hpp"
 #include "commands/make_room.hpp"
 #include "state/dumps.hpp"
@@ -15,6 +16,7 @@ namespace bulwark::kv {
 namespace {
 
 constexpr std::size_t count_bytes = 4;
+constexpr std::size_t batch_lines_max = 128;
 
 /// Of the keys that have ended, so many go with each batch and more with each of its commands, so that
 /// erasing keeps up with writing.
@@ -58,13 +60,6 @@ consensus::bytes answer_batch(execution& run, batch_reader& batch, Execute execu
   return answer;
 }
 
-/// Each command tells where the next begins, so their reader would wait for one cache line after the other.
-void prefetch(std::string_view batch) {
-  constexpr std::size_t line_bytes = 64, bytes_max = 8u << 10;
-  for (std::size_t at = 0; at < std::min(batch.size(), bytes_max); at += line_bytes)
-    __builtin_prefetch(&batch[at]);
-}
-
 /// The keys of the command that was read last and of all behind it.
 void prefetch(const keyspace& keys, std::vector<std::string_view> arguments, batch_reader rest) {
   std::vector<std::string_view> all;
@@ -94,7 +89,8 @@ void machine::stamp(consensus::bytes& batch) {
 }
 
 consensus::bytes machine::apply(const consensus::bytes& batch) {
-  prefetch(batch);
+  // Each command tells where the next begins, so their reader would wait for one cache line after the other.
+  prefetch_lines(batch, batch_lines_max);
   if (dumps_ && !dumps_->empty() && around_.now) dumps_->forget_idle(around_.now().steady);
   batch_reader in{batch};
   const auto& header = in.header();

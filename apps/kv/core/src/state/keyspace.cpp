@@ -51,7 +51,7 @@ const keyspace::entry* keyspace::find(std::string_view key) const {
 }
 
 void keyspace::prefetch(std::span<const std::string_view> keys) const {
-  constexpr std::size_t line_bytes = 64, lines_max = 8;
+  constexpr std::size_t value_lines_max = 8;
   std::vector<std::uint64_t> hashes;
   hashes.reserve(keys.size());
   for (const auto key : keys) it_.by_hash.prefetch(hashes.emplace_back(hash_of(key)));
@@ -60,12 +60,10 @@ void keyspace::prefetch(std::span<const std::string_view> keys) const {
   found.reserve(keys.size());
   for (const auto hash : hashes)
     if (const auto* place = it_.by_hash.find(hash, [](const auto&) { return true; }))
-      __builtin_prefetch(found.emplace_back(*place));
+      prefetch_line(found.emplace_back(*place));
   for (const auto* one : found) {
-    __builtin_prefetch(one->key().data() + one->key().size());
-    const auto value = one->value();
-    for (std::size_t at = 0; at < std::min(value.size(), lines_max * line_bytes); at += line_bytes)
-      __builtin_prefetch(value.data() + at, 1);
+    prefetch_line(one->key().data() + one->key().size());
+    prefetch_lines(one->value(), value_lines_max);
   }
 }
 

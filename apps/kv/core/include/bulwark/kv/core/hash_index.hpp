@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/kv/core/prefetch.hpp"
+
 namespace bulwark::kv {
 
 /// Finds places by their hash: an open-addressed table with linear probing. A look-up mostly touches one line
@@ -27,7 +29,7 @@ class hash_index {
 
   /// Begins to bring the slot of this hash into the processor's cache.
   void prefetch(std::uint64_t hash) const {
-    if (!slots_.empty()) __builtin_prefetch(&slots_[home_of(hash)]);
+    if (!slots_.empty()) prefetch_line(&slots_[home_of(hash)]);
   }
 
   /// @pre it is not there
