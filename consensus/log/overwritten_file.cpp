@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdint>
 #include <cstring>
 #include <optional>
 #include <utility>
@@ -71,10 +72,8 @@ class overwritten_file final : public file {
   bool write_directly(std::string_view data, std::uint64_t offset) {
     const auto before = offset % block_bytes, begin = offset - before, used = before + data.size();
     const auto last = (used - 1) / block_bytes * block_bytes, whole = last + block_bytes;
-    auto* const out = buffer_->all.data();
-    if (before > 0) load_block(out, begin);
-    if (used < whole && (last > 0 || before == 0)) load_block(out + last, begin + last);
-    data.copy(out + before, data.size());
+    const bool is_whole = before == 0 && used == whole;
+    const auto* const out = is_whole && is_aligned(data) ? data.data() : in_blocks(data, offset);
     if (!all_zero(data)) zeros_from_ = std::max(zeros_from_, offset + data.size());
     latest_at_.reset();
     for (std::size_t done = 0; done < whole;) {
@@ -90,6 +89,21 @@ class overwritten_file final : public file {
     std::memcpy(latest_.data(), out + last, block_bytes);
     latest_at_ = begin + last;
     return true;
+  }
+
+  static bool is_aligned(std::string_view data) {
+    return reinterpret_cast<std::uintptr_t>(data.data()) % block_bytes == 0;
+  }
+
+  /// A copy of it, between what else its first and last block hold.
+  const char* in_blocks(std::string_view data, std::uint64_t offset) {
+    const auto before = offset % block_bytes, begin = offset - before, used = before + data.size();
+    const auto last = used / block_bytes * block_bytes;
+    auto* const out = buffer_->all.data();
+    if (before > 0) load_block(out, begin);
+    if (used > last && (last > 0 || before == 0)) load_block(out + last, begin + last);
+    data.copy(out + before, data.size());
+    return out;
   }
 
   /// Who appends never reads for it.

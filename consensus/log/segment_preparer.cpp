@@ -2,7 +2,7 @@
 #include "segment_preparer.hpp"
 
 #include <algorithm>
-#include <string>
+#include <array>
 #include <system_error>
 #include <utility>
 
@@ -23,7 +23,9 @@ spare_file make_spare(file_layer& files, const std::filesystem::path& path, std:
                       const std::stop_token& stop, std::string_view front) {
   // Small, so that the appends of the log get in between.
   constexpr std::size_t chunk_bytes = 128u << 10;
-  const std::string zeros(std::min<std::uint64_t>(capacity, chunk_bytes), '\0');
+  // Aligned, so that direct I/O needs no copy of it.
+  struct alignas(4096) chunk : std::array<char, chunk_bytes> {};
+  const auto zeros = std::make_unique<chunk>();
   try {
     spare_file spare{files.overwrite(path, capacity), path};
     for (std::uint64_t done = 0; done < capacity;) {
@@ -34,8 +36,7 @@ spare_file make_spare(file_layer& files, const std::filesystem::path& path, std:
       const auto size = std::min<std::uint64_t>(chunk_bytes, capacity - done);
       const auto given = front.substr(std::min<std::uint64_t>(done, front.size()), size);
       write_all_at(*spare.handle, given, done);
-      write_all_at(*spare.handle, std::string_view{zeros}.substr(0, size - given.size()),
-                   done + given.size());
+      write_all_at(*spare.handle, {zeros->data(), size - given.size()}, done + given.size());
       done += size;
     }
     spare.handle->sync();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "shared_output.hpp"
 
+#include <algorithm>
+
 #include "tcp_dial.hpp"
 
 namespace bulwark {
@@ -24,13 +26,19 @@ bool shared_output::write(std::string_view frame) {
 template <class Byte>
 bool shared_output::write_out(std::vector<Byte>& own) {
   const std::lock_guard guard{mutex_};
+  const auto send_of = [this](const auto& bytes) -> std::ptrdiff_t {
+    if (bytes.empty()) return 0;
+    return std::max<std::ptrdiff_t>(
+        0, send_some(socket_, {reinterpret_cast<const char*>(bytes.data()), bytes.size()}));
+  };
   // The backlog goes first: it may begin within a frame. Behind what is left it begins with a whole one.
   const auto* const first = reinterpret_cast<const Byte*>(backlog_.data());
-  own.insert(is_left_ ? own.end() : own.begin(), first, first + backlog_.size());
+  const auto sent = is_left_ ? 0 : send_of(backlog_);
+  const bool is_all = sent == std::ssize(backlog_);
+  own.insert(is_left_ ? own.end() : own.begin(), first + sent, first + backlog_.size());
   backlog_.clear();
-  if (own.empty() || is_left_) return is_left_;
-  if (const auto sent = send_some(socket_, {reinterpret_cast<const char*>(own.data()), own.size()}); sent > 0)
-    own.erase(own.begin(), own.begin() + sent);
+  if (is_left_) return true;
+  if (is_all) own.erase(own.begin(), own.begin() + send_of(own));
   is_left_ = !own.empty();
   return is_left_;
 }

@@ -5,6 +5,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <memory>
 #include <random>
 
 #include "bulwark/consensus/file_layer.hpp"
@@ -51,6 +53,23 @@ TEST_F(overwritten_file, holds_what_was_written_wherever_that_begins_and_ends) {
       }
       file->sync();
       EXPECT_TRUE(read_all(*file) == model);
+    }
+  }
+}
+
+TEST_F(overwritten_file, takes_bytes_that_are_aligned_in_memory_whether_or_not_they_fill_their_blocks) {
+  struct alignas(4096) blocks : std::array<char, 8192> {};
+  const auto source = std::make_unique<blocks>();
+  std::string model(16'384, '\0');
+  const auto file = system_files().overwrite(path, model.size());
+  write_all_at(*file, model, 0);
+  char next = 'a';
+  for (const std::size_t at : {0u, 4096u, 100u, 8092u}) {
+    for (const std::size_t size : {8192u, 100u, 4096u, 3996u}) {
+      std::fill_n(source->begin(), size, next++);
+      write_all_at(*file, {source->data(), size}, at);
+      model.replace(at, size, source->data(), size);
+      ASSERT_TRUE(contents_of(path) == model) << size << " at " << at;
     }
   }
 }
