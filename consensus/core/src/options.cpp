@@ -16,6 +16,11 @@ std::string expect_positive(duration time, const char* name) {
   return time > duration{0} ? std::string{} : std::string{name} + " is not a positive time";
 }
 
+std::string expect_not_negative(duration time, const char* name) {
+  return time >= duration{0} ? std::string{}
+                             : std::string{name} + " is a negative time, expected 0 (never) or more";
+}
+
 std::string check_members(const replica_options& options) {
   const auto& members = options.members;
   if (members.empty()) return "members is empty, expected at least self";
@@ -61,11 +66,8 @@ std::string replica_options::validate() const {
            expect_positive(learn_bytes, "learn_bytes"),
            expect_positive(snapshot_bytes_max, "snapshot_bytes_max"),
            check_lease(*this),
-           gather_max < duration{0} ? std::string{"gather_max is a negative time, expected 0 (never) or more"}
-                                    : std::string{},
-           quiet_after < duration{0}
-               ? std::string{"quiet_after is a negative time, expected 0 (never) or more"}
-               : std::string{},
+           expect_not_negative(gather_max, "gather_max"),
+           expect_not_negative(quiet_after, "quiet_after"),
        })
     if (!error.empty()) return error;
   return {};

@@ -23,7 +23,7 @@ class seen_requests {
     if (first_ == ballot{}) first_ = under;
     latest_ = under;
   }
-  /// It knows all that was taken under that ballot, which an earlier life may have led by.
+  /// Whether it knows all that was taken under that ballot: not so if an earlier life has led by it.
   [[nodiscard]] bool covers(ballot under) const {
     return under.node == latest_.node && first_ <= under && under <= latest_;
   }

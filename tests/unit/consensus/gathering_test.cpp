@@ -27,13 +27,15 @@ void with_gathering(replica_options& options) {
 }
 void without_gathering(replica_options& options) { options.timeout = 1h; }
 
+void let_lead(replica_bench& lone) {
+  lone.pass(200ms);
+  while (!lone.writes.empty()) lone.sync();
+}
+
 /// A leader of one, whose disk takes all that waits whenever it is free.
 class served_clients {
  public:
-  explicit served_clients(void (*change)(replica_options&)) : bench_{1, {}, change} {
-    bench_.pass(200ms);
-    while (!bench_.writes.empty()) bench_.sync();
-  }
+  explicit served_clients(void (*change)(replica_options&)) : bench_{1, {}, change} { let_lead(bench_); }
 
   void write_in(duration time) { arrivals_.insert(bench_.now() + time); }
 
@@ -117,8 +119,7 @@ TEST(gathering, writes_that_come_at_their_own_pace_hardly_wait_longer) {
 
 TEST(gathering, who_is_held_for_clients_that_have_left_goes_on_by_the_clock) {
   replica_bench bench{1, {}, with_gathering};
-  bench.pass(200ms);
-  while (!bench.writes.empty()) bench.sync();
+  let_lead(bench);
   bench.step(client_request{1, request_kind::write, "leaves"});
   bench.step(client_request{2, request_kind::write, "held"});
   bench.stand_still(20ms);
