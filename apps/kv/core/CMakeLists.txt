@@ -12,6 +12,7 @@ bulwark_library(kv_core
     include/bulwark/kv/core/keyspace_walk.hpp
     include/bulwark/kv/core/log_clock.hpp
     include/bulwark/kv/core/machine.hpp
+    include/bulwark/kv/core/prefetch.hpp
     include/bulwark/kv/core/record.hpp
     include/bulwark/kv/core/reply.hpp
     include/bulwark/kv/core/request_parser.hpp
