@@ -29,6 +29,7 @@ bulwark_library(consensus_store
     log/memory_log_store.cpp
     log/overwritten_file.cpp
     log/record_codec.cpp
+    log/sector_prints.cpp
     log/segment_cleaning.cpp
     log/segment_format.cpp
     log/segment_preparer.cpp

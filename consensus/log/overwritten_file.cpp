@@ -51,9 +51,10 @@ class overwritten_file final : public file {
     unsynced_ = 0;
   }
   std::uint64_t size() override { return cached_->size(); }
+  [[nodiscard]] bool tears_between_sectors() const override { return direct_ >= 0; }
 
  private:
-  static constexpr std::size_t block_bytes = 4096;
+  static constexpr std::size_t block_bytes = direct_block_bytes;
 
   struct alignas(block_bytes) blocks {
     std::array<char, 256 * block_bytes> all;
@@ -72,8 +73,14 @@ class overwritten_file final : public file {
   bool write_directly(std::string_view data, std::uint64_t offset) {
     const auto before = offset % block_bytes, begin = offset - before, used = before + data.size();
     const auto last = (used - 1) / block_bytes * block_bytes, whole = last + block_bytes;
-    const bool is_whole = before == 0 && used == whole;
-    const auto* const out = is_whole && is_aligned(data) ? data.data() : in_blocks(data, offset);
+    const auto* out = data.data();
+    if (before > 0 || used < whole || !is_aligned(data)) {
+      auto* const copy = buffer_->all.data();
+      if (before > 0) load_block(copy, begin);
+      if (used < whole && (last > 0 || before == 0)) load_block(copy + last, begin + last);
+      data.copy(copy + before, data.size());
+      out = copy;
+    }
     if (!all_zero(data)) zeros_from_ = std::max(zeros_from_, offset + data.size());
     latest_at_.reset();
     for (std::size_t done = 0; done < whole;) {
@@ -93,17 +100,6 @@ class overwritten_file final : public file {
 
   static bool is_aligned(std::string_view data) {
     return reinterpret_cast<std::uintptr_t>(data.data()) % block_bytes == 0;
-  }
-
-  /// A copy of it, between what else its first and last block hold.
-  const char* in_blocks(std::string_view data, std::uint64_t offset) {
-    const auto before = offset % block_bytes, begin = offset - before, used = before + data.size();
-    const auto last = used / block_bytes * block_bytes;
-    auto* const out = buffer_->all.data();
-    if (before > 0) load_block(out, begin);
-    if (used > last && (last > 0 || before == 0)) load_block(out + last, begin + last);
-    data.copy(out + before, data.size());
-    return out;
   }
 
   /// Who appends never reads for it.

@@ -6,8 +6,14 @@
 #include <system_error>
 #include <utility>
 
+#include "overwritten_file.hpp"
+#include "segment_format.hpp"
+
 namespace bulwark::consensus {
 namespace {
+
+/// Small, so that the appends of the log get in between.
+constexpr std::size_t chunk_bytes = 128u << 10;
 
 /// If even that fails, the next open of the log removes the file.
 void remove_if_possible(file_layer& files, const std::filesystem::path& path) {
@@ -19,13 +25,16 @@ void remove_if_possible(file_layer& files, const std::filesystem::path& path) {
 
 }  // namespace
 
+void write_zeros(file& to, std::uint64_t begin, std::uint64_t end) {
+  struct alignas(direct_block_bytes) chunk : std::array<char, chunk_bytes> {};
+  // Written once, as direct I/O is slower from the page of zeros that the system shares.
+  static const auto* const zeros = new chunk{};
+  for (; begin < end; begin += chunk_bytes)
+    write_all_at(to, {zeros->data(), std::min<std::uint64_t>(chunk_bytes, end - begin)}, begin);
+}
+
 spare_file make_spare(file_layer& files, const std::filesystem::path& path, std::uint64_t capacity,
                       const std::stop_token& stop, std::string_view front) {
-  // Small, so that the appends of the log get in between.
-  constexpr std::size_t chunk_bytes = 128u << 10;
-  // Aligned, so that direct I/O needs no copy of it.
-  struct alignas(4096) chunk : std::array<char, chunk_bytes> {};
-  const auto zeros = std::make_unique<chunk>();
   try {
     spare_file spare{files.overwrite(path, capacity), path};
     for (std::uint64_t done = 0; done < capacity;) {
@@ -36,7 +45,7 @@ spare_file make_spare(file_layer& files, const std::filesystem::path& path, std:
       const auto size = std::min<std::uint64_t>(chunk_bytes, capacity - done);
       const auto given = front.substr(std::min<std::uint64_t>(done, front.size()), size);
       write_all_at(*spare.handle, given, done);
-      write_all_at(*spare.handle, {zeros->data(), size - given.size()}, done + given.size());
+      write_zeros(*spare.handle, done + given.size(), done + size);
       done += size;
     }
     spare.handle->sync();
@@ -87,14 +96,14 @@ void segment_preparer::give_back(spare_file unused) {
   phase_ = phase::ready;
 }
 
-void segment_preparer::discard(const std::filesystem::path& segment) {
+void segment_preparer::discard(const std::filesystem::path& segment, std::optional<sector_prints> prints) {
   const std::lock_guard lock{mutex_};
   if (spent_.size() >= spent_max || std::chrono::steady_clock::now() >= busy_until_)
     return files_.remove(segment);
   auto name = segment;
   name += ".tmp";
   files_.rename(segment, name);
-  spent_.push_back(std::move(name));
+  spent_.push_back({std::move(name), std::move(prints)});
   changed_.notify_all();
 }
 
@@ -114,12 +123,12 @@ void segment_preparer::run(const std::stop_token& stop) {
 }
 
 void segment_preparer::make_next(std::unique_lock<std::mutex>& lock, const std::stop_token& stop) {
-  const auto old = take_spent();
+  auto old = take_spent();
   lock.unlock();
   spare_file made;
   std::exception_ptr failure;
   try {
-    made = make_spare(files_, old.empty() ? spare_path() : old, bytes_, stop);
+    made = make_of(std::move(old), stop);
   } catch (...) {
     failure = std::current_exception();
   }
@@ -130,15 +139,34 @@ void segment_preparer::make_next(std::unique_lock<std::mutex>& lock, const std::
   changed_.notify_all();
 }
 
+spare_file segment_preparer::make_of(spent_file old, const std::stop_token& stop) {
+  if (old.prints && prints_offset(bytes_) > 0) {
+    try {
+      spare_file spare{files_.overwrite(old.path, bytes_), old.path, std::move(old.prints)};
+      if (spare.handle->size() == bytes_) {
+        auto table = spare.old->encoded();
+        table.resize(bytes_ - prints_offset(bytes_));
+        write_all_at(*spare.handle, table, prints_offset(bytes_));
+        spare.handle->sync();
+        if (spare.handle->tears_between_sectors()) return spare;
+      }
+    } catch (const std::system_error&) {
+      remove_if_possible(files_, old.path);
+      throw;
+    }
+  }
+  return make_spare(files_, old.path.empty() ? spare_path() : old.path, bytes_, stop);
+}
+
 void segment_preparer::remove_one_spent(std::unique_lock<std::mutex>& lock) {
   const auto old = take_spent();
   lock.unlock();
-  remove_if_possible(files_, old);
+  remove_if_possible(files_, old.path);
   lock.lock();
 }
 
-/// Empty if there is none. @pre mutex_ is held
-std::filesystem::path segment_preparer::take_spent() {
+/// Its path is empty if there is none. @pre mutex_ is held
+segment_preparer::spent_file segment_preparer::take_spent() {
   if (spent_.empty()) return {};
   auto one = std::move(spent_.back());
   spent_.pop_back();

@@ -8,19 +8,25 @@
 #include <filesystem>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string_view>
 #include <thread>
 #include <vector>
 
 #include "bulwark/consensus/file_layer.hpp"
+#include "sector_prints.hpp"
 
 namespace bulwark::consensus {
 
-/// A file full of zeros, on disk, waiting to become a segment.
+/// A file on disk that waits to become a segment.
 struct spare_file {
   std::unique_ptr<file> handle;
   std::filesystem::path path;
+  std::optional<sector_prints> old{};  ///< of the segment that it was; none: it is full of zeros
 };
+
+/// Throws std::system_error.
+void write_zeros(file& to, std::uint64_t begin, std::uint64_t end);
 
 /// Writes `bytes` zeros, the first of which give way to `front`, to the file at `path` and syncs it;
 /// removes it if that fails or is given up. Throws std::system_error. Returns an empty handle once `stop` is
@@ -28,8 +34,10 @@ struct spare_file {
 spare_file make_spare(file_layer& files, const std::filesystem::path& path, std::uint64_t bytes,
                       const std::stop_token& stop = {}, std::string_view front = {});
 
-/// Keeps one zeroed file ready, so that a full segment is followed by the next without a pause: zeroing takes
-/// tens of milliseconds, and a file whose blocks were written before syncs faster (no metadata).
+/// Keeps one file ready, so that a full segment is followed by the next without a pause: zeroing takes
+/// tens of milliseconds, and a file whose blocks were written before syncs faster (no metadata). A
+/// segment that is not needed any more gets no zeros if its prints are known: they would double what the disk
+/// has to write.
 ///
 /// Threads: all public members belong to one thread, the owner's; the zeroing runs on a thread of its own.
 class segment_preparer {
@@ -53,18 +61,24 @@ class segment_preparer {
 
   /// A segment is not needed any more. While the log is busy, it becomes a later one: to free its blocks and
   /// find others would hold up the appends. Otherwise it is removed. Throws std::system_error.
-  void discard(const std::filesystem::path& segment);
+  void discard(const std::filesystem::path& segment, std::optional<sector_prints> prints);
 
  private:
   static constexpr std::size_t spent_max = 8;
-  static constexpr std::chrono::seconds busy_for{1};  ///< behind a take()
+  static constexpr std::chrono::seconds busy_for{5};  ///< behind a take()
 
   enum class phase : std::uint8_t { idle, wanted, ready, failed };
+
+  struct spent_file {
+    std::filesystem::path path;
+    std::optional<sector_prints> prints;
+  };
 
   void run(const std::stop_token& stop);
   void make_next(std::unique_lock<std::mutex>& lock, const std::stop_token& stop);
   void remove_one_spent(std::unique_lock<std::mutex>& lock);
-  std::filesystem::path take_spent();
+  spare_file make_of(spent_file old, const std::stop_token& stop);
+  spent_file take_spent();
   [[nodiscard]] std::filesystem::path spare_path() const;
 
   file_layer& files_;
@@ -77,7 +91,7 @@ class segment_preparer {
   phase phase_ = phase::idle;
   spare_file spare_;            ///< if ready
   std::exception_ptr failure_;  ///< if failed
-  std::vector<std::filesystem::path> spent_;
+  std::vector<spent_file> spent_;
   std::chrono::steady_clock::time_point busy_until_;
   std::jthread worker_;  ///< last member: it ends before the others do
 };

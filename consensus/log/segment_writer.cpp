@@ -10,6 +10,9 @@
 namespace bulwark::consensus {
 namespace {
 
+/// The prints of so many are kept for their reuse; others get zeros then.
+constexpr std::size_t earlier_prints_max = 24;
+
 [[noreturn]] void fail(const std::string& what) {
   throw log_failure{log_error::failed, what + " (the log takes nothing more until it is opened anew)"};
 }
@@ -38,20 +41,27 @@ void segment_writer::prepare() {
 }
 
 void segment_writer::discard(std::uint64_t number) {
-  preparer_->discard(segment_path(options_.directory, number));
+  auto known = earlier_prints_.extract(number);
+  preparer_->discard(segment_path(options_.directory, number),
+                     known ? std::optional{std::move(known.mapped())} : std::nullopt);
 }
 
 void segment_writer::write(std::string& batch) {
   if (unsure_) renew();
   const auto whole = batch_bytes(batch.size() - batch_header_bytes);
-  if (end_ + whole > segment_.capacity) start_next(whole);
-  seal_batch(batch, next_, segment_.salt);
+  if (end_ + whole > room_of(segment_)) start_next(whole);
+  seal_batch(batch, next_, segment_.salt, end_, prints_);
+  if (segment_.reused) {
+    batch.resize(zeros_end(segment_, end_ + whole) - end_);
+    prints_.clear(end_ + whole, end_ + batch.size());
+  }
   try {
     write_all_at(*file_, batch, end_);
     file_->sync();
   } catch (const std::system_error& error) {
     leave(error);
   }
+  batch.resize(whole);
   end_ += whole;
   ++next_;
 }
@@ -66,10 +76,19 @@ segment_header segment_writer::new_header(std::uint64_t number, std::uint64_t ca
 }
 
 /// Makes the spare file the segment that is written to; its name is not durable yet.
-void segment_writer::place(spare_file& spare, const segment_header& header) {
-  write_all_at(*spare.handle, encode_segment_header(header), 0);
+void segment_writer::place(spare_file& spare, segment_header header) {
+  header.reused = spare.old.has_value();
+  auto front = encode_segment_header(header);
+  if (header.reused) front.resize(zeros_end(header, front.size()));
+  write_all_at(*spare.handle, front, 0);
   spare.handle->sync();
   files_.rename(spare.path, segment_path(options_.directory, header.number));
+  if (file_ && header.number != segment_.number && segment_.capacity == options_.segment_bytes &&
+      earlier_prints_.size() < earlier_prints_max)
+    earlier_prints_.emplace(segment_.number, std::move(prints_));
+  prints_ = header.reused ? *std::move(spare.old) : sector_prints{header.capacity};
+  prints_.write(front, 0);
+  holds_old_bytes_ = header.reused;
   segment_ = header;
   file_ = std::move(spare.handle);
   end_ = segment_header_bytes;
@@ -81,6 +100,7 @@ void segment_writer::copy(segment_header header, std::string_view good) {
   header.capacity = std::max<std::uint64_t>(options_.segment_bytes, good.size());
   auto spare = make_spare(files_, options_.directory / "copy.tmp", header.capacity, {}, good);
   place(spare, header);
+  prints_.write(good.substr(end_), end_);
   end_ = good.size();
   on_replaced_(header.number);
 }
@@ -104,16 +124,32 @@ void segment_writer::renew() {
   unsure_ = false;
 }
 
+/// Leaves a reused segment as if it had been zeros. Zeros are also its prints then, so it can still be
+/// written.
+void segment_writer::wipe_old_bytes() {
+  try {
+    write_zeros(*file_, zeros_end(segment_, end_), segment_.capacity);
+    file_->sync();
+  } catch (const std::system_error& error) {
+    leave(error);
+  }
+  prints_.clear(end_, segment_.capacity);
+  holds_old_bytes_ = false;
+}
+
 /// Goes on in a new segment with room for a batch of that size.
 void segment_writer::start_next(std::uint64_t needed) {
   const auto large = segment_header_bytes + needed;
   const bool oversized = large > options_.segment_bytes;
+  if (holds_old_bytes_) wipe_old_bytes();
   spare_file spare;
   try {
     spare = oversized ? make_spare(files_, options_.directory / "large.tmp", large) : preparer_->take();
+    if (spare.old && large > prints_offset(options_.segment_bytes))
+      spare = make_spare(files_, std::exchange(spare, {}).path, options_.segment_bytes);
     place(spare, new_header(segment_.number + 1, std::max(options_.segment_bytes, large)));
   } catch (const std::system_error& error) {
-    // Its zeros are durable. To write them again each time would keep a full disk busy.
+    // It is durable. To write it again each time would keep a full disk busy.
     if (spare.handle && !oversized) preparer_->give_back(std::move(spare));
     throw refused(error);
   }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -49,9 +50,10 @@ class segment_writer {
 
  private:
   [[nodiscard]] segment_header new_header(std::uint64_t number, std::uint64_t capacity) const;
-  void place(spare_file& spare, const segment_header& header);
+  void place(spare_file& spare, segment_header header);
   void copy(segment_header header, std::string_view good);
   void renew();
+  void wipe_old_bytes();
   void start_next(std::uint64_t needed);
   void sync_names();
   [[noreturn]] void leave(const std::system_error& error);
@@ -66,6 +68,9 @@ class segment_writer {
   std::uint64_t end_ = 0;
   std::uint64_t next_ = 1;  ///< sequence number of the next batch
   bool unsure_ = false;     ///< more may stand behind its end, or its name may not be durable: see leave()
+  sector_prints prints_;
+  bool holds_old_bytes_ = false;                           ///< behind its end
+  std::map<std::uint64_t, sector_prints> earlier_prints_;  ///< of some segments before it, by number
   std::optional<segment_preparer> preparer_;
 };
 

@@ -122,7 +122,8 @@ void run_batch(std::string_view bytes) {
   const segment_header header{1, 2, 3, 10, 1 << 20, 99};
   auto contents = encode_segment_header(header);
   std::string batch(batch_header_bytes, '\0');
-  seal_batch(batch.append(bytes), header.first, header.salt);
+  sector_prints prints{contents.size() + batch_bytes(bytes.size())};
+  seal_batch(batch.append(bytes), header.first, header.salt, contents.size(), prints);
   contents.append(batch).append(bytes);
   std::size_t batches = 0;
   scan_segment(contents, header, [&](std::string_view payload, std::uint64_t) {
@@ -131,19 +132,23 @@ void run_batch(std::string_view bytes) {
   expect(batches >= 1, "a batch comes back");
 }
 
+/// Of two batches, whole and torn.
 std::vector<std::string> segments() {
-  const segment_header header{1, 2, 3, 10, 512, 99};
-  auto contents = encode_segment_header(header);
-  for (std::uint64_t sequence = 10; sequence < 12; ++sequence) {
-    std::string batch(batch_header_bytes, '\0');
-    batch += records()[1];
-    seal_batch(batch, sequence, header.salt);
-    contents += batch;
+  std::vector<std::string> all;
+  for (const auto& header :
+       {segment_header{1, 2, 3, 10, 512, 99}, segment_header{1, 2, 3, 10, 8192, 99, true}}) {
+    auto contents = encode_segment_header(header);
+    sector_prints prints{header.capacity};
+    for (std::uint64_t sequence = 10; sequence < 12; ++sequence) {
+      std::string batch(batch_header_bytes, '\0');
+      batch += records()[1];
+      seal_batch(batch, sequence, header.salt, contents.size(), prints);
+      contents += batch;
+    }
+    for (const std::size_t lost : {0u, 40u})
+      all.emplace_back(contents, 0, contents.size() - lost).resize(header.capacity, '\0');
   }
-  auto torn = contents.substr(0, contents.size() - 40);
-  contents.resize(512, '\0');
-  torn.resize(512, '\0');
-  return {contents, torn};
+  return all;
 }
 
 // -- snapshots ------------------------------------------------------------------------------------------

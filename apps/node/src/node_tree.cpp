@@ -38,6 +38,8 @@ namespace {
 
 /// Writes between two snapshots, or as much as the state takes, if that is more.
 constexpr std::size_t snapshot_bytes = 128u << 20;
+/// The same for a small state.
+constexpr std::size_t cheap_snapshot_bytes = 32u << 20;
 
 constexpr int exit_to_restart = 75;
 
@@ -110,6 +112,7 @@ struct node_tree::impl {
     core.timeout = told.leader_silence();
     core.lease = told.lease;
     core.snapshot_bytes = snapshot_bytes;
+    core.cheap_snapshot_bytes = cheap_snapshot_bytes;
     return core;
   }
 

@@ -14,14 +14,20 @@ namespace {
 constexpr std::size_t slot_bytes = 64;
 constexpr std::size_t command_bytes = 24;
 
+/// Of log to state, see replica_options::cheap_snapshot_bytes.
+constexpr std::size_t cheap_ratio = 8;
+
 }  // namespace
 
 // -- giving ------------------------------------------------------------------------------------------
 
 bool snapshot_giver::is_due() const {
   const bool enough_entries = options_.snapshot_entries > 0 && entries_ >= options_.snapshot_entries;
-  const bool enough_bytes =
-      options_.snapshot_bytes > 0 && bytes_ >= std::max<std::size_t>(options_.snapshot_bytes, last_bytes_);
+  const auto has_passed = [this](std::size_t least, std::size_t of_state) {
+    return least > 0 && bytes_ >= std::max(least, of_state);
+  };
+  const bool enough_bytes = has_passed(options_.snapshot_bytes, last_bytes_) ||
+                            has_passed(options_.cheap_snapshot_bytes, cheap_ratio * last_bytes_);
   return able_ && !saving_ && (enough_entries || enough_bytes);
 }
 

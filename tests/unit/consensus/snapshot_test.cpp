@@ -65,6 +65,27 @@ TEST(snapshots, bytes_count_only_from_the_size_of_the_last_one_on) {
   EXPECT_THAT(bench.saves, SizeIs(2));
 }
 
+TEST(snapshots, come_early_only_if_the_log_is_eight_times_the_last_one) {
+  constexpr std::size_t of_write = 64 + 24 + 1;
+  replica_bench bench{3, {}, [](replica_options& o) {
+                        o.snapshot_bytes = 12 * of_write;
+                        o.cheap_snapshot_bytes = 2 * of_write;
+                      }};
+  const auto under = bench.become_leader();
+  std::uint64_t at = 1;
+  const auto writes_behind_one_of = [&](std::size_t bytes) {
+    const auto first = at;
+    if (bytes > 0) bench.step(snapshot_saved{slot{at}, bytes, slot{}});
+    for (const auto saves = bench.saves.size(); bench.saves.size() == saves && at < first + 20;)
+      write(bench, under, ++at);
+    return at - first;
+  };
+  EXPECT_EQ(writes_behind_one_of(0), 2u);
+  EXPECT_EQ(writes_behind_one_of(1), 2u);
+  EXPECT_EQ(writes_behind_one_of(of_write), 8u);
+  EXPECT_EQ(writes_behind_one_of(2 * of_write), 12u);
+}
+
 TEST(snapshots, who_asks_for_slots_that_are_gone_gets_a_piece_instead) {
   replica_bench bench{3, {}, every_two};
   const auto under = bench.become_leader();

@@ -13,6 +13,7 @@ bulwark_test(storage_test LABELS fast
     memory_log_store_test.cpp
     overwritten_file_test.cpp
     record_codec_test.cpp
+    reused_segments_test.cpp
     saved_state_test.cpp
     simulated_disk.cpp
     snapshot_store_test.cpp
@@ -20,3 +21,4 @@ bulwark_test(storage_test LABELS fast
     snapshot_faults_test.cpp
     snapshot_writer_test.cpp
     spent_segments_test.cpp)
+target_include_directories(storage_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus")

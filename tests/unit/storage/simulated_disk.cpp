@@ -47,7 +47,9 @@ class simulated_disk::open_file final : public consensus::file {
     data = data.substr(0, disk_.fitting(*node_, offset, data.size()));
     if (data.empty()) throw std::system_error{ENOSPC, std::generic_category(), "write"};
     // A write that fails or loses power may have done a part of its work.
-    disk_.begin_call([&] { write(data.substr(0, data.size() / 2)); });
+    auto half = data.size() / 2;
+    if (tears_between_sectors()) half -= std::min(half, (offset + half) % sector);
+    disk_.begin_call([&] { write(data.substr(0, half)); });
     write(data);
     return data.size();
   }
@@ -65,6 +67,8 @@ class simulated_disk::open_file final : public consensus::file {
     const std::lock_guard lock{disk_.mutex_};
     return node_->seen.size();
   }
+
+  [[nodiscard]] bool tears_between_sectors() const override { return disk_.tears_between_sectors_; }
 
  private:
   simulated_disk& disk_;

@@ -39,6 +39,8 @@ class simulated_disk final : public consensus::file_layer {
   void cut_power_at(std::uint64_t number);
   /// Every write is done a piece at a time.
   void write_short(bool on);
+  /// A write that is cut off ends with a sector, as with direct I/O. @pre no file is open, no write is short
+  void tear_between_sectors(bool on) { tears_between_sectors_ = on; }
   /// More bytes than this on the whole disk are refused with ENOSPC, once nothing at all fits any more.
   void set_capacity(std::uint64_t bytes);
   /// As on btrfs or ZFS: what is written over needs as much room as what is new, until the old is given back
@@ -90,6 +92,7 @@ class simulated_disk final : public consensus::file_layer {
   std::optional<std::uint64_t> power_cut_at_;
   bool powered_ = true;
   bool short_writes_ = false;
+  bool tears_between_sectors_ = false;
   bool copies_on_write_ = false;
   std::uint64_t capacity_ = UINT64_MAX;
 };

@@ -29,6 +29,10 @@ class file {
   virtual void sync() = 0;
 
   [[nodiscard]] virtual std::uint64_t size() = 0;
+
+  /// A write of whole sectors (512 B) that is cut off, however, leaves each of them as it was or as it was to
+  /// be. May be known only behind the first write.
+  [[nodiscard]] virtual bool tears_between_sectors() const { return false; }
 };
 
 enum class open_mode : std::uint8_t {
@@ -43,9 +47,10 @@ class file_layer {
   virtual ~file_layer() = default;
 
   virtual std::unique_ptr<file> open(const std::filesystem::path& path, open_mode mode) = 0;
-  /// Like open_mode::create, for one who will write all `bytes` of the file and no more: it need not be
-  /// emptied, so that it keeps its place on the disk. It is first synced when all are written: a layer in
-  /// which so large a flush would hold up other files spreads that by itself.
+  /// Like open_mode::create, for one who will write within the first `bytes` of the file: it need not be
+  /// emptied, so that it keeps its place on the disk, and its size tells whether it was. It may be synced
+  /// only when all are written: a layer in which so large a flush would hold up other files spreads that by
+  /// itself.
   virtual std::unique_ptr<file> overwrite(const std::filesystem::path& path, std::uint64_t /*bytes*/) {
     return open(path, open_mode::create);
   }

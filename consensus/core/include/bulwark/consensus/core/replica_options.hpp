@@ -94,6 +94,10 @@ struct replica_options {
   /// docs/protocol.md#gathering; 0: not at all.
   duration gather_max{0};
 
+  /// A snapshot is taken after so many bytes of the log already, if they are eight times what the last one
+  /// took: a short log is soon read at a start, and its files are soon used again. 0: not for that reason.
+  std::size_t cheap_snapshot_bytes = 0;
+
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;
 };
