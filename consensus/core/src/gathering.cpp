@@ -6,8 +6,8 @@
 
 namespace bulwark::consensus {
 
-bool gathering::holds(std::size_t waiting, instant now) const {
-  return bets() && (flying_ > 0 || (waiting < expected_ && now < until_));
+bool gathering::holds(std::size_t waiting, std::size_t payload_bytes, instant now) const {
+  return bets() && payload_bytes < bulk_bytes && (flying_ > 0 || (waiting < expected_ && now < until_));
 }
 
 instant gathering::ends(std::size_t waiting) const {

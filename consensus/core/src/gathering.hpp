@@ -12,20 +12,23 @@ namespace bulwark::consensus {
 /// Clients that each wait for their answer fall into groups that take turns, so that everybody waits for two
 /// syncs. If the leader waits until they are back, one slot serves all. That is a bet: it is lost if they are
 /// not back in twice the time that a slot takes. Then slots open at once for a while, which doubles with each
-/// loss. Writes that come at their own pace make ever larger slots, and so lose it within a few.
+/// loss. Writes that come at their own pace make ever larger slots, and so lose it within a few. So
+/// do clients that write in bulk: their bytes take longer than a sync, and groups that take turns keep the
+/// disk and the processors busy at once.
 ///
 /// Source: Iyer and Druschel, "Anticipatory scheduling" (2001), for the like with disks
 /// Bounds: a command waits for the slots in flight, and `wait_max` behind them
 class gathering {
  public:
   static constexpr std::size_t rest_slots_max = 1024;
-  static constexpr std::size_t wins_to_forgive = 8;  ///< in a row, for a rest to be short again
+  static constexpr std::size_t wins_to_forgive = 8;     ///< in a row, for a rest to be short again
+  static constexpr std::size_t bulk_bytes = 96u << 10;  ///< so many are not held
 
   /// With `wait_max` 0 nothing is held.
   explicit gathering(duration wait_max) : wait_max_{wait_max} {}
 
-  /// Whether so many commands that wait are to wait on.
-  [[nodiscard]] bool holds(std::size_t waiting, instant now) const;
+  /// Whether so many commands that wait, of so many bytes, are to wait on.
+  [[nodiscard]] bool holds(std::size_t waiting, std::size_t payload_bytes, instant now) const;
   /// When they are not held any more, although no other comes.
   [[nodiscard]] instant ends(std::size_t waiting) const;
 

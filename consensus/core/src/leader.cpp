@@ -112,7 +112,8 @@ std::optional<value> leader::next_value(instant now,
   const auto eager_slots = std::max<std::size_t>(1, options_.window / 32);
   const bool full = waiting_.size() >= options_.batch_commands || waiting_bytes_ >= options_.batch_bytes;
   if (waiting_.empty()) return std::nullopt;
-  if (!full && (flying_.size() >= eager_slots || gathering_.holds(waiting_.size(), now))) return std::nullopt;
+  if (!full && (flying_.size() >= eager_slots || gathering_.holds(waiting_.size(), waiting_bytes_, now)))
+    return std::nullopt;
   auto batch = next_batch(now, still_wanted);
   if (batch.commands.empty()) return std::nullopt;
   gathering_.on_opened(batch.commands.size(), now);

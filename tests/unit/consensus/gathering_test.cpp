@@ -117,6 +117,17 @@ TEST(gathering, writes_that_come_at_their_own_pace_hardly_wait_longer) {
   }
 }
 
+TEST(gathering, writes_in_bulk_do_not_wait_for_the_slot_in_flight) {
+  replica_bench bench{1, {}, with_gathering};
+  let_lead(bench);
+  const std::string half(48u << 10, 'x');
+  bench.step(client_request{1, request_kind::write, "flies"});
+  bench.step(client_request{2, request_kind::write, half});
+  EXPECT_EQ(bench.core().status().in_flight, 1U);
+  bench.step(client_request{3, request_kind::write, half});
+  EXPECT_EQ(bench.core().status().in_flight, 2U);
+}
+
 TEST(gathering, who_is_held_for_clients_that_have_left_goes_on_by_the_clock) {
   replica_bench bench{1, {}, with_gathering};
   let_lead(bench);
