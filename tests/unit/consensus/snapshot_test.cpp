@@ -65,6 +65,15 @@ TEST(snapshots, bytes_count_only_from_the_size_of_the_last_one_on) {
   EXPECT_THAT(bench.saves, SizeIs(2));
 }
 
+TEST(snapshots, have_the_hash_that_they_had_however_they_are_cut) {
+  constexpr std::string_view saved = "a state of \xff more than three words \x80";
+  for (std::size_t piece = 1; piece <= saved.size(); ++piece) {
+    snapshot_hasher hasher;
+    for (std::size_t at = 0; at < saved.size(); at += piece) hasher.add(saved.substr(at, piece));
+    EXPECT_EQ(hasher.hash(), 0x54a9ac57181fb9c9u) << piece;
+  }
+}
+
 TEST(snapshots, come_early_only_if_the_log_is_eight_times_the_last_one) {
   constexpr std::size_t of_write = 64 + 24 + 1;
   replica_bench bench{3, {}, [](replica_options& o) {

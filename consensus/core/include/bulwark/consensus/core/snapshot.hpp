@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "bulwark/consensus/core/command.hpp"
 #include "bulwark/consensus/core/ids.hpp"
@@ -34,10 +35,12 @@ struct snapshot_part {
 class snapshot_hasher {
  public:
   constexpr void add(std::string_view piece) {
-    for (const char c : piece) {
-      word_ |= std::uint64_t{static_cast<unsigned char>(c)} << 8 * (size_ % 8);
-      if (++size_ % 8 == 0) mix();
+    for (; size_ % 8 != 0 && !piece.empty(); piece.remove_prefix(1)) add(piece.front());
+    for (; piece.size() >= 8; piece.remove_prefix(8), size_ += 8) {
+      word_ = word_at(piece.data(), std::make_index_sequence<8>{});
+      mix();
     }
+    for (const char c : piece) add(c);
   }
 
   [[nodiscard]] constexpr std::uint64_t size() const { return size_; }
@@ -50,6 +53,17 @@ class snapshot_hasher {
   }
 
  private:
+  /// Compilers make one load of it.
+  template <std::size_t... Index>
+  static constexpr std::uint64_t word_at(const char* at, std::index_sequence<Index...> /*bytes*/) {
+    return ((std::uint64_t{static_cast<unsigned char>(at[Index])} << 8 * Index) | ...);
+  }
+
+  constexpr void add(char c) {
+    word_ |= std::uint64_t{static_cast<unsigned char>(c)} << 8 * (size_ % 8);
+    if (++size_ % 8 == 0) mix();
+  }
+
   constexpr void mix() {
     hash_ = (hash_ ^ word_) * 0x100000001b3;
     hash_ ^= hash_ >> 29;
