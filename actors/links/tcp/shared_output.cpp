@@ -33,12 +33,12 @@ bool shared_output::write_out(std::vector<Byte>& own) {
   };
   // The backlog goes first: it may begin within a frame. Behind what is left it begins with a whole one.
   const auto* const first = reinterpret_cast<const Byte*>(backlog_.data());
-  const auto sent = is_left_ ? 0 : send_of(backlog_);
-  const bool is_all = sent == std::ssize(backlog_);
+  const bool is_alone = !is_left_ && own.empty();  // then it needs no copy
+  const auto sent = is_alone ? send_of(backlog_) : 0;
   own.insert(is_left_ ? own.end() : own.begin(), first + sent, first + backlog_.size());
   backlog_.clear();
   if (is_left_) return true;
-  if (is_all) own.erase(own.begin(), own.begin() + send_of(own));
+  if (!is_alone) own.erase(own.begin(), own.begin() + send_of(own));
   is_left_ = !own.empty();
   return is_left_;
 }

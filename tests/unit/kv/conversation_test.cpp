@@ -209,6 +209,14 @@ TEST_F(conversation_test, so_it_is_with_writes_whose_short_replies_reach_a_low_l
   EXPECT_EQ(talk_on(), "+OK\r\n+OK\r\n");
 }
 
+TEST_F(conversation_test, so_it_is_with_sets_that_return_the_old_value) {
+  limits.batches.reply_bytes_stop = 4000;
+  const std::string value(4000, 'v');
+  it.received("set k " + value + "\r\nset k a xx get\r\nset k b xx\r\n");
+  EXPECT_EQ(talk_on(), "+OK\r\n$4000\r\n" + value + "\r\n+OK\r\n");
+  EXPECT_GT(kinds.size(), 1u);
+}
+
 TEST_F(conversation_test, an_outcome_ends_what_was_left_of_a_batch) {
   limits.batches.reply_bytes_stop = 1;
   it.received("get k\r\nget k\r\nget k\r\n");

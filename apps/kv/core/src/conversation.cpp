@@ -164,7 +164,7 @@ bool conversation::add_to_batch(const command_spec& spec, arguments_view argumen
   if (batch_ && (kind_ == request_kind::stale_read || !fits_into_batch(arguments, extended))) return false;
   if (!batch_) begin_batch(request_kind::read, {}, extended);
   if (spec.kind == command_kind::write) kind_ = request_kind::write;
-  batch_returns_values_ |= spec.may_return_values(arguments.size());
+  batch_returns_values_ |= may_return_values(spec, arguments);
   if (spec.has(trait::on_channels))
     receptions_.emplace_back(batch_->count(),
                              server_.receptions_of(arguments[0], spec.id == command_id::spublish));

@@ -24,7 +24,9 @@ void transaction_needs::add_replies(const queued_command& command) {
   replies_ += reply_bytes_each;
   const auto& spec = *command.spec;
   const auto& words = command.words;
-  if (!spec.may_return_values(words.size() - spec.name_words())) return;
+  // Coarser than may_return_values(), and to stay so: replicas of all releases must refuse the same.
+  constexpr std::size_t words_of_plain_set = 3;
+  if (!spec.returns_values || (spec.id == command_id::set && words.size() == words_of_plain_set)) return;
   for_each_key(spec, words, [&](std::size_t at) {
     replies_ += spec.id == command_id::revision ? integer_bytes : header_bytes + value_bytes(words[at]);
   });

@@ -11,4 +11,7 @@ namespace bulwark::kv {
 /// Whether it has an option that no state of the keys makes right. Likewise.
 [[nodiscard]] bool has_unknown_option(const command_spec& spec, arguments_view arguments);
 
+/// Whether its reply can be large: that of SET is so only by an option. Likewise.
+[[nodiscard]] bool may_return_values(const command_spec& spec, arguments_view arguments);
+
 }  // namespace bulwark::kv

@@ -155,6 +155,10 @@ bool has_unknown_option(const command_spec& spec, arguments_view arguments) {
   return spec.run == getex && read_set_options(arguments.subspan(1), false).has_unknown;
 }
 
+bool may_return_values(const command_spec& spec, arguments_view arguments) {
+  return spec.run == set ? read_set_options(arguments.subspan(2), true).returns_old : spec.returns_values;
+}
+
 command_rows string_rows() {
   using namespace columns;
   // clang-format off

@@ -116,10 +116,6 @@ struct command_spec {
   [[nodiscard]] bool may_need_room() const {
     return grows || (kind == command_kind::write && has(trait::scripting));
   }
-  /// With so many arguments behind its name: SET returns a value only by an option.
-  [[nodiscard]] bool may_return_values(std::size_t arguments) const {
-    return returns_values && !(id == command_id::set && arguments == 2);
-  }
   /// Its traits, with those categories that follow from the rest.
   [[nodiscard]] std::uint32_t categories() const;
   /// 2 for a subcommand, else 1.
