@@ -7,9 +7,15 @@
 //         cut by a seed, `bulwark log inspect`, a new start, and the linearizability checker in the end.
 #include "failing_nodes.hpp"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
+#include <algorithm>
+#include <array>
+#include <atomic>
 #include <cstdlib>
+#include <fstream>
 #include <random>
 #include <thread>
 
@@ -29,6 +35,48 @@ void expect_undamaged(failing_nodes& nodes) {
     const auto found = nodes.inspect(number);
     EXPECT_EQ(found.exit_code, 0) << "n" << number << "\n" << found.out << found.err;
   }
+}
+
+bool has_direct_io(const std::filesystem::path& directory) {
+  const int probe = ::open(directory.c_str(), O_TMPFILE | O_RDWR | O_DIRECT | O_CLOEXEC, 0600);
+  return probe >= 0 && ::close(probe) == 0;
+}
+
+/// By the field `reused` in the header of its last segment.
+bool writes_over_old_bytes(const std::filesystem::path& data) {
+  std::filesystem::path last;
+  for (const auto& entry : std::filesystem::directory_iterator{data / "log"})
+    if (entry.path().extension() == ".log") last = std::max(last, entry.path());
+  return std::ifstream{last, std::ios::binary}.seekg(52).get() == 1;
+}
+
+TEST(power_cut, within_a_reused_segment_loses_nothing_acknowledged) {
+  std::mt19937_64 random{seed_of_test()};
+  failing_nodes nodes;
+  if (!has_direct_io(nodes.all().data(1))) GTEST_SKIP() << "segments are zeroed here";
+  auto caller = client_of(nodes.all().resp(nodes.all().await_leader(20s)), 2s);
+  const std::string filler(200'000, 'x');
+  std::atomic<std::uint64_t> acknowledged{0};
+  {
+    const std::jthread writer{[&](const std::stop_token& stop) {
+      for (std::uint64_t number = 1; !stop.stop_requested(); ++number)
+        if (caller.call({"SET", "k", std::to_string(number) + filler}).done()) acknowledged = number;
+    }};
+    for (const auto latest = std::chrono::steady_clock::now() + 50s;
+         !std::ranges::all_of(std::array{1U, 2U, 3U},
+                              [&](unsigned one) { return writes_over_old_bytes(nodes.all().data(one)); });
+         std::this_thread::sleep_for(20ms))
+      ASSERT_LT(std::chrono::steady_clock::now(), latest) << "no segment is reused";
+    for (unsigned number = 1; number <= failing_nodes::count; ++number)
+      nodes.disk(number).control().sync_delay_us = 20'000;
+    std::this_thread::sleep_for(100ms);
+    nodes.cut_power(unsynced::chance, random());
+  }
+  expect_undamaged(nodes);
+  ASSERT_TRUE(nodes.start_all()) << nodes.all().log_of(1);
+  const auto found = call_until_done(caller, {"GET", "k"});
+  ASSERT_TRUE(found.done()) << found.error;
+  EXPECT_GE(std::stoull(found.answer.text), acknowledged);
 }
 
 TEST(power_cut, of_all_nodes_again_and_again_loses_nothing_acknowledged) {

@@ -26,17 +26,15 @@ struct file_log_options {
 
 /// A segmented write-ahead log for all groups of a node.
 ///
-/// Durable:  append() returns after one write and one fdatasync for all its records. Segments are zeroed and
-/// synced ahead of
-///           use, so that the sync needs no metadata; they enter the directory by rename, followed by fsync
-///           of the directory.
+/// Durable:  append() returns after one write and one fdatasync for all its records. Segments are zeroed, or
+///           made of spent ones, and synced ahead of use, so that the sync needs no metadata; they enter the
+///           directory by rename, followed by fsync of the directory.
 /// Open:     verifies every byte in use. An append that a power cut tore is cut off; it was never
-/// acknowledged. Everything
-///           else that is not as it was written is `damaged`, with file and offset. (A bit that flipped in
-///           the very last append cannot be told from a torn one if the append also holds 512 aligned zero
-///           bytes.) The last segment is then copied to a fresh file and synced: if the fsync of a previous
-///           life failed, its bytes may stand in the page cache only, and reading them proves nothing about
-///           the disk.
+///           acknowledged. Everything else that is not as it was written is `damaged`, with file and offset.
+///           (A bit that flipped in the very last append may pass for a tear if that holds 512 aligned zero
+///           bytes and was written before the log was opened last.) The last segment is then copied to a
+///           fresh file and synced: if the fsync of a previous life failed, its bytes may stand in the page
+///           cache only, and reading them proves nothing about the disk.
 /// Full:     append() throws `no_space` or `read_only`, and has kept nothing of the batch, when it finds no
 ///           room: for a new segment or, where what is written over is copied, for the batch itself. A part
 ///           of that may stand in the segment then; so the next append first copies what is durable to a
@@ -44,7 +42,7 @@ struct file_log_options {
 /// Failed:   after any other failed write or sync append() throws `failed` for ever, since the kernel may
 ///           have dropped the bytes and a second sync would lie; open the directory anew to find out what
 ///           is there.
-/// Memory:   12 B per slot. Files: a few descriptors, however many segments there are.
+/// Memory:   12 B per slot, and 1/128 of up to 34 segments. Files: a few descriptors, however many there are.
 /// Threads:  one owner; see log_store. The directory must be locked against other processes
 /// (data_directory.hpp).
 class file_log_store final : public log_store {
