@@ -27,7 +27,7 @@ void remove_if_possible(file_layer& files, const std::filesystem::path& path) {
 
 void write_zeros(file& to, std::uint64_t begin, std::uint64_t end) {
   struct alignas(direct_block_bytes) chunk : std::array<char, chunk_bytes> {};
-  // Written once, as direct I/O is slower from the page of zeros that the system shares.
+  // On the heap: direct I/O is slower from static zeros, whose one page the system shares.
   static const auto* const zeros = new chunk{};
   for (; begin < end; begin += chunk_bytes)
     write_all_at(to, {zeros->data(), std::min<std::uint64_t>(chunk_bytes, end - begin)}, begin);
