@@ -83,8 +83,8 @@ void segment_writer::place(spare_file& spare, segment_header header) {
   write_all_at(*spare.handle, front, 0);
   spare.handle->sync();
   files_.rename(spare.path, segment_path(options_.directory, header.number));
-  if (file_ && header.number != segment_.number && segment_.capacity == options_.segment_bytes &&
-      earlier_prints_.size() < earlier_prints_max)
+  if (file_ && file_->tears_between_sectors() && header.number != segment_.number &&
+      segment_.capacity == options_.segment_bytes && earlier_prints_.size() < earlier_prints_max)
     earlier_prints_.emplace(segment_.number, std::move(prints_));
   prints_ = header.reused ? *std::move(spare.old) : sector_prints{header.capacity};
   prints_.write(front, 0);

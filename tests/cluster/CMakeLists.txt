@@ -55,7 +55,7 @@ target_link_libraries(bulwark_clock_shim PRIVATE ${CMAKE_DL_LIBS})
 # Nodes on disks that lose power, fail and fill up, and with clocks that jump; and the rebuild of a damaged one.
 bulwark_test(disk_faults_test LABELS cluster TIMEOUT 90 SERIAL
   DEPENDS
-    bulwark::cluster bulwark::load bulwark::testkit bulwark_power_cut bulwark_simulated_group
+    bulwark::cluster bulwark::consensus_store bulwark::load bulwark::testkit bulwark_power_cut bulwark_simulated_group
     nlohmann_json::nlohmann_json
   SOURCES
     bad_disk_test.cpp
@@ -66,6 +66,7 @@ bulwark_test(disk_faults_test LABELS cluster TIMEOUT 90 SERIAL
     recorded_history.cpp
     support.cpp
     clock_jumps_test.cpp)
+target_include_directories(disk_faults_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus")
 target_compile_definitions(disk_faults_test PRIVATE
   "BULWARK_PROGRAM=\"$<TARGET_FILE:bulwark>\"" "CLOCK_SHIM=\"$<TARGET_FILE:bulwark_clock_shim>\"")
 add_dependencies(disk_faults_test bulwark bulwark_clock_shim)

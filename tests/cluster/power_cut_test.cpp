@@ -7,7 +7,6 @@
 //         cut by a seed, `bulwark log inspect`, a new start, and the linearizability checker in the end.
 #include "failing_nodes.hpp"
 
-#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -18,6 +17,9 @@
 #include <fstream>
 #include <random>
 #include <thread>
+
+#include "bulwark/consensus/file_layer.hpp"
+#include "log/segment_format.hpp"
 
 namespace bulwark::cluster_test {
 namespace {
@@ -37,23 +39,28 @@ void expect_undamaged(failing_nodes& nodes) {
   }
 }
 
-bool has_direct_io(const std::filesystem::path& directory) {
-  const int probe = ::open(directory.c_str(), O_TMPFILE | O_RDWR | O_DIRECT | O_CLOEXEC, 0600);
-  return probe >= 0 && ::close(probe) == 0;
+bool has_direct_io() {
+  const auto path = std::filesystem::temp_directory_path() / ("bulwark-probe-" + std::to_string(::getpid()));
+  const auto probe = consensus::system_files().overwrite(path, 4096);
+  std::filesystem::remove(path);
+  consensus::write_all_at(*probe, "x", 0);
+  return probe->tears_between_sectors();
 }
 
-/// By the field `reused` in the header of its last segment.
 bool writes_over_old_bytes(const std::filesystem::path& data) {
   std::filesystem::path last;
   for (const auto& entry : std::filesystem::directory_iterator{data / "log"})
     if (entry.path().extension() == ".log") last = std::max(last, entry.path());
-  return std::ifstream{last, std::ios::binary}.seekg(52).get() == 1;
+  std::string front(consensus::segment_header_bytes, '\0');
+  std::ifstream{last, std::ios::binary}.read(front.data(), std::ssize(front));
+  const auto header = consensus::decode_segment_header(front);
+  return header && header->reused;
 }
 
 TEST(power_cut, within_a_reused_segment_loses_nothing_acknowledged) {
   std::mt19937_64 random{seed_of_test()};
   failing_nodes nodes;
-  if (!has_direct_io(nodes.all().data(1))) GTEST_SKIP() << "segments are zeroed here";
+  if (!has_direct_io()) GTEST_SKIP() << "segments are zeroed here";
   auto caller = client_of(nodes.all().resp(nodes.all().await_leader(20s)), 2s);
   const std::string filler(200'000, 'x');
   std::atomic<std::uint64_t> acknowledged{0};
@@ -68,10 +75,12 @@ TEST(power_cut, within_a_reused_segment_loses_nothing_acknowledged) {
          std::this_thread::sleep_for(20ms))
       ASSERT_LT(std::chrono::steady_clock::now(), latest) << "no segment is reused";
     for (unsigned number = 1; number <= failing_nodes::count; ++number)
-      nodes.disk(number).control().sync_delay_us = 20'000;
-    std::this_thread::sleep_for(100ms);
-    nodes.cut_power(unsynced::chance, random());
+      nodes.disk(number).control().sync_delay_us = 10'000'000;
+    std::this_thread::sleep_for(1s);
+    EXPECT_GT(nodes.cut_power(unsynced::chance, random()).writes, 0U) << "the cut undid nothing";
   }
+  for (unsigned number = 1; number <= failing_nodes::count; ++number)
+    nodes.disk(number).control().sync_delay_us = 0;
   expect_undamaged(nodes);
   ASSERT_TRUE(nodes.start_all()) << nodes.all().log_of(1);
   const auto found = call_until_done(caller, {"GET", "k"});
