@@ -96,6 +96,7 @@ bulwark_library(consensus
     node/own_watch.cpp
     replica/disk_notes.cpp
     replica/group_exchange.cpp
+    replica/machine_line.cpp
     replica/messages.cpp
     replica/packet_inbox.cpp
     replica/replica_actor.cpp

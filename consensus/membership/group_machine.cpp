@@ -74,6 +74,10 @@ bytes group_machine::query(const bytes& question) const {
   return bytes{group_.names().check(std::string{name}, token) == registry_error::none ? holds : holds_not};
 }
 
+bool group_machine::may_take_long(std::string_view payload) const {
+  return !payload.starts_with(group_mark) && service_->may_take_long(payload);
+}
+
 bytes group_machine::saved_group() const {
   if (is_pristine(group_)) return {};
   return saved_header(saved_mark, group_.save());

@@ -18,6 +18,7 @@
 #include "change_log.hpp"
 #include "disk_notes.hpp"
 #include "log/random_not_zero.hpp"
+#include "machine_line.hpp"
 #include "open_requests.hpp"
 #include "packet_inbox.hpp"
 #include "packet_outbox.hpp"
@@ -56,6 +57,7 @@ class replica_actor final : public actor_base {
         inbox_{options_.core.group, options_.core.self},
         outbox_{options_.core.group, options_.packet_bytes, options_.spare_pause},
         snapshots_{*this,
+                   line_,
                    options_,
                    {[this](event what) { step(std::move(what)); }, [this] { askers_.forget_gathered(); },
                     [this](caf::error why) { log_lost(std::move(why)); }}} {
@@ -75,6 +77,7 @@ class replica_actor final : public actor_base {
   }
 
   void on_exit() override {
+    line_.give_up();
     open_.give_up();
     askers_.give_up();
     snapshots_.give_up();
@@ -102,8 +105,8 @@ class replica_actor final : public actor_base {
            [this](const peer_silence& what) { step(what); },
            [this](log_writable what) { set_writable(what.writable); },
            [this](timer_fired timer) { wake_up(timer.generation); }, [this](turn_ended) { end_turn(); },
-           [this](gather_more) { askers_.go_on(); },
-           [this](save_more what) { snapshots_.go_on_saving(what.at); },
+           [this](gather_more) { line_.join([this] { askers_.go_on(); }); },
+           [this](save_more what) { line_.join([this, what] { snapshots_.go_on_saving(what.at); }); },
            [this](get_replica_status) { return report_of(*core_, options_.core.self, writable_); },
            [this](transfer_leadership what) { return take(what); },
            [this](change_group& what) { return take(what); },
@@ -130,9 +133,11 @@ class replica_actor final : public actor_base {
   }
 
   void arrive(std::uint64_t number, submit& what) {
-    if (request_kind{what.kind} == request_kind::write) machine_->stamp(what.payload);
-    arrived_.push_back(to_request(number, std::move(what)));
-    end_turn_later();
+    line_.join(what, [this, number](submit& it) {
+      if (request_kind{it.kind} == request_kind::write) machine_->stamp(it.payload);
+      arrived_.push_back(to_request(number, std::move(it)));
+      end_turn_later();
+    });
   }
 
   caf::result<transfer_result> take(transfer_leadership what) {
@@ -152,21 +157,29 @@ class replica_actor final : public actor_base {
 
   caf::result<replica_state> take(const get_state& what) {
     auto promise = make_response_promise<replica_state>();
-    catch_up();
-    const auto now_at = core_->status().applied;
-    askers_.add(what, now_at, promise);
-    if (!snapshots_.is_restoring()) show_state(now_at);
+    line_.join([this, what, promise, now_at = core_->status().applied] {
+      catch_up();
+      askers_.add(what, now_at, promise);
+      if (!snapshots_.is_restoring()) show_state(now_at);
+    });
     return promise;
   }
 
   void take(const peer_packet& packet) {
     if (packet.channel != 0) return;
     const auto came = now();
-    inbox_.take(packet, came, [this, came](envelope& message) {
+    const auto take_message = [this, came](envelope& message) {
       outbox_.heard(message, core_->awaits(message.what), came);
       if (auto* passed = std::get_if<forward>(&message.what); passed && passed->kind == request_kind::write)
         machine_->stamp(passed->what.payload);
       step(received{std::move(message)});
+    };
+    const bool has_room = line_.admits(packet.bytes.size());
+    inbox_.take(packet, came, [&](envelope& message) {
+      if (std::holds_alternative<beat>(message.what) || std::holds_alternative<beat_ack>(message.what))
+        take_message(message);
+      else if (has_room)
+        line_.join(message, take_message);
     });
   }
 
@@ -195,34 +208,78 @@ class replica_actor final : public actor_base {
 
   void perform(persist& what) { persists_.add(options_.core.group, std::move(what)); }
 
-  void perform(apply& what) {
-    catch_up();
-    if (what.wants_replies)
-      carry_out(what);
+  /// What concerns the machine or snapshots.
+  template <class Effect>
+  void perform(Effect& what) {
+    line_.join(what, [this](Effect& it) {
+      catch_up();
+      serve(it);
+    });
+  }
+
+  void serve(apply& what) {
+    BULWARK_INVARIANT(!snapshots_.is_restoring());
+    const auto is_long = [this](const command& one) { return machine_->may_take_long(one.payload); };
+    if (std::ranges::any_of(what.what.commands, is_long))
+      lend(what);
+    else if (what.wants_replies)
+      finish(what, replies_to(what));
     else
       put_off_ = std::move(what);
   }
 
-  /// @post the machine is where the core takes it to be
-  void catch_up() {
-    if (auto one = std::exchange(put_off_, std::nullopt)) carry_out(*one);
+  void serve(query& what) {
+    if (machine_->may_take_long(what.payload)) return lend(what);
+    finish(what, replies_to(what));
   }
 
-  void carry_out(apply& what) {
-    BULWARK_INVARIANT(!snapshots_.is_restoring());
+  void serve(save_snapshot& what) { snapshots_.perform(what, *machine_); }
+  void serve(restore_snapshot& what) { snapshots_.perform(what, *machine_); }
+  void serve(install_snapshot& what) { snapshots_.perform(what, *machine_); }
+  void serve(store_snapshot_piece& what) { snapshots_.perform(what); }
+  void serve(discard_snapshot& what) { snapshots_.perform(what); }
+  void serve(fetch_snapshot& what) { snapshots_.perform(what); }
+
+  void catch_up() {
+    if (auto one = std::exchange(put_off_, std::nullopt)) finish(*one, replies_to(*one));
+  }
+
+  template <class Effect>
+  void lend(Effect& what) {
+    const auto lent = std::make_shared<const Effect>(std::move(what));
+    line_.lend([this, lent] { return replies_to(*lent); },
+               [this, lent](std::vector<bytes> replies) {
+                 finish(*lent, std::move(replies));
+                 tell_understanding();
+                 end_turn_later();
+               });
+  }
+
+  // These two may run in another thread: they touch nothing but the machine.
+
+  std::vector<bytes> replies_to(const apply& what) const {
     std::vector<bytes> replies;
     replies.reserve(what.what.commands.size());
     for (const auto& one : what.what.commands) replies.push_back(machine_->apply(one.payload));
+    return replies;
+  }
+
+  std::vector<bytes> replies_to(const query& what) const {
+    std::vector<bytes> replies;
+    replies.push_back(machine_->query(what.payload));
+    return replies;
+  }
+
+  void finish(const apply& what, std::vector<bytes> replies) {
     show_state(what.at);
     if (what.wants_replies) step(replied{what.number, std::move(replies)});
   }
 
-  void show_state(slot at) { askers_.show(at, *machine_); }
-
-  void perform(query& what) {
-    catch_up();
-    step(replied{what.number, {machine_->query(what.payload)}});
+  void finish(const query& what, std::vector<bytes> replies) {
+    step(replied{what.number, std::move(replies)});
   }
+
+  void show_state(slot at) { askers_.show(at, *machine_); }
 
   void perform(answer& what) { open_.finish(what, what.as_of ? now() : instant{}); }
 
@@ -230,7 +287,10 @@ class replica_actor final : public actor_base {
     request(options_.log, caf::infinite, log_read{options_.core.group, what.first, what.last, what.bytes_max})
         .then(
             [this, peer = what.peer](log_entries& found) {
-              step(fetched{peer, std::move(found.entries)});
+              // A replay gets ahead of the machine by one piece at most.
+              line_.join(found, [this, peer](log_entries& it) {
+                step(fetched{peer, std::move(it.entries)});
+              });
             },
             [this](caf::error& why) { log_lost(std::move(why)); });
   }
@@ -257,22 +317,6 @@ class replica_actor final : public actor_base {
     if (try_to_note_sound(*options_.disk, options_.core.self)) step(sound_noted{});
   }
 
-  void perform(save_snapshot& what) {
-    catch_up();
-    snapshots_.perform(what, *machine_);
-  }
-  void perform(restore_snapshot& what) {
-    catch_up();
-    snapshots_.perform(what, *machine_);
-  }
-  void perform(store_snapshot_piece& what) { snapshots_.perform(what); }
-  void perform(discard_snapshot& what) { snapshots_.perform(what); }
-  void perform(install_snapshot& what) {
-    catch_up();
-    snapshots_.perform(what, *machine_);
-  }
-  void perform(fetch_snapshot& what) { snapshots_.perform(what); }
-
   void post(envelope message) {
     if (message.to == options_.core.self) return step(received{std::move(message)});
     outbox_.add(message, [this](node_id peer, std::string packet) { send_packet(peer, std::move(packet)); });
@@ -293,7 +337,7 @@ class replica_actor final : public actor_base {
 
   void end_turn() {
     if (!arrived_.empty()) step(client_requests{std::exchange(arrived_, {})});
-    tell_understanding();
+    if (line_.is_empty()) tell_understanding();
     turn_open_ = false;
     const auto held_until = outbox_.flush(
         now(), [this](const message& vote) { return core_->awaits(vote); },
@@ -369,7 +413,8 @@ class replica_actor final : public actor_base {
   bool understands_ = true;  ///< as the core knows
 
   open_requests open_;
-  state_askers askers_{*this, options_.save_piece_bytes};
+  machine_line line_{*this};
+  state_askers askers_{*this, line_, options_.save_piece_bytes};
   std::vector<client_request> arrived_;  ///< in this turn
 
   std::vector<effect> effects_;

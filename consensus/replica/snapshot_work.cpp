@@ -21,7 +21,7 @@ template <class Answer, class Question, class Then>
 void snapshot_work::ask_log(Question what, Then then) {
   if constexpr (requires { what.incarnation; }) what.incarnation = options_.core.incarnation;
   self_.request(options_.log, caf::infinite, std::move(what))
-      .then([then = std::move(then)](Answer& answer) mutable { then(answer); },
+      .then([this, then = std::move(then)](Answer& answer) { line_.join(answer, then); },
             [this](caf::error& why) { then_.failed(std::move(why)); });
 }
 

@@ -8,6 +8,7 @@
 
 #include "bulwark/consensus/core/snapshot_stream.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
+#include "machine_line.hpp"
 
 namespace bulwark::consensus {
 
@@ -32,8 +33,9 @@ class snapshot_work {
     std::function<void(caf::error)> failed;  ///< the log is gone, or a snapshot is none: the replica must end
   };
 
-  snapshot_work(caf::event_based_actor& self, const replica_actor_options& options, callbacks then)
-      : self_{self}, options_{options}, then_{std::move(then)} {}
+  snapshot_work(caf::event_based_actor& self, machine_line& line, const replica_actor_options& options,
+                callbacks then)
+      : self_{self}, line_{line}, options_{options}, then_{std::move(then)} {}
 
   void perform(save_snapshot& what, state_machine& machine);
   /// A save_more came.
@@ -66,11 +68,12 @@ class snapshot_work {
   void restore_from(slot at, std::uint64_t offset);
   void restore_piece(slot at, std::uint64_t offset, const snapshot_part& part);
   void refuse(slot at);
-  /// Asks the log; `then` takes the answer.
+  /// Asks the log; `then` takes the answer, once the machine is free.
   template <class Answer, class Question, class Then>
   void ask_log(Question what, Then then);
 
   caf::event_based_actor& self_;
+  machine_line& line_;
   const replica_actor_options& options_;
   const callbacks then_;
   std::optional<saving> saving_;

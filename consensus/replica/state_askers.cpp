@@ -57,22 +57,31 @@ void state_askers::go_on() {
     continue_or_end(more);
 }
 
-void state_askers::write(bytes piece, std::uint64_t offset, bool more) {
+template <class Answer, class Question, class Then>
+void state_askers::ask_writer(Question what, Then then) {
   auto& one = gathering_.front();
   one.is_writing = true;
-  const auto written = offset + piece.size();
-  log_write_snapshot what{{}, one.at, false, offset, std::move(piece)};
+  const auto if_first = [this, number = one.number](auto& came, auto take) {
+    line_.join(came, [this, number, take](auto& it) {
+      if (!gathering_.empty() && gathering_.front().number == number) take(it);
+    });
+  };
   self_.request(one.writer, caf::infinite, std::move(what))
-      .then(
-          [this, number = one.number, more, written](log_snapshot_written done) {
-            if (!is_first(number)) return;
-            if (done.size != written) return end(no_room());
-            gathering_.front().is_writing = false;
-            continue_or_end(more);
-          },
-          [this, number = one.number](caf::error& why) {
-            if (is_first(number)) end(std::move(why));
-          });
+      .then([if_first, then](Answer& answer) { if_first(answer, then); },
+            [this, if_first](caf::error& why) {
+              if_first(why, [this](caf::error& it) { end(std::move(it)); });
+            });
+}
+
+void state_askers::write(bytes piece, std::uint64_t offset, bool more) {
+  const auto written = offset + piece.size();
+  ask_writer<log_snapshot_written>(
+      log_write_snapshot{{}, gathering_.front().at, false, offset, std::move(piece)},
+      [this, more, written](log_snapshot_written done) {
+        if (done.size != written) return end(no_room());
+        gathering_.front().is_writing = false;
+        continue_or_end(more);
+      });
 }
 
 void state_askers::continue_or_end(bool more) {
@@ -83,19 +92,11 @@ void state_askers::continue_or_end(bool more) {
 }
 
 void state_askers::seal() {
-  auto& one = gathering_.front();
-  one.is_writing = true;
-  self_.request(one.writer, caf::infinite, seal_snapshot{})
-      .then(
-          [this, number = one.number](snapshot_sealed sealed) {
-            if (!is_first(number)) return;
-            const auto& first = gathering_.front();
-            if (!sealed.done) return end(no_room());
-            end(replica_state{first.at, first.hash.size(), first.hash.hash(), true});
-          },
-          [this, number = one.number](caf::error& why) {
-            if (is_first(number)) end(std::move(why));
-          });
+  ask_writer<snapshot_sealed>(seal_snapshot{}, [this](snapshot_sealed sealed) {
+    const auto& first = gathering_.front();
+    if (!sealed.done) return end(no_room());
+    end(replica_state{first.at, first.hash.size(), first.hash.hash(), true});
+  });
 }
 
 void state_askers::end(const replica_state& found) {

@@ -11,6 +11,7 @@
 #include "bulwark/consensus/core/snapshot.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
+#include "machine_line.hpp"
 
 namespace bulwark::consensus {
 
@@ -26,8 +27,8 @@ class state_askers {
  public:
   using promise = caf::typed_response_promise<replica_state>;
 
-  state_askers(caf::event_based_actor& self, std::size_t piece_bytes)
-      : self_{self}, piece_bytes_{piece_bytes} {}
+  state_askers(caf::event_based_actor& self, machine_line& line, std::size_t piece_bytes)
+      : self_{self}, line_{line}, piece_bytes_{piece_bytes} {}
 
   /// The promise gets an error at once if too many wait.
   void add(const get_state& what, slot now_at, promise asker);
@@ -61,19 +62,21 @@ class state_askers {
   };
 
   void begin(const waiting& one, slot at, std::unique_ptr<state_cursor> rest);
+  /// Asks the writer of the first; `then` takes the answer once the machine is free, if that is still the
+  /// first.
+  template <class Answer, class Question, class Then>
+  void ask_writer(Question what, Then then);
   void write(bytes piece, std::uint64_t offset, bool more);
   void continue_or_end(bool more);
   void seal();
   void end(const replica_state& found);
   void end(caf::error why);
   void close_first();
-  [[nodiscard]] bool is_first(std::uint64_t number) const {
-    return !gathering_.empty() && gathering_.front().number == number;
-  }
 
   static constexpr std::size_t waiting_max = 16;
 
   caf::event_based_actor& self_;
+  machine_line& line_;
   const std::size_t piece_bytes_;
   std::multimap<slot, waiting> waiting_;
   std::deque<gathering> gathering_;

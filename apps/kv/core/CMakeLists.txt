@@ -48,6 +48,7 @@ bulwark_library(kv_core
     src/conversation_transactions.cpp
     src/inbox.cpp
     src/inline_words.cpp
+    src/lengthy.cpp
     src/local/channels.cpp
     src/local/client_commands.cpp
     src/local/connection_commands.cpp

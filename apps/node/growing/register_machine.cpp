@@ -44,6 +44,10 @@ class register_machine final : public consensus::state_machine {
 
   void stamp(bytes& command) override { service_->stamp(command); }
 
+  [[nodiscard]] bool may_take_long(std::string_view payload) const override {
+    return !payload.starts_with(register_mark) && service_->may_take_long(payload);
+  }
+
   [[nodiscard]] bytes query(const bytes& question) const override {
     return question.starts_with(register_mark) ? reply_with({}) : service_->query(question);
   }

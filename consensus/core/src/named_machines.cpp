@@ -70,6 +70,13 @@ bytes named_machines::query(const bytes& question) const {
   return found == named_.known.end() ? bytes{} : found->second->query(bytes{to->payload});
 }
 
+bool named_machines::may_take_long(std::string_view payload) const {
+  const auto to = address_of(payload);
+  if (!to) return unnamed_->may_take_long(payload);
+  const auto found = named_.known.find(std::string{to->name});
+  return found != named_.known.end() && found->second->may_take_long(to->payload);
+}
+
 bool named_machines::understands() const {
   return unnamed_->understands() &&
          std::ranges::all_of(named_.known, [](const auto& one) { return one.second->understands(); });

@@ -11,6 +11,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/consensus/core/src/replica.cpp")
     SOURCES
       group_exchange_test.cpp
       lone_replica_test.cpp
+      long_calls_test.cpp
       replica_actor_test.cpp
       replica_group.cpp
       replica_words_test.cpp

@@ -6,10 +6,12 @@ namespace bulwark::test {
 using namespace consensus;
 using namespace std::chrono_literals;
 
-replica_group::replica_group(std::uint32_t nodes, std::size_t snapshot_entries, duration spare_pause)
+replica_group::replica_group(std::uint32_t nodes, std::size_t snapshot_entries, duration spare_pause,
+                             machine_of_node machine)
     : nodes_{nodes},
       snapshot_entries_{snapshot_entries},
       spare_pause_{spare_pause},
+      machine_{std::move(machine)},
       system_{add_consensus_messages} {
   for (std::uint32_t node = 1; node <= nodes; ++node) {
     media_[node] = std::make_shared<memory_log_medium>();
@@ -44,7 +46,9 @@ void replica_group::start(std::uint32_t node) {
     if (member != node) options.links[node_id{member}] = relays_[node];
   }
   options.log = logs_[node];
-  options.machine = [] { return std::make_unique<history_machine>(); };
+  options.machine = [machine = machine_, node] {
+    return machine ? machine(node) : std::make_unique<history_machine>();
+  };
   wires_->replicas[node] = spawn_replica(system_.get(), std::move(options));
   system_.settle();
 }

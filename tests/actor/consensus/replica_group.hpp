@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -110,8 +111,12 @@ class submitter final : public caf::event_based_actor {
 /// A group of replicas in one process under virtual time, each with its log actor and its links.
 class replica_group {
  public:
-  /// A replica takes a snapshot after that many commands; 0: never.
-  explicit replica_group(std::uint32_t nodes, std::size_t snapshot_entries = 0, duration spare_pause = {});
+  using machine_of_node = std::function<std::unique_ptr<consensus::state_machine>(std::uint32_t)>;
+
+  /// A replica takes a snapshot after that many commands; 0: never. Without `machine` each has a
+  /// history_machine.
+  explicit replica_group(std::uint32_t nodes, std::size_t snapshot_entries = 0, duration spare_pause = {},
+                         machine_of_node machine = {});
   ~replica_group();
 
   virtual_system& system() { return system_; }
@@ -144,6 +149,7 @@ class replica_group {
   const std::uint32_t nodes_;
   const std::size_t snapshot_entries_;
   const duration spare_pause_;
+  const machine_of_node machine_;
   const std::shared_ptr<wiring> wires_ = std::make_shared<wiring>();
   std::map<std::uint32_t, std::shared_ptr<consensus::memory_log_medium>> media_;
   std::map<std::uint32_t, caf::actor> logs_;

@@ -28,6 +28,7 @@ class diary final : public state_machine {
     text_ = saved.substr(6);
     return true;
   }
+  [[nodiscard]] bool may_take_long(std::string_view payload) const override { return payload == "long"; }
 
  private:
   bytes text_;
@@ -67,6 +68,14 @@ TEST(named_machines, each_gets_what_is_addressed_to_it) {
   EXPECT_EQ(all.query("what"), "what? x;");
   EXPECT_EQ(all.query(addressed_to("a", "what")), "what? y;");
   EXPECT_EQ(all.query(addressed_to("c", "what")), "");
+}
+
+TEST(named_machines, each_says_what_may_take_it_long) {
+  const auto all = make({"a"});
+  EXPECT_TRUE(all.may_take_long("long"));
+  EXPECT_TRUE(all.may_take_long(addressed_to("a", "long")));
+  EXPECT_FALSE(all.may_take_long(addressed_to("a", "short")));
+  EXPECT_FALSE(all.may_take_long(addressed_to("b", "long")));
 }
 
 TEST(named_machines, without_names_the_state_is_that_of_the_one_without_a_name) {

@@ -159,6 +159,48 @@ TEST_F(every_command, does_the_same_in_a_transaction_a_session_a_script_and_as_a
   });
 }
 
+TEST_F(every_command, that_may_take_long_says_so_however_it_is_wrapped) {
+  for_each([](auto example, const command_spec& spec) {
+    prepared_store it;
+    const auto is_long = [&](const std::vector<std::string>& batches) {
+      return it.store.leader().may_take_long(batches.back());
+    };
+    const bool expected = spec.has(trait::scripting) || example.starts_with("flush") || spec.name == "keys" ||
+                          spec.name == "scan" || spec.name == "lcs";
+    it.run(example);
+    EXPECT_EQ(is_long(spec.kind == command_kind::write ? it.store.log : it.store.questions), expected);
+    it.run(example, {"session", "s", "1"});
+    EXPECT_EQ(is_long(it.store.log), expected);
+    for (const auto* exec : {"exec", "session s 2 exec"}) {
+      it.run_in_transaction(example, exec);
+      EXPECT_EQ(is_long(it.store.log), expected) << exec;
+    }
+  });
+}
+
+TEST_F(every_command, that_writes_leaves_the_next_of_its_pipeline_whole_however_long_its_reply_is) {
+  const std::string filler(4 * short_reply_bytes_max, 'x');
+  const auto library = "#!lua name=" + filler + "\nredis.register_function('f', function() end)";
+  store_rig store;
+  store.limits.batches.reply_bytes_stop = 2 * short_reply_bytes_max + 1;
+  store_client ask{store};
+  const auto try_with_long_words = [&](std::string name) {
+    std::ranges::replace(name, '|', ' ');
+    for (const auto& word : {filler, "return 1 '" + filler + "'", "#!lua " + filler + "\n", library})
+      for (const auto* ahead : {"", " k", " k 1", " k 1 1"})
+        for (auto words = words_of(name + ahead); words.size() < 6;) {
+          words.push_back(word);
+          EXPECT_THAT(ask.send(multibulk_of(words) + multibulk_of({"set", "next", "1"})),
+                      testing::EndsWith(ok_reply))
+              << name << ahead;
+        }
+  };
+  for (const auto& command : all_commands())
+    for (const auto& spec : command.has(trait::container) ? subcommands_of(command) : std::span{&command, 1})
+      if (spec.kind == command_kind::write && !spec.has(trait::alone))
+        try_with_long_words(std::string{spec.name});
+}
+
 TEST_F(every_command, runs_once_in_a_session_however_often_it_comes) {
   for_each([](auto example, const command_spec&) {
     for (const bool is_queued : {false, true}) {

@@ -67,9 +67,11 @@ store_client::store_client(store_rig& store, client_record who)
 
 std::string store_client::operator()(std::string_view line) { return say(words_of(line)); }
 
-std::string store_client::say(const std::vector<std::string>& words) {
+std::string store_client::say(const std::vector<std::string>& words) { return send(multibulk_of(words)); }
+
+std::string store_client::send(const std::string& bytes) {
   using need = conversation::need;
-  talk_.received(multibulk_of(words));
+  talk_.received(bytes);
   std::string out;
   for (;; out += talk_.take_output()) {
     const auto what = talk_.advance();

@@ -72,6 +72,8 @@ class store_client {
   /// An inline line.
   std::string operator()(std::string_view line);
   std::string say(const std::vector<std::string>& words);
+  /// Commands in RESP, all at once.
+  std::string send(const std::string& bytes);
   std::string eval(const std::string& script) { return say({"eval", script, "0"}); }
   /// The reply of EXEC.
   std::string transact(const std::vector<std::string>& lines);

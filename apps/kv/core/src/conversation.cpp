@@ -20,9 +20,6 @@ namespace {
 using consensus::outcome;
 using consensus::request_kind;
 
-/// Of one that holds no value; errors are the longest.
-constexpr std::size_t short_reply_bytes_max = 1024;
-
 /// A web page can have a browser send an HTTP request here, with commands in its body.
 bool is_http(std::string_view command) {
   return equal_ignoring_case(command, "post") || equal_ignoring_case(command, "host:");

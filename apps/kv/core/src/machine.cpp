@@ -9,6 +9,7 @@
 #include "bulwark/kv/core/prefetch.hpp"
 #include "commands/execution.hpp"
 #include "commands/make_room.hpp"
+#include "lengthy.hpp"
 #include "state/dumps.hpp"
 
 namespace bulwark::kv {
@@ -147,6 +148,8 @@ consensus::bytes machine::query(const consensus::bytes& batch) const {
   if (around_.on_read) around_.on_read(run.hits, run.misses);
   return answer;
 }
+
+bool machine::may_take_long(std::string_view batch) const { return is_lengthy_batch(batch); }
 
 void machine::publish() {
   if (around_.now && state_.keys.is_extended()) follower_.saw(state_.clock, around_.now().steady);

@@ -48,6 +48,7 @@ class group_machine final : public state_machine {
   /// Without the membership: another cluster has its own.
   [[nodiscard]] std::unique_ptr<state_cursor> begin_backup() override { return service_->begin_backup(); }
   void stamp(bytes& command) override { service_->stamp(command); }
+  [[nodiscard]] bool may_take_long(std::string_view payload) const override;
   [[nodiscard]] bool understands() const override { return service_->understands(); }
 
  private:

@@ -31,8 +31,9 @@ struct replica_actor_options {
   caf::actor exchange;  ///< takes group_packet instead of the links, where a process has several groups; a
                         ///< stable reference. May be empty
   std::function<std::unique_ptr<state_machine>()> machine;
-  bool prompt = false;  ///< all commands and queries of the machine take microseconds: whichever thread
-                        ///< brings a message (network, log, clients) may run the replica, see own_turn
+  /// Commands and queries take microseconds, but for those of which the machine says may_take_long():
+  /// whichever thread brings a message (network, log, clients) may run the replica, see own_turn.
+  bool prompt = false;
   std::function<void()> on_ready;  ///< called in the actor once it has recovered and takes part
   duration stall_after =
       std::chrono::seconds{1};  ///< an append that takes longer makes the storage count as not writable

@@ -81,7 +81,7 @@ command_rows subsequence_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-      {"lcs", id{80}, read, -3, 1, 2, 1, false, true, "Returns the longest common subsequence of two values", extended | on_strings, lcs},
+      {"lcs", id{80}, read, -3, 1, 2, 1, false, true, "Returns the longest common subsequence of two values", extended | on_strings | lengthy, lcs},
   });
   // clang-format on
   return rows;

@@ -156,7 +156,8 @@ bool has_unknown_option(const command_spec& spec, arguments_view arguments) {
 }
 
 bool may_return_values(const command_spec& spec, arguments_view arguments) {
-  return spec.run == set ? read_set_options(arguments.subspan(2), true).returns_old : spec.returns_values;
+  if (spec.run == set) return read_set_options(arguments.subspan(2), true).returns_old;
+  return spec.returns_values || spec.has(trait::scripting);  // their errors quote the code
 }
 
 command_rows string_rows() {

@@ -56,9 +56,10 @@ class named_machines final : public state_machine {
   [[nodiscard]] std::unique_ptr<state_cursor> begin_save() override;
   [[nodiscard]] std::unique_ptr<state_cursor> begin_backup() override;
   [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() override;
+  void stamp(bytes& command) override { unnamed_->stamp(command); }
+  [[nodiscard]] bool may_take_long(std::string_view payload) const override;
   /// All that are declared do. A command for a name that is not declared changes nothing that this program
   /// serves.
-  void stamp(bytes& command) override { unnamed_->stamp(command); }
   [[nodiscard]] bool understands() const override;
 
  private:

@@ -58,6 +58,12 @@ class state_machine {
   /// and must not throw.
   virtual void stamp(bytes& /*command*/) {}
 
+  /// Whether this command or question may take more than some milliseconds. Then another thread gives it to
+  /// the machine, while the replica keeps up its heartbeats; that costs some microseconds. The machine still
+  /// gets one call at a time, in the same order. Such a call must end, as nobody takes the replica for dead
+  /// meanwhile. Must not throw.
+  [[nodiscard]] virtual bool may_take_long(std::string_view /*payload*/) const { return false; }
+
   /// False once the machine has got a command or a state that comes from another version of the program, so
   /// that it does not know what the others know. Its replica goes on voting, and neither leads nor answers.
   /// The machine goes on getting commands: one of them may bring it back.

@@ -88,11 +88,15 @@ inline constexpr std::uint32_t needs_status = 1u << 22;  ///< the replica is ask
 inline constexpr std::uint32_t hidden = 1u << 23;        ///< clients cannot call it by name
 inline constexpr std::uint32_t on_channels = 1u << 24;   ///< it publishes, or subscribes
 inline constexpr std::uint32_t shows_all = 1u << 25;     ///< its user must be allowed to read every key
+inline constexpr std::uint32_t lengthy = 1u << 26;  ///< it may take milliseconds, as all of scripting may
 }  // namespace trait
 
 struct execution;
 struct local_call;
 class reply_builder;
+
+/// Of the reply to a write that returns no values; errors are the longest.
+inline constexpr std::size_t short_reply_bytes_max = 1024;
 
 /// One row of the table of commands.
 struct command_spec {

@@ -82,6 +82,8 @@ class machine final : public consensus::state_machine {
   /// Writes in the batch are answered with an error.
   [[nodiscard]] consensus::bytes query(const consensus::bytes& batch) const override;
 
+  [[nodiscard]] bool may_take_long(std::string_view batch) const override;
+
   [[nodiscard]] std::optional<consensus::bytes> save() const override;
   [[nodiscard]] bool restore(std::string_view saved) override;
   /// Keys go piece by piece; the rest, which is bounded, at once.

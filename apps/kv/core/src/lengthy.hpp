@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <string_view>
+
+namespace bulwark::kv {
+
+/// Whether the batch has a script, or a command with trait::lengthy; also within a session or a transaction.
+[[nodiscard]] bool is_lengthy_batch(std::string_view payload);
+
+}  // namespace bulwark::kv

@@ -1,0 +1,323 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: a command or question that takes long costs no election, and the machine still gets one call at a
+// time, in the order of the log. Method: under virtual time a long call lets time pass and all other actors
+// run, from within; a machine that notices any other call meanwhile. The end of a replica with real threads.
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <functional>
+#include <future>
+#include <random>
+#include <set>
+#include <sstream>
+
+#include "bulwark/actors/node_config.hpp"
+#include "replica_group.hpp"
+
+namespace bulwark::test {
+namespace {
+
+using namespace consensus;
+using namespace std::chrono_literals;
+
+using busy_flag = std::shared_ptr<std::atomic<bool>>;
+
+void expect_free(const busy_flag& busy, const char* call) {
+  EXPECT_FALSE(*busy) << call << " in a long call";
+}
+
+class watched_cursor final : public state_cursor {
+ public:
+  watched_cursor(std::unique_ptr<state_cursor> inner, busy_flag busy)
+      : inner_{std::move(inner)}, busy_{std::move(busy)} {}
+  ~watched_cursor() override { expect_free(busy_, "the end of a cursor"); }
+
+  bool next(std::size_t bytes_max, bytes& piece) override {
+    expect_free(busy_, "a cursor");
+    return inner_->next(bytes_max, piece);
+  }
+
+ private:
+  const std::unique_ptr<state_cursor> inner_;
+  const busy_flag busy_;
+};
+
+/// Calls `meanwhile` within each command or question that begins with "long".
+class slow_machine final : public state_machine {
+ public:
+  explicit slow_machine(std::function<void()> meanwhile) : meanwhile_{std::move(meanwhile)} {}
+  ~slow_machine() override { expect_free(busy_, "the end of the machine"); }
+
+  bytes apply(const bytes& command) override {
+    take_time(command);
+    return inner_.apply(command);
+  }
+  [[nodiscard]] bytes query(const bytes& question) const override {
+    take_time(question);
+    return inner_.query(question);
+  }
+  void stamp(bytes&) override { expect_free(busy_, "stamp"); }
+  [[nodiscard]] bool may_take_long(std::string_view payload) const override {
+    expect_free(busy_, "a call");
+    return *busy_ = payload.starts_with("long");  // the other thread may begin at once
+  }
+  [[nodiscard]] bool understands() const override {
+    expect_free(busy_, "understands");
+    return true;
+  }
+  [[nodiscard]] std::unique_ptr<state_cursor> begin_save() override {
+    expect_free(busy_, "begin_save");
+    return std::make_unique<watched_cursor>(inner_.begin_save(), busy_);
+  }
+  [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() override {
+    expect_free(busy_, "begin_restore");
+    return inner_.begin_restore();
+  }
+
+ private:
+  void take_time(const bytes& payload) const {
+    EXPECT_FALSE(is_within_) << "two calls at once";
+    if (!payload.starts_with("long")) return;
+    *busy_ = is_within_ = true;
+    meanwhile_();
+    *busy_ = is_within_ = false;
+  }
+
+  history_machine inner_;
+  mutable bool is_within_ = false;
+  const std::function<void()> meanwhile_;
+  const busy_flag busy_ = std::make_shared<std::atomic<bool>>(false);
+};
+
+class discarding_writer final : public snapshot_writer {
+ public:
+  void append(std::string_view piece) override { size_ += piece.size(); }
+  void seal() override {}
+  void publish() override {}
+  [[nodiscard]] snapshot_id id() const override { return {{}, size_, 0}; }
+
+ private:
+  std::uint64_t size_ = 0;
+};
+
+class long_calls : public testing::Test {
+ protected:
+  void SetUp() override { ASSERT_NE(leader_ = group_.leader(), 0u); }
+  void TearDown() override { meanwhile_ = nullptr; }
+
+  /// The next long call at this node takes so long; `first` is done at its beginning.
+  void next_call_takes(
+      std::uint32_t at, duration time, const std::function<void()>& first = [] {}) {
+    meanwhile_ = [=, this, is_over = false](std::uint32_t node) mutable {
+      if (node != at || std::exchange(is_over, true)) return;
+      first();
+      group_.system().advance(time);
+    };
+  }
+
+  std::string reply_to(const std::shared_ptr<asked>& one) {
+    EXPECT_TRUE(group_.wait_for(*one));
+    EXPECT_TRUE(one->result && one->result->outcome == done);
+    return one->result ? one->result->reply : "";
+  }
+
+  void expect_no_election() {
+    group_.system().advance(1s);
+    for (std::uint32_t node = 1; node <= 3; ++node) {
+      EXPECT_EQ(group_.status(node).leader, leader_);
+      EXPECT_EQ(group_.status(node).elections, 1u);
+    }
+  }
+
+  /// The answer is written to `into`.
+  void ask_state(std::uint32_t node, const std::shared_ptr<std::vector<replica_state>>& into) {
+    const get_state question{slot::none, [](slot) { return std::make_shared<discarding_writer>(); }, false};
+    group_.system().get().spawn([=, replica = group_.replica(node)](caf::event_based_actor* self) {
+      self->request(replica, caf::infinite, question)
+          .then([into](const replica_state& state) { into->push_back(state); }, [](const caf::error&) {});
+    });
+  }
+
+  [[nodiscard]] std::uint32_t follower() const { return leader_ % 3 + 1; }
+
+  std::function<void(std::uint32_t node)> meanwhile_;
+  replica_group group_{3, 20, {}, [this](std::uint32_t node) {
+                         return std::make_unique<slow_machine>([this, node] {
+                           if (meanwhile_) meanwhile_(node);
+                         });
+                       }};
+  std::uint32_t leader_ = 0;
+};
+
+TEST_F(long_calls, at_the_leader_cost_no_election_and_what_comes_meanwhile_is_done_behind_them) {
+  std::shared_ptr<asked> here, there, read;
+  next_call_takes(leader_, 3s, [&] {
+    here = group_.write(leader_, "a");
+    there = group_.write(follower(), "a");
+    read = group_.read(follower());
+  });
+  EXPECT_EQ(reply_to(group_.write(leader_, "long")), "1");
+  ASSERT_TRUE(here);
+  EXPECT_EQ((std::set{reply_to(here), reply_to(there)}), (std::set<std::string>{"2", "3"}));
+  EXPECT_TRUE(reply_to(read).starts_with("long "));
+  expect_no_election();
+}
+
+TEST_F(long_calls, at_all_members_at_once_cost_no_election) {
+  int running = 0, most = 0;
+  meanwhile_ = [&](std::uint32_t) {
+    most = std::max(most, ++running);
+    group_.system().advance(1s);
+    --running;
+  };
+  EXPECT_EQ(reply_to(group_.write(leader_, "long")), "1");
+  EXPECT_EQ(most, 3);
+  EXPECT_EQ(reply_to(group_.write(leader_, "a")), "2");
+  expect_no_election();
+}
+
+TEST_F(long_calls, that_are_questions_cost_no_election) {
+  reply_to(group_.write(leader_, "a"));
+  const auto began = group_.system().now();
+  next_call_takes(leader_, 3s);
+  EXPECT_EQ(reply_to(group_.submit(leader_, request_kind::read, "long")), "a ");
+  EXPECT_GE(group_.system().now() - began, 3s);
+  expect_no_election();
+}
+
+TEST_F(long_calls, leave_a_member_a_bounded_part_of_what_comes_meanwhile_and_it_learns_the_rest) {
+  const std::string large(12u << 20, 'x');
+  next_call_takes(follower(), 0s, [&] {
+    for (int i = 0; i < 7; ++i) reply_to(group_.write(leader_, large));
+    group_.isolate(follower(), true);
+  });
+  reply_to(group_.write(leader_, "long"));
+  group_.system().advance(1s);
+  EXPECT_EQ(group_.status(follower()).last + 2, group_.status(leader_).last) << "five of them fit";
+  group_.isolate(follower(), false);
+  group_.system().advance(2s);
+  EXPECT_EQ(group_.status(follower()).applied, group_.status(leader_).applied);
+}
+
+TEST_F(long_calls, in_a_replay_keep_the_rest_of_the_log_on_disk) {
+  for (int i = 0; i < 10; ++i) reply_to(group_.write(leader_, "long" + std::string(64, 'x')));
+  group_.system().advance(2s);
+  group_.kill(follower());
+  std::uint64_t read_then = 0;
+  next_call_takes(follower(), 0s, [&] {
+    group_.system().settle();
+    read_then = group_.status(follower()).applied;
+  });
+  group_.start(follower());
+  EXPECT_GT(read_then, 0u);
+  EXPECT_LT(read_then, 4u);
+  EXPECT_GT(group_.status(follower()).applied, 10u);
+}
+
+TEST_F(long_calls, may_begin_at_any_turn_of_a_state_that_is_being_written) {
+  reply_to(group_.write(leader_, std::string(100, 'x')));
+  const auto states = std::make_shared<std::vector<replica_state>>();
+  meanwhile_ = [&](std::uint32_t) { group_.system().settle(); };
+  constexpr std::size_t turns_max = 40;
+  for (std::size_t turns = 0; turns < turns_max; ++turns) {
+    ask_state(leader_, states);
+    for (std::size_t i = 0; i < turns; ++i) group_.system().scheduler().run_once();
+    EXPECT_EQ(reply_to(group_.submit(leader_, request_kind::read, "long")).size(), 101u);
+  }
+  EXPECT_EQ(std::ranges::count(*states, true, &replica_state::found), turns_max);
+}
+
+TEST_F(long_calls, among_snapshots_restarts_and_askers_keep_one_history) {
+  std::mt19937 random{7};
+  std::map<std::string, std::shared_ptr<asked>> writes;
+  const auto states = std::make_shared<std::vector<replica_state>>();
+  int depth = 0;
+  const auto act = [&] {
+    const std::uint32_t node = 1 + random() % 3;
+    const auto payload = (random() % 3 == 0 ? "long" : "short") + std::to_string(writes.size());
+    switch (random() % 6) {
+      case 0: group_.submit(node, request_kind::read, payload); break;
+      case 1: ask_state(node, states); break;
+      default: writes.emplace(payload, group_.write(node, payload));
+    }
+  };
+  meanwhile_ = [&](std::uint32_t) {
+    // Stops the others at any point of their work.
+    for (auto turns = random() % 20; turns > 0; --turns) group_.system().scheduler().run_once();
+    if (++depth == 1 && random() % 8 == 0) act();
+    if (random() % 4 == 0) group_.system().advance(std::chrono::milliseconds{random() % 30});
+    --depth;
+  };
+  for (int round = 0; round < 12; ++round) {
+    const std::uint32_t absent = group_.leader() % 3 + 1;
+    group_.isolate(absent, round % 3 == 1);
+    for (int i = 0; i < 60; ++i) {
+      act();
+      for (auto turns = random() % 30; turns > 0; --turns) group_.system().scheduler().run_once();
+      if (i % 4 == 0) group_.system().advance(10ms);
+    }
+    group_.isolate(absent, false);
+    group_.system().advance(1s);
+    if (round % 3 != 2) continue;
+    const auto paused = std::exchange(meanwhile_, nullptr);
+    group_.kill(absent);
+    group_.start(absent);
+    meanwhile_ = paused;
+  }
+  meanwhile_ = nullptr;
+  group_.system().advance(6s);
+  const auto history = reply_to(group_.read(group_.leader()));
+  std::vector<std::string> order;
+  std::istringstream words{history};
+  for (std::string word; words >> word;) order.push_back(word);
+  std::size_t acknowledged = 0;
+  for (const auto& [payload, one] : writes) {
+    if (!one->result || one->result->outcome != done) continue;
+    ++acknowledged;
+    EXPECT_EQ(order.at(std::stoul(one->result->reply) - 1), payload);
+  }
+  EXPECT_GT(acknowledged, 300u);
+  for (std::uint32_t node = 1; node <= 3; ++node) ask_state(node, states);
+  group_.system().advance(1s);
+  std::map<slot, std::uint64_t> hashes;
+  for (const auto& one : *states)
+    if (one.found) {
+      EXPECT_EQ(hashes.emplace(one.at, one.hash).first->second, one.hash) << "slot " << number(one.at);
+    }
+  ASSERT_GT(hashes.size(), 30u);
+  EXPECT_EQ(std::ranges::count(*states, hashes.rbegin()->first, &replica_state::at), 3);
+}
+
+TEST(long_call, is_waited_for_by_a_replica_that_ends) {
+  node_config config{{.threads = 2}};
+  add_consensus_messages(config);
+  caf::actor_system system{config};
+  caf::scoped_actor self{system};
+  std::promise<void> has_begun, may_end, has_ended;
+  replica_actor_options options;
+  options.core.self = node_id{1};
+  options.core.members = {node_id{1}};
+  const auto log = options.log = spawn_log_store(
+      system,
+      {.open = [] { return std::make_unique<memory_log_store>(std::make_shared<memory_log_medium>()); },
+       .on_ready = {}});
+  options.machine = [&] {
+    return std::make_unique<slow_machine>([&] {
+      has_begun.set_value();
+      may_end.get_future().wait();
+    });
+  };
+  const auto replica = spawn_replica(system, std::move(options));
+  replica->attach_functor([&](const caf::error&) { has_ended.set_value(); });
+  self->send(replica, submit{static_cast<std::uint8_t>(request_kind::write), "long"});
+  has_begun.get_future().wait();
+  self->send_exit(replica, caf::exit_reason::kill);
+  const auto ended = has_ended.get_future();
+  EXPECT_EQ(ended.wait_for(200ms), std::future_status::timeout);
+  may_end.set_value();
+  ended.wait();
+  self->send_exit(log, caf::exit_reason::kill);
+}
+
+}  // namespace
+}  // namespace bulwark::test

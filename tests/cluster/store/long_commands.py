@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: BSD-3-Clause
+"""Goal: a script that takes longer than a node may be silent costs no election, and no write beside or behind it.
+Method: real nodes with their usual timers, and scripts that run to their limit."""
+import time
+
+from stores import NODES, Launched, StoreTest, main, repeating
+
+ENDLESS = "local t = {} while true do t[1] = 1.5 .. 'x' end"
+
+
+class LongCommands(StoreTest):
+    def test_scripts_hold_up_no_heartbeats(self):
+        store = self.enterContext(Launched())
+        store.await_serving()
+        client, counted = store.client(store.leader()), []
+        ballot = client.info("bulwark")["ballot"]
+
+        def bystander(node):
+            its = store.client(node)
+            return lambda: counted.append(its.incr("count"))
+
+        with repeating(*map(bystander, NODES)):
+            for command, as_transaction in (("EVAL", True), ("EVAL_RO", False)):
+                began, both = time.monotonic(), client.pipeline(transaction=as_transaction)
+                replies = both.execute_command(command, ENDLESS, 0).execute_command(command, ENDLESS, 0).execute(raise_on_error=False)
+                print(f"two of {command} took {time.monotonic() - began:.2f} s")
+                self.assertEqual(["used up its" in str(one) for one in replies], [True, True], replies)
+                counted.append(client.incr("count"))
+        self.assertEqual(sorted(counted), list(range(1, len(counted) + 1)))
+        self.assertEqual(client.info("bulwark")["ballot"], ballot)
+        store.expect_equal_states()
+
+
+if __name__ == "__main__":
+    main()
