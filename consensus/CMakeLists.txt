@@ -97,6 +97,7 @@ bulwark_library(consensus
     replica/disk_notes.cpp
     replica/group_exchange.cpp
     replica/machine_line.cpp
+    replica/machine_work.cpp
     replica/messages.cpp
     replica/packet_inbox.cpp
     replica/replica_actor.cpp

@@ -28,9 +28,6 @@ class machine_line {
 
   explicit machine_line(caf::event_based_actor& self) : self_{self} {}
 
-  /// The machine is here, and has done all that it was given.
-  [[nodiscard]] bool is_empty() const { return !lent_ && waiting_.empty(); }
-
   /// Calls `work()` behind all that waits, at once if nothing does.
   template <class Work>
   void join(Work work) {
@@ -56,6 +53,8 @@ class machine_line {
   void give_up();
 
  private:
+  [[nodiscard]] bool is_empty() const { return !lent_ && waiting_.empty(); }
+
   caf::event_based_actor& self_;
   caf::actor borrower_;  ///< none before the first loan
   std::shared_ptr<errand> lent_;

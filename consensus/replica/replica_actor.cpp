@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "actor_base.hpp"
-#include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/group_exchange.hpp"
 #include "bulwark/consensus/log_store_actor.hpp"
@@ -19,13 +18,12 @@
 #include "disk_notes.hpp"
 #include "log/random_not_zero.hpp"
 #include "machine_line.hpp"
+#include "machine_work.hpp"
 #include "open_requests.hpp"
 #include "packet_inbox.hpp"
 #include "packet_outbox.hpp"
 #include "persist_queue.hpp"
 #include "report.hpp"
-#include "snapshot_work.hpp"
-#include "state_askers.hpp"
 #include "submit_rules.hpp"
 #include "vote_warning.hpp"
 
@@ -56,11 +54,11 @@ class replica_actor final : public actor_base {
         options_{std::move(options)},
         inbox_{options_.core.group, options_.core.self},
         outbox_{options_.core.group, options_.packet_bytes, options_.spare_pause},
-        snapshots_{*this,
-                   line_,
-                   options_,
-                   {[this](event what) { step(std::move(what)); }, [this] { askers_.forget_gathered(); },
-                    [this](caf::error why) { log_lost(std::move(why)); }}} {
+        machine_{*this,
+                 line_,
+                 options_,
+                 {[this](event what) { step(std::move(what)); }, [this] { end_turn_later(); },
+                  [this](caf::error why) { log_lost(std::move(why)); }}} {
     if (options_.core.incarnation == 0) options_.core.incarnation = random_not_zero();
     if (options_.core.seed == 0) options_.core.seed = random_not_zero();
   }
@@ -68,7 +66,7 @@ class replica_actor final : public actor_base {
   const char* name() const override { return "bulwark.replica"; }
 
   caf::behavior make_behavior() override {
-    machine_ = options_.machine();
+    machine_.make_machine();
     keep_unknown_messages();
     request(options_.log, caf::infinite, log_recover{options_.core.group, options_.core.incarnation})
         .then([this](log_recovered& what) { start(what); },
@@ -77,10 +75,8 @@ class replica_actor final : public actor_base {
   }
 
   void on_exit() override {
-    line_.give_up();
+    machine_.give_up();
     open_.give_up();
-    askers_.give_up();
-    snapshots_.give_up();
     // The log may still owe this actor an answer, and so hold it: without this they would keep each other.
     options_.log = nullptr;
     quick_log_.reset();
@@ -105,8 +101,8 @@ class replica_actor final : public actor_base {
            [this](const peer_silence& what) { step(what); },
            [this](log_writable what) { set_writable(what.writable); },
            [this](timer_fired timer) { wake_up(timer.generation); }, [this](turn_ended) { end_turn(); },
-           [this](gather_more) { line_.join([this] { askers_.go_on(); }); },
-           [this](save_more what) { line_.join([this, what] { snapshots_.go_on_saving(what.at); }); },
+           [this](gather_more what) { machine_.go_on(what); },
+           [this](save_more what) { machine_.go_on(what); },
            [this](get_replica_status) { return report_of(*core_, options_.core.self, writable_); },
            [this](transfer_leadership what) { return take(what); },
            [this](change_group& what) { return take(what); },
@@ -134,7 +130,7 @@ class replica_actor final : public actor_base {
 
   void arrive(std::uint64_t number, submit& what) {
     line_.join(what, [this, number](submit& it) {
-      if (request_kind{it.kind} == request_kind::write) machine_->stamp(it.payload);
+      if (request_kind{it.kind} == request_kind::write) machine_.stamp(it.payload);
       arrived_.push_back(to_request(number, std::move(it)));
       end_turn_later();
     });
@@ -157,11 +153,7 @@ class replica_actor final : public actor_base {
 
   caf::result<replica_state> take(const get_state& what) {
     auto promise = make_response_promise<replica_state>();
-    line_.join([this, what, promise, now_at = core_->status().applied] {
-      catch_up();
-      askers_.add(what, now_at, promise);
-      if (!snapshots_.is_restoring()) show_state(now_at);
-    });
+    machine_.ask(what, core_->status().applied, promise);
     return promise;
   }
 
@@ -171,7 +163,7 @@ class replica_actor final : public actor_base {
     const auto take_message = [this, came](envelope& message) {
       outbox_.heard(message, core_->awaits(message.what), came);
       if (auto* passed = std::get_if<forward>(&message.what); passed && passed->kind == request_kind::write)
-        machine_->stamp(passed->what.payload);
+        machine_.stamp(passed->what.payload);
       step(received{std::move(message)});
     };
     const bool has_room = line_.admits(packet.bytes.size());
@@ -208,78 +200,11 @@ class replica_actor final : public actor_base {
 
   void perform(persist& what) { persists_.add(options_.core.group, std::move(what)); }
 
-  /// What concerns the machine or snapshots.
+  /// All that has no function of its own here.
   template <class Effect>
   void perform(Effect& what) {
-    line_.join(what, [this](Effect& it) {
-      catch_up();
-      serve(it);
-    });
+    machine_.perform(what);
   }
-
-  void serve(apply& what) {
-    BULWARK_INVARIANT(!snapshots_.is_restoring());
-    const auto is_long = [this](const command& one) { return machine_->may_take_long(one.payload); };
-    if (std::ranges::any_of(what.what.commands, is_long))
-      lend(what);
-    else if (what.wants_replies)
-      finish(what, replies_to(what));
-    else
-      put_off_ = std::move(what);
-  }
-
-  void serve(query& what) {
-    if (machine_->may_take_long(what.payload)) return lend(what);
-    finish(what, replies_to(what));
-  }
-
-  void serve(save_snapshot& what) { snapshots_.perform(what, *machine_); }
-  void serve(restore_snapshot& what) { snapshots_.perform(what, *machine_); }
-  void serve(install_snapshot& what) { snapshots_.perform(what, *machine_); }
-  void serve(store_snapshot_piece& what) { snapshots_.perform(what); }
-  void serve(discard_snapshot& what) { snapshots_.perform(what); }
-  void serve(fetch_snapshot& what) { snapshots_.perform(what); }
-
-  void catch_up() {
-    if (auto one = std::exchange(put_off_, std::nullopt)) finish(*one, replies_to(*one));
-  }
-
-  template <class Effect>
-  void lend(Effect& what) {
-    const auto lent = std::make_shared<const Effect>(std::move(what));
-    line_.lend([this, lent] { return replies_to(*lent); },
-               [this, lent](std::vector<bytes> replies) {
-                 finish(*lent, std::move(replies));
-                 tell_understanding();
-                 end_turn_later();
-               });
-  }
-
-  // These two may run in another thread: they touch nothing but the machine.
-
-  std::vector<bytes> replies_to(const apply& what) const {
-    std::vector<bytes> replies;
-    replies.reserve(what.what.commands.size());
-    for (const auto& one : what.what.commands) replies.push_back(machine_->apply(one.payload));
-    return replies;
-  }
-
-  std::vector<bytes> replies_to(const query& what) const {
-    std::vector<bytes> replies;
-    replies.push_back(machine_->query(what.payload));
-    return replies;
-  }
-
-  void finish(const apply& what, std::vector<bytes> replies) {
-    show_state(what.at);
-    if (what.wants_replies) step(replied{what.number, std::move(replies)});
-  }
-
-  void finish(const query& what, std::vector<bytes> replies) {
-    step(replied{what.number, std::move(replies)});
-  }
-
-  void show_state(slot at) { askers_.show(at, *machine_); }
 
   void perform(answer& what) { open_.finish(what, what.as_of ? now() : instant{}); }
 
@@ -337,20 +262,14 @@ class replica_actor final : public actor_base {
 
   void end_turn() {
     if (!arrived_.empty()) step(client_requests{std::exchange(arrived_, {})});
-    if (line_.is_empty()) tell_understanding();
+    machine_.tell_understanding();
     turn_open_ = false;
     const auto held_until = outbox_.flush(
         now(), [this](const message& vote) { return core_->awaits(vote); },
         [this](node_id peer, std::string packet) { send_packet(peer, std::move(packet)); });
     start_append();
-    if (!turn_open_) catch_up();
+    if (!turn_open_) machine_.catch_up();
     set_timer(std::min(held_until, core_->next_wakeup()));
-  }
-
-  void tell_understanding() {
-    if (snapshots_.is_restoring()) return;
-    const bool does = machine_->understands();
-    if (std::exchange(understands_, does) != does) step(machine_state{does});
   }
 
   void start_append() {
@@ -408,23 +327,17 @@ class replica_actor final : public actor_base {
 
   replica_actor_options options_;
   std::optional<replica> core_;  ///< none until the log is recovered
-  std::unique_ptr<state_machine> machine_;
-
-  bool understands_ = true;  ///< as the core knows
 
   open_requests open_;
-  machine_line line_{*this};
-  state_askers askers_{*this, line_, options_.save_piece_bytes};
   std::vector<client_request> arrived_;  ///< in this turn
 
   std::vector<effect> effects_;
   bool performing_ = false;
   bool turn_open_ = false;  ///< a turn_ended is on its way
-  /// What nobody awaits the replies of: the log, and the votes that wait for that, come first.
-  std::optional<apply> put_off_;
   packet_inbox inbox_;
   packet_outbox outbox_;
-  snapshot_work snapshots_;
+  machine_line line_{*this};
+  machine_work machine_;
 
   persist_queue persists_;
   std::shared_ptr<shared_log_store> quick_log_;  ///< none: each append is a message to the log

@@ -102,61 +102,63 @@ class discarding_writer final : public snapshot_writer {
 
 class long_calls : public testing::Test {
  protected:
-  void SetUp() override { ASSERT_NE(leader_ = group_.leader(), 0u); }
-  void TearDown() override { meanwhile_ = nullptr; }
+  void SetUp() override { ASSERT_NE(leader = group.leader(), 0u); }
+  void TearDown() override { meanwhile = nullptr; }
 
   /// The next long call at this node takes so long; `first` is done at its beginning.
   void next_call_takes(
       std::uint32_t at, duration time, const std::function<void()>& first = [] {}) {
-    meanwhile_ = [=, this, is_over = false](std::uint32_t node) mutable {
+    meanwhile = [=, this, is_over = false](std::uint32_t node) mutable {
       if (node != at || std::exchange(is_over, true)) return;
       first();
-      group_.system().advance(time);
+      group.system().advance(time);
     };
   }
 
   std::string reply_to(const std::shared_ptr<asked>& one) {
-    EXPECT_TRUE(group_.wait_for(*one));
+    EXPECT_TRUE(group.wait_for(*one));
     EXPECT_TRUE(one->result && one->result->outcome == done);
     return one->result ? one->result->reply : "";
   }
 
   void expect_no_election() {
-    group_.system().advance(1s);
+    group.system().advance(1s);
     for (std::uint32_t node = 1; node <= 3; ++node) {
-      EXPECT_EQ(group_.status(node).leader, leader_);
-      EXPECT_EQ(group_.status(node).elections, 1u);
+      EXPECT_EQ(group.status(node).leader, leader);
+      EXPECT_EQ(group.status(node).elections, 1u);
     }
   }
 
   /// The answer is written to `into`.
   void ask_state(std::uint32_t node, const std::shared_ptr<std::vector<replica_state>>& into) {
     const get_state question{slot::none, [](slot) { return std::make_shared<discarding_writer>(); }, false};
-    group_.system().get().spawn([=, replica = group_.replica(node)](caf::event_based_actor* self) {
-      self->request(replica, caf::infinite, question)
-          .then([into](const replica_state& state) { into->push_back(state); }, [](const caf::error&) {});
-    });
+    group.system().get().spawn(
+        [=](caf::event_based_actor* self, const caf::actor& replica) {
+          self->request(replica, caf::infinite, question)
+              .then([into](const replica_state& state) { into->push_back(state); }, [](const caf::error&) {});
+        },
+        group.replica(node));
   }
 
-  [[nodiscard]] std::uint32_t follower() const { return leader_ % 3 + 1; }
+  [[nodiscard]] std::uint32_t follower() const { return leader % 3 + 1; }
 
-  std::function<void(std::uint32_t node)> meanwhile_;
-  replica_group group_{3, 20, {}, [this](std::uint32_t node) {
-                         return std::make_unique<slow_machine>([this, node] {
-                           if (meanwhile_) meanwhile_(node);
-                         });
-                       }};
-  std::uint32_t leader_ = 0;
+  std::function<void(std::uint32_t node)> meanwhile;
+  replica_group group{3, 20, {}, [this](std::uint32_t node) {
+                        return std::make_unique<slow_machine>([this, node] {
+                          if (meanwhile) meanwhile(node);
+                        });
+                      }};
+  std::uint32_t leader = 0;
 };
 
 TEST_F(long_calls, at_the_leader_cost_no_election_and_what_comes_meanwhile_is_done_behind_them) {
   std::shared_ptr<asked> here, there, read;
-  next_call_takes(leader_, 3s, [&] {
-    here = group_.write(leader_, "a");
-    there = group_.write(follower(), "a");
-    read = group_.read(follower());
+  next_call_takes(leader, 3s, [&] {
+    here = group.write(leader, "a");
+    there = group.write(follower(), "a");
+    read = group.read(follower());
   });
-  EXPECT_EQ(reply_to(group_.write(leader_, "long")), "1");
+  EXPECT_EQ(reply_to(group.write(leader, "long")), "1");
   ASSERT_TRUE(here);
   EXPECT_EQ((std::set{reply_to(here), reply_to(there)}), (std::set<std::string>{"2", "3"}));
   EXPECT_TRUE(reply_to(read).starts_with("long "));
@@ -165,64 +167,64 @@ TEST_F(long_calls, at_the_leader_cost_no_election_and_what_comes_meanwhile_is_do
 
 TEST_F(long_calls, at_all_members_at_once_cost_no_election) {
   int running = 0, most = 0;
-  meanwhile_ = [&](std::uint32_t) {
+  meanwhile = [&](std::uint32_t) {
     most = std::max(most, ++running);
-    group_.system().advance(1s);
+    group.system().advance(1s);
     --running;
   };
-  EXPECT_EQ(reply_to(group_.write(leader_, "long")), "1");
+  EXPECT_EQ(reply_to(group.write(leader, "long")), "1");
   EXPECT_EQ(most, 3);
-  EXPECT_EQ(reply_to(group_.write(leader_, "a")), "2");
+  EXPECT_EQ(reply_to(group.write(leader, "a")), "2");
   expect_no_election();
 }
 
 TEST_F(long_calls, that_are_questions_cost_no_election) {
-  reply_to(group_.write(leader_, "a"));
-  const auto began = group_.system().now();
-  next_call_takes(leader_, 3s);
-  EXPECT_EQ(reply_to(group_.submit(leader_, request_kind::read, "long")), "a ");
-  EXPECT_GE(group_.system().now() - began, 3s);
+  reply_to(group.write(leader, "a"));
+  const auto began = group.system().now();
+  next_call_takes(leader, 3s);
+  EXPECT_EQ(reply_to(group.submit(leader, request_kind::read, "long")), "a ");
+  EXPECT_GE(group.system().now() - began, 3s);
   expect_no_election();
 }
 
 TEST_F(long_calls, leave_a_member_a_bounded_part_of_what_comes_meanwhile_and_it_learns_the_rest) {
   const std::string large(12u << 20, 'x');
   next_call_takes(follower(), 0s, [&] {
-    for (int i = 0; i < 7; ++i) reply_to(group_.write(leader_, large));
-    group_.isolate(follower(), true);
+    for (int i = 0; i < 7; ++i) reply_to(group.write(leader, large));
+    group.isolate(follower(), true);
   });
-  reply_to(group_.write(leader_, "long"));
-  group_.system().advance(1s);
-  EXPECT_EQ(group_.status(follower()).last + 2, group_.status(leader_).last) << "five of them fit";
-  group_.isolate(follower(), false);
-  group_.system().advance(2s);
-  EXPECT_EQ(group_.status(follower()).applied, group_.status(leader_).applied);
+  reply_to(group.write(leader, "long"));
+  group.system().advance(1s);
+  EXPECT_EQ(group.status(follower()).last + 2, group.status(leader).last) << "five of them fit";
+  group.isolate(follower(), false);
+  group.system().advance(2s);
+  EXPECT_EQ(group.status(follower()).applied, group.status(leader).applied);
 }
 
 TEST_F(long_calls, in_a_replay_keep_the_rest_of_the_log_on_disk) {
-  for (int i = 0; i < 10; ++i) reply_to(group_.write(leader_, "long" + std::string(64, 'x')));
-  group_.system().advance(2s);
-  group_.kill(follower());
+  for (int i = 0; i < 10; ++i) reply_to(group.write(leader, "long" + std::string(64, 'x')));
+  group.system().advance(2s);
+  group.kill(follower());
   std::uint64_t read_then = 0;
   next_call_takes(follower(), 0s, [&] {
-    group_.system().settle();
-    read_then = group_.status(follower()).applied;
+    group.system().settle();
+    read_then = group.status(follower()).applied;
   });
-  group_.start(follower());
+  group.start(follower());
   EXPECT_GT(read_then, 0u);
   EXPECT_LT(read_then, 4u);
-  EXPECT_GT(group_.status(follower()).applied, 10u);
+  EXPECT_GT(group.status(follower()).applied, 10u);
 }
 
 TEST_F(long_calls, may_begin_at_any_turn_of_a_state_that_is_being_written) {
-  reply_to(group_.write(leader_, std::string(100, 'x')));
+  reply_to(group.write(leader, std::string(100, 'x')));
   const auto states = std::make_shared<std::vector<replica_state>>();
-  meanwhile_ = [&](std::uint32_t) { group_.system().settle(); };
+  meanwhile = [&](std::uint32_t) { group.system().settle(); };
   constexpr std::size_t turns_max = 40;
   for (std::size_t turns = 0; turns < turns_max; ++turns) {
-    ask_state(leader_, states);
-    for (std::size_t i = 0; i < turns; ++i) group_.system().scheduler().run_once();
-    EXPECT_EQ(reply_to(group_.submit(leader_, request_kind::read, "long")).size(), 101u);
+    ask_state(leader, states);
+    for (std::size_t i = 0; i < turns; ++i) group.system().scheduler().run_once();
+    EXPECT_EQ(reply_to(group.submit(leader, request_kind::read, "long")).size(), 101u);
   }
   EXPECT_EQ(std::ranges::count(*states, true, &replica_state::found), turns_max);
 }
@@ -236,37 +238,37 @@ TEST_F(long_calls, among_snapshots_restarts_and_askers_keep_one_history) {
     const std::uint32_t node = 1 + random() % 3;
     const auto payload = (random() % 3 == 0 ? "long" : "short") + std::to_string(writes.size());
     switch (random() % 6) {
-      case 0: group_.submit(node, request_kind::read, payload); break;
+      case 0: group.submit(node, request_kind::read, payload); break;
       case 1: ask_state(node, states); break;
-      default: writes.emplace(payload, group_.write(node, payload));
+      default: writes.emplace(payload, group.write(node, payload));
     }
   };
-  meanwhile_ = [&](std::uint32_t) {
+  meanwhile = [&](std::uint32_t) {
     // Stops the others at any point of their work.
-    for (auto turns = random() % 20; turns > 0; --turns) group_.system().scheduler().run_once();
+    for (auto turns = random() % 20; turns > 0; --turns) group.system().scheduler().run_once();
     if (++depth == 1 && random() % 8 == 0) act();
-    if (random() % 4 == 0) group_.system().advance(std::chrono::milliseconds{random() % 30});
+    if (random() % 4 == 0) group.system().advance(std::chrono::milliseconds{random() % 30});
     --depth;
   };
   for (int round = 0; round < 12; ++round) {
-    const std::uint32_t absent = group_.leader() % 3 + 1;
-    group_.isolate(absent, round % 3 == 1);
+    const std::uint32_t absent = group.leader() % 3 + 1;
+    group.isolate(absent, round % 3 == 1);
     for (int i = 0; i < 60; ++i) {
       act();
-      for (auto turns = random() % 30; turns > 0; --turns) group_.system().scheduler().run_once();
-      if (i % 4 == 0) group_.system().advance(10ms);
+      for (auto turns = random() % 30; turns > 0; --turns) group.system().scheduler().run_once();
+      if (i % 4 == 0) group.system().advance(10ms);
     }
-    group_.isolate(absent, false);
-    group_.system().advance(1s);
+    group.isolate(absent, false);
+    group.system().advance(1s);
     if (round % 3 != 2) continue;
-    const auto paused = std::exchange(meanwhile_, nullptr);
-    group_.kill(absent);
-    group_.start(absent);
-    meanwhile_ = paused;
+    const auto paused = std::exchange(meanwhile, nullptr);
+    group.kill(absent);
+    group.start(absent);
+    meanwhile = paused;
   }
-  meanwhile_ = nullptr;
-  group_.system().advance(6s);
-  const auto history = reply_to(group_.read(group_.leader()));
+  meanwhile = nullptr;
+  group.system().advance(6s);
+  const auto history = reply_to(group.read(group.leader()));
   std::vector<std::string> order;
   std::istringstream words{history};
   for (std::string word; words >> word;) order.push_back(word);
@@ -278,7 +280,7 @@ TEST_F(long_calls, among_snapshots_restarts_and_askers_keep_one_history) {
   }
   EXPECT_GT(acknowledged, 300u);
   for (std::uint32_t node = 1; node <= 3; ++node) ask_state(node, states);
-  group_.system().advance(1s);
+  group.system().advance(1s);
   std::map<slot, std::uint64_t> hashes;
   for (const auto& one : *states)
     if (one.found) {
