@@ -10,6 +10,7 @@ bulwark_library(consensus_core
     include/bulwark/consensus/core/job_board.hpp
     include/bulwark/consensus/core/job_messages.hpp
     include/bulwark/consensus/core/key_table.hpp
+    include/bulwark/consensus/core/machine_beside.hpp
     include/bulwark/consensus/core/messages.hpp
     include/bulwark/consensus/core/named_machines.hpp
     include/bulwark/consensus/core/replica.hpp
@@ -33,6 +34,7 @@ bulwark_library(consensus_core
     src/key_table.cpp
     src/leader.cpp
     src/leases.cpp
+    src/machine_beside.cpp
     src/named_machines.cpp
     src/options.cpp
     src/packet.cpp

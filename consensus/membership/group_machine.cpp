@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include "bulwark/consensus/core/saved_header.hpp"
 #include "bulwark/consensus/core/wire.hpp"
 
 namespace bulwark::consensus {
@@ -53,19 +52,17 @@ std::unique_ptr<state_machine> no_service() { return std::make_unique<nothing>()
 bytes group_request(const group_command& what) { return std::string{group_mark} + bulwark::encode(what); }
 
 group_machine::group_machine(std::unique_ptr<state_machine> service, std::shared_ptr<member_board> board)
-    : service_{std::move(service)}, board_{std::move(board)} {}
+    : machine_beside{std::move(service), group_mark, saved_mark}, board_{std::move(board)} {}
 
-bytes group_machine::apply(const bytes& command) {
-  if (!command.starts_with(group_mark)) return service_->apply(command);
+bytes group_machine::apply_own(std::string_view command) {
   group_changes changes;
-  auto answer = group_.apply(std::string_view{command}.substr(group_mark.size()), changes);
+  auto answer = group_.apply(command, changes);
   board_->publish(group_);
   return answer;
 }
 
-bytes group_machine::query(const bytes& question) const {
-  if (!question.starts_with(group_mark)) return service_->query(question);
-  wire_reader in{std::string_view{question}.substr(group_mark.size())};
+bytes group_machine::query_own(std::string_view question) const {
+  wire_reader in{question};
   std::uint8_t version = 0;
   std::uint64_t token = 0;
   std::string_view name;
@@ -74,45 +71,17 @@ bytes group_machine::query(const bytes& question) const {
   return bytes{group_.names().check(std::string{name}, token) == registry_error::none ? holds : holds_not};
 }
 
-bool group_machine::may_take_long(std::string_view payload) const {
-  return !payload.starts_with(group_mark) && service_->may_take_long(payload);
+std::optional<bytes> group_machine::save_own() const {
+  return is_pristine(group_) ? std::nullopt : std::optional{group_.save()};
 }
 
-bytes group_machine::saved_group() const {
-  if (is_pristine(group_)) return {};
-  return saved_header(saved_mark, group_.save());
-}
-
-std::optional<bytes> group_machine::save() const {
-  auto service = service_->save();
-  if (!service) return service;
-  return saved_group() + *service;
-}
-
-void group_machine::become(membership_group group) {
-  group_ = std::move(group);
-  if (!is_pristine(group_)) board_->publish(group_);
-}
-
-bool group_machine::restore(std::string_view saved) {
+std::function<void()> group_machine::read_own(std::optional<std::string_view> saved) {
   membership_group group;
-  const auto parts = split_header(saved_mark, saved);
-  if (!parts || (parts->own && !group.restore(*parts->own))) return false;
-  if (!service_->restore(parts->rest)) return false;
-  become(std::move(group));
-  return true;
-}
-
-std::unique_ptr<state_cursor> group_machine::begin_save() {
-  return save_behind(saved_group(), service_->begin_save());
-}
-
-std::unique_ptr<state_restorer> group_machine::begin_restore() {
-  const auto group = std::make_shared<membership_group>();
-  return restore_behind(
-      saved_mark, service_->begin_restore(),
-      [group](std::optional<std::string_view> saved) { return !saved || group->restore(*saved); },
-      [this, group] { become(std::move(*group)); });
+  if (saved && !group.restore(*saved)) return nullptr;
+  return [this, group = std::move(group)]() mutable {
+    group_ = std::move(group);
+    if (!is_pristine(group_)) board_->publish(group_);
+  };
 }
 
 }  // namespace bulwark::consensus

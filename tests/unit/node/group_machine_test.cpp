@@ -12,6 +12,7 @@
 
 #include "bulwark/kv/core/batch.hpp"
 #include "bulwark/kv/core/machine.hpp"
+#include "growing/register_machine.hpp"
 
 namespace bulwark::node {
 namespace {
@@ -186,6 +187,27 @@ TEST(member_board, a_new_detector_has_heard_nobody) {
   board.begin_hearing(instant{std::chrono::hours{1}});
   EXPECT_EQ(board.verdict(2), peer_state::down);
   EXPECT_EQ(board.hearing_since(), instant{std::chrono::hours{1}});
+}
+
+/// Differs from the defaults of a state machine in all that has one, but for saving.
+class unusual_service final : public consensus::state_machine {
+ public:
+  consensus::bytes apply(const consensus::bytes&) override { return {}; }
+  [[nodiscard]] consensus::bytes query(const consensus::bytes&) const override { return {}; }
+  void stamp(consensus::bytes& command) override { command += " at noon"; }
+  [[nodiscard]] bool may_take_long(std::string_view) const override { return true; }
+  [[nodiscard]] bool understands() const override { return false; }
+};
+
+TEST(group_machine, the_service_is_heard_through_all_that_a_node_has_beside_it) {
+  group_machine all{with_register(std::make_unique<unusual_service>(), [](const auto&) {}), nullptr};
+  consensus::bytes command = "lunch";
+  all.stamp(command);
+  EXPECT_EQ(command, "lunch at noon");
+  EXPECT_FALSE(all.understands());
+  EXPECT_TRUE(all.may_take_long(command));
+  EXPECT_FALSE(all.may_take_long(join_command(1, 7)));
+  EXPECT_FALSE(all.may_take_long(register_request({})));
 }
 
 }  // namespace

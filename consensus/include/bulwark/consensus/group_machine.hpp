@@ -2,12 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "bulwark/consensus/core/state_machine.hpp"
+#include "bulwark/consensus/core/machine_beside.hpp"
 #include "bulwark/consensus/member_board.hpp"
 #include "bulwark/supervision/core/membership_group.hpp"
 
@@ -33,30 +34,17 @@ namespace bulwark::consensus {
 /// Saved: that of the service as long as nobody joined; then with the membership in front, see
 ///        core/saved_header.hpp
 /// Owner: one replica_actor or a test; not thread-safe, only the board is
-class group_machine final : public state_machine {
+class group_machine final : public machine_beside {
  public:
   /// `service` must not be saved as something that begins with 0xfe.
   group_machine(std::unique_ptr<state_machine> service, std::shared_ptr<member_board> board);
 
-  bytes apply(const bytes& command) override;
-  [[nodiscard]] bytes query(const bytes& question) const override;
-  [[nodiscard]] std::optional<bytes> save() const override;
-  [[nodiscard]] bool restore(std::string_view saved) override;
-  /// The membership goes at once, the service as it likes.
-  [[nodiscard]] std::unique_ptr<state_cursor> begin_save() override;
-  [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() override;
-  /// Without the membership: another cluster has its own.
-  [[nodiscard]] std::unique_ptr<state_cursor> begin_backup() override { return service_->begin_backup(); }
-  void stamp(bytes& command) override { service_->stamp(command); }
-  [[nodiscard]] bool may_take_long(std::string_view payload) const override;
-  [[nodiscard]] bool understands() const override { return service_->understands(); }
-
  private:
-  /// What stands before the saved service; nothing as long as nobody joined.
-  [[nodiscard]] bytes saved_group() const;
-  void become(membership_group group);
+  bytes apply_own(std::string_view command) override;
+  [[nodiscard]] bytes query_own(std::string_view question) const override;
+  [[nodiscard]] std::optional<bytes> save_own() const override;
+  [[nodiscard]] std::function<void()> read_own(std::optional<std::string_view> saved) override;
 
-  std::unique_ptr<state_machine> service_;
   std::shared_ptr<member_board> board_;
   membership_group group_;
 };
