@@ -5,13 +5,11 @@
 #include <vector>
 
 #include "bulwark/kv/core/batch.hpp"
+#include "session_words.hpp"
 #include "transaction_words.hpp"
 
 namespace bulwark::kv {
 namespace {
-
-/// Client, number and time.
-constexpr std::size_t session_words = 3;
 
 bool is_lengthy(const command_spec* spec) {
   return spec != nullptr && spec->has(trait::scripting | trait::lengthy);
@@ -25,8 +23,9 @@ bool is_lengthy_transaction(arguments_view arguments) {
 
 bool is_lengthy_command(command_id id, arguments_view arguments) {
   if (id == command_id::transaction) return is_lengthy_transaction(arguments);
-  if (id != command_id::session || arguments.size() <= session_words) return is_lengthy(find_command(id));
-  const auto inner = arguments.subspan(session_words);
+  if (id != command_id::session) return is_lengthy(find_command(id));
+  const auto inner = logged_inner(arguments);
+  if (inner.empty()) return false;
   return inner[0] == transaction_name ? is_lengthy_transaction(inner.subspan(1))
                                       : is_lengthy(find_command(inner));
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -17,6 +18,12 @@ inline constexpr std::size_t session_name_bytes_max = 64;
 /// Stands in the log where earlier versions expect the time, by which they forget sessions: this one never
 /// moves it on.
 inline constexpr std::string_view session_time = "1";
+
+/// The command, with its name, in the arguments of a session as the log has them: behind client, number and
+/// session_time. Empty if there is none.
+[[nodiscard]] inline arguments_view logged_inner(arguments_view arguments) {
+  return arguments.subspan(std::min<std::size_t>(3, arguments.size()));
+}
 
 /// A decimal number from 1 to 2^63 - 1.
 [[nodiscard]] std::optional<std::uint64_t> to_session_number(std::string_view text);

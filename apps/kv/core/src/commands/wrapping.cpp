@@ -99,10 +99,10 @@ void run_inner(execution& run, arguments_view words, reply_builder& reply) {
   run.execute(*spec, arguments, reply);
 }
 
-/// Gets client, number, a time that means nothing (see session_time), and the command with its name.
 void run_numbered(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto number = to_session_number(arguments[1]);
-  if (!number || arguments.size() < 4) return reply.error("ERR a malformed SESSION came");
+  const auto words = logged_inner(arguments);
+  if (!number || words.empty()) return reply.error("ERR a malformed SESSION came");
   // Or one user could have the replies of another.
   const bool is_default = run.acting_name.empty() || run.acting_name == default_user;
   const auto client =
@@ -115,7 +115,7 @@ void run_numbered(execution& run, arguments_view arguments, reply_builder& reply
     return reply.error(refusal(what, arguments[0], *number, sessions.latest_of(client)));
   std::string inner;
   reply_builder into{inner};
-  run_inner(run, arguments.subspan(3), into);
+  run_inner(run, words, into);
   reply.copy(inner);
   sessions.finish(client, *number, std::move(inner));
 }
