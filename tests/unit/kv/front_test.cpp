@@ -261,7 +261,7 @@ TEST(front, an_answer_that_never_comes_is_given_up) {
   loopback_client client{rig.port()};
   rig.replica().answers = false;
   EXPECT_THAT(client.ask("set k v"), StartsWith("-TIMEOUT outcome unknown"));
-  EXPECT_THAT(client.ask("get k"), StartsWith("-TRYAGAIN"));
+  EXPECT_THAT(client.ask("get k"), StartsWith("-TRYAGAIN The replica gave no answer"));
 }
 
 /// A client that comes while a session ends may still be given to that one: then the next is asked.

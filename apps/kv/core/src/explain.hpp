@@ -12,7 +12,7 @@ inline std::string_view explain(consensus::outcome result) {
   using consensus::outcome;
   switch (result) {
     case outcome::no_leader: return "CLUSTERDOWN No leader with a quorum; nothing was done";
-    case outcome::not_done: return "TRYAGAIN The leader changed; nothing was done";
+    case outcome::not_done: return "TRYAGAIN The replica gave no answer; nothing was done";
     case outcome::overloaded: return "BUSY Too many requests are waiting; nothing was done";
     case outcome::done: return "ERR The reply of the replica is malformed";
     case outcome::unknown: break;
