@@ -66,7 +66,7 @@ bulwark_test(disk_faults_test LABELS cluster TIMEOUT 90 SERIAL
     recorded_history.cpp
     support.cpp
     clock_jumps_test.cpp)
-target_include_directories(disk_faults_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus")
+target_include_directories(disk_faults_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus" "${PROJECT_SOURCE_DIR}/tests/unit")
 target_compile_definitions(disk_faults_test PRIVATE
   "BULWARK_PROGRAM=\"$<TARGET_FILE:bulwark>\"" "CLOCK_SHIM=\"$<TARGET_FILE:bulwark_clock_shim>\"")
 add_dependencies(disk_faults_test bulwark bulwark_clock_shim)

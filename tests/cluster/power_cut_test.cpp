@@ -8,7 +8,6 @@
 #include "failing_nodes.hpp"
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -18,8 +17,8 @@
 #include <random>
 #include <thread>
 
-#include "bulwark/consensus/file_layer.hpp"
 #include "log/segment_format.hpp"
+#include "storage/direct_io.hpp"
 
 namespace bulwark::cluster_test {
 namespace {
@@ -39,14 +38,6 @@ void expect_undamaged(failing_nodes& nodes) {
   }
 }
 
-bool has_direct_io() {
-  const auto path = std::filesystem::temp_directory_path() / ("bulwark-probe-" + std::to_string(::getpid()));
-  const auto probe = consensus::system_files().overwrite(path, 4096);
-  std::filesystem::remove(path);
-  consensus::write_all_at(*probe, "x", 0);
-  return probe->tears_between_sectors();
-}
-
 bool writes_over_old_bytes(const std::filesystem::path& data) {
   std::filesystem::path last;
   for (const auto& entry : std::filesystem::directory_iterator{data / "log"})
@@ -60,7 +51,8 @@ bool writes_over_old_bytes(const std::filesystem::path& data) {
 TEST(power_cut, within_a_reused_segment_loses_nothing_acknowledged) {
   std::mt19937_64 random{seed_of_test()};
   failing_nodes nodes;
-  if (!has_direct_io()) GTEST_SKIP() << "segments are zeroed here";
+  if (!test::has_direct_io(std::filesystem::temp_directory_path()))
+    GTEST_SKIP() << "segments are zeroed here";
   auto caller = client_of(nodes.all().resp(nodes.all().await_leader(20s)), 2s);
   const std::string filler(200'000, 'x');
   std::atomic<std::uint64_t> acknowledged{0};

@@ -25,40 +25,34 @@ class lone_replica_test : public testing::Test {
  protected:
   void SetUp() override { ASSERT_EQ(group_.leader(), 1u); }
 
-  std::string answered(const asked& one) {
-    EXPECT_TRUE(group_.wait_for(one));
-    EXPECT_TRUE(one.result && one.result->outcome == done);
-    return one.result ? one.result->reply : "";
-  }
-
   replica_group group_{1};
 };
 
 TEST_F(lone_replica_test, serves_writes_and_reads) {
-  EXPECT_EQ(answered(*group_.write(1, "a")), "1");
-  EXPECT_EQ(answered(*group_.write(1, "b")), "2");
-  EXPECT_EQ(answered(*group_.read(1)), "a b ");
+  EXPECT_EQ(group_.reply_to(group_.write(1, "a")), "1");
+  EXPECT_EQ(group_.reply_to(group_.write(1, "b")), "2");
+  EXPECT_EQ(group_.reply_to(group_.read(1)), "a b ");
 }
 
 TEST_F(lone_replica_test, submits_at_hand_together_share_appends) {
   const auto before = group_.disk(1).appends();
   std::vector<std::shared_ptr<asked>> all;
   for (int i = 0; i < 200; ++i) all.push_back(group_.write(1, "w"));
-  for (const auto& one : all) answered(*one);
+  for (const auto& one : all) group_.reply_to(one);
   EXPECT_LT(group_.disk(1).appends() - before, 40u);
 }
 
 TEST_F(lone_replica_test, recovers_what_it_acknowledged_before_it_answers_again) {
   std::string expected;
   for (int i = 0; i < 100; ++i) {
-    answered(*group_.write(1, std::to_string(i)));
+    group_.reply_to(group_.write(1, std::to_string(i)));
     expected += std::to_string(i) + ' ';
   }
   group_.kill(1);
   group_.disk(1).power_cut();
   group_.start(1);
-  EXPECT_EQ(answered(*group_.read(1)), expected);
-  EXPECT_EQ(answered(*group_.write(1, "more")), "101");
+  EXPECT_EQ(group_.reply_to(group_.read(1)), expected);
+  EXPECT_EQ(group_.reply_to(group_.write(1, "more")), "101");
 }
 
 TEST_F(lone_replica_test,
@@ -72,7 +66,7 @@ TEST_F(lone_replica_test,
   EXPECT_EQ(open->result->outcome, unknown);
   group_.disk(1).fail_appends({});
   group_.start(1);
-  EXPECT_EQ(answered(*group_.read(1)), "");
+  EXPECT_EQ(group_.reply_to(group_.read(1)), "");
 }
 
 TEST_F(lone_replica_test, goes_on_when_the_disk_has_room_again) {
@@ -84,7 +78,7 @@ TEST_F(lone_replica_test, goes_on_when_the_disk_has_room_again) {
   EXPECT_TRUE(group_.status(1).storage_writable);
   ASSERT_TRUE(group_.wait_for(*waiting));
   const auto later = group_.write(1, "later");
-  answered(*later);
+  group_.reply_to(later);
 }
 
 TEST_F(lone_replica_test, ends_with_the_error_of_its_log) {

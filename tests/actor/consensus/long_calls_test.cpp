@@ -115,12 +115,6 @@ class long_calls : public testing::Test {
     };
   }
 
-  std::string reply_to(const std::shared_ptr<asked>& one) {
-    EXPECT_TRUE(group.wait_for(*one));
-    EXPECT_TRUE(one->result && one->result->outcome == done);
-    return one->result ? one->result->reply : "";
-  }
-
   void expect_no_election() {
     group.system().advance(1s);
     for (std::uint32_t node = 1; node <= 3; ++node) {
@@ -158,10 +152,10 @@ TEST_F(long_calls, at_the_leader_cost_no_election_and_what_comes_meanwhile_is_do
     there = group.write(follower(), "a");
     read = group.read(follower());
   });
-  EXPECT_EQ(reply_to(group.write(leader, "long")), "1");
+  EXPECT_EQ(group.reply_to(group.write(leader, "long")), "1");
   ASSERT_TRUE(here);
-  EXPECT_EQ((std::set{reply_to(here), reply_to(there)}), (std::set<std::string>{"2", "3"}));
-  EXPECT_TRUE(reply_to(read).starts_with("long "));
+  EXPECT_EQ((std::set{group.reply_to(here), group.reply_to(there)}), (std::set<std::string>{"2", "3"}));
+  EXPECT_TRUE(group.reply_to(read).starts_with("long "));
   expect_no_election();
 }
 
@@ -172,17 +166,17 @@ TEST_F(long_calls, at_all_members_at_once_cost_no_election) {
     group.system().advance(1s);
     --running;
   };
-  EXPECT_EQ(reply_to(group.write(leader, "long")), "1");
+  EXPECT_EQ(group.reply_to(group.write(leader, "long")), "1");
   EXPECT_EQ(most, 3);
-  EXPECT_EQ(reply_to(group.write(leader, "a")), "2");
+  EXPECT_EQ(group.reply_to(group.write(leader, "a")), "2");
   expect_no_election();
 }
 
 TEST_F(long_calls, that_are_questions_cost_no_election) {
-  reply_to(group.write(leader, "a"));
+  group.reply_to(group.write(leader, "a"));
   const auto began = group.system().now();
   next_call_takes(leader, 3s);
-  EXPECT_EQ(reply_to(group.submit(leader, request_kind::read, "long")), "a ");
+  EXPECT_EQ(group.reply_to(group.submit(leader, request_kind::read, "long")), "a ");
   EXPECT_GE(group.system().now() - began, 3s);
   expect_no_election();
 }
@@ -190,10 +184,10 @@ TEST_F(long_calls, that_are_questions_cost_no_election) {
 TEST_F(long_calls, leave_a_member_a_bounded_part_of_what_comes_meanwhile_and_it_learns_the_rest) {
   const std::string large(12u << 20, 'x');
   next_call_takes(follower(), 0s, [&] {
-    for (int i = 0; i < 7; ++i) reply_to(group.write(leader, large));
+    for (int i = 0; i < 7; ++i) group.reply_to(group.write(leader, large));
     group.isolate(follower(), true);
   });
-  reply_to(group.write(leader, "long"));
+  group.reply_to(group.write(leader, "long"));
   group.system().advance(1s);
   EXPECT_EQ(group.status(follower()).last + 2, group.status(leader).last) << "five of them fit";
   group.isolate(follower(), false);
@@ -202,7 +196,7 @@ TEST_F(long_calls, leave_a_member_a_bounded_part_of_what_comes_meanwhile_and_it_
 }
 
 TEST_F(long_calls, in_a_replay_keep_the_rest_of_the_log_on_disk) {
-  for (int i = 0; i < 10; ++i) reply_to(group.write(leader, "long" + std::string(64, 'x')));
+  for (int i = 0; i < 10; ++i) group.reply_to(group.write(leader, "long" + std::string(64, 'x')));
   group.system().advance(2s);
   group.kill(follower());
   std::uint64_t read_then = 0;
@@ -217,14 +211,14 @@ TEST_F(long_calls, in_a_replay_keep_the_rest_of_the_log_on_disk) {
 }
 
 TEST_F(long_calls, may_begin_at_any_turn_of_a_state_that_is_being_written) {
-  reply_to(group.write(leader, std::string(100, 'x')));
+  group.reply_to(group.write(leader, std::string(100, 'x')));
   const auto states = std::make_shared<std::vector<replica_state>>();
   meanwhile = [&](std::uint32_t) { group.system().settle(); };
   constexpr std::size_t turns_max = 40;
   for (std::size_t turns = 0; turns < turns_max; ++turns) {
     ask_state(leader, states);
     for (std::size_t i = 0; i < turns; ++i) group.system().scheduler().run_once();
-    EXPECT_EQ(reply_to(group.submit(leader, request_kind::read, "long")).size(), 101u);
+    EXPECT_EQ(group.reply_to(group.submit(leader, request_kind::read, "long")).size(), 101u);
   }
   EXPECT_EQ(std::ranges::count(*states, true, &replica_state::found), turns_max);
 }
@@ -268,7 +262,7 @@ TEST_F(long_calls, among_snapshots_restarts_and_askers_keep_one_history) {
   }
   meanwhile = nullptr;
   group.system().advance(6s);
-  const auto history = reply_to(group.read(group.leader()));
+  const auto history = group.reply_to(group.read(group.leader()));
   std::vector<std::string> order;
   std::istringstream words{history};
   for (std::string word; words >> word;) order.push_back(word);

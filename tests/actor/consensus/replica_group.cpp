@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "replica_group.hpp"
 
+#include <gtest/gtest.h>
+
 namespace bulwark::test {
 
 using namespace consensus;
@@ -90,6 +92,12 @@ bool replica_group::wait_for(const asked& what) {
   system_.settle();
   for (int waited = 0; waited < 600 && !what.result && !what.failed; ++waited) system_.advance(100ms);
   return what.result || what.failed;
+}
+
+std::string replica_group::reply_to(const std::shared_ptr<asked>& one) {
+  EXPECT_TRUE(wait_for(*one));
+  EXPECT_TRUE(one->result && one->result->outcome == done);
+  return one->result ? one->result->reply : "";
 }
 
 }  // namespace bulwark::test

@@ -144,6 +144,8 @@ class replica_group {
   std::uint32_t leader();
   /// Lets time pass until the answer is there; false after a minute without.
   bool wait_for(const asked& what);
+  /// Waits for it, and expects it to be done.
+  std::string reply_to(const std::shared_ptr<asked>& one);
 
  private:
   const std::uint32_t nodes_;

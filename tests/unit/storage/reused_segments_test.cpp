@@ -11,6 +11,7 @@
 #include <random>
 
 #include "bulwark/consensus/log_inspector.hpp"
+#include "direct_io.hpp"
 #include "log/log_files.hpp"
 #include "log/segment_format.hpp"
 #include "snapshot_fixture.hpp"
@@ -234,9 +235,7 @@ class reused_files : public testing::Test {
  protected:
   void SetUp() override {
     std::filesystem::create_directories(folder);
-    const auto probe = system_files().overwrite(folder / "probe", capacity);
-    write_all_at(*probe, "x", 0);
-    if (!probe->tears_between_sectors()) GTEST_SKIP() << folder << " has no direct I/O";
+    if (!has_direct_io(folder)) GTEST_SKIP() << folder << " has no direct I/O";
   }
   void TearDown() override { std::filesystem::remove_all(folder); }
 
