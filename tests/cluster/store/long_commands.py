@@ -5,7 +5,18 @@ import time
 
 from stores import NODES, Launched, StoreTest, main, repeating
 
-ENDLESS = "local t = {} while true do t[1] = 1.5 .. 'x' end"
+SLOW = "local t = {} for i = 1, %d do t[1] = 1.5 .. 'x' end"
+
+
+def endless_script(client):
+    """One that meets its limit after half a second and a little, however quick the machine is: two of them are longer than a node
+    may be silent, and shorter than a request may wait."""
+    turns, times = 20_000, []
+    for _ in range(5):
+        began = time.monotonic()
+        client.eval(SLOW % turns, 0)
+        times.append(time.monotonic() - began)
+    return SLOW % (turns * 0.5 / min(times)) + " while true do end"
 
 
 class LongCommands(StoreTest):
@@ -14,6 +25,7 @@ class LongCommands(StoreTest):
         store.await_serving()
         client, counted = store.client(store.leader()), []
         ballot = client.info("bulwark")["ballot"]
+        endless = endless_script(client)
 
         def bystander(node):
             its = store.client(node)
@@ -22,7 +34,7 @@ class LongCommands(StoreTest):
         with repeating(*map(bystander, NODES)):
             for command, as_transaction in (("EVAL", True), ("EVAL_RO", False)):
                 began, both = time.monotonic(), client.pipeline(transaction=as_transaction)
-                replies = both.execute_command(command, ENDLESS, 0).execute_command(command, ENDLESS, 0).execute(raise_on_error=False)
+                replies = both.execute_command(command, endless, 0).execute_command(command, endless, 0).execute(raise_on_error=False)
                 print(f"two of {command} took {time.monotonic() - began:.2f} s")
                 self.assertEqual(["used up its" in str(one) for one in replies], [True, True], replies)
                 counted.append(client.incr("count"))
