@@ -21,18 +21,11 @@ class replica_actor_test : public testing::Test {
  protected:
   /// The write is acknowledged, and its reply is returned.
   std::string written(std::uint32_t node, const std::string& payload) {
-    const auto asked = group_.write(node, payload);
-    EXPECT_TRUE(group_.wait_for(*asked)) << payload;
-    EXPECT_TRUE(asked->result && asked->result->outcome == done) << payload;
-    return asked->result ? asked->result->reply : "";
+    SCOPED_TRACE(payload);
+    return group_.reply_to(group_.write(node, payload));
   }
 
-  std::string read(std::uint32_t node) {
-    const auto asked = group_.read(node);
-    EXPECT_TRUE(group_.wait_for(*asked));
-    EXPECT_TRUE(asked->result && asked->result->outcome == done);
-    return asked->result ? asked->result->reply : "";
-  }
+  std::string read(std::uint32_t node) { return group_.reply_to(group_.read(node)); }
 
   replica_group group_{3};
 };
