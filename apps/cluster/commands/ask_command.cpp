@@ -23,7 +23,7 @@ using namespace std::chrono_literals;
 namespace {
 
 /// Longer than a node gives the service.
-constexpr auto answer_limit = 11s;
+constexpr auto service_answer_limit = 11s;
 
 /// A name is granted a moment after its service has started, and is free for a moment when it moves.
 constexpr auto name_patience = 2s;
@@ -59,7 +59,7 @@ std::string ask_service(const common_options& common, const std::string& service
   std::vector<std::string> nodes;
   for (const auto& one : config.nodes)
     if (node.empty() || one.id == node) nodes.push_back(one.id);
-  const auto limit = std::max<std::chrono::milliseconds>(common.timeout, answer_limit);
+  const auto limit = std::max<std::chrono::milliseconds>(common.timeout, service_answer_limit);
   const auto request = compact({{"do", "ask"}, {"service", service}, {"text", text}});
   const auto until = std::chrono::steady_clock::now() + name_patience;
   auto told = ask_in_turn(directory, nodes, request, limit);

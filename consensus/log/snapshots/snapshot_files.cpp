@@ -16,7 +16,7 @@ namespace bulwark::consensus {
 namespace {
 
 constexpr std::uint64_t beginning_magic = 0x017473666b777562;  // "buwkfst" and 1
-constexpr std::uint32_t format_version = 1;
+constexpr std::uint32_t beginning_version = 1;
 constexpr std::size_t piece_bytes = 1u << 20;
 constexpr std::string_view snapshot_suffix = ".snap";
 constexpr std::string_view beginning_name = "beginning";
@@ -56,7 +56,7 @@ log_beginning load_beginning(file_layer& files, const std::filesystem::path& dir
                         wire_reader{std::string_view{contents}.substr(contents.size() - 4)}.get(crc) &&
                         crc == crc32c(std::string_view{contents}.substr(0, contents.size() - 4));
   if (!good_crc || !in.get(magic) || magic != beginning_magic || !in.get(version) ||
-      version != format_version || !in.get(found.first_segment) || !in.get(count) ||
+      version != beginning_version || !in.get(found.first_segment) || !in.get(count) ||
       in.left() != count * std::uint64_t{12} + 4)
     throw_damaged(path, "damaged or of an unknown version");
   for (; count > 0; --count) {
@@ -73,7 +73,7 @@ void save_beginning(file_layer& files, const std::filesystem::path& directory, c
   std::string out;
   wire_writer writer{out};
   writer.put(beginning_magic);
-  writer.put(format_version);
+  writer.put(beginning_version);
   writer.put(what.first_segment);
   writer.put(static_cast<std::uint32_t>(what.kept.size()));
   for (const auto& [group, at] : what.kept) {

@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-caf::behavior slow_service(caf::event_based_actor* self, std::chrono::seconds takes) {
+caf::behavior lingering_service(caf::event_based_actor* self, std::chrono::seconds takes) {
   const auto open = std::make_shared<std::vector<caf::typed_response_promise<std::int32_t>>>();
   return {[=](std::int32_t) -> caf::result<std::int32_t> {
             open->push_back(self->make_response_promise<std::int32_t>());
@@ -29,7 +29,7 @@ class services_users_test : public virtual_nodes {
     for (std::uint32_t node = 1; node <= 3; ++node) enter(node);
     for (std::uint32_t node = 1; node <= 3; ++node)
       for (std::uint32_t other = node + 1; other <= 3; ++other) meet(node, other);
-    EXPECT_FALSE(names(2).publish("a", host(slow_service, 3s)));
+    EXPECT_FALSE(names(2).publish("a", host(lingering_service, 3s)));
     from_first = names(1).whereis("a").value();
     world.advance(300ms);
   }
@@ -76,7 +76,7 @@ TEST_F(services_users_test, a_node_is_used_as_long_as_it_serves) {
   names(2).withdraw_all();
   world.advance(1s);
   EXPECT_FALSE(names(2).is_used());
-  names(2).state()->serve("child/b", names(2).state()->next_start(), host(slow_service, 3s));
+  names(2).state()->serve("child/b", names(2).state()->next_start(), host(lingering_service, 3s));
   world.advance(1s);
   EXPECT_TRUE(names(2).is_used());
   names(2).state()->withdraw("child/b", 0, false);

@@ -19,7 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 using enum resize_cause;
 
-constexpr instant noon{12h};
+constexpr instant beginning{12h};
 
 /// Gives samples a second apart, each like the one before but for what the test changes.
 class pool_size_test : public testing::Test {
@@ -39,7 +39,7 @@ class pool_size_test : public testing::Test {
   }
 
   pool_size size{{.max = 20, .load_high = 2, .load_aimed = 1, .load_low = 0.5}};
-  pool_sample next{.at = noon, .workers = 8, .removable = 8};
+  pool_sample next{.at = beginning, .workers = 8, .removable = 8};
 };
 
 TEST_F(pool_size_test, grows_when_the_load_was_high_all_the_time) {
@@ -66,7 +66,7 @@ TEST_F(pool_size_test, grows_no_further_than_the_lowest_load_needs) {
 
 TEST_F(pool_size_test, aims_at_the_load_that_was_asked_for) {
   pool_size aiming{{.max = 100, .load_high = 2, .load_aimed = 1.6, .grow_by = 1}};
-  size.begin_anew(noon);
+  size.begin_anew(beginning);
   std::optional<pool_resize> change;
   for (int i = 0; i < 4; ++i) {
     next.at += 1s;

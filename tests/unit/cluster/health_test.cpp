@@ -78,7 +78,7 @@ TEST_P(verdicts, are_as_the_table_says) {
   EXPECT_THAT(judged.problems.front(), HasSubstr(GetParam().problem));
 }
 
-const row rows[] = {
+const row verdict_rows[] = {
     {"nothing_wrong", [](auto&) {}, exit_code::ok, nullptr},
     {"one_down", [](auto& v) { take_down(v, 1); }, exit_code::unhealthy, "n5 is down"},
     {"two_down", [](auto& v) { take_down(v, 2); }, exit_code::unhealthy, "n4 is down"},
@@ -198,7 +198,7 @@ TEST(removed_nodes, are_noted_if_they_still_have_a_vote) {
   EXPECT_EQ(judge(view).notes, std::vector<std::string>{"n5 is removed, and still has a vote"});
 }
 
-INSTANTIATE_TEST_SUITE_P(all, verdicts, testing::ValuesIn(rows),
+INSTANTIATE_TEST_SUITE_P(all, verdicts, testing::ValuesIn(verdict_rows),
                          [](const auto& r) { return std::string(r.param.name); });
 
 }  // namespace

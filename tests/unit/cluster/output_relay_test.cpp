@@ -68,7 +68,7 @@ class speaker {
   pid_t pid_ = 0;
 };
 
-std::string lost(std::uint64_t lines) { return std::to_string(lines) + " lines were left out\n"; }
+std::string left_out(std::uint64_t lines) { return std::to_string(lines) + " lines were left out\n"; }
 
 void write_lines(std::size_t bytes) {
   const std::string line = std::string(99, '.') + "\n";
@@ -78,7 +78,7 @@ void write_lines(std::size_t bytes) {
 
 TEST(output_relay, a_process_that_nobody_reads_goes_on_and_tells_later_what_was_lost) {
   const speaker one([] {
-    const output_relay relay{lost};
+    const output_relay relay{left_out};
     write_lines(3 * output_relay::bytes_max);
     std::cout << "the end" << std::endl;
     ::_exit(0);  // as a crash does
@@ -92,7 +92,7 @@ TEST(output_relay, a_process_that_nobody_reads_goes_on_and_tells_later_what_was_
 
 TEST(output_relay, keeps_all_lines_and_their_order_for_who_reads) {
   const speaker one([] {
-    const output_relay relay{lost};
+    const output_relay relay{left_out};
     for (int i = 0; i < 2000; ++i) (i % 2 == 0 ? std::cout : std::cerr) << i << std::endl;
   });
   std::string expected;
@@ -103,7 +103,7 @@ TEST(output_relay, keeps_all_lines_and_their_order_for_who_reads) {
 
 TEST(output_relay, flush_waits_until_the_reader_has_it_and_no_longer_than_it_may) {
   const speaker read([] {
-    const output_relay relay{lost};
+    const output_relay relay{left_out};
     std::cerr << "last words\n";
     relay.flush(10s);
     ::_exit(0);
@@ -111,7 +111,7 @@ TEST(output_relay, flush_waits_until_the_reader_has_it_and_no_longer_than_it_may
   EXPECT_EQ(read.read_all(), "last words\n");
   EXPECT_LT(read.await_end(), 9s);
   const speaker unread([] {
-    const output_relay relay{lost};
+    const output_relay relay{left_out};
     write_lines(100'000);
     relay.flush(200ms);
     ::_exit(0);
@@ -121,7 +121,7 @@ TEST(output_relay, flush_waits_until_the_reader_has_it_and_no_longer_than_it_may
 
 TEST(output_relay, ends_soon_after_its_process_though_nobody_reads) {
   const speaker one([] {
-    const output_relay relay{lost};
+    const output_relay relay{left_out};
     write_lines(100'000);
   });  // which waits for the relay
   const auto took = one.await_end();
@@ -132,7 +132,7 @@ TEST(output_relay, ends_soon_after_its_process_though_nobody_reads) {
 TEST(output_relay, leaves_the_descriptors_of_others_as_they_are) {
   const speaker one([] {
     const int shared = ::dup(STDERR_FILENO);
-    const output_relay relay{lost};
+    const output_relay relay{left_out};
     write_lines(1000);
     relay.flush(5s);
     const bool waits = (::fcntl(shared, F_GETFL) & O_NONBLOCK) == 0;

@@ -15,7 +15,7 @@ namespace {
 
 using testing::HasSubstr;
 
-constexpr group_id group{3};
+constexpr group_id coded_group{3};
 
 class message_maker {
  public:
@@ -107,7 +107,7 @@ class message_maker {
 
 std::string encoded(const envelope& what) {
   std::string packet;
-  encode(group, what, packet);
+  encode(coded_group, what, packet);
   return packet;
 }
 
@@ -119,7 +119,7 @@ TEST(codec, every_message_comes_back_as_it_was) {
       std::vector<std::pair<group_id, envelope>> got;
       ASSERT_EQ(decode_packet(encoded(sent), got), "") << "kind " << kind;
       ASSERT_EQ(got.size(), 1u);
-      EXPECT_EQ(got[0].first, group);
+      EXPECT_EQ(got[0].first, coded_group);
       EXPECT_EQ(got[0].second, sent) << "kind " << kind;
     }
   }
@@ -142,7 +142,7 @@ TEST(codec, a_packet_holds_many_messages_in_their_order) {
   std::string packet;
   for (int i = 0; i < 40; ++i) {
     sent.push_back(maker.any());
-    encode(group, sent.back(), packet);
+    encode(coded_group, sent.back(), packet);
   }
   std::vector<std::pair<group_id, envelope>> got;
   ASSERT_EQ(decode_packet(packet, got), "");

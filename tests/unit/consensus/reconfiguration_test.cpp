@@ -19,8 +19,6 @@ using testing::IsEmpty;
 using testing::SizeIs;
 using namespace std::chrono_literals;
 
-constexpr ballot led_by_two{5, node_id{2}};
-
 auto ends_with(change_outcome result) { return ElementsAre(Field(&members_changed::result, result)); }
 
 std::vector<group_node> nodes(std::initializer_list<std::uint32_t> voters,

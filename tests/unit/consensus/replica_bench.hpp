@@ -10,6 +10,8 @@
 
 namespace bulwark::consensus {
 
+inline constexpr ballot led_by_two{5, node_id{2}};
+
 /// One replica on the bench: a test plays its peers, its disk and its clock.
 class replica_bench {
  public:

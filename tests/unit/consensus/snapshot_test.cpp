@@ -17,9 +17,9 @@ using namespace std::chrono_literals;
 void every_two(replica_options& o) { o.snapshot_entries = 2; }
 
 const std::string state = "the whole state";
-const snapshot_id whole{slot{9}, state.size(), snapshot_hash(state)};
+const snapshot_id whole_state{slot{9}, state.size(), snapshot_hash(state)};
 
-snapshot_chunk piece(std::size_t offset, std::size_t size, snapshot_id of = whole) {
+snapshot_chunk piece(std::size_t offset, std::size_t size, snapshot_id of = whole_state) {
   return {{of, offset, state.substr(offset, size)}, slot{9}};
 }
 
@@ -105,8 +105,8 @@ TEST(snapshots, who_asks_for_slots_that_are_gone_gets_a_piece_instead) {
   bench.receive(3, learn{slot{4}});
   bench.receive(3, learn{slot{4}});
   ASSERT_THAT(bench.snapshot_fetches, SizeIs(1)) << "once, until it is answered";
-  bench.step(snapshot_fetched{node_id{3}, {whole, 0, "the"}});
-  EXPECT_THAT(bench.sent_of<snapshot_chunk>(), ElementsAre(snapshot_chunk{{whole, 0, "the"}, slot{6}}));
+  bench.step(snapshot_fetched{node_id{3}, {whole_state, 0, "the"}});
+  EXPECT_THAT(bench.sent_of<snapshot_chunk>(), ElementsAre(snapshot_chunk{{whole_state, 0, "the"}, slot{6}}));
   bench.receive(3, snapshot_ask{slot{9}, 3});
   ASSERT_THAT(bench.snapshot_fetches, SizeIs(2));
   EXPECT_EQ(bench.snapshot_fetches[1].offset, 3u);
@@ -120,8 +120,8 @@ TEST(snapshots, values_that_a_crash_took_are_given_as_the_snapshot_that_outlived
   ASSERT_THAT(bench.snapshot_fetches, IsEmpty());
   bench.step(fetched{node_id{3}, {}});
   ASSERT_THAT(bench.snapshot_fetches, SizeIs(1));
-  bench.step(snapshot_fetched{node_id{3}, {whole, 0, "the"}});
-  EXPECT_THAT(bench.sent_of<snapshot_chunk>(), ElementsAre(snapshot_chunk{{whole, 0, "the"}, slot{9}}));
+  bench.step(snapshot_fetched{node_id{3}, {whole_state, 0, "the"}});
+  EXPECT_THAT(bench.sent_of<snapshot_chunk>(), ElementsAre(snapshot_chunk{{whole_state, 0, "the"}, slot{9}}));
 }
 
 TEST(snapshots, pieces_are_put_together_whatever_comes_doubled_or_late) {
@@ -135,7 +135,7 @@ TEST(snapshots, pieces_are_put_together_whatever_comes_doubled_or_late) {
   bench.receive(2, piece(4, 4));
   bench.receive(2, piece(8, 100));
   ASSERT_THAT(bench.installs, SizeIs(1));
-  EXPECT_EQ(bench.installs[0].which, whole);
+  EXPECT_EQ(bench.installs[0].which, whole_state);
   EXPECT_EQ(bench.stored, state);
   EXPECT_EQ(bench.core().status().chosen, slot::none) << "not before it is durable";
   bench.step(restored{slot{9}});
@@ -160,7 +160,7 @@ TEST(snapshots, a_piece_that_is_lost_is_asked_for_again_and_another_member_goes_
 
 TEST(snapshots, one_that_came_together_wrongly_is_not_installed) {
   replica_bench bench;
-  auto forged = whole;
+  auto forged = whole_state;
   forged.hash ^= 1;
   bench.receive(2, piece(0, 100, forged));
   EXPECT_THAT(bench.installs, IsEmpty());
@@ -183,7 +183,7 @@ TEST(snapshots, after_a_damaged_one_another_member_is_asked) {
   };
   bench.pass(110ms);
   ASSERT_THAT(asked(), ElementsAre(node_id{2}));
-  auto damaged = whole;
+  auto damaged = whole_state;
   damaged.hash ^= 1;
   bench.receive(2, piece(0, 100, damaged));
   ASSERT_EQ(bench.discards, 1u);
@@ -311,7 +311,6 @@ TEST(snapshots, a_restart_restores_the_own_one_before_it_replays) {
 TEST(snapshots, while_the_own_one_is_restored_it_votes_on_and_holds_no_more_than_the_cache) {
   replica_bench bench{
       3, {{}, slot{9}, {}, slot{9}, slot{5}}, [](replica_options& o) { o.cached_bytes = 10'000; }};
-  const ballot led_by_two{5, node_id{2}};
   const auto big = one_command(std::string(1000, 'x'));
   bench.step(link_state{node_id{2}, true});
   bench.receive(2, beat_ack{1, led_by_two, led_by_two, true, slot{209}});

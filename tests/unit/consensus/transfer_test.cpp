@@ -16,7 +16,6 @@ using testing::IsEmpty;
 using testing::SizeIs;
 using namespace std::chrono_literals;
 
-constexpr ballot led_by_two{5, node_id{2}};
 constexpr ballot led_by_three{6, node_id{3}};
 
 auto ends_with(transfer_outcome result) { return ElementsAre(Field(&transferred::result, result)); }

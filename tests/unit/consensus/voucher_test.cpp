@@ -16,12 +16,12 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-constexpr vouch question{77, 123456};
+constexpr vouch asked_vouch{77, 123456};
 
 TEST(a_leaders_voucher, needs_a_majority_that_confirms_it_after_the_question) {
   replica_bench bench;
   const auto under = bench.become_leader();
-  bench.receive(3, question);
+  bench.receive(3, asked_vouch);
   EXPECT_THAT(bench.sent_of<vouched>(), IsEmpty());
   const auto asked = bench.sent_of<confirm>();
   ASSERT_THAT(asked, SizeIs(2));
@@ -33,7 +33,7 @@ TEST(a_leaders_voucher, a_round_that_is_under_way_says_nothing_of_a_later_questi
   replica_bench bench;
   const auto under = bench.become_leader();
   bench.step(client_request{1, request_kind::read, "other"});
-  bench.receive(3, question);
+  bench.receive(3, asked_vouch);
   const auto first = bench.sent_of<confirm>().at(0).round;
   bench.receive(2, confirmed{under, first, 0});
   EXPECT_THAT(bench.answers, SizeIs(1));
@@ -58,7 +58,7 @@ TEST(a_leaders_voucher, is_not_given_before_the_barrier_is_applied) {
   bench.sync();
   bench.receive(2, promise{under, {}, 0, 1, {}});
   bench.sync();
-  bench.receive(3, question);
+  bench.receive(3, asked_vouch);
   EXPECT_THAT(bench.sent_of<confirm>(), IsEmpty());
   bench.receive(2, accepted{under, slot{1}, slot{1}});
   ASSERT_THAT(bench.sent_of<confirm>(), SizeIs(2));
@@ -81,7 +81,7 @@ TEST(a_leaders_voucher, is_not_given_between_two_slots_that_others_acknowledged)
   bench.pass(100ms);
   ASSERT_THAT(bench.sent_of<beat>(), SizeIs(2));
   bench.receive(3, beat_ack{bench.sent_of<beat>().back().round, {0, node_id{3}}, under, true, slot{2}});
-  bench.receive(2, question);
+  bench.receive(2, asked_vouch);
   bench.step(transfer{1, node_id{3}});
   for (std::uint64_t at = 1; at <= 3; ++at) {
     EXPECT_THAT(bench.sent_of<confirm>(), IsEmpty()) << at;
@@ -96,7 +96,7 @@ TEST(a_leaders_voucher, is_not_given_between_two_slots_that_others_acknowledged)
 TEST(a_leaders_voucher, is_not_given_by_one_that_was_deposed_meanwhile) {
   replica_bench bench;
   const auto under = bench.become_leader();
-  bench.receive(3, question);
+  bench.receive(3, asked_vouch);
   const auto round = bench.sent_of<confirm>().at(0).round;
   bench.receive(2, prepare{{under.round + 1, node_id{2}}, {}});
   bench.sync();
@@ -111,11 +111,11 @@ TEST(a_leaders_voucher, a_lease_is_as_good_as_a_round) {
   bench.step(client_request{1, request_kind::read, "first"});
   bench.receive(2, confirmed{under, bench.sent_of<confirm>().at(0).round, 200});
   bench.clear();
-  bench.receive(3, question);
+  bench.receive(3, asked_vouch);
   EXPECT_THAT(bench.sent_of<vouched>(), SizeIs(1));
   bench.pass(190ms);
   bench.clear();
-  bench.receive(3, question);
+  bench.receive(3, asked_vouch);
   EXPECT_THAT(bench.sent_of<vouched>(), IsEmpty()) << "it is over";
 }
 

@@ -64,4 +64,10 @@ inline std::optional<consensus::log_error> failure_of(const std::function<void()
   return std::nullopt;
 }
 
+inline std::size_t unfinished_on(simulated_disk& disk) {
+  const auto names = disk.list(log_directory);
+  return static_cast<std::size_t>(
+      std::ranges::count_if(names, [](const auto& name) { return name.ends_with(".tmp"); }));
+}
+
 }  // namespace bulwark::test

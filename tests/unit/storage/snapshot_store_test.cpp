@@ -88,12 +88,6 @@ TEST(snapshot_store, one_that_is_written_in_pieces_is_there_once_it_is_finished_
   EXPECT_EQ(written->id(), (snapshot_id{slot{10}, state.size(), snapshot_hash(state)}));
 }
 
-std::size_t unfinished_on(simulated_disk& disk) {
-  const auto names = disk.list(log_directory);
-  return static_cast<std::size_t>(
-      std::count_if(names.begin(), names.end(), [](const auto& name) { return name.ends_with(".tmp"); }));
-}
-
 TEST(snapshot_store, one_that_is_not_finished_leaves_nothing_behind) {
   simulated_disk disk;
   file_log_store log{log_options_on(disk)};

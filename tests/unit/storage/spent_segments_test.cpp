@@ -29,12 +29,6 @@ void live_busily(log_store& log, std::uint64_t& last) {
   }
 }
 
-std::size_t unfinished_on(simulated_disk& disk) {
-  const auto names = disk.list(log_directory);
-  return static_cast<std::size_t>(
-      std::ranges::count_if(names, [](const auto& name) { return name.ends_with(".tmp"); }));
-}
-
 TEST(spent_segments, become_new_ones_and_are_removed_once_the_log_is_calm) {
   simulated_disk disk;
   file_log_store log{with_its_thread(disk)};
