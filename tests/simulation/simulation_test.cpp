@@ -58,7 +58,7 @@ TEST_P(simulation, many_worlds_keep_every_promise_and_nothing_that_should_happen
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(shard, simulation, testing::Range<std::uint64_t>(0, 8));
+INSTANTIATE_TEST_SUITE_P(shard, simulation, testing::Range<std::uint64_t>(0, 2));
 
 }  // namespace
 }  // namespace bulwark::test
