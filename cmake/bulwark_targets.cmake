@@ -47,7 +47,8 @@ function(bulwark_library name)
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name} VERIFY_INTERFACE_HEADER_SETS ${PROJECT_IS_TOP_LEVEL})
 endfunction()
 
-# bulwark_program(<name> DEPENDS t... SOURCES s... [PCH h...]): an executable in build/<preset>/bin.
+# bulwark_program(<name> DEPENDS t... SOURCES s... [PCH h...]): an executable in build/<preset>/bin. In a folder that sets
+# BULWARK_PROGRAMS_AS_TESTS, as their speed does not matter, it is optimised only as much as a test program.
 function(bulwark_program name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "DEPENDS;SOURCES;PCH")
   if(arg_UNPARSED_ARGUMENTS)
@@ -57,9 +58,23 @@ function(bulwark_program name)
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS})
   target_compile_features(${name} PRIVATE cxx_std_20)
   target_compile_options(${name} PRIVATE ${BULWARK_DIRECT_CALLS})
+  if(BULWARK_PROGRAMS_AS_TESTS)
+    target_compile_options(${name} PRIVATE ${BULWARK_TEST_OPTIMIZATION})
+  endif()
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
+  if(NOT name STREQUAL bulwark) # what is installed is linked as the system does it
+    bulwark_link_quickly(${name})
+  endif()
   if(arg_PCH)
     bulwark_precompile(${name} ${arg_PCH})
+  endif()
+endfunction()
+
+# bulwark_link_quickly(<target>): by gold where there is one, which takes a third of the time.
+function(bulwark_link_quickly target)
+  check_linker_flag(CXX -fuse-ld=gold BULWARK_HAS_GOLD)
+  if(BULWARK_HAS_GOLD)
+    target_link_options(${target} PRIVATE $<$<CONFIG:Release>:-fuse-ld=gold>)
   endif()
 endfunction()
 
@@ -91,12 +106,12 @@ function(bulwark_test name)
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS} GTest::gmock_main)
   target_compile_features(${name} PRIVATE cxx_std_20)
-  # Tests take longer to build than to run: so they are optimised less than what they test, and linked by the faster linker.
+  # Tests take longer to build than to run: so they are optimised less than what they test, and instantiate their templates once.
   target_compile_options(${name} PRIVATE ${BULWARK_TEST_OPTIMIZATION})
-  check_linker_flag(CXX -fuse-ld=gold BULWARK_HAS_GOLD)
-  if(BULWARK_HAS_GOLD)
-    target_link_options(${name} PRIVATE $<$<CONFIG:Release>:-fuse-ld=gold>)
+  if(CMAKE_BUILD_TYPE STREQUAL Release)
+    set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
   endif()
+  bulwark_link_quickly(${name})
   bulwark_precompile(${name} <gmock/gmock.h> <gtest/gtest.h> ${arg_PCH})
   if("fast" IN_LIST arg_LABELS)
     if(NOT TARGET fast_tests)

@@ -67,11 +67,12 @@ can_have_packages() {
   apt-get satisfy --simulate "$missing" >/dev/null 2>&1
 }
 
-# One job a core, but no more than fit into memory at 1.5 GiB each.
+# build_jobs [TARGET]: one a core, but no more than fit into memory. A unit of the program takes up to 1.5 GiB, one of tests 3.
 build_jobs() {
-  local jobs by_memory
+  local jobs by_memory mib_each=3072
+  [[ ${1:-} != bulwark ]] || mib_each=1536
   jobs=$(nproc)
-  by_memory=$(awk '/^MemAvailable/ {print int($2 / 1572864)}' /proc/meminfo)
+  by_memory=$(awk -v each=$mib_each '/^MemAvailable/ {print int($2 / 1024 / each)}' /proc/meminfo)
   ((by_memory < jobs)) && jobs=$by_memory
   echo $((jobs < 1 ? 1 : jobs))
 }
@@ -90,5 +91,5 @@ build() {
   if [[ ! -f $folder/build.ninja || CMakePresets.json -nt $folder/build.ninja || (${1:-} != bulwark && ! -d $folder/tests) ]]; then
     cmake --preset "$preset" >&2
   fi
-  cmake --build --preset "$preset" -j "$(build_jobs)" ${1:+--target "$@"} >&2
+  cmake --build --preset "$preset" -j "$(build_jobs "${1:-}")" ${1:+--target "$@"} >&2
 }

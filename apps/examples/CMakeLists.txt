@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The programs are run by ctest as they are; what they print is in their first lines.
+set(BULWARK_PROGRAMS_AS_TESTS ON)
 bulwark_program(example_first_service DEPENDS bulwark::supervision SOURCES src/first_service.cpp PCH <caf/all.hpp>)
 bulwark_program(example_all_strategies DEPENDS bulwark::supervision SOURCES src/all_strategies.cpp PCH <caf/all.hpp>)
 bulwark_program(example_remembering_service DEPENDS bulwark::supervision SOURCES src/remembering_service.cpp PCH <caf/all.hpp>)
@@ -28,7 +29,7 @@ if(BULWARK_BUILD_TESTS)
   bulwark_test(example_restart_test LABELS fast
     DEPENDS bulwark::testkit
     SOURCES src/restart_test.cpp
-    PCH <gmock/gmock.h> <caf/all.hpp>)
+    PCH <caf/all.hpp>)
   bulwark_test(tutorial_3_test DEPENDS bulwark::testkit SOURCES tutorial/3_test.cpp PCH <caf/all.hpp>)
   set_target_properties(tutorial_3_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 endif()

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Tests with real processes on loopback. Each takes both cores of a small machine: they run one at a time.
 find_package(nlohmann_json 3.11 REQUIRED)
+set(BULWARK_PROGRAMS_AS_TESTS ON)
 add_subdirectory(disks)
 add_subdirectory(launcher)
 add_subdirectory(clients)

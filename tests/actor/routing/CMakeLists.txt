@@ -22,7 +22,7 @@ bulwark_test(routing_actor_test LABELS fast
     router_tally_test.cpp
     router_latency_test.cpp
     turnstile_test.cpp
-  PCH <gmock/gmock.h> <caf/all.hpp>)
+  PCH <caf/all.hpp>)
 # What senders pass by is no public header.
 target_include_directories(routing_actor_test PRIVATE "${PROJECT_SOURCE_DIR}/actors")
 
@@ -30,4 +30,4 @@ find_package(CAF REQUIRED COMPONENTS core io)
 bulwark_test(routing_remote_test
   DEPENDS bulwark::testkit CAF::io
   SOURCES remote_worker_test.cpp
-  PCH <gmock/gmock.h> <caf/all.hpp>)
+  PCH <caf/all.hpp>)

@@ -31,10 +31,10 @@ bulwark_test(supervision_actor_test LABELS fast
     unfit_messages_test.cpp
     restart_rate_actor_test.cpp
     recovery_store_sync_test.cpp
-  PCH <gmock/gmock.h> <caf/all.hpp>)
+  PCH <caf/all.hpp>)
 
 find_package(CAF REQUIRED COMPONENTS core io)
 bulwark_test(supervision_remote_test
   DEPENDS bulwark::testkit CAF::io
   SOURCES remote_child_test.cpp
-  PCH <gmock/gmock.h> <caf/all.hpp>)
+  PCH <caf/all.hpp>)
