@@ -135,6 +135,19 @@ class Islands(Network, contextlib.AbstractContextManager):
     def lines(self, node):
         return Door(self.places[node], 7100)
 
+    def answers(self, node, line):
+        """Its answer, if it gives one without an error."""
+        return [one for one in say(self.lines(node), [line])[0] if not one.startswith("ERROR")]
+
     def ask(self, node, line):
         """Until that node answers it without an error."""
-        return until(lambda: [one for one in say(self.lines(node), [line])[0] if not one.startswith("ERROR")], line)[0]
+        return self.wait(node, lambda: self.answers(node, line), f"answers {line}")[0]
+
+    def wait(self, node, is_true, what):
+        """As until(), and a failure tells what became of the node."""
+        try:
+            return until(is_true, f"n{node} {what}")
+        except AssertionError as problem:
+            status = self.processes[node].poll()
+            problem.add_note(f"it {'runs' if status is None else f'has ended with {status}'}:\n{self.log(node)[-3000:]}")
+            raise

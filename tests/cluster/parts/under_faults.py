@@ -150,13 +150,21 @@ class Keys(unittest.TestCase):
             return len(shards) == hosts and max(shards) - min(shards) <= 1
         until(is_even, f"{hosts} hosts have equal shares")
 
+    def bring_back(self, node):
+        """One that was within a handler is dead by now. One that was frozen while it entered a handler dies when it goes on."""
+        def is_back():
+            if self.nodes.processes[node].poll() == -signal.SIGKILL:
+                self.nodes.start(node)
+            return self.nodes.answers(node, "C")
+        self.nodes.wait(node, is_back, "is back")
+
     def go_through(self, faults, kills=True):
         with clients(lambda client: self.raise_some(client, kills), 6):
             for fault, node in faults:
                 time.sleep(0.5)
                 fault(self.nodes, node)
-                if kills and self.nodes.processes[node].poll() == -signal.SIGKILL:  # as it was within a handler
-                    self.nodes.start(node)
+                if kills:
+                    self.bring_back(node)
                 for one in self.nodes.processes:
                     self.nodes.ask(one, "C")
                 self.await_shares(len(self.nodes.processes))
