@@ -32,7 +32,11 @@ export async function crowd() {
       const name = asked.url === '/' ? 'index.html' : asked.url.split('/').pop();
       return answer.setHeader('Content-Type', types[name.split('.').pop()]).end(readFileSync(new URL(`../../apps/page/src/${name}`, import.meta.url)));
     }
-    const question = await json(asked), ms = Date.now() - began;
+    const question = await json(asked).catch(problem => {
+      if (asked.complete) throw problem;
+    });
+    if (!question) return;  // the page was closed while it asked
+    const ms = Date.now() - began;
     answer.end(JSON.stringify({cluster: 'crowd', by: 'n1', program: 'bulwark', verdict: 'healthy', leader: 'n1', votes: 100, voters: 100, quorum: 51, attention: [],
       wait_bounds: [0.0001, 0.0002, 0.0005, 0.001, 0.002], names: times(1000, at => ({name: `service${at % 10}/${at}`, owner: `n${at % 100 + 1}`})),
       nodes: times(100, at => nodeAt(at, question, ms))}));
