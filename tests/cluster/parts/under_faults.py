@@ -152,8 +152,10 @@ class Keys(unittest.TestCase):
 
     def bring_back(self, node):
         """One that was within a handler is dead by now. One that was frozen while it entered a handler dies when it goes on."""
+        struck = self.nodes.processes[node]
+
         def is_back():
-            if self.nodes.processes[node].poll() == -signal.SIGKILL:
+            if self.nodes.processes[node] is struck and struck.poll() == -signal.SIGKILL:
                 self.nodes.start(node)
             return self.nodes.answers(node, "C")
         self.nodes.wait(node, is_back, "is back")
