@@ -139,16 +139,14 @@ TEST_F(quiet_leader, misses_a_majority_that_went_while_it_was_quiet) {
 
 // -- a follower -------------------------------------------------------------------------------------------
 
-constexpr ballot ruled_by_two{5, node_id{2}};
-
 class quiet_follower : public testing::Test {
  protected:
   quiet_follower() : bench_{3, {}, &quiet_soon} {
-    bench_.receive(2, prepare{ruled_by_two, {}});
+    bench_.receive(2, prepare{led_by_two, {}});
     bench_.sync();
-    bench_.receive(2, accept{ruled_by_two, slot{1}, {value{}}, {}, {}});
+    bench_.receive(2, accept{led_by_two, slot{1}, {value{}}, {}, {}});
     bench_.sync();
-    bench_.receive(2, chosen_up_to{ruled_by_two, slot{1}});
+    bench_.receive(2, chosen_up_to{led_by_two, slot{1}});
     follow(2s);
     bench_.clear();
   }
@@ -159,25 +157,25 @@ class quiet_follower : public testing::Test {
       for (const auto& one : std::exchange(bench_.sent, {}))
         if (const auto* asked = std::get_if<beat>(&one.what))
           bench_.receive(number(one.to),
-                         beat_ack{asked->round, one.to == node_id{2} ? ruled_by_two : ballot{0, node_id{3}},
-                                  ruled_by_two, true, slot{1}});
+                         beat_ack{asked->round, one.to == node_id{2} ? led_by_two : ballot{0, node_id{3}},
+                                  led_by_two, true, slot{1}});
     }
   }
   replica_bench bench_;
 };
 
 TEST_F(quiet_follower, rests_when_it_knows_all_and_says_so) {
-  bench_.receive(2, rest{ruled_by_two, slot{1}, 4});
+  bench_.receive(2, rest{led_by_two, slot{1}, 4});
   EXPECT_TRUE(bench_.core().status().quiet);
-  EXPECT_THAT(bench_.sent_of<resting>(), ElementsAre(resting{ruled_by_two, 4}));
+  EXPECT_THAT(bench_.sent_of<resting>(), ElementsAre(resting{led_by_two, 4}));
   bench_.clear();
   bench_.pass(10s);
   EXPECT_THAT(bench_.sent, IsEmpty());
-  EXPECT_EQ(bench_.core().status().leader, ruled_by_two);
+  EXPECT_EQ(bench_.core().status().leader, led_by_two);
 }
 
 TEST_F(quiet_follower, does_not_rest_if_it_knows_less_or_follows_another) {
-  bench_.receive(2, rest{ruled_by_two, slot{2}, 4});
+  bench_.receive(2, rest{led_by_two, slot{2}, 4});
   bench_.receive(3, rest{{4, node_id{3}}, slot{1}, 4});
   EXPECT_FALSE(bench_.core().status().quiet);
   EXPECT_THAT(bench_.sent_of<resting>(), IsEmpty());
@@ -185,12 +183,12 @@ TEST_F(quiet_follower, does_not_rest_if_it_knows_less_or_follows_another) {
 
 TEST_F(quiet_follower, does_not_rest_while_a_client_waits) {
   bench_.step(client_request{1, request_kind::write, "x"});
-  bench_.receive(2, rest{ruled_by_two, slot{1}, 4});
+  bench_.receive(2, rest{led_by_two, slot{1}, 4});
   EXPECT_FALSE(bench_.core().status().quiet);
 }
 
 TEST_F(quiet_follower, who_begins_rounds_in_a_group_that_rests_wakes_it) {
-  bench_.receive(2, rest{ruled_by_two, slot{1}, 4});
+  bench_.receive(2, rest{led_by_two, slot{1}, 4});
   bench_.receive(2, beat{77});
   EXPECT_TRUE(bench_.core().status().quiet) << "it may have been sent before";
   bench_.pass(1s);
@@ -199,26 +197,26 @@ TEST_F(quiet_follower, who_begins_rounds_in_a_group_that_rests_wakes_it) {
 }
 
 TEST_F(quiet_follower, a_leader_that_restarted_is_replaced) {
-  bench_.receive(2, rest{ruled_by_two, slot{1}, 4});
+  bench_.receive(2, rest{led_by_two, slot{1}, 4});
   bench_.pass(10s);
   bench_.receive(2, beat{1});
   for (int i = 0; i < 20 && bench_.core().status().role == replica_role::follower; ++i) {
     for (const auto& one : std::exchange(bench_.sent, {}))
       if (const auto* asked = std::get_if<beat>(&one.what))
-        bench_.receive(number(one.to), beat_ack{asked->round, {0, one.to}, ruled_by_two, false, slot{1}});
+        bench_.receive(number(one.to), beat_ack{asked->round, {0, one.to}, led_by_two, false, slot{1}});
     bench_.pass(step_time);
   }
   EXPECT_EQ(bench_.core().status().role, replica_role::candidate);
 }
 
 TEST_F(quiet_follower, a_leader_whose_process_is_silent_is_replaced) {
-  bench_.receive(2, rest{ruled_by_two, slot{1}, 4});
+  bench_.receive(2, rest{led_by_two, slot{1}, 4});
   bench_.pass(10s);
   bench_.step(peer_silence{node_id{2}, true});
   for (int i = 0; i < 20 && bench_.core().status().role == replica_role::follower; ++i) {
     for (const auto& one : std::exchange(bench_.sent, {}))
       if (const auto* asked = std::get_if<beat>(&one.what); asked && one.to == node_id{3})
-        bench_.receive(3, beat_ack{asked->round, {0, node_id{3}}, ruled_by_two, false, slot{1}});
+        bench_.receive(3, beat_ack{asked->round, {0, node_id{3}}, led_by_two, false, slot{1}});
     bench_.pass(step_time);
   }
   EXPECT_EQ(bench_.core().status().role, replica_role::candidate);
