@@ -16,7 +16,7 @@ complain() {
 }
 
 sources() { git ls-files '*.hpp' '*.cpp'; }
-allowed='^(actors|supervision|consensus|apps|tests|cmake|docs|\.ci|CMakeLists\.txt|CMakePresets\.json|README\.md|CONTRIBUTING\.md|CHANGELOG\.md|LICENSE|\.clang-format|\.clang-tidy|\.gitignore)$'
+allowed='^(actors|supervision|consensus|apps|tests|cmake|docs|\.ci|CMakeLists\.txt|CMakePresets\.json|README\.md|CONTRIBUTING\.md|CHANGELOG\.md|LICENSE|\.clang-format|\.clang-tidy|\.flake8|\.gitignore|\.mypy\.ini)$'
 
 complain "does not belong to the top level" < <(git ls-files | cut -d/ -f1 | sort -u | grep -vE "$allowed" || true)
 complain "has no licence line on top" < <(

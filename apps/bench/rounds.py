@@ -8,21 +8,24 @@ import statistics
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/cluster/parts"))
 from nodes import free_base, say, until  # noqa: E402
 
+Figures = dict[str, float]
 
-def require(what, *programs):
+
+def require(what: str, *programs: str) -> None:
     for one in programs:
         if not shutil.which(one):
             raise SystemExit(f"{what} needs {one}, which is not installed")
 
 
 @contextlib.contextmanager
-def server(port, *line):
-    with subprocess.Popen(map(str, line), stdout=subprocess.DEVNULL) as process:
+def server(port: int, *line: object) -> Iterator[subprocess.Popen[bytes]]:
+    with subprocess.Popen(list(map(str, line)), stdout=subprocess.DEVNULL) as process:
         try:
             until(lambda: say(port, ["PING\r"], 0.2)[1] != "refused", "it listens")
             yield process
@@ -31,7 +34,7 @@ def server(port, *line):
 
 
 @contextlib.contextmanager
-def durable_redis():
+def durable_redis() -> Iterator[tuple[int, int]]:
     """One that syncs each write; its port and its process id."""
     port = free_base()
     with tempfile.TemporaryDirectory() as folder, server(port, "redis-server", "--port", port, "--bind", "127.0.0.1", "--dir", folder,
@@ -39,11 +42,11 @@ def durable_redis():
         yield port, process.pid
 
 
-def resident_bytes(pid):
-    return int(re.search(r"VmRSS:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[1]) * 1024
+def resident_bytes(pid: int) -> int:
+    return int(re.findall(r"VmRSS:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) * 1024
 
 
-def tell(rounds):
+def tell(rounds: list[Figures]) -> None:
     """Each round is a dict of figures: prints their medians and ranges."""
     for name in rounds[0]:
         values = [one[name] for one in rounds]

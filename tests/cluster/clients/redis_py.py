@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Counts by pipelines with redis-py: see pipelines.py for what it is told and says."""
-import sys
 import time
 
 import redis

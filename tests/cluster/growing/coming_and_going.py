@@ -1,4 +1,4 @@
-#SPDX - License - Identifier : BSD - 3 - Clause
+# SPDX-License-Identifier: BSD-3-Clause
 """Goal: a cluster grows, shrinks, is replaced machine by machine and moves, and its clients lose nothing.
 Method: the commands that a person types, on machines in network namespaces, under a checked load."""
 import contextlib
@@ -92,7 +92,7 @@ class ComingAndGoing(Machines):
                         for ends in ((near, far), (far, near)):
                             threading.Thread(target=carry, args=ends, daemon=True).start()
 
-#All on one machine, as only `localhost` is a name everywhere.
+        # All on one machine, as only `localhost` is a name everywhere.
         self.start(1, "create", "shop", "--address", "localhost:8000", "--listen", "127.0.0.1:7000")
         for above in (0, 200):
             with within(self.network.places[1]):
