@@ -22,13 +22,14 @@ export async function until(look, what) {
   throw new Error(`not in time: ${what}`);
 }
 
-/** Below the ports that the system gives out. */
+/** Claims a block of ports by listening at its first one, as tests/cluster/parts/nodes.py does. */
 async function freeBase() {
   const isFree = port => new Promise(then => {
     const server = net.createServer().once('error', () => then(false)).listen(port, '127.0.0.1', () => server.close(() => then(true)));
   });
   return until(async () => {
     const base = 12000 + 200 * Math.floor(30 * Math.random());
+    await once(net.createServer().listen(base, '127.0.0.1').unref(), 'listening');
     return (await Promise.all([0, 100, 110, 120].flatMap(kind => [1, 2, 3, 4, 5].map(node => isFree(base + kind + node))))).every(Boolean) && base;
   }, 'free ports');
 }

@@ -1,28 +1,20 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """A cluster of three nodes for tests with clients in other languages."""
+import pathlib
 import random
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 
-
-def free_base_port():
-    """Of two runs of ports that nobody listens at: for peers, and 100 higher for clients."""
-    while True:
-        base = random.randrange(20000, 31000, 10)
-        try:
-            for port in (*range(base + 1, base + 4), *range(base + 101, base + 104)):
-                with socket.socket() as one:
-                    one.bind(("127.0.0.1", port))
-            return base
-        except OSError:
-            continue
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "parts"))
+from nodes import free_base  # noqa: E402
 
 
 class Cluster:
     def __init__(self, program, base_port=None):
-        base = base_port or free_base_port()
+        base = base_port or free_base()
         self.program, self.client_port = program, base + 101
         self.folder = tempfile.TemporaryDirectory()
         self.run("up", "--nodes", "3", "--base-port", str(base), "-d")

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Nodes of an application on loopback, and a client of their lines."""
+import atexit
 import contextlib
+import os
 import random
 import socket
 import subprocess
@@ -8,16 +10,32 @@ import tempfile
 import time
 
 PEERS, CLIENTS, LINES, HTTP = 0, 100, 110, 120  # node N listens at a base plus one of these plus N
+CLAIMS_MAX = 3  # No test or benchmark runs more clusters at a time.
+claims = []
+
+
+def sized(quick, full):
+    """Chooses the size of a test: `quick` in tests/run, and `full` in tests/long."""
+    return full if os.environ.get("BULWARK_TIER") == "long" else quick
 
 
 def free_base():
-    while True:
+    """Claims a block of ports. Listening at its first port keeps parallel tests out of the block, even while its nodes are down.
+    tests/page/rig.mjs follows the same rule."""
+    if len(claims) == CLAIMS_MAX:
+        claims.pop(0).close()
+
+    def claim_a_block():
         base = random.randrange(12000, 18000, 200)
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", base)) as claim:
             for port in (base + kind + node for kind in (PEERS, CLIENTS, LINES, HTTP) for node in range(1, 6)):
-                with socket.socket() as one:
-                    one.bind(("127.0.0.1", port))
+                socket.create_server(("127.0.0.1", port)).close()
+            claims.append(claim.dup())
+            atexit.register(claims[-1].close)
             return base
+        return None
+
+    return until(claim_a_block, "a block of ports is free")
 
 
 def until(is_true, what, seconds=60):
