@@ -13,8 +13,13 @@ if(POLICY CMP0167)
   cmake_policy(SET CMP0167 NEW)  # Boost's own package file, which CMake's module for it hands over to anyway
 endif()
 
+if(NOT PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_UNITY_BUILD)
+  set(CMAKE_UNITY_BUILD ON)  # This is several times faster, and does not affect the targets of the parent project.
+endif()
+
 list(PREPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 include(bulwark_targets)
+include(bulwark_tests)
 
 find_package(Threads REQUIRED)
 
@@ -42,4 +47,7 @@ if(BULWARK_BUILD_TESTS)
 endif()
 if(BULWARK_INSTALL AND NOT BULWARK_CORES_ONLY)
   include(install)
+endif()
+if(NOT BULWARK_CORES_ONLY)
+  include(on_demand)  # after the install rules, which must not expect these libraries to be built
 endif()

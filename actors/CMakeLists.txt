@@ -47,6 +47,7 @@ bulwark_library(certificates
     links/tls/certificates.cpp)
 
 bulwark_library(actors
+  UNITY_GROUPS "^links/" "^(refs|routing)/"
   DEPENDS bulwark::actors_core bulwark::certificates CAF::core
   PRIVATE_DEPENDS CAF::io OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
   HEADERS
@@ -102,6 +103,7 @@ bulwark_library(actors
     diagnostics/complaints.cpp
     diagnostics/error_names.cpp
     diagnostics/node_warnings.cpp
+    diagnostics/spdlog.cpp
     links/connector.cpp
     links/door.cpp
     links/hello_check.cpp

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# One function per kind of target, so that every library, program and test is declared the same way.
+# One function per kind of target, so that every library and program is declared the same way.
 include_guard(GLOBAL)
 include(CheckLinkerFlag)
+include(unity_groups)
 
-set(BULWARK_TEST_OPTIMIZATION "$<$<CONFIG:Release>:-Og>" CACHE STRING "Compiler option for the sources of test programs alone")
+set(BULWARK_TEST_OPTIMIZATION "$<$<CONFIG:Release>:-Og>;$<$<CONFIG:Release>:-g0>" CACHE STRING "Compiler options for the sources of test programs alone")
 set(BULWARK_CORE_OPTIMIZATION "" CACHE STRING "Compiler option for the libraries without CAF, in which the long tests spend their time")
 mark_as_advanced(BULWARK_TEST_OPTIMIZATION BULWARK_CORE_OPTIMIZATION)
 
@@ -11,12 +12,13 @@ mark_as_advanced(BULWARK_TEST_OPTIMIZATION BULWARK_CORE_OPTIMIZATION)
 # instantiates when it spawns and sends.
 set(BULWARK_DIRECT_CALLS -fno-plt CACHE INTERNAL "")
 
-# bulwark_library(<name> [DEPENDS t...] [PRIVATE_DEPENDS t...] HEADERS h... SOURCES s... [PCH h...])
+# bulwark_library(<name> [COLD] [UNITY_GROUPS regex...] [DEPENDS t...] [PRIVATE_DEPENDS t...] HEADERS h... SOURCES s... [PCH h...])
 #
 # Makes the library bulwark_<name> with the alias bulwark::<name>. HEADERS are public and lie under include/; each of them is
-# compiled on its own by the target all_verify_interface_header_sets. PCH names the headers worth precompiling.
+# compiled on its own by the target all_verify_interface_header_sets. PCH names the headers worth precompiling. UNITY_GROUPS goes to
+# bulwark_unity_groups(). COLD marks a library that is not on the path of client requests; release builds optimize it less.
 function(bulwark_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "DEPENDS;PRIVATE_DEPENDS;HEADERS;SOURCES;PCH")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "COLD" "" "DEPENDS;PRIVATE_DEPENDS;HEADERS;SOURCES;PCH;UNITY_GROUPS")
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "bulwark_library(${name}): unexpected ${arg_UNPARSED_ARGUMENTS}")
   endif()
@@ -29,6 +31,7 @@ function(bulwark_library name)
     if(name MATCHES "_(core|store)$")
       target_compile_options(${target} PRIVATE ${BULWARK_CORE_OPTIMIZATION})
     endif()
+    bulwark_unity_groups(${target} ${arg_UNITY_GROUPS})
     set(scope PUBLIC)
   else()
     add_library(${target} INTERFACE)
@@ -43,6 +46,11 @@ function(bulwark_library name)
   endif()
   if(arg_PCH)
     bulwark_precompile(${target} ${arg_PCH})
+  endif()
+  if(arg_COLD)
+    # No lower level is safe: the linker may pick this library's copy of a template for the whole program. The option is set last so
+    # that the library shares the precompiled headers of the others, which are valid for both levels.
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
   endif()
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name} VERIFY_INTERFACE_HEADER_SETS ${PROJECT_IS_TOP_LEVEL})
 endfunction()
@@ -70,12 +78,15 @@ function(bulwark_program name)
   endif()
 endfunction()
 
-# bulwark_link_quickly(<target>): by gold where there is one, which takes a third of the time.
+# bulwark_link_quickly(<target>): release builds link the target with the fastest linker that is installed.
 function(bulwark_link_quickly target)
-  check_linker_flag(CXX -fuse-ld=gold BULWARK_HAS_GOLD)
-  if(BULWARK_HAS_GOLD)
-    target_link_options(${target} PRIVATE $<$<CONFIG:Release>:-fuse-ld=gold>)
-  endif()
+  foreach(linker IN ITEMS mold gold)
+    check_linker_flag(CXX -fuse-ld=${linker} BULWARK_HAS_LINKER_${linker})
+    if(BULWARK_HAS_LINKER_${linker})
+      target_link_options(${target} PRIVATE $<$<CONFIG:Release>:-fuse-ld=${linker}>)
+      return()
+    endif()
+  endforeach()
 endfunction()
 
 # bulwark_use_jemalloc(<target>): with BULWARK_JEMALLOC, this program takes its memory from there. Not for libraries: their users choose.
@@ -89,43 +100,6 @@ function(bulwark_use_jemalloc target)
   else()
     message(WARNING "No jemalloc here (libjemalloc-dev): ${target} takes its memory from the C library, and is slower")
   endif()
-endfunction()
-
-# bulwark_test(<name> [LABELS l...] [TIMEOUT s] [SERIAL] DEPENDS t... SOURCES s... [PCH h...])
-#
-# A GoogleTest program whose cases ctest lists one by one. The label "fast" puts it into the sanitizer runs as well, and into the
-# target fast_tests. SERIAL: no other test runs at the same time. GoogleTest is precompiled; PCH adds to that.
-function(bulwark_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "SERIAL" "TIMEOUT" "DEPENDS;SOURCES;LABELS;PCH")
-  if(arg_UNPARSED_ARGUMENTS)
-    message(FATAL_ERROR "bulwark_test(${name}): unexpected ${arg_UNPARSED_ARGUMENTS}")
-  endif()
-  if(NOT arg_TIMEOUT)
-    set(arg_TIMEOUT 120)
-  endif()
-  add_executable(${name} ${arg_SOURCES})
-  target_link_libraries(${name} PRIVATE ${arg_DEPENDS} GTest::gmock_main)
-  target_compile_features(${name} PRIVATE cxx_std_20)
-  # Tests take longer to build than to run: so they are optimised less than what they test, and instantiate their templates once.
-  target_compile_options(${name} PRIVATE ${BULWARK_TEST_OPTIMIZATION})
-  if(CMAKE_BUILD_TYPE STREQUAL Release)
-    set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
-  endif()
-  bulwark_link_quickly(${name})
-  bulwark_precompile(${name} <gmock/gmock.h> <gtest/gtest.h> ${arg_PCH})
-  if("fast" IN_LIST arg_LABELS)
-    if(NOT TARGET fast_tests)
-      add_custom_target(fast_tests)
-    endif()
-    add_dependencies(fast_tests ${name})
-  endif()
-  set(labels "")
-  if(arg_LABELS) # an empty value would be dropped, and the next word taken for it
-    set(labels LABELS ${arg_LABELS})
-  endif()
-  gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60
-    PROPERTIES TIMEOUT ${arg_TIMEOUT} ${labels} RUN_SERIAL ${arg_SERIAL}
-      ENVIRONMENT "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/leaks_of_caf.txt:print_suppressions=0")
 endfunction()
 
 # bulwark_precompile(<target> <header>...): precompiles the headers for the target. Targets that name the same headers and have the same

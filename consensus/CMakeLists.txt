@@ -47,6 +47,7 @@ find_package(CAF REQUIRED COMPONENTS core)
 find_package(spdlog REQUIRED)
 
 bulwark_library(consensus
+  UNITY_GROUPS "^(log|replica)/" "^replicated/"
   DEPENDS bulwark::consensus_store bulwark::supervision CAF::core
   PRIVATE_DEPENDS spdlog::spdlog
   HEADERS

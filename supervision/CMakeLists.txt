@@ -9,6 +9,7 @@ find_package(spdlog REQUIRED)
 find_package(Boost 1.74 REQUIRED)  # CRC, headers only
 
 bulwark_library(supervision
+  UNITY_GROUPS "^(detection|services)/"
   DEPENDS bulwark::supervision_core bulwark::actors
   PRIVATE_DEPENDS $<BUILD_INTERFACE:Boost::headers> spdlog::spdlog
   HEADERS

@@ -15,6 +15,8 @@
 
 namespace bulwark {
 
+BULWARK_DETAIL_COMMON_ANSWERS()
+
 namespace {
 
 /// The tries of one start of later::retry().

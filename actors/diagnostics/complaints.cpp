@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/actors/complaints.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <chrono>
 #include <mutex>
 
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/core/complaint_log.hpp"
 #include "bulwark/actors/core/one_line.hpp"
+#include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark {
 

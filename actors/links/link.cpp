@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/actors/link.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <caf/all.hpp>
 #include <caf/io/middleman.hpp>
 #include <memory>
@@ -14,6 +12,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "link_messages.hpp"
 #include "link_traffic.hpp"

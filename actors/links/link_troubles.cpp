@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "link_troubles.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <chrono>
+
+#include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark {
 

@@ -3,7 +3,8 @@ find_package(Boost 1.81 REQUIRED)           # Asio, headers only
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED)
 
-bulwark_library(cluster
+bulwark_library(cluster COLD
+  UNITY_GROUPS "^(control|launcher|remote)/"
   DEPENDS bulwark::actors_core $<BUILD_INTERFACE:Boost::headers>
   PRIVATE_DEPENDS
     bulwark::certificates bulwark::consensus_store bulwark::kv_core bulwark::supervision_core $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>

@@ -16,7 +16,7 @@ bulwark_program(example_jobs DEPENDS bulwark::program SOURCES src/jobs.cpp PCH <
 
 if(BULWARK_BUILD_TESTS)
   add_test(NAME examples.cluster_service COMMAND example_cluster_service)
-  set_tests_properties(examples.cluster_service PROPERTIES TIMEOUT 120 PASS_REGULAR_EXPRESSION "example: ok" RUN_SERIAL ON)
+  set_tests_properties(examples.cluster_service PROPERTIES TIMEOUT 120 PASS_REGULAR_EXPRESSION "example: ok" PROCESSORS 2)
   foreach(name IN ITEMS first_service all_strategies remembering_service routed_service replicated_counter replicated_lock replicated_queue)
     add_test(NAME examples.${name} COMMAND example_${name})
     set_tests_properties(examples.${name} PROPERTIES TIMEOUT 30 PASS_REGULAR_EXPRESSION "example: ok")
@@ -40,3 +40,6 @@ foreach(source IN ITEMS tutorial/1_service.cpp tutorial/2_tree.cpp tutorial/4_cl
   cmake_path(GET source STEM step)
   bulwark_program(tutorial_${step} DEPENDS bulwark::program SOURCES ${source} PCH <caf/all.hpp>)
 endforeach()
+
+get_directory_property(examples BUILDSYSTEM_TARGETS)
+bulwark_tests_need(${examples})

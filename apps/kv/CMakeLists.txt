@@ -2,15 +2,11 @@
 add_subdirectory(core)
 find_package(CAF REQUIRED COMPONENTS core)
 find_package(OpenSSL 3.0 REQUIRED)
-find_path(BULWARK_LUA_HEADERS lua.hpp PATH_SUFFIXES lua5.1 REQUIRED)
-foreach(name lua5.1-cjson lua5.1-bitop lua5.1)
-  find_library(BULWARK_LIBRARY_${name} ${name} REQUIRED)
-  list(APPEND lua_libraries ${BULWARK_LIBRARY_${name}})
-endforeach()
+find_package(BulwarkLua REQUIRED)
 
 bulwark_library(kv
   DEPENDS bulwark::kv_core CAF::core
-  PRIVATE_DEPENDS bulwark::actors bulwark::consensus OpenSSL::SSL OpenSSL::Crypto ${lua_libraries}
+  PRIVATE_DEPENDS bulwark::actors bulwark::consensus OpenSSL::SSL OpenSSL::Crypto ${BULWARK_LUA_LIBRARIES}
   HEADERS
     include/bulwark/kv/front.hpp
     include/bulwark/kv/lua_engine.hpp
@@ -34,8 +30,9 @@ bulwark_library(kv
     src/silence.cpp
     src/tcp_server.cpp
     src/tls_clients.cpp
-    src/traffic_meter.cpp)
+    src/traffic_meter.cpp
+  PCH <caf/all.hpp>)
 target_include_directories(bulwark_kv SYSTEM PRIVATE ${BULWARK_LUA_HEADERS})
 
 # Its header of the kernel is at odds with the one of the C library that others include.
-set_source_files_properties(src/silence.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(src/silence.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)

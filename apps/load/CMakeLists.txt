@@ -33,7 +33,7 @@ bulwark_library(checked_load
 find_package(CLI11 2.1 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-bulwark_library(load
+bulwark_library(load COLD
   DEPENDS bulwark::checked_load
   PRIVATE_DEPENDS bulwark::cluster CLI11::CLI11 nlohmann_json::nlohmann_json
   HEADERS

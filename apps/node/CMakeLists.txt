@@ -11,7 +11,8 @@ add_custom_command(OUTPUT page_files.cpp
   COMMAND ${CMAKE_COMMAND} -D "FROM=${page}" -D TO=page_files.cpp -P "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake"
   DEPENDS ${page_files} "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake" VERBATIM)
 
-bulwark_library(node
+bulwark_library(node COLD
+  UNITY_GROUPS "^src/|enrolling_options"  # The two sources that use CLI11 share a unit.
   DEPENDS bulwark::certificates bulwark::consensus bulwark::supervision
   PRIVATE_DEPENDS
     bulwark::cluster bulwark::kv
@@ -57,7 +58,8 @@ bulwark_library(node
     web/monitor_port.cpp
     web/page_routes.cpp
     web/page_tokens.cpp
-    ${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp)
+    ${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp
+  PCH <caf/all.hpp>)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(bulwark_node PRIVATE "BULWARK_VERSION=\"${PROJECT_VERSION}\"")
 target_include_directories(bulwark_node PRIVATE ../cluster)

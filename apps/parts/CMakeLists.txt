@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
 find_package(Boost 1.81 REQUIRED)  # Asio and Beast, headers only
-find_package(CLI11 2.1 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED)
 find_package(spdlog REQUIRED)
@@ -8,8 +7,8 @@ find_package(spdlog REQUIRED)
 bulwark_library(parts
   DEPENDS bulwark::durable
   PRIVATE_DEPENDS
-    bulwark::cluster OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
-    $<BUILD_INTERFACE:Boost::headers> $<BUILD_INTERFACE:CLI11::CLI11> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
+    bulwark::cluster bulwark::command_line OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
+    $<BUILD_INTERFACE:Boost::headers> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
   HEADERS
     include/bulwark/parts/durable_jobs.hpp
     include/bulwark/parts/front_options.hpp
@@ -27,5 +26,5 @@ bulwark_library(parts
     fronts/json_text.cpp
     fronts/line_front.cpp
     jobs/job_desk.cpp
-    jobs/jobs_command.cpp)
+  PCH <caf/all.hpp>)
 target_include_directories(bulwark_parts PRIVATE ../cluster)

@@ -22,6 +22,11 @@ bool note_packer(answer_packer one) {
   return true;
 }
 
+later<kept_answer> ask_named(const caf::actor& key, duration timeout, std::string request,
+                             caf::message content) {
+  return ask(key, timeout, named_call{std::move(request), std::move(content)});
+}
+
 std::optional<packed> pack_answer(const caf::message& answer) {
   if (answer.empty()) return packed{};
   for (const auto one : all_packers())

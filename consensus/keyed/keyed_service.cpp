@@ -30,6 +30,11 @@ std::string keyed_options::validate() const {
   return {};
 }
 
+keyed_actor_base::keyed_actor_base(caf::actor_config& config, key_start given)
+    : service_actor{config}, given_{std::move(given)} {}
+
+keyed_actor_base::~keyed_actor_base() = default;
+
 void keyed_actor_base::remind(std::string name, duration after) {
   if (name.empty()) throw std::invalid_argument{"a reminder has no name"};
   const auto after_ms = consensus::whole_ms(std::max(after, duration{1}));

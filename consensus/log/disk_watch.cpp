@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "disk_watch.hpp"
 
-#include <spdlog/spdlog.h>
 #include <sys/statvfs.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <utility>
+
+#include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark::consensus {
 namespace {

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "vantage_actor.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <caf/all.hpp>
 #include <utility>
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/supervision/core/suspicion_codec.hpp"
@@ -69,12 +68,12 @@ class vantage_actor final : public system_actor {
   }
 
   template <class Condition>
-  [[nodiscard]] std::vector<std::uint32_t> live_members_if(Condition holds) const {
+  [[nodiscard]] std::vector<std::uint32_t> live_members_if(Condition condition) const {
     std::vector<std::uint32_t> found;
     const auto group = options_.board->latest();
     if (!group) return found;
     for (const auto& [node, one] : group->nodes().all())
-      if (node != options_.self && one.is_live() && holds(node)) found.push_back(node);
+      if (node != options_.self && one.is_live() && condition(node)) found.push_back(node);
     return found;
   }
 

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/voter_keeper_actor.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <caf/all.hpp>
 #include <utility>
 
 #include "bulwark/actors/next_tick.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/core/configuration.hpp"
 #include "bulwark/consensus/group_machine.hpp"

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/node_branches.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <caf/all.hpp>
 #include <chrono>
@@ -12,6 +10,7 @@
 #include <thread>
 #include <utility>
 
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/group_member.hpp"

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <spdlog/spdlog.h>
-
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 
 /// What the log of a node says when who leads, or who belongs to a group, changes.

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "disk_notes.hpp"
 
-#include <spdlog/spdlog.h>
-
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/log_store.hpp"
 
 namespace bulwark::consensus {

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/group_exchange.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "actor_base.hpp"
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/codec.hpp"
 #include "bulwark/supervision/core/failure_detector.hpp"
 

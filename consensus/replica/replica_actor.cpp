@@ -2,8 +2,6 @@
 #include "bulwark/consensus/replica_actor.hpp"
 #include "bulwark/actors/error_names.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -11,6 +9,7 @@
 
 #include "actor_base.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/group_exchange.hpp"
 #include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/consensus/messages.hpp"

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "snapshot_work.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "bulwark/actors/core/invariant.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/log_store_actor.hpp"
 
 namespace bulwark::consensus {

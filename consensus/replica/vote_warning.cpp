@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "vote_warning.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <chrono>
 #include <utility>
 
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark::consensus {
 namespace {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // What a replicated_machine does as members agree on the fields of its state.
-#include <spdlog/spdlog.h>
 
 #include <type_traits>
 #include <utility>
 
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 
 namespace bulwark::consensus {

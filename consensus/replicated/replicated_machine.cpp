@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/replicated_machine.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <stdexcept>
 
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/wire.hpp"
 #include "replicated_envelope.hpp"
 

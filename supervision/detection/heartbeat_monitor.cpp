@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <caf/all.hpp>
 #include <optional>
@@ -16,6 +14,7 @@
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
 #include "bulwark/actors/peer_book.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "peer_opinions.hpp"
 
 namespace bulwark {

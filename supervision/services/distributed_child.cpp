@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/supervision/distributed_child.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <caf/all.hpp>
 #include <optional>
@@ -13,6 +11,7 @@
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/supervision/core/placement_word.hpp"

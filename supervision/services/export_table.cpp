@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "export_table.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <utility>
 #include <variant>
 
 #include "bulwark/actors/service_fence.hpp"
+#include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark {
 

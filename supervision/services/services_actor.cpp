@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include <spdlog/spdlog.h>
 
 #include <caf/all.hpp>
 #include <map>
@@ -9,6 +8,7 @@
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/actors/unhandled_request.hpp"

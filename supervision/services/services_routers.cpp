@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "services_routers.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <caf/all.hpp>
 #include <iterator>
@@ -10,6 +8,7 @@
 #include <utility>
 
 #include "bulwark/actors/router.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 
 namespace bulwark {

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Tests with real processes on loopback. Each takes both cores of a small machine: they run one at a time.
+# Tests with real processes on loopback. Each has ports or network namespaces of its own, so they run in parallel.
 find_package(nlohmann_json 3.11 REQUIRED)
 set(BULWARK_PROGRAMS_AS_TESTS ON)
 add_subdirectory(disks)
@@ -17,7 +17,7 @@ add_subdirectory(versions)
 bulwark_program(slow_office DEPENDS bulwark::program SOURCES slow_office.cpp PCH <caf/all.hpp>)
 bulwark_program(late_office DEPENDS bulwark::program SOURCES late_office.cpp PCH <caf/all.hpp>)
 
-bulwark_test(cluster_test LABELS cluster TIMEOUT 90 SERIAL
+bulwark_test(cluster_test LABELS cluster TIMEOUT 90
   DEPENDS bulwark::cluster bulwark::load bulwark::testkit nlohmann_json::nlohmann_json
   SOURCES
     abuse_test.cpp
@@ -42,10 +42,10 @@ bulwark_test(cluster_test LABELS cluster TIMEOUT 90 SERIAL
     transactions_test.cpp
     control_end_test.cpp
     brief_status_test.cpp)
-target_compile_definitions(cluster_test PRIVATE
-  "BULWARK_PROGRAM=\"$<TARGET_FILE:bulwark>\"" "EXAMPLE_SHOP=\"$<TARGET_FILE:example_shop>\""
-  "SLOW_OFFICE=\"$<TARGET_FILE:slow_office>\"" "LATE_OFFICE=\"$<TARGET_FILE:late_office>\""
-  "SLEEPERS=\"$<TARGET_FILE:bulwark-sleepers>\"")
+bulwark_test_paths(cluster_test
+  BULWARK_PROGRAM "$<TARGET_FILE:bulwark>" EXAMPLE_SHOP "$<TARGET_FILE:example_shop>"
+  SLOW_OFFICE "$<TARGET_FILE:slow_office>" LATE_OFFICE "$<TARGET_FILE:late_office>"
+  SLEEPERS "$<TARGET_FILE:bulwark-sleepers>")
 add_dependencies(cluster_test bulwark example_shop slow_office late_office bulwark-sleepers)
 
 # Moves the wall clock of a process that it is preloaded into.
@@ -54,7 +54,7 @@ target_compile_features(bulwark_clock_shim PRIVATE cxx_std_20)
 target_link_libraries(bulwark_clock_shim PRIVATE ${CMAKE_DL_LIBS})
 
 # Nodes on disks that lose power, fail and fill up, and with clocks that jump; and the rebuild of a damaged one.
-bulwark_test(disk_faults_test LABELS cluster TIMEOUT 90 SERIAL
+bulwark_test(disk_faults_test LABELS cluster TIMEOUT 90
   DEPENDS
     bulwark::cluster bulwark::consensus_store bulwark::load bulwark::testkit bulwark_power_cut bulwark_simulated_group
     nlohmann_json::nlohmann_json
@@ -68,6 +68,6 @@ bulwark_test(disk_faults_test LABELS cluster TIMEOUT 90 SERIAL
     support.cpp
     clock_jumps_test.cpp)
 target_include_directories(disk_faults_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus" "${PROJECT_SOURCE_DIR}/tests/unit")
-target_compile_definitions(disk_faults_test PRIVATE
-  "BULWARK_PROGRAM=\"$<TARGET_FILE:bulwark>\"" "CLOCK_SHIM=\"$<TARGET_FILE:bulwark_clock_shim>\"")
+bulwark_test_paths(disk_faults_test
+  BULWARK_PROGRAM "$<TARGET_FILE:bulwark>" CLOCK_SHIM "$<TARGET_FILE:bulwark_clock_shim>")
 add_dependencies(disk_faults_test bulwark bulwark_clock_shim)

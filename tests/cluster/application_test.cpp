@@ -12,6 +12,8 @@
 #include <string>
 #include <thread>
 
+#include "test_paths.hpp"
+
 namespace bulwark::cluster_test {
 namespace {
 

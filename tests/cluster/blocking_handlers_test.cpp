@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <string>
 
+#include "test_paths.hpp"
+
 namespace bulwark::cluster_test {
 namespace {
 

@@ -16,6 +16,7 @@
 #include "power_cut/control_page.hpp"
 #include "recorded_history.hpp"
 #include "support.hpp"
+#include "test_paths.hpp"
 
 namespace bulwark::cluster_test {
 namespace {

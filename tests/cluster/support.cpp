@@ -9,6 +9,8 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "test_paths.hpp"
+
 namespace bulwark::cluster_test {
 
 using load::eventually;

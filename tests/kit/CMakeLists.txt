@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-bulwark_library(testkit
+bulwark_library(testkit COLD
   DEPENDS bulwark::actors bulwark::supervision GTest::gmock
   HEADERS
     include/bulwark/testkit/cluster_matchers.hpp

@@ -2,4 +2,4 @@
 bulwark_test(consensus_scenario_test LABELS fast
   DEPENDS bulwark_simulated_group
   SOURCES scenario.cpp scenario_test.cpp)
-target_compile_definitions(consensus_scenario_test PRIVATE "BULWARK_SCENARIO_DIR=\"${CMAKE_CURRENT_SOURCE_DIR}\"")
+bulwark_test_paths(consensus_scenario_test BULWARK_SCENARIO_DIR "${CMAKE_CURRENT_SOURCE_DIR}")

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "scenario.hpp"
+#include "test_paths.hpp"
 
 namespace bulwark::test {
 namespace {

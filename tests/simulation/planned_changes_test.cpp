@@ -10,6 +10,7 @@
 
 #include "number_from.hpp"
 #include "simulated_cluster.hpp"
+#include "tier.hpp"
 
 namespace bulwark::test {
 namespace {
@@ -59,7 +60,7 @@ std::uint64_t writes_done(std::uint64_t seed, bool trace) {
 
 TEST(planned_changes, leave_no_write_in_doubt) {
   if (const auto only = number_from("BULWARK_SEED", 0)) return void(writes_done(only, true));
-  const auto seeds = number_from("BULWARK_SEEDS", 200);
+  const auto seeds = number_from("BULWARK_SEEDS", sized(50, 200));
   std::uint64_t done = 0;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) done += writes_done(seed, false);
   EXPECT_GT(done, 200 * seeds);

@@ -10,6 +10,7 @@
 
 #include "chaos.hpp"
 #include "number_from.hpp"
+#include "tier.hpp"
 
 namespace bulwark::test {
 namespace {
@@ -32,7 +33,7 @@ TEST(simulation_quick, a_few_worlds_keep_every_promise) {
 
 TEST(simulation_quick, nodes_that_lose_their_logs_and_are_rebuilt_break_no_promise) {
   std::uint64_t rebuilds = 0;
-  const auto count = number_from("BULWARK_REBUILD_SEEDS", 400);
+  const auto count = number_from("BULWARK_REBUILD_SEEDS", sized(100, 400));
   for (std::uint64_t seed = 1; seed <= count && !HasFailure(); ++seed) {
     auto what = whole_world(seed);
     what.rebuilds = true;
@@ -50,7 +51,7 @@ class simulation : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(simulation, many_worlds_keep_every_promise_and_nothing_that_should_happen_is_missing) {
   if (number_from("BULWARK_SEED", 0)) GTEST_SKIP() << "one seed only";
-  const auto count = number_from("BULWARK_SEEDS", 2500);
+  const auto count = number_from("BULWARK_SEEDS", sized(500, 2500));
   const auto all = run_seeds(1000 + GetParam() * count, count);
   std::printf("%s", all.table().c_str());
   if (!HasFailure() && count >= 500) {

@@ -2,7 +2,6 @@
 #include "tls_credentials.hpp"
 
 #include <fcntl.h>
-#include <spdlog/spdlog.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -11,6 +10,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bulwark/actors/spdlog.hpp"
 #include "certificate_pem.hpp"
 #include "links/tcp/tcp_dial.hpp"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "tls_endpoint.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <filesystem>
+
+#include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark {
 

@@ -2,7 +2,6 @@
 #include "tls_handshakes.hpp"
 
 #include <poll.h>
-#include <spdlog/spdlog.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -16,6 +15,7 @@
 #include <utility>
 
 #include "bulwark/actors/core/complaint_log.hpp"
+#include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark {
 

@@ -7,6 +7,8 @@
 
 #include "runtime/message_types.hpp"
 
+BULWARK_DETAIL_COMMON_MESSAGE_STORAGE()
+
 namespace bulwark {
 
 namespace {

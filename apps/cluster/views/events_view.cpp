@@ -36,11 +36,12 @@ std::string padded_left(const std::string& text, std::size_t width) {
 
 std::string event_line(std::string_view told, const std::string& node, bool colour) {
   const auto event = parse_object(told);
-  const auto kind = field<std::string>(event, "kind").value_or("?");
+  const auto kind_name = field<std::string>(event, "kind").value_or("?");
   const auto ago = field<double>(event, "ago_ms").value_or(0);
   const auto path = field<std::string>(event, "path").value_or("");
   auto line = node + "  " + tinted(padded_left(with_unit(ago / 1000, "s ago"), 13), tint::dim, colour) +
-              "  " + tinted(padded_right(kind, 12), is_trouble(kind) ? tint::warn : tint::good, colour) +
+              "  " +
+              tinted(padded_right(kind_name, 12), is_trouble(kind_name) ? tint::warn : tint::good, colour) +
               "  " + (path.empty() ? "the root" : one_line(path));
   if (const auto generation = field<std::uint64_t>(event, "generation"); generation.value_or(0) > 0)
     line += "  generation " + std::to_string(*generation);

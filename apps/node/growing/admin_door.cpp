@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <map>
 
 #include "admin_requests.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/unix_time.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "control/json_fields.hpp"

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "admin_requests.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <atomic>
 #include <cstdlib>
@@ -10,6 +8,7 @@
 #include <thread>
 
 #include "bulwark/actors/link.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/unix_time.hpp"
 #include "commands/saved_state_files.hpp"
 #include "directory/whole_file.hpp"

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <caf/all.hpp>
 
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/member_board.hpp"
 #include "bulwark/consensus/messages.hpp"

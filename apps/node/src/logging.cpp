@@ -3,7 +3,6 @@
 
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/base_sink.h>
-#include <spdlog/spdlog.h>
 
 #include <chrono>
 #include <cstdio>
@@ -15,6 +14,7 @@
 #include <utility>
 
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/cluster/output_relay.hpp"
 #include "bulwark/cluster/plain_text.hpp"

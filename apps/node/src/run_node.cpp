@@ -2,7 +2,6 @@
 #include "bulwark/node/run_node.hpp"
 
 #include <pthread.h>
-#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <caf/all.hpp>
@@ -19,6 +18,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/actors/tls.hpp"
 #include "bulwark/cluster/control_client.hpp"

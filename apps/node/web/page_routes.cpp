@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "page_routes.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <caf/all.hpp>
 #include <set>
@@ -11,6 +9,7 @@
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/peer_book.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "control/json_fields.hpp"
 #include "lookout/json_parcel.hpp"

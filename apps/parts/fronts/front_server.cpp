@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "front_server.hpp"
 
-#include <spdlog/spdlog.h>
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -13,6 +12,7 @@
 #include <vector>
 
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark::fronts {
 namespace {

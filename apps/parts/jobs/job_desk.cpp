@@ -4,10 +4,11 @@
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/consensus/job_queue.hpp"
+#include "bulwark/jobs_command.hpp"
 #include "bulwark/parts/durable_jobs.hpp"
 #include "bulwark/parts/service.hpp"
+#include "control/job_desk_name.hpp"
 #include "fronts/json_text.hpp"
-#include "jobs_command.hpp"
 
 namespace bulwark {
 

@@ -37,8 +37,8 @@ bulwark_test(replicated_test LABELS fast
     replicated_versions_test.cpp
     rolling_versions_test.cpp
   PCH <caf/all.hpp>)
-target_compile_definitions(replicated_test PRIVATE
-  "EARLIER_DATA=\"${CMAKE_CURRENT_SOURCE_DIR}/earlier_release.tar.gz\"")
+bulwark_test_paths(replicated_test
+  EARLIER_DATA "${CMAKE_CURRENT_SOURCE_DIR}/earlier_release.tar.gz")
 
 bulwark_test(group_host_test LABELS fast
   DEPENDS bulwark::checked_load bulwark::consensus bulwark::testkit

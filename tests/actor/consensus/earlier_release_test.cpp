@@ -19,6 +19,7 @@
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
 #include "bulwark/supervision/recoverable_actor.hpp"
+#include "test_paths.hpp"
 #include "two_versions.hpp"
 
 namespace bulwark::test {
@@ -91,7 +92,7 @@ class earlier_release : public testing::Test {
  protected:
   earlier_release() {
     std::filesystem::create_directories(directory);
-    const auto unpack = "tar -xzf '" EARLIER_DATA "' -C '" + directory.string() + "'";
+    const auto unpack = std::string{"tar -xzf '"} + EARLIER_DATA + "' -C '" + directory.string() + "'";
     EXPECT_EQ(std::system(unpack.c_str()), 0);
   }
   ~earlier_release() override { std::filesystem::remove_all(directory); }

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <spdlog/sinks/base_sink.h>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <chrono>
@@ -13,6 +12,8 @@
 #include <mutex>
 #include <string>
 #include <vector>
+
+#include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark::test {
 

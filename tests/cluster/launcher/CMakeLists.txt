@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # What lies around the nodes: those who read their output, the launcher, its end, and what it says.
 find_package(nlohmann_json 3.11 REQUIRED)
-bulwark_test(launcher_process_test LABELS cluster TIMEOUT 90 SERIAL
+bulwark_test(launcher_process_test LABELS cluster TIMEOUT 90
   DEPENDS bulwark::cluster bulwark::load nlohmann_json::nlohmann_json
   SOURCES
     failed_start_test.cpp
     full_output_test.cpp
     launcher_end_test.cpp
     standing_reader_test.cpp)
-target_compile_definitions(launcher_process_test PRIVATE "BULWARK_PROGRAM=\"$<TARGET_FILE:bulwark>\"")
+bulwark_test_paths(launcher_process_test BULWARK_PROGRAM "$<TARGET_FILE:bulwark>")
 add_dependencies(launcher_process_test bulwark)

@@ -11,6 +11,7 @@
 
 #include "bulwark/cluster/directory_lock.hpp"
 #include "place.hpp"
+#include "test_paths.hpp"
 
 namespace bulwark::launcher_test {
 namespace {

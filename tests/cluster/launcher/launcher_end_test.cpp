@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "place.hpp"
+#include "test_paths.hpp"
 
 namespace bulwark::launcher_test {
 

@@ -7,6 +7,7 @@
 #include "bulwark/load/local_cluster.hpp"
 #include "bulwark/load/port_block.hpp"
 #include "bulwark/load/process.hpp"
+#include "test_paths.hpp"
 
 /// What the tests of the launcher share.
 namespace bulwark::launcher_test {

@@ -13,6 +13,7 @@
 #include "bulwark/cluster/unique_fd.hpp"
 #include "bulwark/load/client.hpp"
 #include "place.hpp"
+#include "test_paths.hpp"
 
 namespace bulwark::launcher_test {
 namespace {

@@ -15,9 +15,8 @@ bulwark_program(island_node
   PCH <caf/all.hpp>)
 target_include_directories(island_node PRIVATE "${PROJECT_SOURCE_DIR}/tests/cluster")
 
-# A case takes about 15 s, and both cores of a small machine.
-bulwark_test(islands_test LABELS cluster TIMEOUT 90 SERIAL
+bulwark_test(islands_test LABELS cluster TIMEOUT 90
   DEPENDS bulwark::checked_load bulwark::cluster bulwark_island_history
   SOURCES island_network.cpp islands.cpp islands_test.cpp)
-target_compile_definitions(islands_test PRIVATE "ISLAND_NODE=\"$<TARGET_FILE:island_node>\"")
+bulwark_test_paths(islands_test ISLAND_NODE "$<TARGET_FILE:island_node>")
 add_dependencies(islands_test island_node)

@@ -8,6 +8,8 @@
 #include <iostream>
 #include <sstream>
 
+#include "test_paths.hpp"
+
 namespace bulwark::cluster_test {
 
 namespace {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Nodes on a machine whose surroundings fail: name servers without an answer, certificates that end, disks that are full.
-bulwark_test(outside_test LABELS cluster TIMEOUT 90 SERIAL
+bulwark_test(outside_test LABELS cluster TIMEOUT 90
   DEPENDS bulwark::cluster bulwark::load bulwark::testkit nlohmann_json::nlohmann_json
   SOURCES
     ../faulty_network.cpp
@@ -12,5 +12,5 @@ bulwark_test(outside_test LABELS cluster TIMEOUT 90 SERIAL
 target_include_directories(outside_test PRIVATE
   "${PROJECT_SOURCE_DIR}/tests/cluster" "${PROJECT_SOURCE_DIR}/apps/cluster")
 target_link_libraries(outside_test PRIVATE bulwark::certificates)
-target_compile_definitions(outside_test PRIVATE "BULWARK_PROGRAM=\"$<TARGET_FILE:bulwark>\"")
+bulwark_test_paths(outside_test BULWARK_PROGRAM "$<TARGET_FILE:bulwark>")
 add_dependencies(outside_test bulwark)

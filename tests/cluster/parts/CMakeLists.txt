@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Jobs, keyed services and fronts of real nodes, spoken to from another language.
-foreach(script under_faults fronts jobs_example)
-  add_test(NAME parts.${script} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/${script}.py)
-  set_tests_properties(parts.${script} PROPERTIES LABELS cluster TIMEOUT 600 RUN_SERIAL ON
-    ENVIRONMENT "PYTHONDONTWRITEBYTECODE=1;PARTS=$<TARGET_FILE:bulwark-parts>;EXAMPLE_JOBS=$<TARGET_FILE:example_jobs>")
+set(programs PARTS=$<TARGET_FILE:bulwark-parts> EXAMPLE_JOBS=$<TARGET_FILE:example_jobs>)
+bulwark_unittest_cases(parts.under_faults under_faults.py TIMEOUT 600 ENVIRONMENT ${programs})
+foreach(script fronts jobs_example)
+  bulwark_script_test(parts.${script} TIMEOUT 600 ENVIRONMENT ${programs} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/${script}.py)
 endforeach()
+bulwark_tests_need(bulwark-parts)

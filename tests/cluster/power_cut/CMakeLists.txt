@@ -7,12 +7,12 @@ target_link_libraries(bulwark_power_cut_shim PRIVATE ${CMAKE_DL_LIBS})
 add_library(bulwark_power_cut STATIC cut_power.cpp failing_disk.cpp journal_reader.cpp)
 target_compile_features(bulwark_power_cut PUBLIC cxx_std_20)
 target_include_directories(bulwark_power_cut PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
-target_compile_definitions(bulwark_power_cut PRIVATE "POWER_CUT_SHIM=\"$<TARGET_FILE:bulwark_power_cut_shim>\"")
+bulwark_test_paths(bulwark_power_cut POWER_CUT_SHIM "$<TARGET_FILE:bulwark_power_cut_shim>")
 add_dependencies(bulwark_power_cut bulwark_power_cut_shim)
 
 bulwark_program(disk_script SOURCES disk_script.cpp)
 bulwark_test(power_cut_shim_test LABELS cluster TIMEOUT 60
   DEPENDS bulwark_power_cut bulwark::load
   SOURCES shim_test.cpp)
-target_compile_definitions(power_cut_shim_test PRIVATE "DISK_SCRIPT=\"$<TARGET_FILE:disk_script>\"")
+bulwark_test_paths(power_cut_shim_test DISK_SCRIPT "$<TARGET_FILE:disk_script>")
 add_dependencies(power_cut_shim_test disk_script)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "failing_disk.hpp"
 
+#include "test_paths.hpp"
+
 namespace bulwark::power_cut {
 namespace {
 

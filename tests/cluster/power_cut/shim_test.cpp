@@ -12,6 +12,7 @@
 
 #include "bulwark/load/process.hpp"
 #include "failing_disk.hpp"
+#include "test_paths.hpp"
 
 namespace bulwark::power_cut {
 namespace {

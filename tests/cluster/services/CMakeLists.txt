@@ -6,7 +6,7 @@ bulwark_program(serving_node
   PCH <caf/all.hpp>)
 target_include_directories(serving_node PRIVATE "${PROJECT_SOURCE_DIR}/tests/cluster")
 
-bulwark_test(serving_nodes_test LABELS cluster TIMEOUT 300 SERIAL
+bulwark_test(serving_nodes_test LABELS cluster TIMEOUT 300
   DEPENDS bulwark::checked_load bulwark::cluster bulwark::consensus bulwark::testkit
   SOURCES
     handled_questions.cpp
@@ -16,5 +16,5 @@ bulwark_test(serving_nodes_test LABELS cluster TIMEOUT 300 SERIAL
   PCH <caf/all.hpp>)
 target_include_directories(serving_nodes_test PRIVATE
   "${PROJECT_SOURCE_DIR}/tests/actor/services" "${PROJECT_SOURCE_DIR}/supervision")
-target_compile_definitions(serving_nodes_test PRIVATE "SERVING_NODE=\"$<TARGET_FILE:serving_node>\"")
+bulwark_test_paths(serving_nodes_test SERVING_NODE "$<TARGET_FILE:serving_node>")
 add_dependencies(serving_nodes_test serving_node)

@@ -4,6 +4,7 @@
 #include <caf/all.hpp>
 
 #include "bulwark/consensus/messages.hpp"
+#include "test_paths.hpp"
 
 namespace bulwark::cluster_test {
 

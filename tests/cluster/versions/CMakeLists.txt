@@ -5,9 +5,9 @@ foreach(version IN ITEMS 1 2)
   target_compile_definitions(orders_v${version} PRIVATE ORDERS_VERSION=${version})
 endforeach()
 
-bulwark_test(versions_test LABELS cluster TIMEOUT 180 SERIAL
+bulwark_test(versions_test LABELS cluster TIMEOUT 180
   DEPENDS bulwark::cluster bulwark::load nlohmann_json::nlohmann_json
   SOURCES versions_test.cpp)
-target_compile_definitions(versions_test PRIVATE
-  "ORDERS_V1=\"$<TARGET_FILE:orders_v1>\"" "ORDERS_V2=\"$<TARGET_FILE:orders_v2>\"")
+bulwark_test_paths(versions_test
+  ORDERS_V1 "$<TARGET_FILE:orders_v1>" ORDERS_V2 "$<TARGET_FILE:orders_v2>")
 add_dependencies(versions_test orders_v1 orders_v2)

@@ -16,6 +16,7 @@
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/load/local_cluster.hpp"
 #include "bulwark/load/process.hpp"
+#include "test_paths.hpp"
 
 namespace bulwark::versions_test {
 namespace {

@@ -10,6 +10,7 @@
 
 #include "expiry_world.hpp"
 #include "number_from.hpp"
+#include "tier.hpp"
 
 namespace bulwark::test {
 namespace {
@@ -23,7 +24,7 @@ TEST_P(expiry_simulation, keys_end_in_time_and_alike_on_all_replicas) {
     EXPECT_EQ(GetParam() == 0 ? expiry_world(only, true).run() : "", "");
     return;
   }
-  const auto count = number_from("BULWARK_SEEDS", 150);
+  const auto count = number_from("BULWARK_SEEDS", sized(100, 150));
   std::map<std::string, std::uint64_t> seen;
   const auto first = number_from("BULWARK_FIRST_SEED", 1) + GetParam() * count;
   for (auto seed = first; seed < first + count; ++seed) {

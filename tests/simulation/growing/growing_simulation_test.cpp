@@ -8,6 +8,7 @@
 
 #include "growing_world.hpp"
 #include "number_from.hpp"
+#include "tier.hpp"
 
 namespace bulwark::test {
 namespace {
@@ -19,7 +20,7 @@ TEST_P(growing_simulation, each_node_is_in_or_out_in_the_end) {
     EXPECT_EQ(GetParam() == 0 ? growing_world(only, true).run() : "", "");
     return;
   }
-  const auto count = number_from("BULWARK_SEEDS", 150);
+  const auto count = number_from("BULWARK_SEEDS", sized(100, 150));
   std::map<std::string, std::uint64_t> seen;
   for (auto seed = 1 + GetParam() * count; seed <= (GetParam() + 1) * count; ++seed) {
     growing_world world{seed, false};

@@ -12,9 +12,10 @@ target_include_directories(cluster_unit_test PRIVATE "${PROJECT_SOURCE_DIR}/apps
 
 add_executable(fake_bulwark fake_bulwark.cpp fake_node.cpp)
 target_link_libraries(fake_bulwark PRIVATE bulwark::command_line)
+target_compile_options(fake_bulwark PRIVATE ${BULWARK_TEST_OPTIMIZATION})
 
 bulwark_test(launcher_test LABELS fast TIMEOUT 60
   DEPENDS bulwark::cluster nlohmann_json::nlohmann_json
   SOURCES command_runner.cpp launcher_test.cpp node_deadlines_test.cpp)
-target_compile_definitions(launcher_test PRIVATE "FAKE_BULWARK=\"$<TARGET_FILE:fake_bulwark>\"")
+bulwark_test_paths(launcher_test FAKE_BULWARK "$<TARGET_FILE:fake_bulwark>")
 add_dependencies(launcher_test fake_bulwark)

@@ -15,6 +15,8 @@
 #include <system_error>
 #include <thread>
 
+#include "test_paths.hpp"
+
 namespace bulwark::cluster::test {
 
 namespace fs = std::filesystem;

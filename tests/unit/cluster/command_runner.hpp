@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "test_paths.hpp"
+
 namespace bulwark::cluster::test {
 
 /// What a program wrote and how it ended: its exit code, or minus the signal that ended it.

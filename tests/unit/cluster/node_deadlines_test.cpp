@@ -17,6 +17,7 @@
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/launcher.hpp"
 #include "command_runner.hpp"
+#include "test_paths.hpp"
 
 namespace bulwark::cluster::test {
 namespace {

@@ -35,3 +35,7 @@ bulwark_test(kv_store_test
   DEPENDS bulwark_kv_store_rig
   SOURCES dump_test.cpp every_command_test.cpp eviction_test.cpp expiry_test.cpp scan_test.cpp script_limits_test.cpp store_versions_test.cpp
     users_test.cpp)
+
+foreach(library IN ITEMS bulwark_kv_front_rig bulwark_kv_store_rig)
+  target_compile_options(${library} PRIVATE ${BULWARK_TEST_OPTIMIZATION})
+endforeach()

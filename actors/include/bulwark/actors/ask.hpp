@@ -94,6 +94,24 @@ struct gathering : std::enable_shared_from_this<gathering<Values>> {
 
 }  // namespace detail
 
+// The library compiles ask() and later<> once for the usual answer types. `linkage` is `extern` or empty.
+// NOLINTBEGIN(bugprone-macro-parentheses): the arguments are a keyword and a type
+#define BULWARK_DETAIL_ANSWER(linkage, Type)                                               \
+  linkage template later<Type>::later(recipe, bool);                                       \
+  linkage template later<Type>::later(caf::expected<Type>);                                \
+  linkage template later<Type>::taker later<Type>::behind(bool, taker);                    \
+  linkage template later<Type> detail::ask_with<Type>(caf::expected<caf::actor>, duration, \
+                                                      const caf::message&);
+// NOLINTEND(bugprone-macro-parentheses)
+#define BULWARK_DETAIL_COMMON_ANSWERS(linkage) \
+  BULWARK_DETAIL_ANSWER(linkage, done)         \
+  BULWARK_DETAIL_ANSWER(linkage, bool)         \
+  BULWARK_DETAIL_ANSWER(linkage, int)          \
+  BULWARK_DETAIL_ANSWER(linkage, std::int64_t) \
+  BULWARK_DETAIL_ANSWER(linkage, std::string)
+
+BULWARK_DETAIL_COMMON_ANSWERS(extern)
+
 /// What a message says of itself by `using answer = ...;`, or else `done`.
 template <class Message>
 using answer_to = typename detail::answer_to<Message>::type;

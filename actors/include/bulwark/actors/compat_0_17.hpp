@@ -256,3 +256,23 @@ bool take_by_caf(caf::actor_system* system, std::string_view& in, T& what) {
 }  // namespace detail
 
 }  // namespace bulwark
+
+// CAF instantiates four classes with dozens of virtual functions for each type that is sent. The library
+// compiles them once for the types that nearly every source sends. `linkage` is `extern` or empty.
+// NOLINTBEGIN(bugprone-macro-parentheses): the arguments are a keyword and a type
+#define BULWARK_DETAIL_MESSAGE_STORAGE(linkage, Type)                                   \
+  linkage template class caf::detail::type_erased_value_impl<Type>;                     \
+  linkage template class caf::detail::tuple_vals_impl<caf::detail::message_data, Type>; \
+  linkage template class caf::detail::tuple_vals_impl<caf::type_erased_tuple, Type>;    \
+  linkage template class caf::detail::tuple_vals<Type>;
+// NOLINTEND(bugprone-macro-parentheses)
+#define BULWARK_DETAIL_COMMON_MESSAGE_STORAGE(linkage)   \
+  BULWARK_DETAIL_MESSAGE_STORAGE(linkage, bool)          \
+  BULWARK_DETAIL_MESSAGE_STORAGE(linkage, int)           \
+  BULWARK_DETAIL_MESSAGE_STORAGE(linkage, std::int64_t)  \
+  BULWARK_DETAIL_MESSAGE_STORAGE(linkage, std::uint64_t) \
+  BULWARK_DETAIL_MESSAGE_STORAGE(linkage, std::string)   \
+  BULWARK_DETAIL_MESSAGE_STORAGE(linkage, caf::error)    \
+  BULWARK_DETAIL_MESSAGE_STORAGE(linkage, caf::exit_msg)
+
+BULWARK_DETAIL_COMMON_MESSAGE_STORAGE(extern)

@@ -111,11 +111,9 @@ class [[nodiscard]] later {
   /// Calls the taker once.
   using recipe = std::function<void(const asking&, taker)>;
 
-  explicit later(recipe how, bool may_change = true)
-      : how_{std::make_shared<const recipe>(std::move(how))}, may_change_{may_change} {}
+  explicit later(recipe how, bool may_change = true);
   // NOLINTBEGIN(google-explicit-constructor): what is known at once stands for itself
-  later(caf::expected<T> known)
-      : later{[known = std::move(known)](const asking&, const taker& take) { take(known); }, false} {}
+  later(caf::expected<T> known);
   later(caf::error why) : later{caf::expected<T>{std::move(why)}} {}
   later(T value) : later{caf::expected<T>{std::move(value)}} {}
   later(const char* text) requires std::is_same_v<T, std::string> : later{T{text}} {}
@@ -193,12 +191,7 @@ class [[nodiscard]] later {
   friend class later;
 
   /// For a step behind one that may have changed something.
-  static taker behind(bool a_change, taker take) {
-    if (!a_change) return take;
-    return [take = std::move(take)](caf::expected<T> got) {
-      got ? take(std::move(got)) : take(detail::after_a_change(std::move(got.error())));
-    };
-  }
+  static taker behind(bool a_change, taker take);
 
   template <class Change>
   later adjusted(Change change) const {
@@ -212,6 +205,27 @@ class [[nodiscard]] later {
   std::shared_ptr<const recipe> how_;
   bool may_change_;
 };
+
+// These members are not inline, so that sources can use the library's instantiations (see ask.hpp).
+
+template <class T>
+later<T>::later(recipe how, bool may_change)
+    : how_{std::make_shared<const recipe>(std::move(how))}, may_change_{may_change} {}
+
+template <class T>
+later<T>::later(caf::expected<T> known)
+    : later{[known = std::move(known)](const asking&, const taker& take) { take(known); }, false} {}
+
+template <class T>
+typename later<T>::taker later<T>::behind(bool a_change, taker take) {
+  if (!a_change) return take;
+  return [take = std::move(take)](caf::expected<T> result) {
+    if (result)
+      take(std::move(result));
+    else
+      take(detail::after_a_change(std::move(result.error())));
+  };
+}
 
 /// Comes after that time; the actor does not wait for it.
 later<done> wait_for(duration length);

@@ -30,6 +30,10 @@ bool note_packer(answer_packer one);
 /// By whichever packer takes it: one is there for each answer that this program awaits by ask_once().
 [[nodiscard]] std::optional<packed> pack_answer(const caf::message& answer);
 
+/// The part of ask_once() that does not depend on the type of the message.
+later<kept_answer> ask_named(const caf::actor& key, duration timeout, std::string request,
+                             caf::message content);
+
 template <class Answer>
 inline const bool has_packer = note_packer([](const caf::message& got) -> std::optional<packed> {
   if constexpr (!std::is_same_v<Answer, done>)
@@ -51,7 +55,7 @@ later<answer_to<Message>> ask_once(const caf::actor& key, duration limit, std::s
   using answer = answer_to<Message>;
   static_assert(detail::declared<Message>, "this message is not declared: name it in BULWARK_MESSAGES");
   static_cast<void>(consensus::once::has_packer<answer>);
-  return ask(key, limit, consensus::once::named_call{std::move(request), caf::make_message(std::move(what))})
+  return consensus::once::ask_named(key, limit, std::move(request), caf::make_message(std::move(what)))
       .then([](const consensus::once::kept_answer& got) { return detail::read_result<answer>(got.value); });
 }
 

@@ -38,6 +38,8 @@ struct key_start {
 /// The part of keyed_actor that is the same for all states.
 class keyed_actor_base : public service_actor {
  public:
+  ~keyed_actor_base() override;
+
   [[nodiscard]] const std::string& key() const noexcept { return given_.key; }
   /// Higher whenever the key has moved. Goes along with what it changes elsewhere, for who refuses lower
   /// ones.
@@ -55,8 +57,7 @@ class keyed_actor_base : public service_actor {
   caf::resumable::resume_result resume(actor_host host, std::size_t throughput) override;
 
  protected:
-  keyed_actor_base(caf::actor_config& config, key_start given)
-      : service_actor{config}, given_{std::move(given)} {}
+  keyed_actor_base(caf::actor_config& config, key_start given);
 
   bool takes(caf::mailbox_element& element) override;
   /// If it may not, it ends.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "jobs_command.hpp"
+#include "bulwark/jobs_command.hpp"
 
 #include <CLI/CLI.hpp>
 #include <cctype>
@@ -13,6 +13,7 @@
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "commands/common_line.hpp"
+#include "control/job_desk_name.hpp"
 
 namespace bulwark {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include "control/job_desk_name.hpp"
+// This header is internal and is not installed.
 
 namespace bulwark {
 
