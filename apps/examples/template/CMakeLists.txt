@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# A minimal application with one service and one test. Copy this folder, and configure it in one of two ways:
+#
+#   cmake -B build -D CMAKE_PREFIX_PATH=/opt/bulwark     uses an installed bulwark
+#   cmake -B build -D BULWARK_GIT_URL=URL_OR_PATH        clones bulwark, and builds it with the application
+cmake_minimum_required(VERSION 3.25)
+project(hello LANGUAGES CXX)
+
+if(NOT CMAKE_BUILD_TYPE)
+  set(CMAKE_BUILD_TYPE Release)
+endif()
+
+set(BULWARK_GIT_URL "" CACHE STRING "URL or absolute path of bulwark's repository. If it is empty, an installed bulwark is used.")
+set(BULWARK_GIT_TAG main CACHE STRING "The tag, branch or commit of that repository.")
+
+find_package(GTest REQUIRED)
+if(BULWARK_GIT_URL)
+  include(FetchContent)
+  FetchContent_Declare(bulwark GIT_REPOSITORY "${BULWARK_GIT_URL}" GIT_TAG "${BULWARK_GIT_TAG}")
+  FetchContent_MakeAvailable(bulwark)
+else()
+  find_package(bulwark 0.1 REQUIRED COMPONENTS program testkit)
+endif()
+
+add_executable(hello main.cpp)
+target_link_libraries(hello PRIVATE bulwark::program)
+
+enable_testing()
+add_executable(greeting_test greeting_test.cpp)
+target_link_libraries(greeting_test PRIVATE bulwark::testkit GTest::gmock_main)
+add_test(NAME greeting_test COMMAND greeting_test)
