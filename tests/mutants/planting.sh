@@ -15,7 +15,7 @@ prepare_copy() {
   git ls-files -z CMakeLists.txt cmake actors supervision consensus tests | tar --null -c -T - | tar -x -C "$copy"
   if [[ -f $planted ]]; then (cd "$copy" && xargs -r touch -c) <"$planted"; fi
   cmake -G Ninja -S "$copy" -B "$tree" -D CMAKE_BUILD_TYPE=None -D CMAKE_CXX_FLAGS="-O1 -D_GLIBCXX_ASSERTIONS" \
-    -D BULWARK_CORES_ONLY=ON -D BULWARK_BUILD_APPS=OFF >"$log" || { cat "$log" && exit 1; }
+    -D CMAKE_CXX_COMPILER_LAUNCHER="$PWD/cmake/compile" -D BULWARK_CORES_ONLY=ON -D BULWARK_BUILD_APPS=OFF >"$log" || { cat "$log" && exit 1; }
 }
 
 # plan_to_change FILE...: to be called before a file of the copy is changed.
