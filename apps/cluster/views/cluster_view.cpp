@@ -214,7 +214,7 @@ std::string ps_table(const cluster_view& view, bool colour) {
   }
   std::string text = out.render(colour);
   for (const auto& n : view.nodes)
-    if (n.state == "down" && !n.reason.empty())
+    if ((n.state == "down" || n.state == "starting") && !n.reason.empty())
       text += tinted(n.id + ": " + n.reason, tint::bad, colour) + "\n";
   return text;
 }

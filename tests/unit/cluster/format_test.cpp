@@ -122,6 +122,13 @@ TEST_F(merged_view, ps_table_shows_dashes_for_the_unknown_and_the_reason_of_a_no
   EXPECT_THAT(text, HasSubstr("n2: exit code 70: disk full\n"));
 }
 
+TEST_F(merged_view, ps_table_keeps_the_reason_while_a_failing_node_is_started_again) {
+  const auto view =
+      merge(directory, config,
+            R"({"ok":true,"nodes":[{"id":"n2","state":"starting","reason":"port in use"}]})", {"", "", ""});
+  EXPECT_THAT(ps_table(view, false), HasSubstr("n2: port in use\n"));
+}
+
 TEST(cluster_status, tells_what_peers_told_of_themselves_as_far_as_it_is_known) {
   const cluster_directory directory{"/clusters/a"};
   cluster_config config;
