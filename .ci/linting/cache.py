@@ -44,10 +44,13 @@ class ResultCache:
         else:
             self.marker(checker, name).unlink(missing_ok=True)
 
+    def is_cold(self) -> bool:
+        return not (self.folder / "backlog").exists()
+
     def load_backlog(self, initial_files: set[str]) -> None:
         """The first run on a machine defines the backlog. Any other content counts as changed from then on."""
         file = self.folder / "backlog"
-        if not file.exists():
+        if self.is_cold():
             file.write_text("\n".join(map(self.digest, initial_files)))
         self.backlog = set(file.read_text().split())
 
