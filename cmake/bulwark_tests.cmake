@@ -1,17 +1,22 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The functions that declare tests.
 #
-# tests/run gives ctest four slots per core. A test takes two, unless its SLOTS says otherwise: one if it mostly waits for timers, and
-# four if it keeps several processes busy.
+# tests/run gives ctest nine slots for every two cores. A test with real processes takes three, and any other test two. SLOTS sets fewer
+# for a test that mostly waits for timers, or more for one that keeps a core busy beside its cluster.
 include_guard(GLOBAL)
 include(bulwark_targets)
+
+set(BULWARK_TEST_DISK /tmp CACHE PATH "The folder for the temporary files of the tests of storage")
+mark_as_advanced(BULWARK_TEST_DISK)
 
 # bulwark_test_properties(<result> <timeout> <slots> <label>): the properties by which ctest schedules a test. Values may be empty.
 function(bulwark_test_properties result timeout slots label)
   if(NOT timeout)
     set(timeout 120)
   endif()
-  if(NOT slots)
+  if(NOT slots AND label STREQUAL "cluster")
+    set(slots 3)
+  elseif(NOT slots)
     set(slots 2)
   endif()
   set(properties TIMEOUT ${timeout} PROCESSORS ${slots})
@@ -24,12 +29,13 @@ function(bulwark_test_properties result timeout slots label)
   set(${result} ${properties} PARENT_SCOPE)
 endfunction()
 
-# bulwark_test(<name> [LABELS l...] [TIMEOUT s] [SLOTS n] DEPENDS t... SOURCES s... [PCH h...])
+# bulwark_test(<name> [LABELS l...] [TIMEOUT s] [SLOTS n] [ON_DISK] DEPENDS t... SOURCES s... [PCH h...])
 #
 # A GoogleTest program whose cases ctest lists one by one. The label "fast" puts it into the sanitizer runs as well, and into the
-# target fast_tests. GoogleTest is precompiled; PCH adds to that.
+# target fast_tests. GoogleTest is precompiled; PCH adds to that. ON_DISK is for tests of storage: their temporary files stay on
+# a real disk when tests/run keeps those of the others in memory, and only one of them runs at a time.
 function(bulwark_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "TIMEOUT;SLOTS" "DEPENDS;SOURCES;LABELS;PCH")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "ON_DISK" "TIMEOUT;SLOTS" "DEPENDS;SOURCES;LABELS;PCH")
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "bulwark_test(${name}): unexpected ${arg_UNPARSED_ARGUMENTS}")
   endif()
@@ -49,6 +55,9 @@ function(bulwark_test name)
     add_dependencies(fast_tests ${name})
   endif()
   bulwark_test_properties(properties "${arg_TIMEOUT}" "${arg_SLOTS}" "${arg_LABELS}")
+  if(arg_ON_DISK)
+    list(APPEND properties RESOURCE_LOCK disk ENVIRONMENT_MODIFICATION "TMPDIR=set:${BULWARK_TEST_DISK}")
+  endif()
   gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60
     PROPERTIES ${properties}
       ENVIRONMENT "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/leaks_of_caf.txt:print_suppressions=0")

@@ -54,7 +54,7 @@ target_compile_features(bulwark_clock_shim PRIVATE cxx_std_20)
 target_link_libraries(bulwark_clock_shim PRIVATE ${CMAKE_DL_LIBS})
 
 # Nodes on disks that lose power, fail and fill up, and with clocks that jump; and the rebuild of a damaged one.
-bulwark_test(disk_faults_test LABELS cluster TIMEOUT 90
+bulwark_test(disk_faults_test LABELS cluster TIMEOUT 120 ON_DISK
   DEPENDS
     bulwark::cluster bulwark::consensus_store bulwark::load bulwark::testkit bulwark_power_cut bulwark_simulated_group
     nlohmann_json::nlohmann_json

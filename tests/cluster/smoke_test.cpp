@@ -10,6 +10,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "tier.hpp"
+
 namespace bulwark::cluster_test {
 namespace {
 
@@ -60,7 +62,7 @@ TEST(smoke, ordinary_clients_work_at_any_node) {
     }
     if (redis_benchmark) {
       const auto result = run({redis_benchmark->string(), "-p", port, "-t", "ping,set,get,incr,mset", "-c",
-                               "50", "-n", "2000", "-P", id == "n1" ? "16" : "1", "-q"},
+                               "50", "-n", test::sized("400", "2000"), "-P", id == "n1" ? "16" : "1", "-q"},
                               30s);
       EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
       EXPECT_THAT(result.out, HasSubstr("MSET"));

@@ -134,6 +134,7 @@ test('no rule of accessibility is broken, in any theme or width', async t => {
       await page.evaluate(require('axe-core').source);
       const found = await page.evaluate(() => axe.run({preload: false}));
       assert.deepEqual(found.violations.map(one => `${one.id}: ${one.nodes.map(node => node.target)}`), [], `${colorScheme}, ${width}`);
+      await page.close();
     }
 });
 

@@ -11,7 +11,7 @@ import time
 import unittest
 
 from islands import Door, address, ip, within
-from machines import Machines, door
+from machines import LONG_TIMEOUTS, Machines, door
 from nodes import until
 
 
@@ -23,10 +23,11 @@ class ComingAndGoing(Machines):
         return said
 
     def test_from_one_to_seven_and_back_no_request_fails(self):
-        self.found(1)
+        self.found(1, *LONG_TIMEOUTS)
         with self.checked_load():
             for count in (3, 5, 7):
-                self.join(count - 1, count - 2), self.join(count, count - 1)
+                self.join(count - 1, count - 2, *LONG_TIMEOUTS)
+                self.join(count, count - 1, *LONG_TIMEOUTS)
                 self.await_voters(1, min(count, 5), count)
             print(self.typed(7, "voters"), end="")
             self.await_healthy(7)
@@ -41,10 +42,10 @@ class ComingAndGoing(Machines):
         self.await_voters(5, 1, 2)
 
     def test_all_machines_are_replaced_and_then_all_move_at_once(self):
-        self.found(5)
+        self.found(5, *LONG_TIMEOUTS)
         with self.checked_load():
             for old in range(1, 6):
-                self.join(old + 5, old)
+                self.join(old + 5, old, *LONG_TIMEOUTS)
                 self.assertEqual(self.retire(old, old + 5).count(","), 4, "five vote all the time")
             self.await_voters(6, 5, 5)
         self.assertEqual(self.redis(6, "INCR before"), ":1")

@@ -13,7 +13,7 @@ import threading
 import unittest
 
 from islands import Door, address, within
-from machines import Machines, door
+from machines import LONG_TIMEOUTS, Machines, door
 from nodes import say, until
 
 EVA, MAX = 50, 51
@@ -28,7 +28,7 @@ class FromAfar(Machines):
             while not is_over.wait(0.05):
                 for machine, process in list(self.processes.items()):
                     if process.poll() == 75:
-                        self.start(machine, "node", "--data", self.data(machine), "--supervised")
+                        self.start(machine, "node", "--data", self.data(machine), "--supervised", *LONG_TIMEOUTS)
 
         manager = threading.Thread(target=look)
         manager.start()
@@ -39,7 +39,7 @@ class FromAfar(Machines):
             manager.join()
 
     def test_a_person_reads_and_changes_only_if_that_was_granted(self):
-        self.found(3, "--supervised")
+        self.found(3, "--supervised", *LONG_TIMEOUTS)
         self.assertIn("eva may read", self.typed(EVA, *self.invitation(1, "--person", "eva")))
         for words, said in ((["ps"], f"{address(3)}:7000"), (["status", "--at", door(3)], "healthy"), (["tree", "n2"], "steward"), (["events"], "started"),
                             (["logs", "n3", "-n", 500], "link n1: up"), (["members"], "n3"), (["services"], ""), (["metrics"], "bulwark_ready")):
@@ -48,7 +48,7 @@ class FromAfar(Machines):
             self.assertIn("eva may only read", self.typed(EVA, *words, code=1))
         self.typed(MAX, *self.invitation(2, "--person", "max", "--may", "operate"))
         with self.restarted_on_request(), self.checked_load():
-            self.typed(MAX, "leader", "move", "n3")
+            self.typed(MAX, "leader", "move", "n3", "--timeout", 5000)
             self.typed(MAX, "restart", "n2")
             self.assertIn("(3 of 3)", self.typed(MAX, "rolling-restart"))
             self.typed(MAX, "drain", "n1")

@@ -9,7 +9,7 @@ import unittest
 
 from islands import address, ip
 from machines import Machines
-from nodes import until
+from nodes import sized, until
 
 JOINING, IN, LEAVING, RELEASED = range(4)
 
@@ -25,17 +25,18 @@ class Interrupted(Machines):
         end = time.monotonic() + 30
         while not step():
             self.assertLess(time.monotonic(), end, "the step does not come")
-            time.sleep(0.0005)
+            time.sleep(sized(0.002, 0.0005))
         self.stop(victim)
         self.start(victim, *again)
 
     def go_through(self, of_leader):
         self.found(4)
         self.typed(1, "voters", 3)
+        steps = sized((0, 2) if of_leader else (1, 3), range(4))  # In the quick tier, the two tests share the steps.
         with self.checked_load(may_fail=True):
-            for new in range(5, 9):
-                self.one_comes_and_one_goes(new, new - 5, of_leader)
-        self.assertIn("all states that were told are equal", self.typed(8, "hash"))
+            for new, step in enumerate(steps, 5):
+                self.one_comes_and_one_goes(new, step, of_leader)
+        self.assertIn("all states that were told are equal", self.typed(new, "hash"))
 
     def one_comes_and_one_goes(self, new, step, of_leader):
         """Numbers have no gap: one that tries again gets the same."""

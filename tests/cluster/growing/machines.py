@@ -14,7 +14,10 @@ import time
 import unittest
 
 from islands import Door, Network, address, within
-from nodes import until
+from nodes import sized, until
+
+# For tests in which no node falls silent, so that a busy machine does not cause an election.
+LONG_TIMEOUTS = ("--election-timeout-ms", 5000, "--timeout-ms", 5000)
 
 
 class Machines(unittest.TestCase):
@@ -134,7 +137,7 @@ class Machines(unittest.TestCase):
 
         def client(key):
             least = most = 0
-            while not is_over.wait(0.01) or (most != least and not wrong):
+            while not is_over.wait(sized(0.05, 0.01)) or (most != least and not wrong):
                 machine = random.choice([*self.processes, 1])
                 if not self.page(machine, "/readyz").startswith("HTTP/1.1 200"):
                     continue

@@ -15,7 +15,7 @@ bulwark_program(island_node
   PCH <caf/all.hpp>)
 target_include_directories(island_node PRIVATE "${PROJECT_SOURCE_DIR}/tests/cluster")
 
-bulwark_test(islands_test LABELS cluster TIMEOUT 90
+bulwark_test(islands_test LABELS cluster TIMEOUT 90 SLOTS 2
   DEPENDS bulwark::checked_load bulwark::cluster bulwark_island_history
   SOURCES island_network.cpp islands.cpp islands_test.cpp)
 bulwark_test_paths(islands_test ISLAND_NODE "$<TARGET_FILE:island_node>")

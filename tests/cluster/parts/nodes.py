@@ -39,11 +39,12 @@ def free_base():
 
 
 def until(is_true, what, seconds=60):
-    end = time.monotonic() + seconds
+    end, pause = time.monotonic() + seconds, 0.05
     while not (found := is_true()):
         if time.monotonic() > end:
             raise AssertionError(f"not within {seconds} s: {what}")
-        time.sleep(0.05)
+        time.sleep(pause)
+        pause = min(pause * 1.2, 0.25)  # Many checks start a process, which would take the processor from the nodes.
     return found
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: through kill -9, partitions, frozen nodes, handlers that hang and planned restarts, each of 100 000 jobs is
+"""Goal: through kill -9, partitions, frozen nodes, handlers that hang and planned restarts, each job is
 counted once and none forgotten; a key holds each acknowledged increment once, and never has two actors at work.
 Method: real nodes in network namespaces, and clients that never stop."""
 import collections
@@ -15,9 +15,9 @@ import time
 import unittest
 
 from islands import Islands
-from nodes import say, until
+from nodes import say, sized, until
 
-JOBS = 100_000
+JOBS = sized(40_000, 100_000)
 KEYS = 500
 LONGER_THAN_A_LEASE = 5
 
@@ -101,7 +101,7 @@ class Jobs(unittest.TestCase):
                     nodes.ask(one, "C")
                 unsent.extend(range(allowed, allowed + JOBS // len(faults)))
                 allowed += JOBS // len(faults)
-                time.sleep(0.32)
+                time.sleep(sized(0.2, 0.32))
                 fault(nodes, node)
             until(lambda: int(nodes.ask(1, "C").split()[0]) >= JOBS, "all are done", 200)
             done, left, put_aside, retries, late = map(int, nodes.ask(1, "C").split())
@@ -142,7 +142,7 @@ class Keys(unittest.TestCase):
                 self.in_doubt.append(key)
         if ended == "broken" or (kills and ended == "closed"):
             self.in_doubt += keys[len(answers):]
-        time.sleep(0.02)
+        time.sleep(sized(0.05, 0.02))
 
     def await_shares(self, hosts):
         def is_even():

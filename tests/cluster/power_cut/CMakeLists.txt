@@ -11,7 +11,7 @@ bulwark_test_paths(bulwark_power_cut POWER_CUT_SHIM "$<TARGET_FILE:bulwark_power
 add_dependencies(bulwark_power_cut bulwark_power_cut_shim)
 
 bulwark_program(disk_script SOURCES disk_script.cpp)
-bulwark_test(power_cut_shim_test LABELS cluster TIMEOUT 60
+bulwark_test(power_cut_shim_test LABELS cluster TIMEOUT 60 ON_DISK
   DEPENDS bulwark_power_cut bulwark::load
   SOURCES shim_test.cpp)
 bulwark_test_paths(power_cut_shim_test DISK_SCRIPT "$<TARGET_FILE:disk_script>")

@@ -61,7 +61,7 @@ class restarted_processes_test : public testing::Test {
            });
   }
 
-  void restart(std::uint32_t number) {
+  void restart(std::uint32_t number, const load::checked_load& clients) {
     const auto before = nodes_.member_of(number)->life;
     const auto had = [&](const std::string& name) { return nodes_.owner(name).owner == before; };
     const bool had_desk = had(desk), had_ledger = had(placement::child_name(ledger));
@@ -75,6 +75,8 @@ class restarted_processes_test : public testing::Test {
     desks_moved_ += had_desk ? 1 : 0;
     ledgers_moved_ += had_ledger ? 1 : 0;
     leaderships_moved_ += led ? 1 : 0;
+    // Clients return to their node only now and then, so the last one stays down until one has been refused.
+    ASSERT_TRUE(nodes_.await([&] { return number < restarted_nodes || clients.totals().retried > 0; }));
     nodes_.start(number);
     ASSERT_TRUE(await_all()) << nodes_.log_of(number);
     EXPECT_GT(nodes_.member_of(number)->life.incarnation, before.incarnation);
@@ -105,7 +107,8 @@ TEST_F(restarted_processes_test, no_request_fails_while_five_processes_are_resta
     return prices->answered() > 0 && desks->answered() > 0 && ledgers->answered() > 0 &&
            clients.totals().done > 100;
   }));
-  for (std::uint32_t number = 1; number <= restarted_nodes && !HasFatalFailure(); ++number) restart(number);
+  for (std::uint32_t number = 1; number <= restarted_nodes && !HasFatalFailure(); ++number)
+    restart(number, clients);
   clients.stop();
   for (const auto& one : {prices, desks, ledgers}) one->stop();
   for (const auto& one : {prices, desks, ledgers}) {

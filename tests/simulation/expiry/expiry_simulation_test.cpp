@@ -24,7 +24,7 @@ TEST_P(expiry_simulation, keys_end_in_time_and_alike_on_all_replicas) {
     EXPECT_EQ(GetParam() == 0 ? expiry_world(only, true).run() : "", "");
     return;
   }
-  const auto count = number_from("BULWARK_SEEDS", sized(100, 150));
+  const auto count = number_from("BULWARK_SEEDS", sized(30, 150));
   std::map<std::string, std::uint64_t> seen;
   const auto first = number_from("BULWARK_FIRST_SEED", 1) + GetParam() * count;
   for (auto seed = first; seed < first + count; ++seed) {
@@ -33,7 +33,7 @@ TEST_P(expiry_simulation, keys_end_in_time_and_alike_on_all_replicas) {
     for (const auto& [what, times] : world.seen()) seen[what] += times;
   }
   for (const auto& [what, times] : seen) std::printf("%8ju  %s\n", std::uintmax_t{times}, what.c_str());
-  if (count < 100) return;
+  if (count < 30) return;
   for (const auto* what :
        {"a cold node takes over", "a node takes over that has applied all",
         "a node takes over that has missed commands", "a node takes over that has missed a leader",

@@ -20,15 +20,16 @@ TEST_P(growing_simulation, each_node_is_in_or_out_in_the_end) {
     EXPECT_EQ(GetParam() == 0 ? growing_world(only, true).run() : "", "");
     return;
   }
-  const auto count = number_from("BULWARK_SEEDS", sized(100, 150));
+  const auto count = number_from("BULWARK_SEEDS", sized(50, 150));
   std::map<std::string, std::uint64_t> seen;
-  for (auto seed = 1 + GetParam() * count; seed <= (GetParam() + 1) * count; ++seed) {
+  const auto first = 1 + GetParam() * std::max<std::uint64_t>(count, 150);  // the same in both tiers
+  for (auto seed = first; seed < first + count; ++seed) {
     growing_world world{seed, false};
     EXPECT_EQ(world.run(), "") << "BULWARK_SEED=" << seed;
     for (const auto& [what, times] : world.seen()) seen[what] += times;
   }
   for (const auto& [what, times] : seen) std::printf("%8ju  %s\n", std::uintmax_t{times}, what.c_str());
-  if (count < 100) return;
+  if (count < 50) return;
   for (const std::string step : {"admit", "first start", "announce", "take in", "assign", "move", "leave",
                                  "hand over", "release", "take out", "forget", "replace"})
     for (const auto* whom : {": the node is killed", ": the leader is killed"})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-bulwark_test(storage_test LABELS fast
+bulwark_test(storage_test LABELS fast ON_DISK
   DEPENDS bulwark::consensus_store
   SOURCES
     crc32c_test.cpp
