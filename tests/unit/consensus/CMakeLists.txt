@@ -24,8 +24,10 @@ bulwark_test(consensus_core_test LABELS fast
     append_pace_test.cpp
     named_machines_test.cpp
     gathering_test.cpp
-    job_board_test.cpp
-    key_table_test.cpp
     disks_test.cpp)
 # The roster is a part of the core that its users never see.
 target_include_directories(consensus_core_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus/core/src")
+
+bulwark_test(durable_core_test LABELS fast
+  DEPENDS bulwark::consensus_core
+  SOURCES job_board_simulation_test.cpp job_board_test.cpp key_table_simulation_test.cpp key_table_test.cpp)

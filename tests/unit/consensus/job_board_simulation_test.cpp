@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: the job board answers as its reference model does, and keeps its limits.
+// Method: seeded histories with repeated, stale and reordered exchanges, skewed clocks, expiring leases, a
+// full board and restores. Every reply and the whole state are compared after each step.
+#include <gmock/gmock.h>
+
+#include <set>
+
+#include "bulwark/consensus/core/job_board.hpp"
+#include "job_board_model.hpp"
+#include "tier.hpp"
+
+namespace bulwark::consensus::jobs {
+namespace {
+
+std::vector<std::string> describe_jobs(const std::vector<job>& entries) {
+  std::vector<std::string> lines;
+  for (const auto& entry : entries) {
+    auto& line = lines.emplace_back(to_string(entry.state));
+    for (const auto& text : {entry.id, entry.kind, entry.input.bytes, entry.output.bytes, entry.problem})
+      line += '|' + text;
+    for (const auto number : {entry.due_ms, entry.first_ms, std::int64_t{entry.tries}})
+      line += '|' + std::to_string(number);
+    for (const auto number : {entry.number, entry.token, entry.runner.id})
+      line += '|' + std::to_string(number);
+  }
+  return lines;
+}
+
+class board_simulation {
+ public:
+  explicit board_simulation(std::uint64_t seed) : random_{seed}, model_{4200 + random_.below(4000)} {}
+
+  void step() {
+    now_ms_ += below(3);
+    const auto choice = below(20);
+    if (choice < 6)
+      submit_job();
+    else if (choice < 14 || sent_.empty())
+      send_exchange();
+    else if (choice < 17)
+      deliver(simulated::pick_recent(sent_, random_));
+    else if (choice < 19)
+      administer();
+    else
+      restore();
+    compare_listing({.count_max = 100});
+    compare_listing({any_kind(), static_cast<std::uint8_t>(below(32)), {}, 1 + below(3)});
+    compare_summaries();
+  }
+
+  std::set<std::string> seen;
+
+ private:
+  std::uint32_t below(std::uint64_t bound) { return static_cast<std::uint32_t>(random_.below(bound)); }
+  std::string any_id() { return "j" + std::to_string(below(20)); }
+  std::string any_kind() { return below(3) == 0 ? "resize" : "mail"; }
+  packed any_value() { return {"s", std::string(below(40), 'v')}; }
+  std::int64_t skewed_now() { return now_ms_ + below(3); }
+  std::vector<want> any_wants() {
+    return {{"mail", below(3), 1 + below(3), below(4)}, {"resize", below(2), 2}};
+  }
+
+  void submit_job() {
+    submit command{any_id(), any_kind(), any_value(), skewed_now(), now_ms_ + below(8)};
+    if (below(8) == 0) command.every_ms = 1 + below(20);
+    command.priority = static_cast<std::int32_t>(below(3)) - 1;
+    const auto expected = model_.apply(command);
+    EXPECT_EQ(board_.apply(command).how, expected);
+    if (expected == admission::full) seen.insert("full");
+  }
+
+  void send_exchange() {
+    exchange command{runners_.next_sender(), skewed_now(), {}, any_wants(), runners_.suspects(model_.leases)};
+    command.leaves = below(30) == 0;
+    for (auto count = below(3); count > 0 && !attempts_.empty(); --count) {
+      const auto attempt = simulated::pick_recent(attempts_, random_);
+      command.reports.push_back({attempt.id, attempt.token, static_cast<try_end>(below(5) / 2), any_value(),
+                                 any_value().bytes, below(40)});
+    }
+    sent_.push_back(command);
+    if (deliver(command).is_dismissed) runners_.restart(command.runner.id);
+  }
+
+  handout deliver(const exchange& command) {
+    const auto expected = model_.apply(command);
+    auto reply = board_.apply(command);
+    EXPECT_EQ(reply.is_dismissed, expected.is_dismissed);
+    EXPECT_EQ(describe_jobs(reply.jobs), describe_jobs(expected.jobs));
+    attempts_.insert(attempts_.end(), reply.jobs.begin(), reply.jobs.end());
+    return reply;
+  }
+
+  void administer() {
+    const auto action = below(4) == 0 ? order::resume : static_cast<order>(below(5));
+    const bool takes_id = action == order::retry || action == order::cancel;
+    const steer command{action, takes_id ? any_id() : any_kind(), skewed_now()};
+    EXPECT_EQ(board_.apply(command), model_.apply(command));
+  }
+
+  void restore() {
+    job_board restored{model_.bytes_max};
+    restored.kept = board_.kept;
+    board_ = std::move(restored);
+  }
+
+  void compare_listing(list query) {
+    std::vector<job> expected, listed;
+    for (const auto& [id, entry] : model_.jobs) {
+      seen.insert(to_string(entry.state));
+      if (entry.problem.ends_with("ran this")) seen.insert("evicted");
+      const bool has_state = query.states == 0 || (query.states & bit_of(entry.state)) != 0;
+      if (has_state && (query.kind.empty() || query.kind == entry.kind)) expected.push_back(entry);
+    }
+    do {
+      const auto page = board_.answer(query);
+      ASSERT_LE(page.jobs.size(), query.count_max);
+      ASSERT_TRUE(page.next.empty() || page.jobs.size() == query.count_max);
+      listed.insert(listed.end(), page.jobs.begin(), page.jobs.end());
+      query.after = page.next;
+    } while (!query.after.empty());
+    EXPECT_EQ(describe_jobs(listed), describe_jobs(expected));
+  }
+
+  void compare_summaries() {
+    const look query{skewed_now(), any_wants()};
+    const auto expected = model_.answer(query);
+    EXPECT_EQ(board_.answer(query).has_work, expected.has_work);
+    EXPECT_EQ(board_.answer(query).busy, expected.busy);
+    EXPECT_EQ(board_.kept.roll.holders.size(), model_.leases.holders.size());
+    auto counted = board_.answer(count{}).kinds;
+    for (const auto& [kind, totals] : model_.kinds) {
+      const auto& actual = counted[kind];
+      EXPECT_EQ(actual.waiting, model_.select(job_state::waiting, kind).size());
+      EXPECT_EQ(actual.ready, model_.select(job_state::ready, kind).size());
+      EXPECT_EQ(actual.running, model_.select(job_state::running, kind).size());
+      EXPECT_EQ(actual.put_aside, model_.select(job_state::put_aside, kind).size());
+      EXPECT_EQ(actual.so_far.done, totals.done);
+      EXPECT_EQ(actual.so_far.retries, totals.retries);
+      EXPECT_EQ(actual.so_far.late, totals.late);
+      if (totals.late > 0) seen.insert("late");
+    }
+  }
+
+  random_stream random_;
+  board_model model_;
+  job_board board_{model_.bytes_max};
+  simulated::random_holders runners_{random_};
+  std::vector<exchange> sent_;
+  std::vector<job> attempts_;
+  std::int64_t now_ms_ = 0;
+};
+
+TEST(job_board_simulation, agrees_with_its_reference_model) {
+  std::set<std::string> seen;
+  for (int seed = 1; seed <= bulwark::test::sized(12, 500); ++seed) {
+    board_simulation simulation(seed);
+    for (int step = 0; step < 400; ++step) {
+      simulation.step();
+      ASSERT_FALSE(HasFailure()) << "seed " << seed << ", step " << step;
+    }
+    seen.merge(simulation.seen);
+  }
+  EXPECT_THAT(seen, testing::ElementsAre("done", "evicted", "full", "late", "put_aside", "ready", "running",
+                                         "waiting"));
+}
+
+TEST(job_board_limits, values_at_a_limit_are_accepted_and_larger_ones_are_not) {
+  constexpr std::int64_t latest = 1'000'000'000'000'000;
+  const auto admit = [](const submit& command) { return job_board{}.apply(command).how; };
+  EXPECT_EQ(
+      admit({std::string(255, 'j'), "mail", {{}, std::string(value_bytes_max, 'v')}, 0, latest, latest}),
+      admission::taken);
+  EXPECT_EQ(admit({std::string(256, 'j')}), admission::invalid);
+  EXPECT_EQ(admit({"j", "mail", {"s", std::string(value_bytes_max, 'v')}}), admission::invalid);
+  EXPECT_EQ(admit({.id = "j", .due_ms = latest + 1}), admission::invalid);
+  EXPECT_EQ(admit({.id = "j", .every_ms = -1}), admission::invalid);
+  EXPECT_EQ(job_board{513}.apply(submit{"j"}).how, admission::taken);
+  EXPECT_EQ(job_board{512}.apply(submit{"j"}).how, admission::full);
+}
+
+TEST(job_board_limits, a_reply_ends_when_it_has_two_mebibytes) {
+  job_board board;
+  for (int id = 0; id < 10; ++id)
+    board.apply(submit{std::to_string(id), "mail", {{}, std::string(batch_bytes_max / 8 - 513, 'v')}});
+  EXPECT_EQ(board.answer(list{}).next, "7");
+  EXPECT_EQ(board.apply(exchange{.runner = {1, 1, 1}, .wants = {{"mail", 10}}}).jobs.size(), 8u);
+}
+
+TEST(job_board_limits, the_work_of_one_call_is_bounded) {
+  job_board board;
+  for (int id = 100'001; id <= 166'000; ++id) board.apply(submit{std::to_string(id), "mail", {}, 0, 1});
+  EXPECT_EQ(board.answer(list{.kind = "other"}).next, "165536");
+
+  exchange command{.runner = {1, 1, 1}, .now_ms = 1, .wants = {{"mail", 3000}}};
+  auto attempts = board.apply(command).jobs;
+  EXPECT_EQ(board.answer(count{}).kinds["mail"].waiting, 66'000u - 4096);
+  ++command.runner.turn;
+  for (auto& attempt : board.apply(command).jobs) attempts.push_back(std::move(attempt));
+  ++command.runner.turn;
+  for (const auto& attempt : attempts) command.reports.push_back({attempt.id, attempt.token});
+  board.apply(command);
+  EXPECT_EQ(board.kept.jobs.size(), 66'000u - 4096);
+}
+
+}  // namespace
+}  // namespace bulwark::consensus::jobs
