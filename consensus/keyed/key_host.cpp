@@ -3,6 +3,7 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "bulwark/actors/complaints.hpp"
@@ -160,7 +161,8 @@ class key_host final : public holder_actor {
     }
     const bool has_news =
         residents_->has_news() || !what.given_up.empty() || what.leaves || what.drains != drains_;
-    if (!has_news && !is_view_due_ && !is_renewal_due()) return;
+    if (!has_news && !is_view_due_ && !is_reminder_due_ && !is_renewal_due()) return;
+    is_reminder_due_ = false;
     reroutes_ = std::exchange(is_view_due_, false);
     if (reroutes_) wants_view_ = false;
     drains_ = what.drains;
@@ -168,8 +170,26 @@ class key_host final : public holder_actor {
     what.now_ms = time_of_day_ms(home_system());
     what.silent = others_.silent();
     residents_->fill(what);
+    set_reminder_timers(what);
     const auto given_up = what.given_up;
     exchange(std::move(what), [this, given_up](view& seen) { take(seen, given_up); });
+  }
+
+  /// The reply to an exchange names the reminders that are due. A new one that is due before the next lease
+  /// renewal gets an exchange of its own.
+  void set_reminder_timers(const keys::exchange& outgoing) {
+    for (const auto& [key, stored] : outgoing.saves) {
+      if (stored.alarms.empty()) continue;
+      const auto due_ms = stored.alarms.front().due_ms;
+      const auto delay_ms = due_ms - outgoing.now_ms;
+      if (delay_ms <= 0 || delay_ms > whole_ms(holder_renewal)) continue;
+      if (!reminder_timers_ms_.insert(due_ms).second) continue;
+      bulwark::detail::wait_then(this, std::chrono::milliseconds{delay_ms}, [this, due_ms] {
+        reminder_timers_ms_.erase(due_ms);
+        is_reminder_due_ = true;
+        speak_soon();
+      });
+    }
   }
 
   void take(view& seen, const std::vector<std::uint32_t>& given_up) {
@@ -209,6 +229,8 @@ class key_host final : public holder_actor {
   const std::shared_ptr<const void> waiting_ = std::make_shared<bool>();  ///< each visit has a copy
   std::list<visit> parked_;                                               ///< for the next view
   std::list<visit> forwarded_;
+  std::set<std::int64_t> reminder_timers_ms_;
+  bool is_reminder_due_ = false;
   bool wants_view_ = false;
   bool is_view_due_ = false;
   bool reroutes_ = false;  ///< with the answer to the present exchange

@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
+#include "holders/holder_actor.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -16,7 +18,8 @@ namespace {
 
 constexpr std::size_t loads_max = 4096;  ///< in one exchange
 constexpr std::size_t stops_max = 2048;  ///< in one tick
-constexpr std::int64_t reminder_again_ms = 5000;
+constexpr backoff_options reminder_backoff{.initial = std::chrono::seconds{5},
+                                           .max = std::chrono::minutes{10}};
 constexpr std::size_t answers_max = 16;
 constexpr std::int64_t answers_kept_ms = 86'400'000;
 
@@ -166,6 +169,12 @@ bool key_residents::repeats(resident& one, visit& next, const std::string& reque
 void key_residents::take(turn_report& report) {
   auto* one = find(report.key);
   if (!one || !one->turn || one->is_stopping) return;
+  // An empty error means success.
+  const bool has_failed = report.answer.match_elements<caf::error>() && report.answer.get_as<caf::error>(0);
+  if (one->turn->is_reminder && has_failed) {
+    fail_turn(*one, report.answer.get_as<caf::error>(0));
+    return stop(*one);  // As after an exception, the next attempt starts from the saved state.
+  }
   kept_key now{std::move(report.state), one->kept->alarms, one->kept->answers};
   if (one->turn->is_reminder) now.alarms.erase(now.alarms.begin());
   for (const auto& set : report.alarms) set_alarm(now.alarms, set);
@@ -183,6 +192,10 @@ void key_residents::take(turn_report& report) {
   }
   if (report.answer.match_elements<caf::error>() && now != *one->kept)
     report.answer = caf::make_message(bulwark::detail::after_a_change(report.answer.get_as<caf::error>(0)));
+  if (auto& delays = reminder_delays_[shard_of(report.key)]; !delays.empty()) {
+    if (one->turn->is_reminder) delays.erase({report.key, one->kept->alarms.front().name});
+    for (const auto& replaced : report.alarms) delays.erase({report.key, replaced.name});
+  }
   const auto turn = std::move(one->turn);
   conclude(*one, std::move(*turn), std::move(report.answer), std::move(now));
   advance(*one);
@@ -203,14 +216,25 @@ void key_residents::save(resident& one, kept_key now) {
 void key_residents::fail_turn(resident& one, caf::error why) {
   const auto turn = std::move(one.turn);
   if (!turn) return;
+  if (turn->is_reminder) return retry_reminder(one, why);
   // Without the key: that is a user's, and there may be a million.
   complain("keyed " + kind_.name,
            "an actor of the keyed service " + kind_.name + " failed: " + error_sentence(why));
   turn->answer(caf::make_message(std::move(why)));
-  if (!turn->is_reminder) return;
-  auto now = *one.kept;
-  set_alarm(now.alarms, {now.alarms.front().name, time_of_day_ms(host_.home_system()) + reminder_again_ms});
-  save(one, std::move(now));
+}
+
+void key_residents::retry_reminder(resident& activation, const caf::error& cause) {
+  const auto& key = *activation.key;
+  auto stored = *activation.kept;
+  const auto name = stored.alarms.front().name;
+  auto& delays = reminder_delays_[shard_of(key)].try_emplace({key, name}, reminder_backoff).first->second;
+  random_stream jitter{std::hash<std::string>{}(key) + delays.attempts()};
+  const auto delay_ms = whole_ms(delays.next(jitter.next01()));
+  complain("reminder of " + kind_.name, "the reminder \"" + name + "\" of the keyed service " + kind_.name +
+                                            " failed and is retried in " + std::to_string(delay_ms) +
+                                            " ms: " + error_sentence(cause));
+  set_alarm(stored.alarms, {name, time_of_day_ms(host_.home_system()) + delay_ms});
+  save(activation, std::move(stored));
 }
 
 void key_residents::stop(resident& one) {
@@ -253,6 +277,7 @@ void key_residents::tick() {
 
 void key_residents::vacate(std::uint32_t shard) {
   if (stuck_[shard] > 0 || std::exchange(vacating_[shard], true)) return;
+  reminder_delays_[shard].clear();
   for (auto next = all_[shard].begin(); next != all_[shard].end();) advance(next++->second);
 }
 

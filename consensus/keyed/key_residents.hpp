@@ -6,6 +6,7 @@
 #include <deque>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -125,6 +126,8 @@ class key_residents {
   /// The answer leaves at once, unless something is to be saved.
   void conclude(resident& one, visit over, caf::message answer, kept_key now);
   void fail_turn(resident& one, caf::error why);
+  /// Schedules the next attempt of the key's first reminder, which has failed.
+  void retry_reminder(resident& activation, const caf::error& cause);
   void stop(resident& one);
   void save(resident& one, kept_key now);
 
@@ -136,6 +139,8 @@ class key_residents {
   std::array<std::unordered_map<std::string, resident>, shard_count> all_;
   std::array<bool, shard_count> vacating_{};
   std::array<std::size_t, shard_count> stuck_{};
+  /// The delays of the reminders that are failing, by shard, key and name. They outlive the key's actor.
+  std::array<std::map<std::pair<std::string, std::string>, backoff>, shard_count> reminder_delays_;
   /// The longest there first; stalled: for the lease.
   std::list<resident*> busy_, idle_, stalled_, stopping_;
   std::deque<resident*> unsaved_, unloaded_;

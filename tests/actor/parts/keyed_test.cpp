@@ -45,6 +45,9 @@ struct tally_book {
   int started = 0;
   std::map<std::string, std::uint64_t> tokens;
   bool reminders_fail = false;
+  bool reminders_return_errors = false;
+  int reminders_to_chain = 0;
+  std::vector<instant> reminded_at;
 };
 
 caf::behavior tallying(keyed_actor<tallies::tally>* self, tally_book* book) {
@@ -67,9 +70,13 @@ caf::behavior tallying(keyed_actor<tallies::tally>* self, tally_book* book) {
         self->kept().value += by;
         return caf::make_error(service_error::overloaded);
       },
-      [=](const reminder&) {
+      [=](const reminder&) -> later<done> {
+        book->reminded_at.push_back(self->clock().now());
         if (book->reminders_fail) throw std::runtime_error{"not now"};
         self->kept().value += 100;
+        if (book->reminders_return_errors) return caf::make_error(service_error::overloaded);
+        if (book->reminders_to_chain-- > 0) self->remind("raise", 0s);
+        return done{};
       });
 }
 
@@ -275,6 +282,36 @@ TEST_F(keyed_test, a_node_that_is_cut_off_stops_before_others_begin) {
   load({1, 2, 3}, 500ms);
   EXPECT_GT(expect_each_acknowledged_once(1), 0);
   EXPECT_EQ(shards().size(), 3u);
+}
+
+TEST_F(keyed_test, a_reminder_that_returns_an_error_is_rolled_back_and_retried_with_backoff) {
+  start_node(1);
+  book.reminders_return_errors = true;
+  remind(1s);
+  world.advance(50s);
+  ASSERT_EQ(book.reminded_at.size(), 4u) << "the delays are about 5, 10 and 20 seconds";
+  EXPECT_GT(book.reminded_at[3] - book.reminded_at[2], 15s);
+  book.reminders_return_errors = false;
+  world.advance(1min);
+  EXPECT_EQ(await(at(1, "k", {0})).value, 100);
+
+  book.reminded_at.clear();
+  book.reminders_return_errors = true;
+  remind(1s);
+  world.advance(9s);
+  EXPECT_EQ(book.reminded_at.size(), 2u) << "a new reminder starts with the shortest delay";
+}
+
+TEST_F(keyed_test, a_reminder_that_is_due_soon_does_not_wait_for_the_lease_renewal) {
+  start_node(1);
+  await(at(1, "k"));
+  book.reminders_to_chain = 3;
+  const auto start = world.now();
+  remind(120ms);
+  world.advance(3s);
+  ASSERT_EQ(book.reminded_at.size(), 4u);
+  EXPECT_GE(book.reminded_at.front() - start, 119ms);
+  EXPECT_LE(book.reminded_at.back() - start, 130ms);
 }
 
 }  // namespace
