@@ -184,10 +184,11 @@ void key_residents::take(turn_report& report) {
       report.answer = caf::make_message(once::kept_answer{*std::move(answer)});
     }
   if (now.size() > one->kept->size() && (now.size() > kept_bytes_max || is_full_)) {
-    fail_turn(*one, in_doubt(is_full_ ? "its state was not saved: the keys of " + kind_.name +
-                                            " take all their room"
-                                      : "its state was not saved: it takes " + std::to_string(now.size()) +
-                                            " bytes; expected at most " + std::to_string(kept_bytes_max)));
+    auto cause = "it takes " + std::to_string(now.size()) + " bytes; expected at most " +
+                 std::to_string(kept_bytes_max);
+    if (is_full_) cause = "the keys of " + kind_.name + " take all their room";
+    // The outcome is "refused". "Not done" would invite automatic retries of a handler that has already run.
+    fail_turn(*one, caf::make_error(caf::sec::invalid_argument, "its state was not saved: " + cause));
     return stop(*one);
   }
   if (report.answer.match_elements<caf::error>() && now != *one->kept)

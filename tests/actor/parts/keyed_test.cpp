@@ -314,5 +314,10 @@ TEST_F(keyed_test, a_reminder_that_is_due_soon_does_not_wait_for_the_lease_renew
   EXPECT_LE(book.reminded_at.back() - start, 130ms);
 }
 
+TEST_F(keyed_test, a_state_that_is_too_large_has_a_known_outcome) {
+  start_node(1);
+  EXPECT_EQ(outcome_of(*await(at(1, "k", {.ballast = 1 << 20})).error), request_outcome::refused);
+}
+
 }  // namespace
 }  // namespace bulwark::test
