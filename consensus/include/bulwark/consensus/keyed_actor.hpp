@@ -89,7 +89,11 @@ class keyed_actor : public keyed_actor_base {
 
   caf::behavior make_behavior() override {
     if (!may_work()) return {};
-    if (const auto saved = take_saved_state(); !saved.form.empty()) state_ = unpack<State>(saved);
+    if (const auto saved = take_saved_state(); !saved.form.empty()) {
+      state_ = unpack<State>(saved);
+      if (saved.form != form_of<State>()->text()) older_schema_ = object_form::parse(saved.form);
+      if (older_schema_ && !covers(form_of<State>()->root(), older_schema_->root())) older_schema_ = nullptr;
+    }
     return (*begin_)(this);
   }
 
@@ -97,11 +101,22 @@ class keyed_actor : public keyed_actor_base {
   [[nodiscard]] packed state_to_save() const override {
     static const auto fresh = pack(State{});
     auto now = pack(state_);
-    return now == fresh ? packed{} : now;
+    if (now == fresh) return {};
+    if (older_schema_) {
+      packed compatible{older_schema_->text()};
+      if (write_as(compatible.bytes, state_, &older_schema_->root()) &&
+          pack(unpack<State>(compatible)) == now)
+        return compatible;
+      older_schema_ = nullptr;
+    }
+    return now;
   }
 
   const std::shared_ptr<const behaviour> begin_;
   State state_{};
+  /// The schema that an older release stored the key with. It stays in use until a newer field is changed, so
+  /// that the key survives a rollback.
+  mutable form_ptr older_schema_;
 };
 
 }  // namespace bulwark
