@@ -50,6 +50,19 @@ caf::error no_such_job(const std::string& id) {
   return caf::make_error(job_error::no_such_job, "there is no job \"" + id + '"');
 }
 
+/// A recurring job counts its periods from this time, so the time must be `at` plus a multiple of `every`.
+std::int64_t first_due_ms(const submit_options& options, std::int64_t now_ms) {
+  const auto earliest_ms = now_ms + consensus::whole_ms(std::max(options.after, duration::zero()));
+  if (!options.at) return earliest_ms;
+  const auto at_ms = consensus::whole_ms(options.at->time_since_epoch());
+  const auto period_ms = consensus::whole_ms(options.every);
+  if (period_ms == 0 || at_ms >= earliest_ms) return std::max(at_ms, earliest_ms);
+  const auto missed_ms = earliest_ms - (earliest_ms - at_ms) % period_ms;
+  const bool may_catch_up = earliest_ms == now_ms && missed_ms >= 0;
+  if (may_catch_up || missed_ms == earliest_ms) return missed_ms;
+  return missed_ms + period_ms;
+}
+
 /// `runner` is told if the job is new; may be null.
 later<bool> submit_to(const caf::actor& board, const jobs::submit& what, const caf::actor& runner) {
   // To submit is to see to it that it is there: that is not half done when it is refused.
@@ -118,9 +131,8 @@ later<bool> job_queue::submit_packed(const std::string& id, std::string kind, pa
   return as_of_its_start(board_, [*this, timeless, options](std::int64_t now_ms) {
     auto what = timeless;
     what.now_ms = now_ms;
-    what.due_ms = std::max(now_ms + consensus::whole_ms(std::max(options.after, duration::zero())),
-                           options.at ? consensus::whole_ms(options.at->time_since_epoch()) : 0);
-    return submit_to(board_, what, what.due_ms == now_ms ? runner_ : nullptr);
+    what.due_ms = first_due_ms(options, now_ms);
+    return submit_to(board_, what, what.due_ms <= now_ms ? runner_ : nullptr);
   });
 }
 

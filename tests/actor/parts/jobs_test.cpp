@@ -151,5 +151,18 @@ TEST_F(jobs_test, runs_at_its_time_and_every_so_often) {
   EXPECT_EQ(sweeps, 3);
 }
 
+TEST_F(jobs_test, a_recurring_job_keeps_an_anchor_that_is_in_the_past) {
+  world.advance(100s);
+  start_node(1);
+  const auto anchor_ms = consensus::time_of_day_ms(world.system()) - 23'000;
+  const std::chrono::system_clock::time_point anchor{std::chrono::milliseconds{anchor_ms}};
+  submit("at once", {}, {.at = anchor, .every = 10s});
+  submit("delayed", {}, {.after = 8s, .at = anchor, .every = 10s});
+  world.advance(1s);
+  EXPECT_THAT(began, ElementsAre("at once@1"));
+  EXPECT_EQ(await(queue.find("at once")).value->due_ms, anchor_ms + 30'000);
+  EXPECT_EQ(await(queue.find("delayed")).value->due_ms, anchor_ms + 40'000);
+}
+
 }  // namespace
 }  // namespace bulwark::test
