@@ -158,7 +158,15 @@ later<packed> job_queue::packed_result(const std::string& id, std::string kind, 
 }
 
 later<jobs::listing> job_queue::list(jobs::list which) const {
-  return ask_board(board_, std::move(which)).reads_only();
+  const auto first_page = ask_board(board_, which).reads_only();
+  // One query scans a bounded number of jobs, and all of them may be of other kinds.
+  const auto skip_if_empty = [*this, query = std::move(which)](jobs::listing page) -> later<jobs::listing> {
+    if (!page.jobs.empty() || page.next.empty()) return page;
+    auto rest = query;
+    rest.after = std::move(page.next);
+    return list(std::move(rest));
+  };
+  return first_page.then(skip_if_empty).reads_only();
 }
 
 later<jobs::counts> job_queue::counts() const { return ask_board(board_, jobs::count{}).reads_only(); }

@@ -43,18 +43,25 @@ void describe_jobs_line(CLI::App& app, jobs_line& into) {
     return one;
   };
   add("counts", "How many of each kind are in which state (default)", nullptr);
+  const CLI::IsMember is_state({"waiting", "ready", "running", "done", "put_aside"});
   auto* list = add("list", "List jobs by their ids", nullptr);
   list->add_option("--kind", into.whom, "Only of this kind");
-  list->add_option("--state", into.states, "Only in these states")
-      ->check(CLI::IsMember({"waiting", "ready", "running", "done", "put_aside"}));
+  list->add_option("--state", into.states, "Only in these states")->check(is_state);
   list->add_option("--after", into.after, "Begin behind this id");
   list->add_option("-n,--lines", into.count, "At most so many (default 100)")->check(CLI::Range(1, 1000));
   add("show", "Print one job with its message and its result", "ID");
   add("pause", "Hand out no job of this kind; those that run go on", "KIND");
   add("resume", "Hand them out again", "KIND");
-  add("retry", "Run a job now that waits or was put aside, with all its tries", "ID")
-      ->add_flag("--all", into.is_for_all, "ID is a kind: all of it that were put aside");
-  add("cancel", "Forget a job; a try that runs is not stopped, and does not count", "ID");
+  auto* retry = add("retry", "Run a waiting or dead-lettered job now, with all its attempts", "ID");
+  retry->add_option("--state", into.states, "Retry the jobs in these states (default: put_aside)")
+      ->check(CLI::IsMember({"waiting", "put_aside"}))
+      ->allow_extra_args(false)
+      ->needs(retry->add_flag("--all", into.is_for_all, "Treat ID as a kind, and retry its jobs"));
+  auto* cancel = add("cancel", "Delete a job; the result of a running attempt is discarded", "ID");
+  cancel->add_option("--state", into.states, "Cancel the jobs in these states (default: all but done)")
+      ->check(is_state)
+      ->allow_extra_args(false)
+      ->needs(cancel->add_flag("--all", into.is_for_all, "Treat ID as a kind, and cancel its jobs"));
 }
 
 std::string text_of_cell(const desk_json& value) {
@@ -93,14 +100,34 @@ void print_for_people(const jobs_line& line, const desk_json& told) {
   }
 }
 
-void obey_jobs_line(const jobs_line& line) {
-  const desk_json question{{"what", line.is_for_all ? "retry_all" : line.what},
+desk_json request_from_node(const std::string& operation, const jobs_line& line) {
+  const desk_json question{{"what", operation},
                            {"whom", line.whom},
                            {"states", line.states},
                            {"after", line.after},
                            {"count", line.count}};
-  const auto told = desk_json::parse(cluster::ask_service(line.common, job_desk_name, question.dump(), {}));
+  auto told = desk_json::parse(cluster::ask_service(line.common, job_desk_name, question.dump(), {}));
   if (told.contains("error")) throw cluster::failure{exit_code::unhealthy, told.at("error")};
+  return told;
+}
+
+desk_json change_all_of_kind(jobs_line line) {
+  if (line.states.empty()) {
+    if (line.what == "retry") return request_from_node("retry_all", line);
+    line.states = {"waiting", "ready", "running", "put_aside"};
+  }
+  line.count = 500;
+  std::uint64_t changed = 0;
+  do {
+    const auto page = request_from_node(line.what + "_page", line);
+    changed += page.at("changed").get<std::uint64_t>();
+    line.after = page.at("next").get<std::string>();
+  } while (!line.after.empty());
+  return {{"changed", changed}};
+}
+
+void obey_jobs_line(const jobs_line& line) {
+  const auto told = line.is_for_all ? change_all_of_kind(line) : request_from_node(line.what, line);
   if (!line.is_for_all && (line.what == "retry" || line.what == "cancel") && told.at("changed") == 0)
     throw cluster::failure{
         exit_code::unhealthy,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 #include "bulwark/actors/error_names.hpp"
@@ -76,12 +77,29 @@ later<json_fields> count_jobs(const job_queue& all, const known_kinds& kinds) {
   });
 }
 
-later<json_fields> list_jobs(const job_queue& all, const desk_question& asked) {
+jobs::list query_of(const desk_question& asked) {
   jobs::list which{asked.whom, {}, asked.after, asked.count};
   for (auto one = jobs::job_state::waiting; one <= jobs::job_state::put_aside;
        one = static_cast<jobs::job_state>(static_cast<int>(one) + 1))
     if (std::ranges::count(asked.states, to_string(one)) > 0) which.states |= bit_of(one);
-  return all.list(std::move(which)).then([](const jobs::listing& found) {
+  return which;
+}
+
+/// Retries or cancels one page of jobs. The command asks again from "next", so that no request takes long.
+later<json_fields> change_page(const job_queue& queue, const desk_question& asked, jobs::order action) {
+  if (asked.whom.empty()) return desk_refusal("the kind of the jobs is empty");
+  return queue.list(query_of(asked)).then([queue, action](const jobs::listing& page) {
+    std::vector<later<std::uint64_t>> changes;
+    changes.reserve(page.jobs.size());
+    for (const auto& job : page.jobs) changes.push_back(queue.steer(action, job.id));
+    return when_all(std::move(changes)).then([next = page.next](const std::vector<std::uint64_t>& counts) {
+      return json_fields{{"changed", {std::reduce(counts.begin(), counts.end())}}, {"next", {next}}};
+    });
+  });
+}
+
+later<json_fields> list_jobs(const job_queue& all, const desk_question& asked) {
+  return all.list(query_of(asked)).then([](const jobs::listing& found) {
     json_value::list rows;
     for (const auto& one : found.jobs) rows.push_back({job_in_short(one)});
     return json_fields{{"jobs", {std::move(rows)}}, {"next", {found.next}}};
@@ -102,6 +120,9 @@ later<json_fields> obey_at_desk(const job_queue& all, const known_kinds& kinds, 
   if (asked.what == "retry") return steer(jobs::order::retry);
   if (asked.what == "cancel") return steer(jobs::order::cancel);
   if (asked.what == "list") return list_jobs(all, asked);
+  // These two also accept a kind that the program no longer declares.
+  if (asked.what == "retry_page") return change_page(all, asked, jobs::order::retry);
+  if (asked.what == "cancel_page") return change_page(all, asked, jobs::order::cancel);
   if (std::ranges::count(*kinds, asked.whom, &job_kind::name) == 0) {
     std::string known;
     for (const auto& one : *kinds) known += (known.empty() ? "" : ", ") + one.name;

@@ -164,5 +164,15 @@ TEST_F(jobs_test, a_recurring_job_keeps_an_anchor_that_is_in_the_past) {
   EXPECT_EQ(await(queue.find("delayed")).value->due_ms, anchor_ms + 40'000);
 }
 
+TEST_F(jobs_test, a_listing_is_not_empty_while_jobs_match) {
+  const auto crowded = std::make_shared<jobs::replicated_board>();
+  for (int id = 0; id < 66'000; ++id) crowded->apply(jobs::submit{std::to_string(id), "parcel"});
+  crowded->apply(jobs::submit{"last", "sweep"});
+  const job_queue large{consensus::spawn_unreplicated(world.system(), crowded)};
+  EXPECT_THAT(await(large.list({.kind = "sweep"})).value->jobs,
+              ElementsAre(testing::Field(&jobs::job::id, "last")));
+  EXPECT_EQ(await(large.list({.kind = "other"})).value->next, "");
+}
+
 }  // namespace
 }  // namespace bulwark::test

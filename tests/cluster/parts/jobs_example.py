@@ -6,7 +6,7 @@ import os
 import pathlib
 import unittest
 
-from nodes import Launched, say, until
+from nodes import Launched, say, sized, until
 
 SOURCE = pathlib.Path(__file__).resolve().parents[3] / "apps/examples/src/jobs.cpp"
 
@@ -54,6 +54,27 @@ class Example(unittest.TestCase):
                 done = cluster.run("jobs", *words)
                 self.assertEqual(done.returncode, code)
                 self.assertIn(said, done.stderr)
+
+    def test_jobs_are_retried_and_cancelled_by_kind_and_state(self):
+        count = sized(1200, 12_000)
+        with Launched(os.environ["EXAMPLE_JOBS"], 3, http=False) as cluster:
+            def submit_for_later(ids):
+                self.assertEqual(say(cluster.lines(1), [f"AFTER 3600000 {name} plain x" for name in ids])[0], [f"OK {name}" for name in ids])
+
+            def jobs(*words):
+                result = cluster.run("jobs", *words)
+                return result.stdout + result.stderr
+
+            self.assertEqual(jobs("pause", "task"), "1 changed\n")
+            submit_for_later(range(count))
+            self.assertEqual(jobs("retry", "--all", "task"), "0 changed\n")
+            self.assertEqual(jobs("retry", "--state", "waiting", "--all", "task"), f"{count} changed\n")
+            submit_for_later(["last"])
+            self.assertEqual(jobs("cancel", "--all", "other"), "0 changed\n")
+            self.assertIn("is empty", jobs("cancel", "--all", ""))
+            self.assertIn("requires --all", jobs("cancel", "last", "--state", "ready"))
+            self.assertEqual(jobs("cancel", "--all", "--state", "done", "--state", "ready", "task"), f"{count} changed\n")
+            self.assertEqual(jobs("cancel", "--all", "task"), "1 changed\n")
 
     def test_its_scheduler_moves_when_its_node_is_lost(self):
         with Launched(os.environ["EXAMPLE_JOBS"], 3, http=False) as cluster:
