@@ -3,8 +3,11 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
+#include <stop_token>
 #include <utility>
 
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/consensus/replicated_error.hpp"
@@ -19,6 +22,10 @@ using namespace std::chrono_literals;
 
 /// Beyond the limit of a try: its worker may be restarting, and is found hung a moment late.
 constexpr duration worker_slack = 2s;
+/// On shutdown, attempts have this long to obey their stop signal before their jobs go to other nodes.
+constexpr duration stop_grace = 500ms;
+constexpr duration cancel_check_period = 1s;
+constexpr int cancel_checks_per_tick = 16;
 
 class job_runner final : public holder_actor {
  public:
@@ -33,18 +40,58 @@ class job_runner final : public holder_actor {
   }
 
   void on_exit() override {
+    stop_attempts();
     free_.clear();
     holder_actor::on_exit();
   }
 
  private:
+  struct running_attempt {
+    std::string job_id;
+    std::stop_source stop{};
+  };
+  struct cancel_check {
+    instant due;
+    std::uint64_t token = 0;
+  };
+
+  void on_stop() override {
+    leaves_by_ = clock().now() + stop_grace;
+    stop_attempts();
+  }
+
+  void stop_attempts() {
+    for (auto& [token, attempt] : running_) attempt.stop.request_stop();
+  }
+
+  /// Asks the board whether the attempts that have run for a while are still wanted.
+  void check_for_cancellations() {
+    const auto now = clock().now();
+    int checks_left = cancel_checks_per_tick;
+    while (checks_left > 0 && !cancel_checks_.empty() && cancel_checks_.front().due <= now) {
+      const auto token = cancel_checks_.front().token;
+      cancel_checks_.pop_front();
+      if (!running_.contains(token)) continue;
+      --checks_left;
+      const auto& attempt = running_.at(token);
+      ask(ties_.state, holder_lease, find{attempt.job_id})
+          .start(this, [this, token, stop = attempt.stop](const caf::expected<listing>& found) mutable {
+            if (found && (found->jobs.empty() || found->jobs.front().token != token))
+              stop.request_stop();
+            else
+              cancel_checks_.push_back({clock().now() + cancel_check_period, token});
+          });
+    }
+  }
+
   void hope_for_work() {
     may_have_work_ = true;
     speak_soon();
   }
 
   void on_tick() override {
-    if (running_ == 0 && reports_.empty() && !is_fetching_ && ties_.is_draining()) drain_hold_.reset();
+    check_for_cancellations();
+    if (running_.empty() && reports_.empty() && !is_fetching_ && ties_.is_draining()) drain_hold_.reset();
     if (std::exchange(is_looking_, true)) return;
     request(ties_.state, holder_lease, at_most{200ms}, look{time_of_day_ms(home_system()), wants()})
         .then(
@@ -68,18 +115,24 @@ class job_runner final : public holder_actor {
   }
 
   void speak() override {
-    const bool must_renew = running_ > 0 && is_renewal_due();
-    if (!std::exchange(may_have_work_, false) && reports_.empty() && !must_renew && !stops_for_) return;
+    const bool must_renew = !running_.empty() && is_renewal_due();
+    const bool may_leave = stops_for_ && (running_.empty() || clock().now() >= leaves_by_);
+    if (!std::exchange(may_have_work_, false) && reports_.empty() && !must_renew && !may_leave) return;
     jobs::exchange what{next_turn(), time_of_day_ms(home_system()), {}, wants(), others_.silent()};
     for (std::size_t bytes = 0; !reports_.empty() && bytes < batch_bytes_max; reports_.pop_front()) {
       const auto& one = what.reports.emplace_back(std::move(reports_.front()));
       bytes += one.id.size() + one.output.size() + one.problem.size();
     }
-    what.leaves = stops_for_ && reports_.empty();
+    what.leaves = may_leave && reports_.empty();
     is_fetching_ = true;
     exchange(std::move(what), [this](handout& given) {
       is_fetching_ = false;
-      if (given.is_dismissed) return join_anew(), hope_for_work();
+      if (given.is_dismissed) {
+        stop_attempts();
+        join_anew();
+        hope_for_work();
+      }
+      if (stops_for_) return;  // The last exchange returns these jobs.
       for (auto& one : given.jobs) begin_try(std::move(one));
     });
   }
@@ -88,33 +141,49 @@ class job_runner final : public holder_actor {
     auto& its = *std::ranges::find(free_, one.kind, &crew::kind);
     const auto worker = std::move(its.workers.back());
     its.workers.pop_back();
-    ++running_;
-    const job_try at{std::move(one.id), one.tries, one.token};
+    const auto& attempt = running_.emplace(one.token, running_attempt{one.id}).first->second;
+    cancel_checks_.push_back({clock().now() + cancel_check_period, one.token});
+    const job_try at{std::move(one.id), one.tries, one.token, attempt.stop.get_token()};
     ask<try_result>(worker, its.options.time_limit + worker_slack, try_order{std::move(one.input), at})
         .start(this, [this, &its, worker, at](caf::expected<try_result> got) {
-          --running_;
           // One that did not answer may be restarting, and gets its next job last.
           its.workers.insert(got ? its.workers.end() : its.workers.begin(), worker);
-          note(at, its.options,
-               got ? std::move(*got) : try_result{try_end::failed, {}, error_sentence(got.error())});
+          note(at, its, got ? std::move(*got) : try_result{try_end::failed, {}, error_sentence(got.error())});
         });
   }
 
-  void note(const job_try& at, const job_options& options, try_result result) {
+  static void log_failure(const job_try& attempt, const crew& workers, const try_result& result) {
+    const bool is_last = result.how == try_end::failed_for_good || attempt.number >= workers.options.tries;
+    const std::string failure = is_last ? "failed its last attempt" : "failed and will be retried";
+    complain("job " + workers.kind + ' ' + failure,
+             "the job \"" + attempt.id + "\" of kind " + workers.kind + ' ' + failure + " (attempt " +
+                 std::to_string(attempt.number) + " of " + std::to_string(workers.options.tries) +
+                 "): " + result.problem);
+  }
+
+  void note(const job_try& at, const crew& workers, try_result result) {
+    auto stop = running_.extract(at.token).mapped().stop;
+    speak_soon();
+    // An attempt that obeyed the shutdown is returned with the last exchange, and does not count.
+    if (stops_for_ && result.how == try_end::failed) return;
+    result.problem.resize(std::min(result.problem.size(), problem_bytes_max));
+    const auto& options = workers.options;
     auto wait = options.keep;
     if (result.how != try_end::succeeded) {
+      if (!stop.stop_requested()) log_failure(at, workers, result);
+      stop.request_stop();  // After a timeout, its function may still be running.
       backoff delays{options.delays};
       random_stream random{at.token};
       for (auto tries = std::min(at.number, 1000u); tries > 0; --tries) wait = delays.next(random.next01());
     }
-    result.problem.resize(std::min(result.problem.size(), problem_bytes_max));
     reports_.push_back(
         {at.id, at.token, result.how, std::move(result.output), std::move(result.problem), whole_ms(wait)});
-    speak_soon();
   }
 
-  std::vector<crew> free_;  ///< with the workers that have no job
-  std::size_t running_ = 0;
+  std::vector<crew> free_;                            ///< with the workers that have no job
+  std::map<std::uint64_t, running_attempt> running_;  ///< by token
+  std::deque<cancel_check> cancel_checks_;            ///< the earliest first
+  instant leaves_by_{};
   std::deque<report> reports_;
   bool may_have_work_ = false;
   bool is_looking_ = false;

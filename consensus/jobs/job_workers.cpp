@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/relay.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/job_kind.hpp"
 #include "bulwark/supervision/actor_child.hpp"
@@ -39,7 +40,10 @@ try_result result_of(packed output) {
 
 /// A function has no state that an exception could leave broken, so its worker need not end.
 caf::behavior doing_jobs(service_actor* self, const std::shared_ptr<const job_kind>& kind) {
-  return handlers(self, [kind](const jobs::try_order& order) -> later<try_result> {
+  const auto discard = make_relay(self->home_system(), [](const letter&) {});
+  return handlers(self, [self, kind, discard](const jobs::try_order& order) -> later<try_result> {
+    // Workers may block, so that is no event for the log. The metrics and the time limit are not affected.
+    self->handler_watch().report_to(discard.address());
     const auto failed = [](const caf::error& why) {
       return try_result{try_end::failed, {}, error_sentence(why)};
     };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: runners and workers do what the board hands out, and jobs outlive failures, hangs and lost nodes.
 // Method: the real runner, workers and board of two nodes in virtual time.
+#include "../links/log_watch.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/consensus/job_queue.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
@@ -21,9 +22,13 @@ class jobs_test : public virtual_nodes<jobs::replicated_board> {
   void start_node(std::uint32_t node) {
     const auto deliver = [this, node](const parcel& what, const job_try& at) {
       began.push_back(at.id + '@' + std::to_string(node));
+      stop_tokens.push_back(at.stop);
       if (what.to == "nowhere") throw job_refused{"no such address"};
       if (at.number <= what.failures) throw std::runtime_error{"nobody at home"};
-      return wait_for(what.takes).then([=] { return what.to + " by n" + std::to_string(node); });
+      return wait_for(what.takes).then([=, this]() -> caf::expected<std::string> {
+        if (obeys_stop && at.stop.stop_requested()) return caf::make_error(caf::sec::runtime_error);
+        return what.to + " by n" + std::to_string(node);
+      });
     };
     start(node,
           consensus::jobs_child(ties(node), {worker_for<parcel>(deliver, rules),
@@ -37,6 +42,8 @@ class jobs_test : public virtual_nodes<jobs::replicated_board> {
   job_options rules{.workers = 2, .tries = 3, .delays = {.initial = 1s, .jitter = 0}, .time_limit = 20s};
   job_queue queue{state};
   std::vector<std::string> began;
+  std::vector<std::stop_token> stop_tokens;
+  bool obeys_stop = false;
   int sweeps = 0;
 };
 
@@ -172,6 +179,47 @@ TEST_F(jobs_test, a_listing_is_not_empty_while_jobs_match) {
   EXPECT_THAT(await(large.list({.kind = "sweep"})).value->jobs,
               ElementsAre(testing::Field(&jobs::job::id, "last")));
   EXPECT_EQ(await(large.list({.kind = "other"})).value->next, "");
+}
+
+TEST_F(jobs_test, an_attempt_gets_the_stop_signal_when_it_is_cancelled_or_times_out) {
+  start_node(1);
+  submit("cancelled", {"Ada", 1h});
+  submit("slow", {"Bob", 1h});
+  world.advance(5s);
+  EXPECT_FALSE(stop_tokens.at(0).stop_requested());
+  await(queue.steer(jobs::order::cancel, "cancelled"));
+  submit("cancelled", {"the same id again"});
+  world.advance(1100ms);
+  EXPECT_TRUE(stop_tokens.at(0).stop_requested());
+  EXPECT_FALSE(stop_tokens.at(1).stop_requested());
+  world.advance(14200ms);
+  EXPECT_TRUE(stop_tokens.at(1).stop_requested());
+}
+
+TEST_F(jobs_test, an_attempt_that_obeys_a_shutdown_ends_before_its_job_moves_and_does_not_count) {
+  obeys_stop = true;
+  rules.tries = 1;
+  start_node(1);
+  submit("j", {"Ada", 400ms});
+  world.advance(100ms);
+  start_node(2);
+  ask_to_stop(trees.at(1)->root());
+  world.advance(250ms);
+  EXPECT_TRUE(stop_tokens.at(0).stop_requested());
+  EXPECT_THAT(began, ElementsAre("j@1"));
+  EXPECT_EQ(result("j").value, "Ada by n2");
+}
+
+TEST_F(jobs_test, failed_attempts_are_logged) {
+  const log_watch log;
+  auto kind = worker_for<post_office::sweep>([](auto) { throw std::runtime_error{"no broom"}; }, rules);
+  kind.name = "logged";  // The log is limited for each kind, across tests.
+  start(1, consensus::jobs_child(ties(1), {kind}));
+  await(queue.submit_packed("j", kind.name, pack(post_office::sweep{}), {}));
+  world.advance(10s);
+  EXPECT_THAT(log->sorted_lines("no broom"),
+              ElementsAre(HasSubstr("\"j\" of kind logged failed and will be retried (attempt 1 of 3)"),
+                          HasSubstr("failed its last attempt (attempt 3 of 3)")));
 }
 
 }  // namespace

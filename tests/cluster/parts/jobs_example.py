@@ -37,6 +37,7 @@ class Example(unittest.TestCase):
             self.assertIn("done=3", cluster.run("ask", "counts").stdout)
             self.assertEqual(jobs("show", "a")["job"]["result"], "done:two words")
             self.assertRegex(cluster.run("events").stdout, r"task-\d.*cannot digest b")
+            self.assertNotRegex(cluster.run("events").stdout, r"blocked +\S*task-")
             self.assertIn("hung", jobs("show", "d")["job"]["problem"])
             self.assertRegex(cluster.run("jobs", "list", "--state", "put_aside").stdout, r"\nc +task +put_aside +5 .*cannot digest c\n$")
 

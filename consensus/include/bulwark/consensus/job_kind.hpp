@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <stdexcept>
+#include <stop_token>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -41,6 +42,9 @@ struct job_try {
   std::uint32_t number = 0;  ///< from 1
   /// Higher for each try of any job. Goes along with what it changes elsewhere, for who refuses lower ones.
   std::uint64_t token = 0;
+  /// Is signalled when the node shuts down, or the job is cancelled, times out or has moved to another node.
+  /// A worker that stops early must throw or return an error. A std::stop_callback must not block.
+  std::stop_token stop{};
 };
 
 /// Thrown by a worker: no further try would help, so the job is put aside at once.
