@@ -136,6 +136,7 @@ bulwark_library(durable
     jobs/job_queue.cpp
     jobs/job_runner.cpp
     jobs/job_workers.cpp
+    jobs/missing_worker_watch.cpp
     keyed/ask_once.cpp
     keyed/key_host.cpp
     keyed/key_residents.cpp

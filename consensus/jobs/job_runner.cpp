@@ -13,6 +13,7 @@
 #include "bulwark/consensus/replicated_error.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "holders/holder_actor.hpp"
+#include "missing_worker_watch.hpp"
 
 namespace bulwark::consensus::jobs {
 
@@ -26,6 +27,13 @@ constexpr duration worker_slack = 2s;
 constexpr duration stop_grace = 500ms;
 constexpr duration cancel_check_period = 1s;
 constexpr int cancel_checks_per_tick = 16;
+
+std::set<std::string> kinds_with_workers(const std::vector<crew>& crews) {
+  std::set<std::string> kinds;
+  for (const auto& candidate : crews)
+    if (!candidate.workers.empty()) kinds.insert(candidate.kind);
+  return kinds;
+}
 
 class job_runner final : public holder_actor {
  public:
@@ -41,6 +49,7 @@ class job_runner final : public holder_actor {
 
   void on_exit() override {
     stop_attempts();
+    missing_worker_watch::clear();
     free_.clear();
     holder_actor::on_exit();
   }
@@ -91,6 +100,7 @@ class job_runner final : public holder_actor {
 
   void on_tick() override {
     check_for_cancellations();
+    missing_workers_.tick(*this, ties_.state);
     if (running_.empty() && reports_.empty() && !is_fetching_ && ties_.is_draining()) drain_hold_.reset();
     if (std::exchange(is_looking_, true)) return;
     request(ties_.state, holder_lease, at_most{200ms}, look{time_of_day_ms(home_system()), wants()})
@@ -183,6 +193,7 @@ class job_runner final : public holder_actor {
   std::vector<crew> free_;                            ///< with the workers that have no job
   std::map<std::uint64_t, running_attempt> running_;  ///< by token
   std::deque<cancel_check> cancel_checks_;            ///< the earliest first
+  missing_worker_watch missing_workers_{kinds_with_workers(free_)};
   instant leaves_by_{};
   std::deque<report> reports_;
   bool may_have_work_ = false;

@@ -3,6 +3,7 @@
 // Method: the real runner, workers and board of two nodes in virtual time.
 #include "../links/log_watch.hpp"
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/consensus/job_queue.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "post_office.hpp"
@@ -220,6 +221,24 @@ TEST_F(jobs_test, failed_attempts_are_logged) {
   EXPECT_THAT(log->sorted_lines("no broom"),
               ElementsAre(HasSubstr("\"j\" of kind logged failed and will be retried (attempt 1 of 3)"),
                           HasSubstr("failed its last attempt (attempt 3 of 3)")));
+}
+
+TEST_F(jobs_test, due_jobs_that_no_node_can_run_are_reported_until_a_worker_is_deployed) {
+  const auto warns = testing::Contains(testing::Field(&node_warning::text, HasSubstr("kind parcel are due")));
+  rules.workers = 0;
+  start_node(1);
+  submit("j", {"Ada", 15s}, {.after = 20s, .every = 1s});
+  world.advance(19s);
+  EXPECT_THAT(process_warnings().all(), testing::Not(warns));
+  world.advance(14s);
+  EXPECT_THAT(process_warnings().all(), warns);
+
+  rules.workers = 1;
+  start_node(2);
+  for (int second = 0; second < 30; ++second) {
+    world.advance(1s);
+    EXPECT_THAT(process_warnings().all(), testing::Not(warns));
+  }
 }
 
 }  // namespace

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "missing_worker_watch.hpp"
+
+#include <utility>
+#include <vector>
+
+#include "bulwark/actors/ask.hpp"
+#include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/consensus/replicated_jobs.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
+
+namespace bulwark::consensus::jobs {
+
+namespace {
+
+constexpr duration worker_check_period = std::chrono::seconds{5};
+constexpr duration worker_check_timeout = std::chrono::seconds{2};
+constexpr std::int64_t overdue_ms = 2000;
+constexpr std::size_t checked_kinds_max = 64;
+constexpr const char* worker_warning = "job workers";
+
+}  // namespace
+
+void missing_worker_watch::tick(service_actor& runner, const caf::actor& board) {
+  if (runner.clock().now() < next_check_) return;
+  next_check_ = runner.clock().now() + worker_check_period;
+  const auto find_idle_kinds = [this, board](const counts& counted) {
+    // Finished jobs that expire count as work, too. Those of a moment ago have been deleted already.
+    const auto now_ms = time_of_day_ms(board->home_system()) - overdue_ms;
+    idle_kinds candidates;
+    std::vector<later<outlook>> queries;
+    for (const auto& [kind, totals] : counted.kinds) {
+      if (own_kinds_.contains(kind) || totals.so_far.is_paused || totals.running > 0) continue;
+      if (totals.waiting + totals.ready == 0 || candidates.size() == checked_kinds_max) continue;
+      candidates[kind] = totals.so_far.done + totals.so_far.retries + totals.put_aside;
+      queries.push_back(ask(board, worker_check_timeout, look{now_ms, {{kind, 1}}}));
+    }
+    return when_all(std::move(queries)).then([candidates](const std::vector<outlook>& replies) {
+      idle_kinds found;
+      auto reply = replies.begin();
+      for (const auto& candidate : candidates) {
+        if (reply->has_work) found.insert(candidate);
+        ++reply;
+      }
+      return found;
+    });
+  };
+  ask(board, worker_check_timeout, count{})
+      .then(find_idle_kinds)
+      .start(&runner, [this](caf::expected<idle_kinds> found) {
+        // Without a quorum no job starts, so such a time says nothing about workers.
+        compare(found ? std::move(*found) : idle_kinds{});
+      });
+}
+
+void missing_worker_watch::compare(idle_kinds current) {
+  std::string names;
+  for (const auto& [kind, attempts] : current) {
+    if (!previous_.contains(kind) || previous_.at(kind) != attempts) continue;
+    if (!names.empty()) names += ", ";
+    names += kind;
+  }
+  previous_ = std::move(current);
+  if (names.empty()) return clear();
+  const auto text =
+      "jobs of kind " + names +
+      " are due, but no node has a worker for them; deploy one, or run `jobs cancel --all KIND`";
+  // As a problem, this would stop the rolling restart that deploys the worker.
+  if (process_warnings().warn({worker_warning, warning_level::note, text})) complain(worker_warning, text);
+}
+
+void missing_worker_watch::clear() { process_warnings().clear(worker_warning); }
+
+}  // namespace bulwark::consensus::jobs
