@@ -135,13 +135,15 @@ std::vector<std::uint32_t> suspicion::choose_helpers(std::uint32_t subject) {
   if (!others_ || others_->empty()) return chosen;
   const auto count = others_->size();
   const auto wanted = std::min<std::size_t>(options_.helpers, count);
-  // A few draws more than needed make up for the subject and for doubles; fewer helpers than wanted will do.
-  for (std::size_t draws = 4 * wanted; chosen.size() < wanted && draws > 0; --draws) {
-    const auto candidate = (*others_)[random_.below(count)];
+  const auto consider = [&](std::uint32_t candidate) {
     if (candidate != subject && candidate != self_.node &&
         std::find(chosen.begin(), chosen.end(), candidate) == chosen.end())
       chosen.push_back(candidate);
-  }
+  };
+  for (std::size_t draws = 4 * wanted; chosen.size() < wanted && draws > 0; --draws)
+    consider((*others_)[random_.below(count)]);
+  // In a small cluster, every draw may hit the subject or a node that is already chosen.
+  for (std::size_t index = 0; index < count && chosen.size() < wanted; ++index) consider((*others_)[index]);
   return chosen;
 }
 

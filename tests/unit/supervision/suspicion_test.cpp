@@ -94,6 +94,17 @@ TEST(suspicion, a_silent_node_is_probed_through_helpers_before_it_is_accused) {
   EXPECT_THAT(run.silent(), IsEmpty());
 }
 
+TEST(suspicion, the_only_possible_helper_is_asked_with_every_seed) {
+  for (std::uint64_t seed = 0; seed < 2000; ++seed) {
+    suspicion core{{}, observer_life, seed};
+    const auto others = std::make_shared<const std::vector<std::uint32_t>>(std::vector<std::uint32_t>{2, 3});
+    effects out;
+    core.step(observing::viewed{{{subject_life, 0, false}}, others, {}}, instant{1h}, out);
+    core.step(observing::silent{2}, instant{1h}, out);
+    ASSERT_EQ(observer_run::asks_in(out), 1u) << "seed " << seed;
+  }
+}
+
 TEST(suspicion, what_is_withdrawn_in_vain_is_withdrawn_again) {
   observer_run run;
   run.view(0, true);
