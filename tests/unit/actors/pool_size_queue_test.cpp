@@ -13,6 +13,7 @@
 
 #include "bulwark/actors/core/pool_size.hpp"
 #include "bulwark/actors/core/random.hpp"
+#include "tier.hpp"
 
 namespace bulwark {
 namespace {
@@ -138,7 +139,7 @@ TEST(pool_size_queue, follows_a_step_of_load_and_comes_down_after_it) {
 
 TEST(pool_size_queue, does_not_flap_under_a_constant_load_nor_keeps_what_it_does_not_need) {
   for (const double rate : {1.0, 3.0, 8.0, 20.0}) {
-    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    for (std::uint64_t seed = 1; seed <= test::sized(3u, 10u); ++seed) {
       SCOPED_TRACE(testing::Message() << "seed " << seed << ", " << rate << " messages a second");
       sized_queue queue{seed, wide()};
       queue.run(25, 120);

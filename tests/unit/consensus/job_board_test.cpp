@@ -8,6 +8,7 @@
 #include <set>
 
 #include "bulwark/actors/core/random.hpp"
+#include "tier.hpp"
 
 namespace bulwark::consensus::jobs {
 namespace {
@@ -158,7 +159,7 @@ TEST_F(job_board_test, only_jobs_that_are_done_make_room) {
 
 /// Runners with wrong clocks whose exchanges come twice, late or never, and who dismiss each other at will.
 TEST(job_board_histories, count_each_job_once_and_are_the_same_after_a_restore) {
-  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+  for (std::uint64_t seed = 0; seed < test::sized(25u, 100u); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     random_stream random{seed};
     job_board board;

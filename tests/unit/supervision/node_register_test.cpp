@@ -10,6 +10,7 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/supervision/core/register_keeper.hpp"
+#include "tier.hpp"
 
 namespace bulwark::enrolment {
 namespace {
@@ -167,14 +168,15 @@ class growing_world {
 };
 
 TEST(node_register, in_random_worlds_each_node_is_in_or_out_in_the_end) {
+  const auto seeds = test::sized(15u, 100u);
   std::uint32_t retired = 0;
-  for (std::uint64_t seed = 1; seed <= 100 && !HasFailure(); ++seed) {
+  for (std::uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     growing_world world{seed};
     world.run();
     retired += world.retired();
   }
-  EXPECT_GT(retired, 200u);
+  EXPECT_GT(retired, 2 * seeds);
 }
 
 TEST(node_register, a_token_ends_by_its_time_and_its_uses_and_a_key_keeps_its_number) {

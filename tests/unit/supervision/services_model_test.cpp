@@ -13,6 +13,7 @@
 #include "bulwark/supervision/core/service_claims.hpp"
 #include "bulwark/supervision/core/service_lookup.hpp"
 #include "services_fixture.hpp"
+#include "tier.hpp"
 
 namespace bulwark::test {
 namespace {
@@ -181,7 +182,7 @@ class random_cluster {
 };
 
 TEST(services_model, in_the_end_each_reference_is_bound_to_the_one_who_holds_the_name) {
-  for (std::uint32_t seed = 1; seed <= 60 && !testing::Test::HasFailure(); ++seed) {
+  for (std::uint32_t seed = 1; seed <= sized(15u, 60u) && !testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     random_cluster cluster{seed};
     for (int i = 0; i < 600; ++i) cluster.happen();
