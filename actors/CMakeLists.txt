@@ -57,25 +57,31 @@ bulwark_library(actors
     include/bulwark/actors/child_end.hpp
     include/bulwark/actors/child_name.hpp
     include/bulwark/actors/compat.hpp
+    include/bulwark/actors/compat_version.hpp
     include/bulwark/actors/complaints.hpp
     include/bulwark/actors/declared_messages.hpp
     include/bulwark/actors/errand.hpp
     include/bulwark/actors/error_names.hpp
     include/bulwark/actors/handlers.hpp
     include/bulwark/actors/json_value.hpp
+    include/bulwark/actors/known_schemas.hpp
     include/bulwark/actors/last_heard.hpp
     include/bulwark/actors/later.hpp
     include/bulwark/actors/link.hpp
     include/bulwark/actors/listening.hpp
     include/bulwark/actors/mandate.hpp
+    include/bulwark/actors/message_schemas.hpp
     include/bulwark/actors/messages.hpp
     include/bulwark/actors/next_tick.hpp
     include/bulwark/actors/node_config.hpp
     include/bulwark/actors/node_warnings.hpp
     include/bulwark/actors/object_being_read.hpp
     include/bulwark/actors/object_bytes.hpp
+    include/bulwark/actors/object_codec.hpp
+    include/bulwark/actors/object_schema.hpp
     include/bulwark/actors/own_turn.hpp
     include/bulwark/actors/packed.hpp
+    include/bulwark/actors/part_metrics.hpp
     include/bulwark/actors/peer_book.hpp
     include/bulwark/actors/proxy_actor.hpp
     include/bulwark/actors/relay.hpp
@@ -98,11 +104,14 @@ bulwark_library(actors
     asking/declared_messages.cpp
     asking/errand.cpp
     asking/json_value.cpp
+    asking/known_schemas.cpp
     asking/later.cpp
+    asking/message_schemas.cpp
     asking/request_outcome.cpp
     diagnostics/complaints.cpp
     diagnostics/error_names.cpp
     diagnostics/node_warnings.cpp
+    diagnostics/part_metrics.cpp
     diagnostics/spdlog.cpp
     links/connector.cpp
     links/door.cpp

@@ -90,6 +90,7 @@ bulwark_library(consensus
     node/cluster_node.cpp
     node/group_host.cpp
     node/group_member.cpp
+    node/holder_identity.cpp
     node/member_children.cpp
     node/node_assembly.cpp
     node/node_branches.cpp
@@ -114,6 +115,7 @@ bulwark_library(consensus
     replicated/replicated_machine.cpp
     replicated/replicated_payloads.cpp
     replicated/replicated_recovery_store.cpp
+    replicated/replicated_snapshot.cpp
   PCH <caf/all.hpp>)
 
 # Jobs and keyed services.
@@ -123,6 +125,7 @@ bulwark_library(durable
     include/bulwark/consensus/ask_once.hpp
     include/bulwark/consensus/job_kind.hpp
     include/bulwark/consensus/job_queue.hpp
+    include/bulwark/consensus/key_control.hpp
     include/bulwark/consensus/keyed_actor.hpp
     include/bulwark/consensus/keyed_service.hpp
     include/bulwark/consensus/node_in_memory.hpp
@@ -133,14 +136,22 @@ bulwark_library(durable
     include/bulwark/consensus/unreplicated.hpp
   SOURCES
     holders/holder_actor.cpp
+    holders/large_states.cpp
+    jobs/job_kind_names.cpp
     jobs/job_queue.cpp
     jobs/job_runner.cpp
+    jobs/job_status.cpp
     jobs/job_workers.cpp
     jobs/missing_worker_watch.cpp
     keyed/ask_once.cpp
+    keyed/key_deadlocks.cpp
     keyed/key_host.cpp
     keyed/key_residents.cpp
+    keyed/key_status.cpp
+    keyed/key_turns.cpp
     keyed/keyed_service.cpp
     keyed/lease_watchdog.cpp
+    keyed/request_lookups.cpp
+    keyed/state_versions.cpp
     node/node_in_memory.cpp
   PCH <caf/all.hpp>)

@@ -25,6 +25,9 @@ bulwark_library(actors_core
     include/bulwark/actors/core/routing_policy.hpp
     include/bulwark/actors/core/routing_rules.hpp
     include/bulwark/actors/core/routing_table.hpp
+    include/bulwark/actors/core/schema_builder.hpp
+    include/bulwark/actors/core/schema_changes.hpp
+    include/bulwark/actors/core/stable_hash.hpp
     include/bulwark/actors/core/thread_budget.hpp
     include/bulwark/actors/core/time.hpp
     include/bulwark/actors/core/vain_attempts.hpp
@@ -41,4 +44,6 @@ bulwark_library(actors_core
     src/object_form.cpp
     src/pool_size.cpp
     src/routing_policy.cpp
-    src/routing_table.cpp)
+    src/routing_table.cpp
+    src/schema_builder.cpp
+    src/schema_changes.cpp)

@@ -11,6 +11,7 @@
 #include "runtime/elements.hpp"
 #include "runtime/message_types.hpp"
 #include "runtime/stand_in.hpp"
+#include "schema_conversion.hpp"
 
 namespace bulwark {
 
@@ -32,6 +33,7 @@ class answer_way final : public stand_in {
       if (!is_answer) return refuse(*element, std::move(problem));
       element = new_element(std::move(element->sender), element->mid, caf::make_message(std::move(problem)));
     }
+    if (is_answer && attaches_schemas) convert_answer(home_system(), element, attach_schemas);
     original()->enqueue(std::move(element), host);
     if (is_answer) has_answered(host);
   }
@@ -40,16 +42,19 @@ class answer_way final : public stand_in {
 
   const std::optional<delivery_id> delivery;
   errand_note note;
+  bool attaches_schemas = false;
 };
 
 }  // namespace
 
-void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name) {
+void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name,
+                  bool attaches_schemas) {
   if (!request.mid.is_request() || !request.sender) return;
   const auto limit = limited_id::limit_in(request.mid.integer_value());
   if (!name && !limit && request.sender->node() == system.node()) return;
   const auto way = make_proxy<answer_way>(system, std::move(request.sender), std::move(name));
   auto& its = proxy_behind<answer_way>(way);
+  its.attaches_schemas = attaches_schemas;
   its.follow_original();
   if (limit) {
     const errand from_afar{system.clock().now() + *limit, caf::actor_cast<caf::actor_addr>(its.original())};

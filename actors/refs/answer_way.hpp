@@ -15,7 +15,8 @@ namespace bulwark {
 ///
 /// `name`: what a router called the request. A gate sends it in a name of its own, by which nobody could tell
 /// that it comes again.
-void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name);
+void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name,
+                  bool attaches_schemas = false);
 
 /// The name that was given to watch_answer(), by the sender that the request has had since.
 [[nodiscard]] std::optional<delivery_id> name_of_delivery(const caf::strong_actor_ptr& sender);

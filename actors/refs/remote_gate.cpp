@@ -19,6 +19,7 @@
 #include "routing/router_hub.hpp"
 #include "runtime/elements.hpp"
 #include "runtime/message_types.hpp"
+#include "schema_conversion.hpp"
 
 namespace bulwark {
 
@@ -62,6 +63,15 @@ class remote_gate final : public proxy_actor {
         remember(element, deadline, keeps, named);
     }
     if (problem) return refuse(*element, std::move(problem));
+    if (options_.attaches_schemas && !is_exit(std::as_const(*element).content())) {
+      try {
+        const auto content = attach_schemas(home_system(), take_content(*element));
+        element =
+            with_content(*element, caf::message::concat(caf::make_message(schemas_attached{}), content));
+      } catch (const schema_error& cause) {
+        return refuse(*element, reject_message(cause));
+      }
+    }
     to->enqueue(std::move(element), host);
   }
 
@@ -126,6 +136,7 @@ class remote_gate final : public proxy_actor {
 
   void answered(caf::mailbox_element_ptr response, actor_host host) {
     name_loss_plainly(*response);
+    if (options_.attaches_schemas) convert_answer(home_system(), response, resolve_schemas);
     std::optional<open_request> one;
     bool is_refused = false;
     {

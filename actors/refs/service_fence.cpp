@@ -12,6 +12,7 @@
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router_messages.hpp"
 #include "runtime/elements.hpp"
+#include "schema_conversion.hpp"
 
 namespace bulwark {
 
@@ -49,8 +50,17 @@ class service_fence final : public proxy_actor {
     }
     // In its own name, so that it is not taken for an error that the service passes on from somebody else.
     if (!to) return refuse(*element, std::move(refusal), caf::strong_actor_ptr{ctrl()});
+    const bool has_schemas = begins_with<schemas_attached>(std::as_const(*element).content());
+    if (has_schemas) {
+      try {
+        auto content = resolve_schemas(home_system(), without_first(take_content(*element)));
+        element = with_content(*element, std::move(content));
+      } catch (const schema_error& cause) {
+        return refuse(*element, reject_message(cause));
+      }
+    }
     auto name = take_name(element);
-    watch_answer(home_system(), *element, std::move(name));
+    watch_answer(home_system(), *element, std::move(name), has_schemas);
     to->enqueue(std::move(element), host);
   }
 

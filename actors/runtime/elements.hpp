@@ -37,6 +37,9 @@ template <class T>
 /// Others hold it as well: to change it takes a copy.
 [[nodiscard]] inline bool is_shared(const message_content& content) { return content.shared(); }
 [[nodiscard]] inline caf::message without_first(const caf::message& content) { return content.drop(1); }
+[[nodiscard]] inline caf::message value_at(const caf::message& content, std::size_t index) {
+  return content.slice(index, 1);
+}
 /// What CAF has an actor do, as opposed to what it tells it.
 [[nodiscard]] inline bool is_errand(const message_content& content) {
   return content.match_elements<caf::timeout_msg>();
@@ -67,6 +70,9 @@ template <class T>
 [[nodiscard]] inline bool is_shared(const message_content& content) { return !content.unique(); }
 [[nodiscard]] inline caf::message without_first(const caf::message& content) {
   return caf::message_builder{}.append_from(content, 1, content.size() - 1).move_to_message();
+}
+[[nodiscard]] inline caf::message value_at(const caf::message& content, std::size_t index) {
+  return caf::message_builder{}.append_from(content, index, 1).move_to_message();
 }
 [[nodiscard]] inline bool is_errand(const message_content& content) {
   return content.match_elements<caf::timeout_msg>() || content.match_elements<caf::action>();

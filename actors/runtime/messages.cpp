@@ -4,6 +4,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/pec.hpp>
 
+#include "asking/encoded_value.hpp"
 #include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/router_messages.hpp"
@@ -52,6 +53,7 @@ std::string service_name(std::uint8_t code) { return to_string(static_cast<servi
 void add_actors_messages(caf::actor_system_config& config) {
   add_messages<caf::id_block::bulwark_actors>(config);
   add_messages<caf::id_block::bulwark_routing>(config);
+  add_messages<caf::id_block::bulwark_schemas>(config);
   add_declared_messages(config);
   describe_errors(config, category_of<service_error>, service_name, service_meaning);
   name_errors(category_of<caf::pec>,
@@ -62,3 +64,4 @@ void add_actors_messages(caf::actor_system_config& config) {
 
 BULWARK_DEFINE_BLOCK(bulwark_actors)
 BULWARK_DEFINE_BLOCK(bulwark_routing)
+BULWARK_DEFINE_BLOCK(bulwark_schemas)

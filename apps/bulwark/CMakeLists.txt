@@ -6,7 +6,8 @@ find_package(nlohmann_json 3.11 REQUIRED)
 bulwark_library(command_line COLD
   PRIVATE_DEPENDS bulwark::cluster $<BUILD_INTERFACE:CLI11::CLI11> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
   HEADERS include/bulwark/command_line.hpp
-  SOURCES src/command_line.cpp src/growing_line.cpp src/help_text.cpp src/jobs_command.cpp src/up_line.cpp)
+  SOURCES src/command_line.cpp src/growing_line.cpp src/help_text.cpp src/jobs_command.cpp src/part_command.cpp
+    src/reminders_command.cpp src/states_command.cpp src/up_line.cpp)
 target_include_directories(bulwark_command_line PRIVATE ../cluster)
 target_compile_definitions(bulwark_command_line PRIVATE "BULWARK_VERSION=\"${PROJECT_VERSION}\"")
 

@@ -62,6 +62,7 @@ bulwark_library(cluster COLD
     commands/rolling_restart_command.cpp
     commands/snapshot_command.cpp
     commands/top_command.cpp
+    commands/unclaimed_states.cpp
     commands/up_command.cpp
     commands/up_reporter.cpp
     control/control_client.cpp

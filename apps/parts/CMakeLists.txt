@@ -26,5 +26,6 @@ bulwark_library(parts
     fronts/json_text.cpp
     fronts/line_front.cpp
     jobs/job_desk.cpp
+    jobs/reminder_admin.cpp
   PCH <caf/all.hpp>)
 target_include_directories(bulwark_parts PRIVATE ../cluster)

@@ -6,10 +6,15 @@ bulwark_library(consensus_core
     include/bulwark/consensus/core/codec.hpp
     include/bulwark/consensus/core/command.hpp
     include/bulwark/consensus/core/configuration.hpp
+    include/bulwark/consensus/core/crash_policy.hpp
+    include/bulwark/consensus/core/expiring_table.hpp
+    include/bulwark/consensus/core/holder_ids.hpp
     include/bulwark/consensus/core/ids.hpp
     include/bulwark/consensus/core/job_board.hpp
     include/bulwark/consensus/core/job_messages.hpp
+    include/bulwark/consensus/core/key_messages.hpp
     include/bulwark/consensus/core/key_table.hpp
+    include/bulwark/consensus/core/large_map.hpp
     include/bulwark/consensus/core/machine_beside.hpp
     include/bulwark/consensus/core/messages.hpp
     include/bulwark/consensus/core/named_machines.hpp
@@ -17,10 +22,12 @@ bulwark_library(consensus_core
     include/bulwark/consensus/core/replica_options.hpp
     include/bulwark/consensus/core/roll_call.hpp
     include/bulwark/consensus/core/saved_header.hpp
+    include/bulwark/consensus/core/schema_store.hpp
     include/bulwark/consensus/core/session_table.hpp
     include/bulwark/consensus/core/snapshot.hpp
     include/bulwark/consensus/core/snapshot_stream.hpp
     include/bulwark/consensus/core/state_machine.hpp
+    include/bulwark/consensus/core/state_pieces.hpp
     include/bulwark/consensus/core/wire.hpp
   SOURCES
     src/acceptor.cpp
@@ -31,11 +38,14 @@ bulwark_library(consensus_core
     src/election.cpp
     src/gathering.cpp
     src/job_board.cpp
+    src/job_board_queries.cpp
     src/key_table.cpp
+    src/key_table_reminders.cpp
     src/leader.cpp
     src/leases.cpp
     src/machine_beside.cpp
     src/named_machines.cpp
+    src/named_snapshot.cpp
     src/options.cpp
     src/packet.cpp
     src/phase_one.cpp
@@ -56,4 +66,6 @@ bulwark_library(consensus_core
     src/snapshots.cpp
     src/staleness.cpp
     src/state_machine.cpp
-    src/transfer.cpp)
+    src/state_pieces.cpp
+    src/transfer.cpp
+    src/unclaimed_state.cpp)

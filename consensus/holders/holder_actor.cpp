@@ -4,8 +4,10 @@
 #include <chrono>
 #include <stdexcept>
 
+#include "bulwark/actors/complaints.hpp"
+#include "bulwark/consensus/holder_identity.hpp"
+#include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "log/random_not_zero.hpp"
 #include "replicated/replicated_envelope.hpp"
 
 namespace bulwark::consensus {
@@ -20,15 +22,26 @@ node_ties ties_of(const services& names, const std::string& state) {
   if (!found)
     throw std::invalid_argument{"there is no replicated state \"" + state +
                                 "\"; expected the part that brings it among those of the application"};
-  return {names.node(), std::move(found), [names] { return names.is_draining(); },
-          [names] { return names.hold_drain(); }};
+  static const auto runs_suspect = std::make_shared<std::atomic<bool>>();
+  const auto find_key_host = [names](const std::string& service) {
+    if (!names.own_state(keys::state_name(service))) return caf::actor{};
+    return names.local(keyed_ref::host_name(service));
+  };
+  return {names.node(),
+          std::move(found),
+          [names] { return names.is_draining(); },
+          [names] { return names.hold_drain(); },
+          runs_suspect,
+          find_key_host};
 }
 
 child patient_supervisor(std::string name, std::vector<child> children) {
   for (auto& one : children)
     one.spec.delays = {.initial = std::chrono::milliseconds{20}, .max = std::chrono::seconds{1}};
+  // A blocked worker cannot be killed. Waiting for it would only keep its process alive.
+  constexpr auto kill_limit = std::chrono::milliseconds{100};
   return supervisor_child({.name = std::move(name),
-                           .flags = {.intensity = supervisor_flags::unlimited},
+                           .flags = {.intensity = supervisor_flags::unlimited, .kill_limit = kill_limit},
                            .children = std::move(children)});
 }
 
@@ -39,7 +52,7 @@ holder_actor::holder_actor(caf::actor_config& config, node_ties given)
 
 void holder_actor::join_anew() {
   // A test gets the same run every time.
-  const auto drawn = has_virtual_time(home_system()) ? home_system().next_actor_id() : random_not_zero();
+  const auto drawn = has_virtual_time(home_system()) ? home_system().next_actor_id() : next_holder_id();
   self_on_roll_ = {drawn, ties_.node, 0};
 }
 
@@ -54,6 +67,7 @@ void holder_actor::begin() {
 }
 
 void holder_actor::on_exit() {
+  end_isolation();
   drain_hold_.reset();
   ties_ = {};
 }
@@ -73,6 +87,33 @@ bool holder_actor::takes(caf::mailbox_element& element) {
 
 void holder_actor::speak_soon() {
   if (!is_speaking_ && !std::exchange(will_speak_, true)) send(this, speak_turn{});
+}
+
+void holder_actor::watch_holders(const std::vector<holder>& holders) {
+  others_.saw(holders, clock().now());
+  dead_predecessors_.clear();
+  for (const auto& other : holders)
+    if (other.node == self_on_roll_.node && is_holder_of_dead_process(other.id))
+      dead_predecessors_.push_back(other);
+  if (!dead_predecessors_.empty())
+    complain("dead predecessor",
+             "this node's previous process is dead, so its keys and jobs are released without waiting for "
+             "its lease");
+}
+
+std::vector<holder> holder_actor::lost_holders() const {
+  auto lost = others_.silent();
+  lost.insert(lost.end(), dead_predecessors_.begin(), dead_predecessors_.end());
+  return lost;
+}
+
+bool holder_actor::begin_isolation() {
+  has_isolation_ = has_isolation_ || !ties_.runs_suspect->exchange(true);
+  return has_isolation_;
+}
+
+void holder_actor::end_isolation() {
+  if (std::exchange(has_isolation_, false)) *ties_.runs_suspect = false;
 }
 
 holder holder_actor::next_turn() {

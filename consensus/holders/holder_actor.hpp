@@ -49,6 +49,16 @@ class holder_actor : public system_actor {
   [[nodiscard]] holder next_turn();
   [[nodiscard]] bool is_renewal_due() { return clock().now() >= spoke_at_ + holder_renewal; }
 
+  /// Notes the holders that the state has named.
+  void watch_holders(const std::vector<holder>& holders);
+  /// Returns those whose lease has expired, or whose process is known to be dead.
+  [[nodiscard]] std::vector<holder> lost_holders() const;
+
+  /// Tries to become the only holder of this process that runs a suspect.
+  bool begin_isolation();
+  void end_isolation();
+  [[nodiscard]] bool has_isolation() const { return has_isolation_; }
+
   /// Sends it until it is answered; then `take` gets the answer. If it is refused, this actor
   /// ends.
   template <class Exchange, class Take>
@@ -68,7 +78,6 @@ class holder_actor : public system_actor {
 
   node_ties ties_;
   holder self_on_roll_;
-  silence_watch others_;
   instant spoke_at_{};  ///< when the last exchange was first sent
   std::shared_ptr<const void> drain_hold_;
   std::optional<caf::error> stops_for_;
@@ -78,6 +87,9 @@ class holder_actor : public system_actor {
                                           .delays = {.initial = tick_length / 5, .max = 4 * tick_length},
                                           .is_repeatable = true};
 
+  silence_watch others_;
+  std::vector<holder> dead_predecessors_;
+  bool has_isolation_ = false;
   bool is_speaking_ = false;
   bool will_speak_ = false;
 };

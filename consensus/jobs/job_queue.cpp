@@ -63,11 +63,30 @@ std::int64_t first_due_ms(const submit_options& options, std::int64_t now_ms) {
   return missed_ms + period_ms;
 }
 
+jobs::job_update update_for(const submit_options& options) {
+  if (options.moves_anchor) return jobs::job_update::move_anchor;
+  return options.at ? jobs::job_update::anchor_if_new_period : jobs::job_update::keep_anchor;
+}
+
+/// If the id is taken by a job with a former name of this kind, it submits under that name.
+later<jobs::submitted> submit_under_any_name(const caf::actor& board, const jobs::submit& command) {
+  auto result = ask_board(board, command).reads_only();
+  for (const auto& former : detail::former_job_kinds(command.kind)) {
+    auto renamed = command;
+    renamed.kind = former;
+    const auto try_former = [board, renamed](jobs::submitted reply) -> later<jobs::submitted> {
+      if (reply.how != jobs::admission::of_another_kind) return reply;
+      return ask_board(board, renamed);
+    };
+    result = result.then(try_former).reads_only();
+  }
+  return result;
+}
+
 /// `runner` is told if the job is new; may be null.
 later<bool> submit_to(const caf::actor& board, const jobs::submit& what, const caf::actor& runner) {
   // To submit is to see to it that it is there: that is not half done when it is refused.
-  return ask_board(board, what)
-      .reads_only()
+  return submit_under_any_name(board, what)
       .then([id = what.id, runner](jobs::submitted got) -> caf::expected<bool> {
         switch (got.how) {
           case jobs::admission::taken: break;
@@ -130,6 +149,8 @@ later<bool> job_queue::submit_packed(const std::string& id, std::string kind, pa
       id, std::move(kind), std::move(input), 0, 0, consensus::whole_ms(options.every), options.priority};
   return as_of_its_start(board_, [*this, timeless, options](std::int64_t now_ms) {
     auto what = timeless;
+    what.update = update_for(options);
+    add_schema_of(what.input, what.schemas);
     what.now_ms = now_ms;
     what.due_ms = first_due_ms(options, now_ms);
     return submit_to(board_, what, what.due_ms <= now_ms ? runner_ : nullptr);
@@ -141,6 +162,7 @@ later<jobs::job> job_queue::find(const std::string& id) const {
       .reads_only()
       .then([id](jobs::listing found) -> caf::expected<jobs::job> {
         if (found.jobs.empty()) return no_such_job(id);
+        learn_schemas(found.schemas);
         return std::move(found.jobs.front());
       })
       .reads_only();
@@ -148,7 +170,8 @@ later<jobs::job> job_queue::find(const std::string& id) const {
 
 later<packed> job_queue::packed_result(const std::string& id, std::string kind, duration limit) const {
   const auto of_kind = find(id).then([kind = std::move(kind)](jobs::job one) -> caf::expected<jobs::job> {
-    if (one.kind != kind) return invalid_job("\"" + one.id + "\" is a job of the kind " + one.kind);
+    if (!detail::is_job_of_kind(one.kind, kind))
+      return invalid_job("\"" + one.id + "\" is a job of the kind " + one.kind);
     return one;
   });
   const auto wait = [of_kind](const asking& around, const later<packed>::taker& take) {
@@ -161,6 +184,7 @@ later<jobs::listing> job_queue::list(jobs::list which) const {
   const auto first_page = ask_board(board_, which).reads_only();
   // One query scans a bounded number of jobs, and all of them may be of other kinds.
   const auto skip_if_empty = [*this, query = std::move(which)](jobs::listing page) -> later<jobs::listing> {
+    learn_schemas(page.schemas);
     if (!page.jobs.empty() || page.next.empty()) return page;
     auto rest = query;
     rest.after = std::move(page.next);

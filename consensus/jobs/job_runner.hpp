@@ -32,10 +32,12 @@ struct crew {
   std::string kind;
   job_options options;
   std::vector<caf::actor> workers;
+  std::vector<std::string> former_kinds{};
 };
 
 /// Fetches as many jobs as workers are free, and reports what comes of them.
-[[nodiscard]] caf::actor spawn_job_runner(caf::actor_system& system, node_ties ties, std::vector<crew> crews);
+[[nodiscard]] caf::actor spawn_job_runner(caf::actor_system& system, node_ties ties, std::vector<crew> crews,
+                                          job_storage_options storage);
 
 }  // namespace bulwark::consensus::jobs
 

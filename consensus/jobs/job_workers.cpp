@@ -63,17 +63,23 @@ caf::behavior doing_jobs(service_actor* self, const std::shared_ptr<const job_ki
 
 }  // namespace
 
-child jobs_child(const node_ties& ties, const std::vector<job_kind>& kinds, caf::actor runner) {
+child jobs_child(const node_ties& ties, const std::vector<job_kind>& kinds, caf::actor runner,
+                 job_storage_options storage) {
+  if (storage.bytes_max == 0) throw std::invalid_argument{"bytes_max of the jobs is 0; expected 1 or more"};
   std::vector<child> children;
   std::vector<jobs::crew> crews;
   std::set<std::string> names;
+  const auto claim_name = [&](const std::string& name) {
+    if (!names.insert(name).second)
+      throw std::invalid_argument{"two kinds of jobs are called " + name + "; expected one worker for each"};
+  };
   for (const auto& kind : kinds) {
     if (const auto problem = kind.options.validate(); !problem.empty())
       throw std::invalid_argument{"jobs of the kind " + kind.name + ": " + problem};
-    if (!names.insert(kind.name).second)
-      throw std::invalid_argument{"two kinds of jobs are called " + kind.name +
-                                  "; expected one worker for each"};
-    auto& crew = crews.emplace_back(jobs::crew{kind.name, kind.options, {}});
+    auto& crew = crews.emplace_back(
+        jobs::crew{kind.name, kind.options, {}, bulwark::detail::former_job_kinds(kind.name)});
+    claim_name(kind.name);
+    for (const auto& former : crew.former_kinds) claim_name(former);
     const auto shared = std::make_shared<const job_kind>(kind);
     for (std::uint32_t number = 1; number <= kind.options.workers; ++number) {
       auto& one =
@@ -86,14 +92,14 @@ child jobs_child(const node_ties& ties, const std::vector<job_kind>& kinds, caf:
   auto& last = children.emplace_back();
   last.spec.id = "runner";
   last.ref = std::move(runner);
-  last.start = [ties, crews](caf::actor_system& system, const caf::actor&) {
-    return jobs::spawn_job_runner(system, ties, crews);
+  last.start = [ties, crews, storage](caf::actor_system& system, const caf::actor&) {
+    return jobs::spawn_job_runner(system, ties, crews, storage);
   };
   return patient_supervisor("jobs", std::move(children));
 }
 
-child jobs_child(const services& names, const std::vector<job_kind>& kinds) {
-  return jobs_child(ties_of(names, jobs::state_name), kinds, names.local(jobs::runner_name));
+child jobs_child(const services& names, const std::vector<job_kind>& kinds, job_storage_options storage) {
+  return jobs_child(ties_of(names, jobs::state_name), kinds, names.local(jobs::runner_name), storage);
 }
 
 replicated_state jobs_state() { return replicate<jobs::replicated_board>(jobs::state_name); }

@@ -25,14 +25,23 @@ constexpr duration view_pause_each = std::chrono::microseconds{10};
 /// By then each other host has heard that this one has no shard.
 constexpr duration news_time = 2 * holder_renewal;
 
+caf::message unwrap(key_answer answer) {
+  if (answer.schema.empty() || !answer.content.match_elements<once::kept_answer>())
+    return std::move(answer.content);
+  auto kept = answer.content.get_as<once::kept_answer>(0);
+  if (const auto schema = learn_schema(answer.schema)) kept.value.schema = schema->fingerprint();
+  return caf::make_message(std::move(kept));
+}
+
 class key_host final : public holder_actor {
  public:
   key_host(caf::actor_config& config, node_ties given, keyed_kind kind, host_finder host_on)
       : holder_actor{config, std::move(given)}, options_{kind.options}, host_on_{std::move(host_on)} {
     if (options_.kills_process && !has_virtual_time(home_system()))
       watchdog_ = std::make_shared<lease_watchdog>();
-    residents_.emplace(*this, std::move(kind), permit_, watchdog_,
-                       [this](visit one) { wait_for_view(std::move(one)); });
+    residents_.emplace(
+        *this, std::move(kind), permit_, watchdog_, [this](visit one) { wait_for_view(std::move(one)); },
+        ties_.find_key_host);
   }
 
   const char* name() const override { return "bulwark.key_host"; }
@@ -63,7 +72,10 @@ class key_host final : public holder_actor {
       welcome({got.key, got.what});
     } else if (content.match_elements<key_call>()) {
       const auto& got = content.get_as<key_call>(0);
-      welcome({.key = got.key, .what = {element.sender, element.mid, got.content}, .is_forwarded = true});
+      welcome({.key = got.key,
+               .what = {element.sender, element.mid, got.content},
+               .is_forwarded = true,
+               .caller = got.caller});
     } else {
       return holder_actor::takes(element);
     }
@@ -82,6 +94,10 @@ class key_host final : public holder_actor {
     if (std::cmp_greater(waiting_.use_count(), options_.waiting_max))
       return one.refuse(caf::make_error(service_error::overloaded));
     one.above = errand_of(one.what.sender, one.what.id);
+    for (const auto* context = one.above.get(); context && one.caller.number == 0;
+         context = context->above.get())
+      if (context->keyed_turn)
+        one.caller = *static_cast<const key_control::turn_id*>(context->keyed_turn.get());
     one.until = std::min(clock().now() + options_.patience, deadline_of(one));
     one.counted = waiting_;
     route(std::move(one));
@@ -104,13 +120,13 @@ class key_host final : public holder_actor {
 
   void forward(visit one, std::uint32_t node) {
     const auto asked = ask(host_on_(node), options_.patience + options_.turn_limit + holder_lease,
-                           key_call{one.key, one.what.content});
+                           key_call{one.key, one.what.content, one.caller});
     const auto place = forwarded_.insert(forwarded_.end(), std::move(one));
     asked.start({this, deadline_of(*place)}, [this, place](caf::expected<key_answer> got) {
       auto back = std::move(*place);
       forwarded_.erase(place);
       if (got)
-        back.answer(std::move(got->content));
+        back.answer(unwrap(std::move(*got)));
       else if (outcome_of(got.error()) == request_outcome::not_done)
         wait_for_view(std::move(back));
       else
@@ -161,14 +177,15 @@ class key_host final : public holder_actor {
     }
     const bool has_news =
         residents_->has_news() || !what.given_up.empty() || what.leaves || what.drains != drains_;
-    if (!has_news && !is_view_due_ && !is_reminder_due_ && !is_renewal_due()) return;
-    is_reminder_due_ = false;
+    if (!has_news && !is_view_due_ && !is_exchange_due_ && !is_renewal_due()) return;
+    is_exchange_due_ = false;
     reroutes_ = std::exchange(is_view_due_, false);
     if (reroutes_) wants_view_ = false;
     drains_ = what.drains;
     what.host = next_turn();
     what.now_ms = time_of_day_ms(home_system());
-    what.silent = others_.silent();
+    what.silent = lost_holders();
+    what.may_isolate = has_isolation();
     residents_->fill(what);
     set_reminder_timers(what);
     const auto given_up = what.given_up;
@@ -186,7 +203,7 @@ class key_host final : public holder_actor {
       if (!reminder_timers_ms_.insert(due_ms).second) continue;
       bulwark::detail::wait_then(this, std::chrono::milliseconds{delay_ms}, [this, due_ms] {
         reminder_timers_ms_.erase(due_ms);
-        is_reminder_due_ = true;
+        is_exchange_due_ = true;
         speak_soon();
       });
     }
@@ -198,7 +215,14 @@ class key_host final : public holder_actor {
                                   std::string{"its keys have gone to other nodes, as this one was silent"}));
     if (watchdog_) watchdog_->extend(spoke_at_ + holder_lease);
     permit_->extend(spoke_at_ + holder_lease);
-    others_.saw(seen.hosts, clock().now());
+    watch_holders(seen.hosts);
+    if (!lost_holders().empty()) is_exchange_due_ = true;
+    if (!seen.isolated_key.empty())
+      seen.due.push_back(seen.isolated_key);
+    else if (seen.has_suspects && !has_isolation() && begin_isolation())
+      is_exchange_due_ = true;
+    else
+      end_isolation();
     reroutes_ = std::exchange(version_, seen.version) != seen.version || reroutes_;
     if (!seen.grants.empty()) grants_ = std::move(seen.grants);
     if (!stops_for_)
@@ -230,7 +254,7 @@ class key_host final : public holder_actor {
   std::list<visit> parked_;                                               ///< for the next view
   std::list<visit> forwarded_;
   std::set<std::int64_t> reminder_timers_ms_;
-  bool is_reminder_due_ = false;
+  bool is_exchange_due_ = false;
   bool wants_view_ = false;
   bool is_view_due_ = false;
   bool reroutes_ = false;  ///< with the answer to the present exchange

@@ -5,12 +5,10 @@
 #include <caf/all.hpp>
 #include <utility>
 
-#include "bulwark/actors/complaints.hpp"
-#include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/consensus/unreplicated.hpp"
 #include "holders/holder_actor.hpp"
+#include "log/random_not_zero.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -18,45 +16,41 @@ namespace {
 
 constexpr std::size_t loads_max = 4096;  ///< in one exchange
 constexpr std::size_t stops_max = 2048;  ///< in one tick
-constexpr backoff_options reminder_backoff{.initial = std::chrono::seconds{5},
-                                           .max = std::chrono::minutes{10}};
-constexpr std::size_t answers_max = 16;
-constexpr std::int64_t answers_kept_ms = 86'400'000;
-
-/// Null if it is an ordinary message.
-const once::named_call* named_call_in(const visit& one) {
-  const auto& content = one.what.content;
-  return content.match_elements<once::named_call>() ? &content.get_as<once::named_call>(0) : nullptr;
-}
-
-void set_alarm(std::vector<alarm>& all, const alarm& one) {
-  std::erase_if(all, [&](const alarm& known) { return known.name == one.name; });
-  if (one.due_ms != 0) all.insert(std::ranges::upper_bound(all, one.due_ms, {}, &alarm::due_ms), one);
-}
-
-/// The alarm without a name is the host's: then it forgets the answers.
-void remember(kept_key& into, given_answer one, std::int64_t now_ms) {
-  if (into.answers.size() == answers_max) into.answers.erase(into.answers.begin());
-  into.answers.push_back(std::move(one));
-  set_alarm(into.alarms, {{}, now_ms + answers_kept_ms});
-  while (into.answers.size() > 1 && into.size() > kept_bytes_max) into.answers.erase(into.answers.begin());
-}
+/// A key is saved in one exchange with its answers, so it pauses when it has this much of them.
+constexpr std::size_t unsaved_answer_bytes_max = 1u << 20;
+constexpr duration status_period = std::chrono::seconds{1};
+constexpr duration agreement_time = std::chrono::seconds{10};
 
 caf::error in_doubt(const std::string& why) { return caf::make_error(caf::sec::request_receiver_down, why); }
 
 }  // namespace
 
 void visit::answer(caf::message with) const {
-  answer_letter(what, is_forwarded ? caf::make_message(key_answer{std::move(with)}) : std::move(with));
+  if (!is_forwarded) return answer_letter(what, std::move(with));
+  key_answer wrapped{std::move(with)};
+  if (wrapped.content.match_elements<once::kept_answer>())
+    if (const auto schema = schema_of(wrapped.content.get_as<once::kept_answer>(0).value))
+      wrapped.schema = schema->schema();
+  answer_letter(what, caf::make_message(std::move(wrapped)));
+}
+
+const once::named_call* visit::named_call() const {
+  return what.content.match_elements<once::named_call>() ? &what.content.get_as<once::named_call>(0)
+                                                         : nullptr;
 }
 
 key_residents::key_residents(service_actor& host, keyed_kind kind, permit_ptr permit,
-                             std::shared_ptr<lease_watchdog> watchdog, std::function<void(visit)> turn_away)
+                             std::shared_ptr<lease_watchdog> watchdog, std::function<void(visit)> turn_away,
+                             host_lookup find_host)
     : host_{host},
       kind_{std::move(kind)},
       permit_{std::move(permit)},
       watchdog_{std::move(watchdog)},
-      turn_away_{std::move(turn_away)} {}
+      turn_away_{std::move(turn_away)},
+      find_host_{std::move(find_host)},
+      versions_{kind_.default_state, kind_.options.accepts_new_default},
+      // A test gets the same run every time.
+      last_visit_number_{has_virtual_time(host.home_system()) ? host.id() << 32 : random_not_zero() / 2} {}
 
 key_residents::resident* key_residents::find(const std::string& key) {
   auto& its = all_[shard_of(key)];
@@ -76,6 +70,15 @@ void key_residents::line_up(resident& one, std::list<resident*>* line) {
 }
 
 void key_residents::admit(visit one, std::uint64_t token) {
+  if (one.what.content.match_elements<key_control::deadlock_probe>()) {
+    if (auto* activation = find(one.key))
+      follow(*activation, one.what.content.get_as<key_control::deadlock_probe>(0));
+    return one.answer({});
+  }
+  const auto* named = one.named_call();
+  if (named && (named->request.empty() || named->request.size() > key_bytes_max))
+    return one.fail(caf::make_error(caf::sec::invalid_argument,
+                                    std::string{"expected 1 to 255 bytes to name the request"}));
   const auto [place, is_new] = all_[shard_of(one.key)].try_emplace(one.key);
   auto& its = place->second;
   if (is_new) {
@@ -86,6 +89,8 @@ void key_residents::admit(visit one, std::uint64_t token) {
   if (one.is_reminder && std::exchange(its.expects_reminder, true)) return;
   if (!one.is_reminder && its.waiting.size() >= kind_.options.waiting_for_key_max)
     return one.answer(caf::make_message(caf::make_error(service_error::overloaded)));
+  one.number = ++last_visit_number_;
+  if (named) one.request = requests_.open(one.key, named->request);
   its.waiting.push_back(std::move(one));
   advance(its);
 }
@@ -94,8 +99,13 @@ void key_residents::advance(resident& one) {
   auto& its_shard = all_[shard_of(*one.key)];
   const bool leaves = vacating_[shard_of(*one.key)];
   if (leaves)
-    for (auto& waited : std::exchange(one.waiting, {}))
-      if (!waited.is_reminder) turn_away_(std::move(waited));
+    for (auto& waited : std::exchange(one.waiting, {})) {
+      waited.request.reset();
+      if (waited.is_reminder)
+        one.expects_reminder = false;
+      else
+        turn_away_(std::move(waited));
+    }
   if (one.is_stuck) {
     for (const auto& waited : std::exchange(one.waiting, {}))
       waited.answer(caf::make_message(caf::make_error(
@@ -106,6 +116,9 @@ void key_residents::advance(resident& one) {
   if (!one.kept || one.turn || one.is_stopping) return;
   while (!one.waiting.empty()) {
     if (!permit_->may_act(host_.clock().now())) return line_up(one, &stalled_);
+    const auto& request = one.waiting.front().request;
+    if ((request && !request->record) || one.handled_bytes >= unsaved_answer_bytes_max)
+      return line_up(one, nullptr);
     auto next = std::move(one.waiting.front());
     one.waiting.pop_front();
     if (begin_turn(one, std::move(next))) return;
@@ -113,93 +126,6 @@ void key_residents::advance(resident& one) {
   if (one.actor) return leaves ? stop(one) : one.line != &idle_ ? line_up(one, &idle_) : void();
   line_up(one, nullptr);
   if (!one.is_unsaved && !one.is_saving) its_shard.erase(its_shard.find(*one.key));
-}
-
-bool key_residents::begin_turn(resident& one, visit next) {
-  auto& system = host_.home_system();
-  if (next.is_reminder) {
-    one.expects_reminder = false;
-    const auto& alarms = one.kept->alarms;
-    if (alarms.empty() || alarms.front().due_ms > time_of_day_ms(system)) return false;
-    if (alarms.front().name.empty())
-      return save(one, {one.kept->state, {alarms.begin() + 1, alarms.end()}}), false;
-    next.what.content = caf::make_message(reminder{alarms.front().name});
-  } else if (host_.clock().now() > next.until) {
-    next.answer(caf::make_message(caf::make_error(service_error::expired)));
-    return false;
-  }
-  const auto* named = named_call_in(next);
-  if (named && repeats(one, next, named->request)) return false;
-  if (!one.actor) {
-    one.actor =
-        kind_.spawn(system, {*one.key, one.token, one.kept->state, permit_, watchdog_, host_.address()});
-    one.actor->attach_functor(
-        [host = host_.address(), key = *one.key, id = one.actor.id()](const caf::error& reason) {
-          if (const auto there = caf::actor_cast<caf::actor>(host))
-            caf::anon_send(there, key_ended{key, id, reason});
-        });
-    ++awake_;
-  }
-  // The answer goes back to the actor, which alone may look at its state.
-  const auto catcher = make_relay(system, [actor = one.actor](letter got) {
-    if (got.id.is_response()) caf::anon_send(actor, turn_over{std::move(got.content)});
-  });
-  const auto id = caf::make_message_id(1);
-  if (next.above) next.note = {catcher.address(), id, next.above};
-  post_letter(one.actor, {caf::actor_cast<caf::strong_actor_ptr>(catcher), id,
-                          named ? named->content : next.what.content});
-  one.turn = std::make_unique<visit>(std::move(next));
-  line_up(one, &busy_);
-  return true;
-}
-
-bool key_residents::repeats(resident& one, visit& next, const std::string& request) {
-  const auto& known = one.kept->answers;
-  const auto found = std::ranges::find(known, request, &given_answer::request);
-  if (request.empty() || request.size() > key_bytes_max)
-    next.answer(caf::make_message(caf::make_error(
-        caf::sec::invalid_argument, std::string{"expected 1 to 255 bytes to name the request"})));
-  else if (found != known.end())
-    conclude(one, std::move(next), caf::make_message(once::kept_answer{found->answer}), *one.kept);
-  else
-    return false;
-  return true;
-}
-
-void key_residents::take(turn_report& report) {
-  auto* one = find(report.key);
-  if (!one || !one->turn || one->is_stopping) return;
-  // An empty error means success.
-  const bool has_failed = report.answer.match_elements<caf::error>() && report.answer.get_as<caf::error>(0);
-  if (one->turn->is_reminder && has_failed) {
-    fail_turn(*one, report.answer.get_as<caf::error>(0));
-    return stop(*one);  // As after an exception, the next attempt starts from the saved state.
-  }
-  kept_key now{std::move(report.state), one->kept->alarms, one->kept->answers};
-  if (one->turn->is_reminder) now.alarms.erase(now.alarms.begin());
-  for (const auto& set : report.alarms) set_alarm(now.alarms, set);
-  if (const auto* named = named_call_in(*one->turn))
-    if (auto answer = once::pack_answer(report.answer)) {
-      remember(now, {named->request, *answer}, time_of_day_ms(host_.home_system()));
-      report.answer = caf::make_message(once::kept_answer{*std::move(answer)});
-    }
-  if (now.size() > one->kept->size() && (now.size() > kept_bytes_max || is_full_)) {
-    auto cause = "it takes " + std::to_string(now.size()) + " bytes; expected at most " +
-                 std::to_string(kept_bytes_max);
-    if (is_full_) cause = "the keys of " + kind_.name + " take all their room";
-    // The outcome is "refused". "Not done" would invite automatic retries of a handler that has already run.
-    fail_turn(*one, caf::make_error(caf::sec::invalid_argument, "its state was not saved: " + cause));
-    return stop(*one);
-  }
-  if (report.answer.match_elements<caf::error>() && now != *one->kept)
-    report.answer = caf::make_message(bulwark::detail::after_a_change(report.answer.get_as<caf::error>(0)));
-  if (auto& delays = reminder_delays_[shard_of(report.key)]; !delays.empty()) {
-    if (one->turn->is_reminder) delays.erase({report.key, one->kept->alarms.front().name});
-    for (const auto& replaced : report.alarms) delays.erase({report.key, replaced.name});
-  }
-  const auto turn = std::move(one->turn);
-  conclude(*one, std::move(*turn), std::move(report.answer), std::move(now));
-  advance(*one);
 }
 
 void key_residents::conclude(resident& one, visit over, caf::message answer, kept_key now) {
@@ -212,30 +138,6 @@ void key_residents::conclude(resident& one, visit over, caf::message answer, kep
 void key_residents::save(resident& one, kept_key now) {
   one.kept = std::move(now);
   if (!std::exchange(one.is_unsaved, true)) unsaved_.push_back(&one);
-}
-
-void key_residents::fail_turn(resident& one, caf::error why) {
-  const auto turn = std::move(one.turn);
-  if (!turn) return;
-  if (turn->is_reminder) return retry_reminder(one, why);
-  // Without the key: that is a user's, and there may be a million.
-  complain("keyed " + kind_.name,
-           "an actor of the keyed service " + kind_.name + " failed: " + error_sentence(why));
-  turn->answer(caf::make_message(std::move(why)));
-}
-
-void key_residents::retry_reminder(resident& activation, const caf::error& cause) {
-  const auto& key = *activation.key;
-  auto stored = *activation.kept;
-  const auto name = stored.alarms.front().name;
-  auto& delays = reminder_delays_[shard_of(key)].try_emplace({key, name}, reminder_backoff).first->second;
-  random_stream jitter{std::hash<std::string>{}(key) + delays.attempts()};
-  const auto delay_ms = whole_ms(delays.next(jitter.next01()));
-  complain("reminder of " + kind_.name, "the reminder \"" + name + "\" of the keyed service " + kind_.name +
-                                            " failed and is retried in " + std::to_string(delay_ms) +
-                                            " ms: " + error_sentence(cause));
-  set_alarm(stored.alarms, {name, time_of_day_ms(host_.home_system()) + delay_ms});
-  save(activation, std::move(stored));
 }
 
 void key_residents::stop(resident& one) {
@@ -257,6 +159,7 @@ void key_residents::take(const key_ended& end) {
 
 void key_residents::tick() {
   const auto now = host_.clock().now();
+  probe_blocked_requests();
   while (!busy_.empty() && now - busy_.front()->since >= kind_.options.turn_limit) {
     fail_turn(*busy_.front(), caf::make_error(service_error::hung));
     stop(*busy_.front());
@@ -283,20 +186,45 @@ void key_residents::vacate(std::uint32_t shard) {
 }
 
 void key_residents::fill(exchange& what) {
+  ++exchanges_sent_;
   for (std::size_t bytes = 0; !unsaved_.empty() && bytes < batch_bytes_max; unsaved_.pop_front()) {
     auto& one = *saving_.emplace_back(unsaved_.front());
     one.is_unsaved = false;
     one.is_saving = true;
     what.saves.push_back({*one.key, *one.kept});
-    bytes += one.key->size() + one.kept->size();
+    bytes += one.key->size() + one.kept->size() + std::exchange(one.handled_bytes, 0);
+    if (one.reminder_saved_by == not_sent_yet) one.reminder_saved_by = exchanges_sent_;
+    for (auto& handled : std::exchange(one.handled, {})) what.handled.push_back(std::move(handled));
     for (auto& held : std::exchange(one.held, {})) answers_.push_back(std::move(held));
   }
   for (std::size_t at = 0; at < std::min(unloaded_.size(), loads_max); ++at)
     what.loads.push_back(*unloaded_[at]->key);
+  what.retention_ms = whole_ms(kind_.options.request_retention);
+  what.needs_room = are_requests_full_;
+  requests_.fill(what);
+  versions_.fill(what);
+}
+
+void key_residents::publish() {
+  const auto now = host_.clock().now();
+  if (exchanges_settled_ == 1) version_2_expected_by_ = now + agreement_time;
+  if (now < next_status_) return;
+  next_status_ = now + status_period;
+  if (now >= schema_problem_until_) status_.schema_problem.clear();
+  status_.keeps_old_default = versions_.keeps_old_default();
+  status_.awaits_version_2 = !is_version_2_ && now >= version_2_expected_by_;
+  publish_status(kind_, status_);
 }
 
 void key_residents::settle(view& seen) {
-  is_full_ = seen.is_full;
+  ++exchanges_settled_;
+  is_version_2_ = seen.is_version_2;
+  is_full_ = is_version_2_ ? seen.usage.key_bytes >= kind_.options.bytes_max : seen.is_full;
+  are_requests_full_ = seen.usage.request_bytes >= kind_.options.request_bytes_max;
+  isolated_key_ = seen.isolated_key;
+  status_.usage = seen.usage;
+  versions_.update(seen);
+  publish();
   for (auto& one : std::exchange(answers_, {})) one.to.answer(std::move(one.answer));
   for (auto* one : std::exchange(saving_, {})) {
     one->is_saving = false;
@@ -308,10 +236,13 @@ void key_residents::settle(view& seen) {
     one.kept = std::move(kept);
     advance(one);
   }
+  for (const auto& key : requests_.settle(seen))
+    if (auto* activation = find(key)) advance(*activation);
   for (auto left = stalled_.size(); left > 0 && !stalled_.empty(); --left) advance(*stalled_.front());
 }
 
 void key_residents::abandon() {
+  publish_status(kind_, {});
   const auto lost = caf::make_message(in_doubt("the host of the key has ended"));
   for (const auto& one : std::exchange(answers_, {})) one.to.answer(lost);
   for (auto& shard : all_)

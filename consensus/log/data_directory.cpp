@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,6 +11,7 @@
 #include <charconv>
 #include <cstdio>
 #include <ctime>
+#include <fstream>
 #include <sstream>
 #include <system_error>
 #include <utility>
@@ -116,6 +118,14 @@ void data_directory::lock() {
   // Only for the text above, which can do without it on a full disk; the lock is the kernel's.
   const auto pid = std::to_string(::getpid()) + '\n';
   if (::ftruncate(lock_, 0) == 0) static_cast<void>(!::pwrite(lock_, pid.data(), pid.size(), 0));
+}
+
+std::string data_directory::lock_identity() const {
+  std::string boot_id;
+  std::ifstream{"/proc/sys/kernel/random/boot_id"} >> boot_id;
+  struct stat file {};
+  if (boot_id.empty() || ::fstat(lock_, &file) != 0) return {};
+  return boot_id + ' ' + std::to_string(file.st_dev) + ' ' + std::to_string(file.st_ino);
 }
 
 void data_directory::check_identity(const data_identity& identity) const {

@@ -10,6 +10,7 @@
 #include <thread>
 #include <utility>
 
+#include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
@@ -33,6 +34,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::size_t state_name_bytes_max = 255;
+constexpr std::uint64_t unclaimed_backlog_bytes_max = 512u << 20;
 
 void require_names(const std::vector<replicated_state>& states) {
   for (std::size_t i = 0; i < states.size(); ++i) {
@@ -53,16 +55,28 @@ std::vector<std::uint32_t> numbers_in(const std::map<std::uint32_t, peer_address
   return all;
 }
 
+void report_claim(const std::string& name, named_machines::claim_status status) {
+  node_warning warning{"unclaimed-state/" + name, warning_level::note,
+                       "this program does not declare the replicated state \"" + name + '"'};
+  if (status == named_machines::claim_status::gone) {
+    process_warnings().clear(warning.about);
+    return;
+  }
+  if (status == named_machines::claim_status::blocks_snapshots) {
+    warning.level = warning_level::problem;
+    warning.text +=
+        ", which has too many commands to keep, so this node saves no snapshots and its log grows";
+  } else {
+    warning.text += ", which is kept in memory, snapshots and backups";
+  }
+  warning.text += "; deploy a program that has it, or delete it with `states drop " + name + '`';
+  if (process_warnings().warn(warning)) spdlog::warn("{}", warning.text);
+}
+
 std::unique_ptr<state_machine> compose(const node_branches_options& node,
                                        const std::shared_ptr<member_board>& board) {
   std::map<std::string, named_machines::factory> named;
   for (const auto& state : node.states) named.emplace(state.name, state.machine);
-  const auto tell_unknown = [](const std::string& name) {
-    spdlog::error(
-        "the log has a command for the replicated state \"{}\", which this program does not declare. This "
-        "node goes on voting, and saves no snapshot until it is started with a program that does",
-        name);
-  };
   const auto tell_too_large = [](std::uint64_t bytes, std::uint64_t bytes_max) {
     spdlog::error(
         "the replicated states take {} bytes; expected at most {} in a snapshot. This node saves none, and "
@@ -70,7 +84,8 @@ std::unique_ptr<state_machine> compose(const node_branches_options& node,
         bytes, bytes_max);
   };
   auto all = std::make_unique<named_machines>(node.machine ? node.machine() : no_service(), std::move(named),
-                                              named_machines::observer{tell_unknown, tell_too_large});
+                                              named_machines::observer{{}, tell_too_large}, wire_bytes_max,
+                                              unclaimed_backlog_bytes_max, report_claim);
   return std::make_unique<group_machine>(std::move(all), board);
 }
 

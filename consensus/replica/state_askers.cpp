@@ -28,7 +28,9 @@ void state_askers::show(slot at, state_machine& machine) {
   const bool was_idle = gathering_.empty();
   for (; !waiting_.empty() && waiting_.begin()->first <= at; waiting_.erase(waiting_.begin())) {
     auto& [wanted, one] = *waiting_.begin();
-    auto rest = wanted != at ? nullptr : one.what.write_to ? machine.begin_backup() : machine.begin_save();
+    auto rest = wanted != at        ? nullptr
+                : one.what.write_to ? machine.begin_backup()
+                                    : machine.begin_comparison();
     if (rest)
       begin(one, at, std::move(rest));
     else

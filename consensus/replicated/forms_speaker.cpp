@@ -23,6 +23,11 @@ constexpr duration last_pause = 60s;
 constexpr duration answer_time = 500ms;  ///< for nodes that are no members yet
 constexpr duration answer_delay = 5ms;
 constexpr duration question_age_max = 60s;  ///< clocks may differ by less
+/// A library_state waits this long for its first agreement, counted from when there is a leader.
+constexpr duration baseline_delay = 2s;
+/// The answer of a program whose schema conflicts. It is compatible with nothing, so it is never handed the
+/// state.
+constexpr const char* conflicting_forms = "(()()x)";
 constexpr std::size_t part_bytes = 1u << 20;
 
 }  // namespace
@@ -43,7 +48,8 @@ forms_speaker::~forms_speaker() {
 }
 
 bool forms_speaker::is_content(const forms_board::standing& now) const {
-  return now.understands && now.agreed && now.agreed.text() == own_.text();
+  return now.understands && now.agreed && now.agreed.text() == own_.text() &&
+         (self_.baseline_ || !now.agreed.schema().empty());
 }
 
 void forms_speaker::look_later(duration delay) {
@@ -73,6 +79,7 @@ void forms_speaker::ask() {
   self_.request(self_.replica_, 5s, get_replica_status{})
       .then(
           [this](const replica_report& is) {
+            if (is.leader == 0 && self_.baseline_) self_.agreed_until_ = self_.clock().now() + baseline_delay;
             if (is.leader == 0) return look_later(look_for_leader);
             // If another one asks at the moment, everybody hears what follows from the answers.
             if (self_.clock().now() - heard_question_ < 2 * answer_time) return look_later(answer_time);
@@ -89,6 +96,7 @@ void forms_speaker::ask(const replica_report& group) {
   members_.insert(members_.end(), group.learners.begin(), group.learners.end());
   is_due_ = false;
   answers_.clear();
+  offered_schemas_.clear();
   say(forms_question{question_});
   self_.delayed_send(&self_, answer_time, forms_turn{forms_turn::kind::conclude, question_});
 }
@@ -100,10 +108,24 @@ void forms_speaker::conclude() {
   };
   if (!std::ranges::all_of(members_, has_answered)) return;
   question_ = 0;
-  auto next = consensus::conclude(answers_, board_->now().agreed, members_.size());
-  if (!next) return;
-  next->number = random_not_zero();
-  say(*std::move(next));
+  const auto agreed = board_->now().agreed;
+  if (auto next = consensus::conclude(answers_, agreed, members_.size())) {
+    next->number = random_not_zero();
+    say(*next);
+    propose_schema(next->forms);
+  } else if (agreed && agreed.schema().empty()) {
+    propose_schema(agreed.text());
+  }
+}
+
+void forms_speaker::propose_schema(const std::string& forms) {
+  const auto has_offered = [this](const forms_answer& answer) {
+    return offered_schemas_.contains(answer.node);
+  };
+  if (!std::ranges::all_of(answers_, has_offered)) return;
+  const auto chosen =
+      std::ranges::find_if(answers_, [&](const forms_answer& answer) { return answer.forms == forms; });
+  if (chosen != answers_.end()) say(schema_agreement{offered_schemas_.at(chosen->node)});
 }
 
 void forms_speaker::hear(const forms_question& question, std::uint64_t said_ms) {
@@ -130,8 +152,11 @@ void forms_speaker::answer() {
   self_.request(self_.replica_, 5s, get_replica_status{})
       .then(
           [this, question = std::exchange(to_be_answered_, 0)](const replica_report& is) {
-            if (is.node != 0)
-              say(forms_answer{question, token_, board_->now().understands, own_.text(), is.node});
+            if (is.node == 0) return;
+            const auto now = board_->now();
+            if (!self_.baseline_) say(schema_offer{question, is.node, own_.schema()});
+            say(forms_answer{question, token_, now.understands,
+                             now.conflict.empty() ? own_.text() : conflicting_forms, is.node});
           },
           [](const caf::error&) {});  // it is asked again
 }
@@ -150,6 +175,8 @@ void forms_speaker::take(forms_board::news what) {
   }
   if (const auto* question = std::get_if<forms_question>(&*what.word)) return hear(*question, what.said_ms);
   if (const auto* answer = std::get_if<forms_answer>(&*what.word)) hear(*answer);
+  if (const auto* offer = std::get_if<schema_offer>(&*what.word); offer && offer->question == question_)
+    offered_schemas_[offer->node] = offer->schema;
 }
 
 /// Part by part, each once the one before is in the log.
@@ -187,8 +214,11 @@ void forms_speaker::warn(const forms_board::standing& now) const {
     else
       process_warnings().clear(about(what));
   };
-  const bool is_behind = now.agreed && !own_.covers(now.agreed);
-  const bool is_older = is_behind && now.agreed.covers(own_);
+  auto conflict = now.conflict;
+  if (conflict.empty() && now.agreed) conflict = own_.conflict_with(now.agreed);
+  const bool is_behind = now.agreed && (!own_.covers(now.agreed) || !conflict.empty());
+  const bool is_older = is_behind && now.agreed.covers(own_) && conflict.empty();
+  if (!conflict.empty()) conflict = " (" + conflict + ')';
   tell(
       "older-program", is_older, warning_level::problem,
       which +
@@ -198,7 +228,8 @@ void forms_speaker::warn(const forms_board::standing& now) const {
   tell("other-program", is_behind && !is_older, warning_level::problem,
        "this program has other fields than " + which +
            ", not only more or fewer at the end: this node only votes. Start it with a program that keeps to "
-           "them");
+           "them" +
+           conflict);
   tell("unreadable-state", !is_behind && !now.understands, warning_level::problem,
        "this program does not understand " + which +
            ": this node only votes, until another one hands over a state that it can read, or it is started "

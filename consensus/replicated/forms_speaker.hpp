@@ -4,6 +4,7 @@
 #include <caf/all.hpp>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -45,6 +46,7 @@ class forms_speaker {
   void ask();
   void ask(const replica_report& group);
   void conclude();
+  void propose_schema(const std::string& forms);
   void hear(const forms_question& question, std::uint64_t said_ms);
   void hear(const forms_answer& answer);
   void answer();
@@ -57,12 +59,13 @@ class forms_speaker {
   const std::shared_ptr<forms_board> board_;
   const state_forms own_;
   const std::uint64_t token_;
-  std::uint64_t question_ = 0;          ///< that was asked last, by this one
-  std::vector<std::uint32_t> members_;  ///< when it was asked
-  std::vector<forms_answer> answers_;   ///< the latest of each node
-  bool is_due_ = false;                 ///< only members are still waited for
-  instant heard_question_{};            ///< of another one
-  std::uint64_t to_be_answered_ = 0;    ///< the last question; 0: none
+  std::uint64_t question_ = 0;                            ///< that was asked last, by this one
+  std::vector<std::uint32_t> members_;                    ///< when it was asked
+  std::vector<forms_answer> answers_;                     ///< the latest of each node
+  std::map<std::uint32_t, std::string> offered_schemas_;  ///< by node
+  bool is_due_ = false;                                   ///< only members are still waited for
+  instant heard_question_{};                              ///< of another one
+  std::uint64_t to_be_answered_ = 0;                      ///< the last question; 0: none
   duration pause_{};
   bool looks_ = false;        ///< a forms_turn is on its way
   std::uint64_t giving_ = 0;  ///< agreement whose state is being handed over

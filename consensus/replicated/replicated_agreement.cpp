@@ -16,12 +16,14 @@ constexpr std::size_t later_bytes_max = 256u << 20;
 }  // namespace
 
 void replicated_machine_base::show() const {
-  if (board_) board_->show({agreed_, understands_});
+  if (board_) board_->show({agreed_, understands_, conflict_});
 }
 
 void replicated_machine_base::obey(const forms_word& word, std::uint64_t said_ms) {
   if (const auto* agreement = std::get_if<forms_agreement>(&word))
     adopt(*agreement);
+  else if (const auto* schema = std::get_if<schema_agreement>(&word))
+    adopt(*schema);
   else if (const auto* part = std::get_if<state_part>(&word))
     gather(*part);
   else if (board_)
@@ -32,7 +34,7 @@ void replicated_machine_base::adopt(const forms_agreement& what) {
   state_forms next{what.forms};
   if (!next) return;
   const auto before = std::exchange(agreed_, std::move(next));
-  const bool is_known = own_forms().covers(agreed_);
+  const bool is_known = own_forms().covers(agreed_) && conflict_.empty();
   gathered_ = {};
   if (understands_ && is_known) {
     change_fields(before);
@@ -49,15 +51,31 @@ void replicated_machine_base::adopt(const forms_agreement& what) {
   show();
 }
 
+void replicated_machine_base::adopt(const schema_agreement& agreement) {
+  state_forms next{agreement.schema};
+  if (!next || !agreed_ || !agreed_.schema().empty() || next.text() != agreed_.text()) return;
+  agreed_ = std::move(next);
+  conflict_ = own_forms().conflict_with(agreed_);
+  if (!conflict_.empty()) {
+    understands_ = false;
+    gathered_ = {};
+    spdlog::error("this program cannot use a replicated state, and only votes: {}", conflict_);
+  }
+  show();
+}
+
 /// Until now, members that know more fields than the others may have kept anything in them: they began at
 /// different places in the log.
 void replicated_machine_base::change_fields(const state_forms& before) {
   if (!before || before.text() == agreed_.text()) return;
-  if (agreed_.covers(before))
-    forget_beyond(before.state());
-  else
-    spdlog::warn(
-        "most members run an older program: fields of a replicated state that it does not know are given up");
+  if (agreed_.covers(before)) {
+    if (!baseline_) forget_beyond(before.state());
+    return;
+  }
+  if (baseline_)
+    forget_beyond(agreed_.state());  // Its new fields switch on behaviour that older members lack.
+  spdlog::warn(
+      "most members run an older program: fields of a replicated state that it does not know are given up");
 }
 
 bytes replicated_machine_base::put_off(const bytes& command) {
@@ -75,10 +93,12 @@ void replicated_machine_base::gather(const state_part& what) {
   gathered_.state += what.bytes;
   if (gathered_.state.size() < what.total) return;
   const auto whole = std::exchange(gathered_, {});
+  const auto latest = agreed_;  // The schema may have been recorded since the state was saved.
   if (!restore(whole.state)) {
     spdlog::error("a replicated state that another member handed over is not understood either");
     return;
   }
+  adopt(schema_agreement{latest.schema()});
   for (const auto& command : whole.later) apply(command);
   spdlog::info("a replicated state was handed over by another member, and is understood");
 }

@@ -11,6 +11,9 @@
 
 namespace bulwark::consensus {
 
+/// Marks a command for a library_state whose new fields were dropped. Those states use no random numbers.
+inline constexpr std::uint64_t dropped_fields_seed = 0xd209'9ed0'f1e1'd500;
+
 /// A payload for a replicated_machine, read. Views point into it.
 struct command_envelope {
   std::uint16_t kind = 0;

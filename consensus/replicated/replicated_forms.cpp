@@ -2,9 +2,12 @@
 #include "bulwark/consensus/replicated_forms.hpp"
 
 #include <algorithm>
+#include <array>
 #include <type_traits>
 #include <utility>
 
+#include "bulwark/actors/core/schema_builder.hpp"
+#include "bulwark/actors/core/schema_changes.hpp"
 #include "bulwark/consensus/core/wire.hpp"
 
 namespace bulwark::consensus {
@@ -17,6 +20,26 @@ state_forms::state_forms(std::string_view text) : form_{object_form::parse(text)
   const auto& root = form_->root();
   if (root.kind != '(' || root.parts.size() != 3 || !is_list(*root.parts[0]) || !is_list(*root.parts[1]))
     form_ = nullptr;
+}
+
+state_forms::state_forms(const std::vector<form_ptr>& commands, const std::vector<form_ptr>& queries,
+                         const form_ptr& state) {
+  schema_builder builder;
+  const auto add_list = [&](std::string_view name, const std::vector<form_ptr>& schemas) {
+    builder.begin('(', name);
+    for (const auto& schema : schemas) builder.add(*schema);
+    builder.end();
+  };
+  builder.begin('(', "the replicated state");
+  add_list("the commands and their replies", commands);
+  add_list("the queries and their replies", queries);
+  builder.add(*state);
+  builder.end();
+  form_ = builder.finish();
+}
+
+std::string state_forms::conflict_with(const state_forms& other) const {
+  return find_incompatibility(other.form_->root(), form_->root());
 }
 
 state_forms::exchange state_forms::exchange_in(std::size_t list, std::size_t kind) const {
@@ -46,6 +69,10 @@ bool read_word(wire_reader& in, forms_word& word) {
   } else if constexpr (Kind == 2) {
     if (!in.get(what.number) || !in.get(what.giver) || !in.get_bytes(text)) return false;
     what.forms = text;
+  } else if constexpr (Kind == 4) {
+    return in.read(what.question, what.node, what.schema);
+  } else if constexpr (Kind == 5) {
+    return in.read(what.schema);
   } else {
     if (!in.get(what.agreement) || !in.get(what.offset) || !in.get(what.total) || !in.get_bytes(text))
       return false;
@@ -76,6 +103,10 @@ std::string encode(const forms_word& word) {
           out.put(what.number);
           out.put(what.giver);
           out.put_bytes(what.forms);
+        } else if constexpr (std::is_same_v<type, schema_offer>) {
+          out.write(what.question, what.node, what.schema);
+        } else if constexpr (std::is_same_v<type, schema_agreement>) {
+          out.write(what.schema);
         } else {
           out.put(what.agreement);
           out.put(what.offset);
@@ -93,11 +124,9 @@ std::optional<forms_word> decode_forms_word(std::string_view encoded) {
   std::uint8_t kind = 0;
   if (!in.get(version) || version != word_version || !in.get(kind)) return std::nullopt;
   forms_word word;
-  const bool is_good = kind == 0   ? read_word<0>(in, word)
-                       : kind == 1 ? read_word<1>(in, word)
-                       : kind == 2 ? read_word<2>(in, word)
-                       : kind == 3 ? read_word<3>(in, word)
-                                   : false;
+  constexpr std::array readers{read_word<0>, read_word<1>, read_word<2>,
+                               read_word<3>, read_word<4>, read_word<5>};
+  const bool is_good = kind < readers.size() && readers[kind](in, word);
   return is_good && in.complete() ? std::optional{std::move(word)} : std::nullopt;
 }
 

@@ -85,7 +85,8 @@ replicated_front::replicated_front(caf::actor_config& config, caf::actor replica
 
 replicated_front::~replicated_front() = default;
 
-void replicated_front::speak_of_forms(const state_forms& own) {
+void replicated_front::speak_of_forms(const state_forms& own, state_forms baseline) {
+  baseline_ = std::move(baseline);
   if (!board_) return;
   agreed_until_ = clock().now() + first_agreement_time;
   speaker_ = std::make_unique<forms_speaker>(*this, own);
@@ -145,26 +146,46 @@ std::optional<std::string> replicated_front::payload_of(const open_request& what
   // Anybody may know the next one: it is for shuffling, not for secrets.
   if (is_command) seed_ = seed_ * 6364136223846793005u + 1442695040888963407u;
   if (!agreed && own && clock().now() < agreed_until_) return std::nullopt;
-  if (!own || !agreed)
-    return is_command ? make_command(what.kind, command_time(), seed_, session, what.what.body)
-                      : make_query(what.kind, what.what.body);
-  const auto* as = (is_command ? agreed.command(what.kind) : agreed.query(what.kind)).message;
-  if (!as) return std::nullopt;
+  const auto& forms = agreed ? agreed : baseline_;
+  std::string_view body = what.what.body;
   std::string shorter;
-  const bool is_known = as->text == own->text || covers(*as, *own);
-  if (!is_known && !what.what.shorten(what.what.body, *as, shorter)) return std::nullopt;
-  const auto& body = is_known ? what.what.body : shorter;
-  if (is_known) as = own;
-  return is_command ? make_command(what.kind, command_time(), seed_, session, as->text, body)
-                    : make_query(what.kind, as->text, body);
+  auto seed = seed_;
+  if (own && forms) {
+    const auto* as = (is_command ? forms.command(what.kind) : forms.query(what.kind)).message;
+    if (!as) return std::nullopt;
+    if (as->text != own->text && !covers(*as, *own)) {
+      if (baseline_) {
+        auto known = drop_new_fields(*own, body, *as);
+        if (!known) return std::nullopt;
+        shorter = std::move(known->bytes);
+        seed = dropped_fields_seed;
+      } else if (!what.what.shorten(body, *as, shorter)) {
+        return std::nullopt;
+      }
+      body = shorter;
+      own = as;
+    }
+  }
+  if (!agreed)
+    return is_command ? make_command(what.kind, command_time(), seed, session, body)
+                      : make_query(what.kind, body);
+  return is_command ? make_command(what.kind, command_time(), seed, session, own->text, body)
+                    : make_query(what.kind, own->text, body);
 }
 
 void replicated_front::submit_request(open_request what) {
   const auto number = ++requests_;
   what.until = clock().now() + hold_max;
+  open_.emplace(number, std::move(what));
+  dispatch(number);
+}
+
+void replicated_front::dispatch(std::uint64_t number) {
+  if (const auto conflict = board_ ? board_->now().conflict : std::string{}; !conflict.empty())
+    return answer(number, {}, {}, {}, caf::make_error(replicated_error::not_done, conflict));
+  auto& what = open_.at(number);
   auto payload = payload_of(what);
   if (!board_) what.what.body = {};  // it is never written another time
-  open_.emplace(number, std::move(what));
   if (payload)
     hand_over(number, *std::move(payload));
   else
@@ -224,10 +245,8 @@ void replicated_front::try_again() {
                  replicated_error::not_done,
                  std::string{"this was not done: it has fields that not every node knows yet, as some run "
                              "an older program"}));
-    else if (auto payload = payload_of(what))
-      hand_over(number, *std::move(payload));
     else
-      hold(number);
+      dispatch(number);
   }
 }
 

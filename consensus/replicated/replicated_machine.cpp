@@ -11,9 +11,6 @@
 namespace bulwark::consensus {
 namespace {
 
-constexpr std::uint8_t plain_snapshot = 1;
-constexpr std::uint8_t formed_snapshot = 2;  ///< says which fields the state has
-
 /// How far one command may move log time, so that one wrong clock does not end every lease of a state.
 constexpr std::uint64_t step_ms_max = 60'000;
 
@@ -29,29 +26,6 @@ bytes begin_reply(const form_part* form) {
   auto reply = say(machine_answer::formed_reply);
   wire_writer{reply}.put_bytes(form->text);
   return reply;
-}
-
-struct saved_parts {
-  std::uint64_t log_time_ms = 0;
-  state_forms agreed{};
-  std::string_view sessions{};
-  std::string_view state{};
-};
-
-std::optional<saved_parts> read_saved(std::string_view saved) {
-  wire_reader in{saved};
-  std::uint8_t version = 0;
-  saved_parts parts;
-  if (!in.get(version) || (version != plain_snapshot && version != formed_snapshot)) return std::nullopt;
-  if (!in.get(parts.log_time_ms)) return std::nullopt;
-  if (std::string_view forms; version == formed_snapshot) {
-    if (!in.get_bytes(forms)) return std::nullopt;
-    parts.agreed = state_forms{forms};
-    if (!parts.agreed) return std::nullopt;
-  }
-  if (!in.get_bytes(parts.sessions)) return std::nullopt;
-  parts.state = saved.substr(saved.size() - in.left());
-  return parts;
 }
 
 }  // namespace
@@ -75,6 +49,8 @@ void replicated_machine_base::move_log_time(std::uint64_t now_ms) {
 
 std::optional<replicated_machine_base::laid_out> replicated_machine_base::find_form(
     std::size_t kind, std::optional<std::string_view> form) {
+  if (!agreed_ && !form && baseline_)
+    return laid_out{baseline_.command(kind).message, baseline_.command(kind).reply};
   if (!agreed_) return form ? std::nullopt : std::optional{laid_out{}};
   const auto known = agreed_.command(kind);
   if (!form || !known.message) return std::nullopt;
@@ -96,6 +72,10 @@ bytes replicated_machine_base::apply(const bytes& command) {
   if (!what) return give_up(command);
   const auto as = find_form(what->kind, what->form);
   if (!as) return say(machine_answer::other_form);
+  // Its sender had not heard of the latest agreement, and has dropped fields that are in use.
+  if (baseline_ && agreed_ && what->seed == dropped_fields_seed &&
+      as->message != agreed_.command(what->kind).message)
+    return say(machine_answer::other_form);
   move_log_time(what->now_ms);
   const apply_context around{std::chrono::milliseconds{log_time_ms_}, what->seed};
   if (what->in_session == 0) return run_guarded(what->kind, what->body, *as, around);
@@ -141,6 +121,8 @@ bytes replicated_machine_base::query(const bytes& question) const {
     const auto known = agreed_ ? agreed_.query(what->kind) : own_forms().query(what->kind);
     if (!form || !known.reply) return say(machine_answer::not_understood);
     as = {&form->root(), known.reply};
+  } else if (baseline_) {
+    as = {baseline_.query(what->kind).message, baseline_.query(what->kind).reply};
   }
   auto reply = begin_reply(as.reply);
   try {
@@ -149,80 +131,6 @@ bytes replicated_machine_base::query(const bytes& question) const {
   } catch (const std::exception& refusal) {
     return say(machine_answer::refused, refusal.what());
   }
-}
-
-std::optional<bytes> replicated_machine_base::save() const {
-  if (!understands_) return std::nullopt;
-  bytes sessions;
-  sessions_.save(sessions);
-  if (sessions.size() > wire_bytes_max) {  // clients give themselves names of any length
-    spdlog::error("the sessions of a replicated state take {} bytes; expected at most {} in a snapshot",
-                  sessions.size(), wire_bytes_max);
-    return std::nullopt;
-  }
-  bytes saved;
-  wire_writer out{saved};
-  out.put(agreed_ ? formed_snapshot : plain_snapshot);
-  out.put(log_time_ms_);
-  if (agreed_) out.put_bytes(agreed_.text());
-  out.put_bytes(sessions);
-  save_state(saved, agreed_ ? &agreed_.state() : nullptr);
-  return saved;
-}
-
-bool replicated_machine_base::restore(std::string_view saved) {
-  const auto parts = read_saved(saved);
-  if (!parts || (parts->agreed && !own_forms().covers(parts->agreed))) return false;
-  session_table restored;
-  if (!restored.restore(parts->sessions) ||
-      !restore_state(parts->state, parts->agreed ? &parts->agreed.state() : nullptr))
-    return false;
-  sessions_ = std::move(restored);
-  log_time_ms_ = parts->log_time_ms;
-  agreed_ = parts->agreed;
-  gathered_ = {};
-  understands_ = true;
-  show();
-  return true;
-}
-
-/// That they are the bytes that were saved, the log has checked: a program that cannot read them is an older
-/// one.
-class replicated_machine_base::lenient_restorer final : public state_restorer {
- public:
-  explicit lenient_restorer(replicated_machine_base& machine) : machine_{machine} {}
-
-  bool take(std::string_view piece) override {
-    saved_ += piece;
-    return true;
-  }
-  bool finish() override {
-    if (machine_.restore(saved_)) return true;
-    if (saved_.empty()) return false;
-    machine_.set_aside(saved_);
-    return true;
-  }
-
- private:
-  replicated_machine_base& machine_;
-  bytes saved_;
-};
-
-std::unique_ptr<state_restorer> replicated_machine_base::begin_restore() {
-  return std::make_unique<lenient_restorer>(*this);
-}
-
-void replicated_machine_base::set_aside(std::string_view saved) {
-  const auto parts = read_saved(saved);
-  agreed_ = parts ? parts->agreed : state_forms{};
-  gathered_ = {};
-  understands_ = false;
-  spdlog::error(
-      "a replicated state of {} bytes is none that this program understands: a newer one saved it. This "
-      "member "
-      "votes, and answers nothing until it is started with a program that does",
-      saved.size());
-  show();
 }
 
 }  // namespace bulwark::consensus

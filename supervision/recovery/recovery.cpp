@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bulwark/actors/core/object_form.hpp"
 #include "bulwark/actors/core/wire.hpp"
 #include "trees/start_scope.hpp"
 
@@ -15,7 +16,8 @@ namespace {
 
 constexpr std::string_view point_magic{"bwrp"};
 constexpr std::uint8_t plain_point = 1;
-constexpr std::uint8_t formed_point = 2;             ///< the form of its state stands before it
+constexpr std::uint8_t formed_point = 2;  ///< the form of its state stands before it
+constexpr std::uint8_t point_with_schema = 3;
 constexpr std::size_t point_header = 4 + 1 + 4 + 8;  ///< before the checksum
 
 std::uint32_t checksum(std::string_view header, std::string_view state) {
@@ -42,7 +44,9 @@ std::string encode_recovery_point(std::string_view state, std::uint32_t state_ve
   body += state;
   std::string point{point_magic};
   wire_writer out{point};
-  out.write(form.empty() ? plain_point : formed_point, state_version, std::uint64_t{body.size()});
+  auto format = form.empty() ? plain_point : formed_point;
+  if (form.starts_with(schema_mark)) format = point_with_schema;
+  out.write(format, state_version, std::uint64_t{body.size()});
   out.put(checksum(point, body));
   return point += body;
 }
@@ -54,9 +58,9 @@ std::string decode_recovery_point(std::string_view point, std::uint32_t state_ve
   wire_reader in{point.substr(point_magic.size())};
   const auto format = in.take<std::uint8_t>();
   const auto version = in.take<std::uint32_t>();
-  if (format != plain_point && format != formed_point)
-    return "its format has version " + std::to_string(format) + "; expected " + std::to_string(formed_point) +
-           " or less";
+  if (format < plain_point || format > point_with_schema)
+    return "its format has version " + std::to_string(format) + "; expected " +
+           std::to_string(point_with_schema) + " or less";
   const auto body = point.substr(point_header + 4);
   if (in.take<std::uint64_t>() != body.size()) return "it is cut short";
   if (in.take<std::uint32_t>() != checksum(point.substr(0, point_header), body))
@@ -64,7 +68,7 @@ std::string decode_recovery_point(std::string_view point, std::uint32_t state_ve
   if (version != state_version)
     return "its state has version " + std::to_string(version) + "; expected " + std::to_string(state_version);
   std::string_view written_form;
-  if (format == formed_point && !in.get_bytes(written_form)) return "the form of its state is cut short";
+  if (format != plain_point && !in.get_bytes(written_form)) return "the form of its state is cut short";
   if (form) *form = written_form;
   state = point.substr(point.size() - in.left());
   return {};

@@ -230,8 +230,9 @@ class services_actor final : public system_actor {
     if (!one.gate || one.remote != answered_.address()) {
       if (one.gate) shut(one.gate);
       one.number = state_->next_gate_number();
-      one.gate = make_remote_gate(system(), answered_, state_->options().gate,
-                                  asking_again(effect.name, one.number));
+      auto options = state_->options().gate;
+      options.attaches_schemas = answered_has_other_schemas_;
+      one.gate = make_remote_gate(system(), answered_, options, asking_again(effect.name, one.number));
       one.remote = answered_.address();
       one.owner = answered_owner_;
       follow_end_of(one.gate);
@@ -310,8 +311,8 @@ class services_actor final : public system_actor {
     const auto fence = state_->exports().show(question.name, what->handle, life_, group_.get(), now());
     if (!fence) return;
     follow_end_of(fence);
-    send(peer,
-         wire::service_at{state_->options().self, life_.incarnation, question.name, question.start, fence});
+    send(peer, wire::service_at{state_->options().self, life_.incarnation, question.name, question.start,
+                                fence, message_schemas_fingerprint()});
   }
 
   void take(const wire::service_at& found) {
@@ -319,6 +320,7 @@ class services_actor final : public system_actor {
     // An actor of a third node would be of no use once that node, or the one in between, is lost.
     if (!peer || !found.service || found.service.node() != peer.node()) return;
     answered_ = found.service;
+    answered_has_other_schemas_ = found.schemas != 0 && found.schemas != message_schemas_fingerprint();
     answered_owner_ = {found.node, found.incarnation};
     seek(finding::answered{found.name, answered_owner_, found.start});
     answered_ = nullptr;
@@ -371,6 +373,7 @@ class services_actor final : public system_actor {
   std::set<caf::actor_addr> followed_;  ///< whose end is told
   caf::actor answered_;                 ///< while such an answer is handled
   node_life answered_owner_;            ///< likewise
+  bool answered_has_other_schemas_ = false;
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "bulwark/actors/core/plain_bytes.hpp"
+#include "bulwark/actors/core/stable_hash.hpp"
 
 namespace bulwark {
 
@@ -15,6 +16,14 @@ namespace {
 
 constexpr std::size_t text_bytes_max = 1u << 20;
 constexpr std::size_t depth_max = 200;  ///< of a form, and of a value that contains itself
+
+bool take_label_text(std::string_view& in, std::string_view& text) {
+  std::size_t length = 0;
+  if (!plain_bytes::take_length(in, length) || length > in.size()) return false;
+  text = in.substr(0, length);
+  in.remove_prefix(length);
+  return true;
+}
 
 bool is_leaf(char kind) { return std::string_view{"1248sdqbx"}.find(kind) != std::string_view::npos; }
 
@@ -97,9 +106,32 @@ class object_form::reader {
 };
 
 std::shared_ptr<const object_form> object_form::parse(std::string_view text) {
+  const auto whole = text;
+  const bool is_schema = whole.starts_with(schema_mark);
+  std::string_view labels;
+  if (is_schema) {
+    labels = whole.substr(1);
+    if (!take_label_text(labels, text)) return nullptr;
+  }
   if (text.size() > text_bytes_max) return nullptr;
   std::shared_ptr<object_form> form{new object_form{text}};
-  return reader{*form}.read() ? form : nullptr;
+  if (!reader{*form}.read() || (is_schema && !form->read_labels(whole, labels.size()))) return nullptr;
+  return form;
+}
+
+bool object_form::read_labels(std::string_view schema, std::size_t label_bytes) {
+  schema_ = schema;
+  fingerprint_ = stable_hash_of(schema_);
+  labels_ = std::string_view{schema_}.substr(schema_.size() - label_bytes);
+  auto in = labels_;
+  for (auto& part : parts_) {
+    bool has_default = false;
+    if (!take_label_text(in, part.field) || !take_label_text(in, part.type) ||
+        !plain_bytes::take(in, has_default))
+      return false;
+    if (has_default && !take_label_text(in, part.default_bytes.emplace())) return false;
+  }
+  return in.empty();
 }
 
 // -- compared ----------------------------------------------------------------------------------------------

@@ -2,7 +2,6 @@
 #include "bulwark/jobs_command.hpp"
 
 #include <CLI/CLI.hpp>
-#include <cctype>
 #include <iostream>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -11,9 +10,8 @@
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/program_name.hpp"
-#include "bulwark/cluster/table.hpp"
-#include "commands/common_line.hpp"
 #include "control/job_desk_name.hpp"
+#include "part_command.hpp"
 
 namespace bulwark {
 
@@ -24,7 +22,6 @@ using desk_json = nlohmann::ordered_json;
 
 struct jobs_line {
   cluster::common_options common;
-  std::string format = "table";
   std::string what = "counts";
   std::string whom;
   std::vector<std::string> states;
@@ -34,9 +31,7 @@ struct jobs_line {
 };
 
 void describe_jobs_line(CLI::App& app, jobs_line& into) {
-  app.fallthrough()->require_subcommand(0, 1);
-  cluster::add_common_options(app, into.common, into.format);
-  app.get_option("--output")->check(CLI::IsMember({"table", "json"}));
+  app.fallthrough();
   const auto add = [&](const std::string& name, const std::string& help, const char* takes) {
     auto* one = app.add_subcommand(name, help)->callback([&into, name] { into.what = name; });
     if (takes) one->add_option(takes, into.whom)->required();
@@ -64,26 +59,6 @@ void describe_jobs_line(CLI::App& app, jobs_line& into) {
       ->needs(cancel->add_flag("--all", into.is_for_all, "Treat ID as a kind, and cancel its jobs"));
 }
 
-std::string text_of_cell(const desk_json& value) {
-  return value.is_string() ? value.get<std::string>() : value.is_null() ? "-" : value.dump();
-}
-
-void print_rows(const desk_json& rows, const std::vector<std::string>& fields) {
-  std::vector<cluster::table::column> columns;
-  for (auto title : fields) {
-    for (auto& letter : title) letter = static_cast<char>(std::toupper(letter));
-    columns.push_back({title});
-  }
-  cluster::table shown{columns};
-  for (const auto& row : rows) {
-    std::vector<cluster::table::cell> cells;
-    cells.reserve(fields.size());
-    for (const auto& one : fields) cells.push_back({text_of_cell(row.at(one))});
-    shown.add(std::move(cells));
-  }
-  std::cout << shown.render(false);
-}
-
 void print_for_people(const jobs_line& line, const desk_json& told) {
   if (line.what == "counts") {
     print_rows(told.at("kinds"),
@@ -106,9 +81,7 @@ desk_json request_from_node(const std::string& operation, const jobs_line& line)
                            {"states", line.states},
                            {"after", line.after},
                            {"count", line.count}};
-  auto told = desk_json::parse(cluster::ask_service(line.common, job_desk_name, question.dump(), {}));
-  if (told.contains("error")) throw cluster::failure{exit_code::unhealthy, told.at("error")};
-  return told;
+  return ask_part(line.common, job_desk_name, question);
 }
 
 desk_json change_all_of_kind(jobs_line line) {
@@ -145,25 +118,7 @@ int run_jobs_command(int argc, char** argv) {
   CLI::App app{"Looks at the jobs of a cluster, and works on them.", cluster::program_name() + " jobs"};
   jobs_line line;
   describe_jobs_line(app, line);
-  const auto fail = [&](const cluster::failure& why) {
-    cluster::show_failure(why, line.format == "json", line.common.no_colour, line.common.directory);
-    return number(why.code());
-  };
-  try {
-    app.parse(argc, argv);
-    line.common.json = line.format == "json";
-    obey_jobs_line(line);
-    std::cout.flush();
-    return 0;
-  } catch (const CLI::Success& help) {
-    return app.exit(help);
-  } catch (const CLI::ParseError& problem) {
-    return fail({exit_code::usage, problem.what(), "see `bulwark jobs --help`"});
-  } catch (const cluster::failure& why) {
-    return fail(why);
-  } catch (const std::exception& problem) {
-    return fail({exit_code::unhealthy, problem.what()});
-  }
+  return run_part_command(app, argc, argv, line.common, [&] { obey_jobs_line(line); });
 }
 
 }  // namespace bulwark

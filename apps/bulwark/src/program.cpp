@@ -24,8 +24,10 @@
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/command_line.hpp"
+#include "bulwark/jobs_command.hpp"
 #include "bulwark/node/options.hpp"
 #include "bulwark/node/run_node.hpp"
+#include "bulwark/parts/reminder_admin.hpp"
 #include "bulwark/supervision/supervisor.hpp"
 
 namespace bulwark {
@@ -109,6 +111,20 @@ application patient(application app) {
   return app;
 }
 
+/// Adds the commands `reminders` and `states`, unless the application has its own of those names.
+application with_administration(application app) {
+  auto admin = reminder_admin(with_parts_taken_in(app).states);
+  auto commands = std::exchange(admin.commands, {});
+  commands.push_back(
+      {"states", "List or drop replicated states that this program no longer has", run_states_command});
+  if (admin.children) app.parts.push_back(std::move(admin));
+  app = with_parts_taken_in(std::move(app));
+  for (auto& command : commands)
+    if (std::ranges::count(app.commands, command.name, &program_command::name) == 0)
+      app.commands.push_back(std::move(command));
+  return app;
+}
+
 std::string node_help(const application& app, std::string name) {
   std::string help = "--help";
   std::array<char*, 2> words{name.data(), help.data()};
@@ -138,7 +154,7 @@ void fill_closed_descriptors(bool is_node) {
 }  // namespace
 
 int run_program(int argc, char** argv, const application& given) {
-  const auto app = with_parts_taken_in(given);
+  const auto app = with_administration(given);
   cluster::set_program_name(app.name);
   const std::string_view command = argc > 1 ? argv[1] : "";
   const bool is_own = std::ranges::count(app.commands, command, &program_command::name) > 0;

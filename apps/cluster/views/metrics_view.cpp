@@ -230,11 +230,25 @@ std::string application_samples(const std::string& name, const std::string& labe
          sample((name + "_count").c_str(), label, so_far);
 }
 
+void add_part_sample(const std::string& node, const json& measured,
+                     std::map<std::string, std::string>& by_name) {
+  const auto text_of = [&](const char* key) { return field<std::string>(measured, key).value_or(""); };
+  const auto name = text_of("name"), help = text_of("help"), label_value = text_of("label_value");
+  auto labels = "node=" + quoted(node);
+  if (!text_of("label").empty()) labels += ',' + text_of("label") + '=' + quoted(label_value);
+  const auto line = sample(name.c_str(), labels, field<double>(measured, "value").value_or(0));
+  const auto* type = name.ends_with("_total") ? "counter" : "gauge";
+  auto& text = by_name[name];
+  text += text.empty() ? with_heading({name.c_str(), type, help.c_str(), {}}, line) : line;
+}
+
 }  // namespace
 
 std::string application_metrics_text(const std::vector<std::pair<std::string, std::string>>& told) {
   std::map<std::string, std::string> by_name;
   for (const auto& [id, line] : told) {
+    for (const auto& measured : parse_object(line).value("parts", json::array()))
+      add_part_sample(id, measured, by_name);
     const auto all = parse_object(line).value("metrics", json::object());
     for (const auto& [name, one] : all.items()) {
       if (!one.is_object()) continue;

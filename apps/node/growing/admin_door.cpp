@@ -35,6 +35,7 @@ right right_for(const std::string& verb) {
                                                 {"move_leader", right::operate},
                                                 {"change_group", right::operate},
                                                 {"remove_member", right::operate},
+                                                {"drop_state", right::operate},
                                                 {"drain", right::operate},
                                                 {"restart", right::operate},
                                                 {"invite", right::operate},

@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bulwark/actors/part_metrics.hpp"
 #include "status_json.hpp"
 
 namespace bulwark {
@@ -76,6 +77,14 @@ void metric_histogram::observe(double value) const noexcept {
   const auto at = std::ranges::lower_bound(kept_->bounds, value) - kept_->bounds.begin();
   kept_->counts[static_cast<std::size_t>(at)].fetch_add(1, std::memory_order_relaxed);
   kept_->sum.fetch_add(value, std::memory_order_relaxed);
+}
+
+nlohmann::json node::part_metrics_json() {
+  auto samples = nlohmann::json::array();
+  for (const auto& [name, help, label, label_value, value] : part_metrics())
+    samples.push_back(
+        {{"name", name}, {"help", help}, {"label", label}, {"label_value", label_value}, {"value", value}});
+  return samples;
 }
 
 nlohmann::json node::application_metrics_json() {

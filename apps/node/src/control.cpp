@@ -9,7 +9,9 @@
 #include <utility>
 
 #include "bulwark/actors/node_config.hpp"
+#include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/system_actor.hpp"
+#include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/log_store.hpp"
@@ -120,7 +122,8 @@ class control_actor final : public system_actor {
     const auto what = request.what["do"].get<std::string>();
     if (what == "status") return status(request.what["brief"] == true, request.reply);
     if (what == "application_metrics")
-      return request.reply({{"ok", true}, {"metrics", application_metrics_json()}});
+      return request.reply(
+          {{"ok", true}, {"metrics", application_metrics_json()}, {"parts", part_metrics_json()}});
     if (what == "members") return request.reply(members_json(options_.board->latest().get()));
     if (what == "tree") return tree(request.reply);
     if (what == "events")
@@ -132,6 +135,7 @@ class control_actor final : public system_actor {
     if (what == "remove_member") return remove_member(request.what.value("node", json{}), request.reply);
     if (what == "hash") return hash(request.what.value("at", json{}), request.reply);
     if (what == "save_state") return save_state(request.what.value("file", json{}), request.reply);
+    if (what == "drop_state") return drop_state(request.what.value("name", json{}), request.reply);
     if (what == "drain") {
       options_.drain();
       return request.reply({{"ok", true}});
@@ -139,7 +143,8 @@ class control_actor final : public system_actor {
     request.reply(failure(
         "\"" + what +
         "\" is not understood; expected status, members, tree, events, ask, kill, move_leader, change_group, "
-        "remove_member, hash, save_state, application_metrics, page_token, revoke_page_tokens or drain"));
+        "remove_member, hash, save_state, drop_state, application_metrics, page_token, revoke_page_tokens or "
+        "drain"));
   }
 
   // -- status: the replica's part, then the peers', each left out if its actor does not answer in time
@@ -285,6 +290,22 @@ class control_actor final : public system_actor {
     ask_state({{}, writer}, reply, [reply](const consensus::replica_state& found) {
       reply({{"ok", true}, {"slot", number(found.at)}, {"bytes", found.size}});
     });
+  }
+
+  void drop_state(const json& state, const reply_function& reply) {
+    const auto name = state.is_string() ? state.get<std::string>() : std::string{};
+    if (std::ranges::count(process_warnings().all(), "unclaimed-state/" + name, &node_warning::about) == 0)
+      return reply(failure("expected the name of an unclaimed state in \"name\""));
+    const auto not_confirmed = failure("the cluster did not confirm that the state was dropped");
+    const consensus::submit command{static_cast<std::uint8_t>(consensus::request_kind::write),
+                                    consensus::drop_state_command(name)};
+    request(options_.replica, change_limit, command)
+        .then(
+            [=](const consensus::submit_result& result) {
+              if (consensus::outcome{result.outcome} != consensus::outcome::done) return reply(not_confirmed);
+              reply({{"ok", true}, {"dropped", name}});
+            },
+            [=](const caf::error&) { reply(not_confirmed); });
   }
 
   template <class Then>

@@ -25,6 +25,7 @@
 #include "bulwark/cluster/ignored_signal.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
+#include "bulwark/consensus/holder_identity.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/supervision/storm_sink.hpp"
@@ -282,6 +283,7 @@ int run(node::node_options options, const application& app) {
     spdlog::critical("{}", problem.what());
     return exit_usage;
   }
+  consensus::set_process_lock_identity(data->lock_identity());
   node_config config;
   consensus::add_cluster_messages(config);
   if (app.configure) app.configure(config);

@@ -23,5 +23,7 @@ nlohmann::json brief_json(const peer_entry& peer);
 
 /// By their names; see application_metrics.hpp.
 [[nodiscard]] nlohmann::json application_metrics_json();
+/// Lists the samples of part_metrics.hpp.
+[[nodiscard]] nlohmann::json part_metrics_json();
 
 }  // namespace bulwark::node

@@ -53,7 +53,7 @@ later<json_value> show_by_http(const job_queue& all, const detail::job_in_json& 
   const std::chrono::milliseconds wait{number_in_query(call, "wait_ms", 0, 5000)};
   const auto tell = [name = kind.kind, write = kind.write_output](
                         const consensus::jobs::job& one) -> caf::expected<json_value> {
-    if (one.kind != name)
+    if (!detail::is_job_of_kind(one.kind, name))
       return caf::make_error(job_error::no_such_job, std::string{"this is a job of another kind"});
     json_value::object told{{"id", {one.id}},
                             {"state", {std::string{to_string(one.state)}}},

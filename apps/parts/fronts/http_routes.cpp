@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/consensus/job_queue.hpp"
 #include "given_answers.hpp"
@@ -132,8 +133,11 @@ http_answer told_as(unsigned status, request_outcome outcome, const std::string&
 
 }  // namespace
 
-http_routes::http_routes(std::vector<http_route> all, const std::string& title, caf::actor answers)
-    : all_{std::move(all)}, answers_{std::move(answers)} {
+http_routes::http_routes(std::vector<http_route> all, const std::string& title, caf::actor answers,
+                         idempotency_options idempotency)
+    : all_{std::move(all)}, answers_{std::move(answers)}, idempotency_{idempotency} {
+  if (idempotency.retention <= duration::zero() || idempotency.bytes_max == 0)
+    throw std::invalid_argument{"the retention or bytes_max of idempotency keys is not above zero"};
   auto show = [page = openapi_page(all_, title)](const http_call&) -> later<json_value> { return page; };
   all_.push_back({.method = "GET", .path = "/openapi.json", .call = std::move(show)});
 }
@@ -167,9 +171,18 @@ later<http_answer> http_routes::answer(const http_request& what) const {
                         return http_answer{200, json_text_of(got)};
                       })
                       .otherwise(failure);
-      if (what.idempotency_key.empty() || route.takes_idempotency_key || route.method == "GET") return work;
-      if (answers_)
-        return fronts::answer_once(answers_, std::string{path} + ' ' + what.idempotency_key, work);
+      if (what.idempotency_key.empty() || route.method == "GET") return work;
+      if (route.takes_idempotency_key && !(route.uses_session && answers_)) return work;
+      // An idempotency key belongs to one receiver, such as "/services/pricer".
+      const auto receiver = route.path.substr(0, route.path.rfind('/')) + ' ' + without_escapes(*key, false);
+      const fronts::begin_once request{
+          .key = std::string{path} + ' ' + what.idempotency_key,
+          .id = std::to_string(receiver.size()) + ' ' + receiver + what.idempotency_key,
+          .route = stable_hash_of(route.method + ' ' + route.path),
+          .uses_session = route.uses_session,
+          .retention_ms = std::chrono::ceil<std::chrono::milliseconds>(idempotency_.retention).count(),
+          .bytes_max = idempotency_.bytes_max};
+      if (answers_) return fronts::answer_once(answers_, request, work);
       throw json_mismatch{"Idempotency-Key",
                           "nothing here would keep a repetition from being done; expected none"};
     } catch (const json_mismatch& problem) {

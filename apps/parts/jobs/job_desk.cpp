@@ -44,7 +44,8 @@ json_fields job_in_short(const jobs::job& one) {
 }
 
 json_value job_for_people(const jobs::job& one, const known_kinds& kinds) {
-  const auto kind = std::ranges::find(*kinds, one.kind, &job_kind::name);
+  const auto kind = std::ranges::find_if(
+      *kinds, [&](const job_kind& known) { return detail::is_job_of_kind(one.kind, known.name); });
   const auto shown = [&](const packed& value, auto how) -> json_value {
     if (kind == kinds->end()) return {};
     try {
@@ -123,7 +124,8 @@ later<json_fields> obey_at_desk(const job_queue& all, const known_kinds& kinds, 
   // These two also accept a kind that the program no longer declares.
   if (asked.what == "retry_page") return change_page(all, asked, jobs::order::retry);
   if (asked.what == "cancel_page") return change_page(all, asked, jobs::order::cancel);
-  if (std::ranges::count(*kinds, asked.whom, &job_kind::name) == 0) {
+  if (std::ranges::none_of(
+          *kinds, [&](const job_kind& known) { return detail::is_job_of_kind(asked.whom, known.name); })) {
     std::string known;
     for (const auto& one : *kinds) known += (known.empty() ? "" : ", ") + one.name;
     return desk_refusal("there is no kind of jobs \"" + asked.whom + "\"; expected one of: " + known);
@@ -154,10 +156,11 @@ caf::behavior job_desk(service_actor* self, const known_kinds& kinds, const serv
 
 }  // namespace
 
-application_part durable_jobs(std::function<std::vector<job_kind>(const services&)> make_kinds) {
-  const auto children = [make_kinds = std::move(make_kinds)](const services& names) {
+application_part durable_jobs(std::function<std::vector<job_kind>(const services&)> make_kinds,
+                              job_storage_options storage) {
+  const auto children = [make_kinds = std::move(make_kinds), storage](const services& names) {
     const auto kinds = std::make_shared<const std::vector<job_kind>>(make_kinds(names));
-    return std::vector{consensus::jobs_child(names, *kinds),
+    return std::vector{consensus::jobs_child(names, *kinds, storage),
                        service(job_desk_name, job_desk, kinds).children(names).front()};
   };
   return {.states = {consensus::jobs_state()},
@@ -165,8 +168,8 @@ application_part durable_jobs(std::function<std::vector<job_kind>(const services
           .commands = {{"jobs", "Count, list, show, pause, resume, retry or cancel jobs", run_jobs_command}}};
 }
 
-application_part durable_jobs(std::vector<job_kind> kinds) {
-  return durable_jobs([kinds = std::move(kinds)](const services&) { return kinds; });
+application_part durable_jobs(std::vector<job_kind> kinds, job_storage_options storage) {
+  return durable_jobs([kinds = std::move(kinds)](const services&) { return kinds; }, storage);
 }
 
 }  // namespace bulwark

@@ -2,36 +2,47 @@
 #include "bulwark/consensus/core/job_board.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <vector>
+
+#include "bulwark/consensus/core/crash_policy.hpp"
 
 namespace bulwark::consensus::jobs {
 
 namespace {
 
 /// Bound the time of one call.
-constexpr std::size_t moved_max = 4096, scanned_max = 65'536, listed_max = 1000;
+constexpr std::size_t moved_max = 4096;
+/// A node may take this much longer to exit than its lease lasts.
+constexpr std::int64_t exit_margin_ms = 2000;
 /// Beyond the year 30 000: sums of two cannot overflow.
 constexpr std::int64_t time_ms_max = 1'000'000'000'000'000;
 
 bool is_time(std::int64_t ms) { return ms >= 0 && ms <= time_ms_max; }
 
-std::size_t weight_of(const std::string& id, const job& one) {
-  return job_board::overhead_bytes + id.size() + one.input.size() + one.output.size() + one.problem.size();
+auto place_of(const job& stored) {
+  std::int64_t rank = 0;
+  if (stored.state == job_state::ready) rank = -std::int64_t{stored.priority};
+  if (stored.state == job_state::put_aside) rank = -std::int64_t{stored.crashes};
+  return std::tuple{rank, stored.due_ms, stored.number};
 }
 
-auto place_of(const job& one) {
-  const auto first = one.state == job_state::ready ? -std::int64_t{one.priority} : 0;
-  return std::tuple{first, one.due_ms, one.number};
-}
-
-job with_id(const std::pair<const std::string, job>& one) {
-  auto copy = one.second;
-  copy.id = one.first;
-  return copy;
+/// Runs that were missed are skipped.
+std::int64_t next_run_after(const job& recurring, std::int64_t now_ms) {
+  if (now_ms < recurring.first_ms) return recurring.first_ms;
+  return recurring.first_ms + ((now_ms - recurring.first_ms) / recurring.every_ms + 1) * recurring.every_ms;
 }
 
 }  // namespace
+
+std::size_t job_board::weight_of(const std::string& id, const job& stored) {
+  return overhead_bytes + id.size() + stored.input.size() + stored.output.size() + stored.problem.size();
+}
+
+job job_board::with_id(const entry& stored) {
+  auto copy = stored.second;
+  copy.id = stored.first;
+  return copy;
+}
 
 const char* to_string(job_state state) noexcept {
   switch (state) {
@@ -48,7 +59,9 @@ const char* to_string(job_state state) noexcept {
 
 job_board::queue& job_board::index::queue_of(const job& one) {
   switch (one.state) {
-    case job_state::waiting: return kinds[one.kind].waiting;
+    case job_state::waiting:
+      if (crash_policy::is_suspect(one.crashes)) return kinds[one.kind].suspects;
+      return kinds[one.kind].waiting;
     case job_state::ready: return kinds[one.kind].ready;
     case job_state::running: return held[one.runner.id];
     case job_state::done: return done;
@@ -60,6 +73,7 @@ job_board::queue& job_board::index::queue_of(const job& one) {
 void job_board::index::add(entry& one) {
   queue_of(one.second).emplace(place_of(one.second), &one);
   bytes += weight_of(one.first, one.second);
+  if (one.second.state == job_state::done) done_bytes += weight_of(one.first, one.second);
   if (one.second.state == job_state::running) ++kinds[one.second.kind].running;
 }
 
@@ -67,6 +81,7 @@ void job_board::index::remove(entry& one) {
   auto& from = queue_of(one.second);
   from.erase(place_of(one.second));
   bytes -= weight_of(one.first, one.second);
+  if (one.second.state == job_state::done) done_bytes -= weight_of(one.first, one.second);
   if (one.second.state != job_state::running) return;
   --kinds[one.second.kind].running;
   if (from.empty()) held.erase(one.second.runner.id);
@@ -82,12 +97,14 @@ job_board::index& job_board::indexed() const {
 
 template <class Change>
 void job_board::change(entry& one, Change how) {
+  kept.jobs.before_change(one.first);
   indexed().remove(one);
   how(one.second);
   indexed().add(one);
 }
 
 void job_board::forget(entry& one) {
+  kept.jobs.before_change(one.first);
   indexed().remove(one);
   kept.jobs.erase(kept.jobs.find(one.first));
 }
@@ -98,8 +115,9 @@ submitted job_board::apply(const submit& what) {
   if (what.id.empty() || what.id.size() > id_bytes_max || what.input.size() > value_bytes_max ||
       !is_time(what.due_ms) || !is_time(what.every_ms))
     return {admission::invalid};
+  kept.schemas.add(what.schemas);
   if (const auto known = kept.jobs.find(what.id); known != kept.jobs.end())
-    return {known->second.kind == what.kind ? admission::known : admission::of_another_kind};
+    return {known->second.kind == what.kind ? update_recurring(*known, what) : admission::of_another_kind};
   job made{.kind = what.kind,
            .state = what.due_ms > what.now_ms ? job_state::waiting : job_state::ready,
            .input = what.input,
@@ -107,44 +125,82 @@ submitted job_board::apply(const submit& what) {
            .due_ms = what.due_ms,
            .every_ms = what.every_ms,
            .first_ms = what.due_ms};
-  auto& all = indexed();
-  while (all.bytes + weight_of(what.id, made) > bytes_max_) {
-    if (all.done.empty()) return {admission::full};
-    forget(*all.done.begin()->second);
-  }
+  if (!make_room(weight_of(what.id, made), what.now_ms)) return {admission::full};
   made.number = ++kept.numbers;
   kept.kinds.try_emplace(what.kind);
-  all.add(*kept.jobs.emplace(what.id, std::move(made)).first);
+  kept.jobs.before_change(what.id);
+  indexed().add(*kept.jobs.emplace(what.id, std::move(made)).first);
   return {admission::taken};
+}
+
+bool job_board::make_room(std::size_t bytes, std::int64_t now_ms) {
+  const auto& usage = indexed();
+  while (usage.bytes + bytes > limit()) {
+    if (usage.done.empty()) return false;
+    if (is_version_2() && !is_due(usage.done, now_ms)) kept.last_eviction_ms = now_ms;
+    forget(*usage.done.begin()->second);
+  }
+  return true;
+}
+
+admission job_board::update_recurring(entry& known, const submit& command) {
+  if (command.update == job_update::none || command.every_ms == 0 || known.second.every_ms == 0)
+    return admission::known;
+  const auto old_size = known.second.input.size();
+  if (command.input.size() > old_size && !make_room(command.input.size() - old_size, command.now_ms))
+    return admission::full;
+  change(known, [&](job& recurring) {
+    recurring.input = command.input;
+    recurring.priority = command.priority;
+    const bool has_new_period = recurring.every_ms != command.every_ms;
+    const bool has_new_anchor = command.update == job_update::move_anchor &&
+                                (command.due_ms - recurring.first_ms) % command.every_ms != 0;
+    if (!has_new_period && !has_new_anchor) return;
+    recurring.every_ms = command.every_ms;
+    if (command.update != job_update::keep_anchor) recurring.first_ms = command.due_ms;
+    // A run that is already due or being retried is finished first.
+    if (recurring.state == job_state::waiting && recurring.tries == 0 && recurring.due_ms > command.now_ms)
+      recurring.due_ms = next_run_after(recurring, command.now_ms);
+  });
+  return admission::known;
 }
 
 handout job_board::apply(const exchange& what) {
   const auto how = kept.roll.admit(what.runner);
   if (how == exchange_is::outdated) return {.is_dismissed = true};
-  auto& all = indexed();
-  if (how == exchange_is::fresh) {
-    // Nobody watches those that hold nothing, so the next one of their node takes them off the roll.
-    if (what.runner.turn == 1)
-      std::erase_if(kept.roll.holders, [&](const auto& one) {
-        return one.second.node == what.runner.node && one.first != what.runner.id &&
-               !all.held.contains(one.first);
-      });
-    for (const auto& one : what.reports) take(one, what.now_ms);
-    for (const auto& one : what.silent)
-      if (kept.roll.dismiss(one)) give_back_all(one.id, true, what.now_ms);
-    for (auto left = moved_max; left > 0 && !all.done.empty(); --left) {
-      if (all.done.begin()->second->second.due_ms > what.now_ms) break;
-      forget(*all.done.begin()->second);
-    }
-    std::size_t bytes = 0;
-    for (const auto& one : what.wants) hand_out(one, what, bytes);
-    if (what.leaves && kept.roll.dismiss(what.runner)) give_back_all(what.runner.id, false, what.now_ms);
-  }
-  handout given;
-  if (const auto its = all.held.find(what.runner.id); its != all.held.end())
-    for (const auto& [place, one] : its->second)
-      if (one->second.runner == what.runner) given.jobs.push_back(with_id(*one));
+  if (how == exchange_is::fresh) execute(what);
+  handout given{.has_suspects = has_suspects(what.wants, what.now_ms)};
+  if (const auto held = indexed().held.find(what.runner.id); held != indexed().held.end())
+    for (const auto& [place, stored] : held->second)
+      if (stored->second.runner == what.runner) given.jobs.push_back(with_id(*stored));
+  given.schemas = schemas_of(given.jobs);
   return given;
+}
+
+void job_board::execute(const exchange& command) {
+  const auto& queues = indexed();
+  const auto& runner = command.runner;
+  if (command.bytes_max > 0) kept.bytes_max = command.bytes_max;
+  kept.schemas.add(command.schemas);
+  // Nobody watches those that hold nothing, so the next one of their node takes them off the roll.
+  if (runner.turn == 1)
+    std::erase_if(kept.roll.holders, [&](const auto& other) {
+      return other.second.node == runner.node && other.first != runner.id &&
+             !queues.held.contains(other.first);
+    });
+  for (const auto& result : command.reports) take(result, command.now_ms);
+  for (const auto& lost : command.silent)
+    if (kept.roll.dismiss(lost)) evict(lost, command);
+  for (auto left = moved_max; left > 0 && is_due(queues.done, command.now_ms); --left)
+    forget(*queues.done.begin()->second);
+  std::size_t bytes = 0;
+  bool may_isolate = command.may_isolate;
+  for (const auto& wanted : command.wants) hand_out(wanted, command, bytes, may_isolate);
+  if (command.leaves && command.awaits_exit)
+    kept.exiting_runners.insert(runner.id);
+  else if (command.leaves && kept.roll.dismiss(runner))
+    give_back_all(runner.id, 0);
+  std::erase_if(kept.exiting_runners, [&](std::uint64_t id) { return !queues.held.contains(id); });
 }
 
 void job_board::take(const report& what, std::int64_t now_ms) {
@@ -153,7 +209,10 @@ void job_board::take(const report& what, std::int64_t now_ms) {
   if (found->second.state != job_state::running || found->second.token != what.token)
     ++kept.kinds[found->second.kind].late;
   else
-    change(*found, [&](job& one) { end_try(one, what, now_ms); });
+    change(*found, [&](job& one) {
+      one.crashes = 0;
+      end_try(one, what, now_ms);
+    });
 }
 
 void job_board::end_try(job& one, const report& how, std::int64_t now_ms) {
@@ -168,56 +227,88 @@ void job_board::end_try(job& one, const report& how, std::int64_t now_ms) {
     one.problem = how.problem.substr(0, problem_bytes_max);
     const bool is_last = how.how == try_end::failed_for_good || one.tries >= one.tries_max;
     one.state = is_last ? job_state::put_aside : job_state::waiting;
-    if (!is_last) return void(++so_far.retries);
+    if (!is_last) {
+      ++so_far.retries;
+      return;
+    }
+    if (is_version_2()) ++so_far.final_failures;
   }
-  if (one.every_ms > 0) {
-    // Runs that were missed are left out.
-    const auto runs = std::max<std::int64_t>(now_ms - one.first_ms, 0) / one.every_ms + 1;
+  if (one.every_ms > 0 && one.crashes < crash_policy::dead_letter_after) {
     one.state = job_state::waiting;
-    one.due_ms = one.first_ms + runs * one.every_ms;
+    // In version 1, a manual run before the first scheduled run replaced that.
+    one.due_ms = next_run_after(one, is_version_2() ? now_ms : std::max(now_ms, one.first_ms));
     one.tries = 0;
-  } else if (one.state == job_state::done) {
+  } else if (one.state == job_state::done &&
+             (!is_version_2() || one.input.bytes.size() > done_input_bytes_max)) {
     std::string{}.swap(one.input.bytes);
   }
 }
 
-void job_board::give_back_all(std::uint64_t runner, bool counts, std::int64_t now_ms) {
+void job_board::evict(const holder& lost, const exchange& command) {
+  if (kept.exiting_runners.contains(lost.id)) {
+    const bool has_restarted = lost.node == command.runner.node;
+    return give_back_all(lost.id, has_restarted ? 0 : command.now_ms + exit_margin_ms);
+  }
+  const auto& held = indexed().held;
+  const bool ran_alone = held.contains(lost.id) && held.at(lost.id).size() == 1;
+  while (held.contains(lost.id))
+    change(*held.at(lost.id).begin()->second,
+           [&](job& running) { count_crash(running, ran_alone, command.now_ms); });
+}
+
+void job_board::count_crash(job& lost, bool ran_alone, std::int64_t now_ms) {
+  report result{.how = try_end::failed,
+                .problem = 'n' + std::to_string(lost.runner.node) + " fell silent while it ran this"};
+  if (is_version_2()) {
+    // Another job may be the cause, so this is not the last attempt of a job that may be repeated at all.
+    if (!ran_alone && !crash_policy::is_suspect(lost.crashes) && lost.tries_max > 1)
+      lost.tries = std::min(lost.tries, lost.tries_max - 1);
+    result.for_ms = crash_policy::delay_ms(++lost.crashes);
+  }
+  if (lost.crashes >= crash_policy::dead_letter_after) {
+    result.how = try_end::failed_for_good;
+    result.problem = "it crashed its node " + std::to_string(lost.crashes) + " times in a row";
+  }
+  end_try(lost, result, now_ms);
+}
+
+void job_board::give_back_all(std::uint64_t runner, std::int64_t not_before_ms) {
   const auto& held = indexed().held;
   while (held.contains(runner))
-    change(*held.at(runner).begin()->second, [&](job& one) {
-      const auto problem = "n" + std::to_string(one.runner.node) + " fell silent while it ran this";
-      if (counts) return end_try(one, {.how = try_end::failed, .problem = problem}, now_ms);
-      --one.tries;
-      one.state = job_state::ready;
+    change(*held.at(runner).begin()->second, [&](job& running) {
+      --running.tries;
+      running.state = job_state::ready;
+      if (not_before_ms != 0) running.due_ms = not_before_ms;
+      if (not_before_ms != 0 || crash_policy::is_suspect(running.crashes)) running.state = job_state::waiting;
     });
 }
 
-std::uint64_t job_board::room_for(const want& wanted) const {
-  const auto so_far = kept.kinds.find(wanted.kind);
-  if (so_far == kept.kinds.end() || so_far->second.is_paused) return 0;
-  if (wanted.running_max == 0) return wanted.count;
-  const auto running = std::min<std::uint64_t>(indexed().kinds[wanted.kind].running, wanted.running_max);
-  return std::min<std::uint64_t>(wanted.count, wanted.running_max - running);
+void job_board::start_attempt(entry& next, const want& wanted, const holder& runner) {
+  change(next, [&](job& started) {
+    started.state = job_state::running;
+    ++started.tries;
+    started.tries_max = wanted.tries_max;
+    started.token = ++kept.numbers;
+    started.runner = runner;
+  });
 }
 
-void job_board::hand_out(const want& wanted, const exchange& to, std::size_t& bytes) {
+void job_board::hand_out(const want& wanted, const exchange& to, std::size_t& bytes, bool& may_isolate) {
   auto room = room_for(wanted);
-  if (room == 0) return;
-  auto& its = indexed().kinds[wanted.kind];
-  for (auto left = moved_max; left > 0 && !its.waiting.empty(); --left) {
-    if (its.waiting.begin()->second->second.due_ms > to.now_ms) break;
-    change(*its.waiting.begin()->second, [](job& one) { one.state = job_state::ready; });
-  }
-  for (; room > 0 && !its.ready.empty() && bytes < batch_bytes_max; --room) {
-    auto& next = *its.ready.begin()->second;
-    bytes += weight_of(next.first, next.second);
-    change(next, [&](job& one) {
-      one.state = job_state::running;
-      ++one.tries;
-      one.tries_max = wanted.tries_max;
-      one.token = ++kept.numbers;
-      one.runner = to.runner;
-    });
+  for (auto* queues : queues_for(wanted)) {
+    if (room == 0) return;
+    for (auto left = moved_max; left > 0 && is_due(queues->waiting, to.now_ms); --left)
+      change(*queues->waiting.begin()->second, [](job& due) { due.state = job_state::ready; });
+    if (may_isolate && is_due(queues->suspects, to.now_ms)) {
+      start_attempt(*queues->suspects.begin()->second, wanted, to.runner);
+      may_isolate = false;
+      --room;
+    }
+    for (; room > 0 && !queues->ready.empty() && bytes < batch_bytes_max; --room) {
+      auto& next = *queues->ready.begin()->second;
+      bytes += weight_of(next.first, next.second);
+      start_attempt(next, wanted, to.runner);
+    }
   }
 }
 
@@ -226,6 +317,7 @@ std::uint64_t job_board::apply(const steer& what) {
     one.state = job_state::ready;
     one.due_ms = what.now_ms;
     one.tries = 0;
+    one.crashes = 0;
   };
   if (what.what == order::pause || what.what == order::resume) {
     const bool pauses = what.what == order::pause;
@@ -247,56 +339,6 @@ std::uint64_t job_board::apply(const steer& what) {
   else
     return 0;
   return 1;
-}
-
-// -- queries ------------------------------------------------------------------------------------------------
-
-std::vector<holder> job_board::busy() const {
-  std::vector<holder> all;
-  for (const auto& [id, its] : indexed().held) all.push_back(kept.roll.holders.at(id));
-  return all;
-}
-
-outlook job_board::answer(const look& what) const {
-  const auto is_due = [&](const queue& one) {
-    return !one.empty() && one.begin()->second->second.due_ms <= what.now_ms;
-  };
-  const auto can_have = [&](const want& one) {
-    return room_for(one) > 0 &&
-           (!indexed().kinds[one.kind].ready.empty() || is_due(indexed().kinds[one.kind].waiting));
-  };
-  return {is_due(indexed().done) || std::ranges::any_of(what.wants, can_have), busy()};
-}
-
-listing job_board::answer(const find& what) const {
-  const auto found = kept.jobs.find(what.id);
-  return found == kept.jobs.end() ? listing{} : listing{{with_id(*found)}};
-}
-
-listing job_board::answer(const list& what) const {
-  listing found;
-  std::size_t scanned = 0, bytes = 0;
-  const auto count_max = std::clamp<std::size_t>(what.count_max, 1, listed_max);
-  for (auto one = kept.jobs.upper_bound(what.after); one != kept.jobs.end(); ++one) {
-    if (found.jobs.size() == count_max || bytes >= batch_bytes_max || ++scanned > scanned_max) {
-      found.next = std::prev(one)->first;
-      break;
-    }
-    if (!what.kind.empty() && one->second.kind != what.kind) continue;
-    if (what.states != 0 && (what.states & bit_of(one->second.state)) == 0) continue;
-    bytes += weight_of(one->first, one->second);
-    found.jobs.push_back(with_id(*one));
-  }
-  return found;
-}
-
-counts job_board::answer(const count&) const {
-  counts all;
-  for (const auto& [kind, so_far] : kept.kinds) {
-    const auto& its = indexed().kinds[kind];
-    all.kinds[kind] = {its.waiting.size(), its.ready.size(), its.running, its.put_aside.size(), so_far};
-  }
-  return all;
 }
 
 }  // namespace bulwark::consensus::jobs

@@ -47,6 +47,10 @@ std::unique_ptr<state_cursor> machine_beside::begin_save() {
   return save_behind(header(), service_->begin_save());
 }
 
+std::unique_ptr<state_cursor> machine_beside::begin_comparison() {
+  return save_behind(header(), service_->begin_comparison());
+}
+
 std::unique_ptr<state_restorer> machine_beside::begin_restore() {
   const auto become = std::make_shared<std::function<void()>>();
   const auto read = [this, become](std::optional<std::string_view> saved) {

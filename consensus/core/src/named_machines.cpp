@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "bulwark/consensus/core/saved_header.hpp"
+#include "bulwark/consensus/core/state_pieces.hpp"
 #include "bulwark/consensus/core/wire.hpp"
+#include "named_snapshot.hpp"
+#include "unclaimed_state.hpp"
 
 namespace bulwark::consensus {
 namespace {
@@ -14,7 +16,7 @@ constexpr std::string_view address_mark{
     "\xff\xff\xff\xff"
     "bwnm",
     8};
-constexpr char saved_mark = static_cast<char>(0xfd);
+constexpr std::string_view drop_address = "/drop";  ///< The names of states have no slash.
 
 struct addressed {
   std::string_view name;
@@ -39,12 +41,17 @@ bytes addressed_to(std::string_view name, std::string_view payload) {
   return request += payload;
 }
 
+bytes drop_state_command(std::string_view name) { return addressed_to(drop_address, name); }
+
 named_machines::named_machines(std::unique_ptr<state_machine> unnamed, std::map<std::string, factory> named,
-                               observer told, std::uint64_t saved_bytes_max)
+                               observer told, std::uint64_t saved_bytes_max, std::uint64_t backlog_bytes_max,
+                               claim_observer claim_changed)
     : unnamed_{std::move(unnamed)},
       factories_{std::move(named)},
       observer_{std::move(told)},
       saved_bytes_max_{saved_bytes_max},
+      backlog_bytes_max_{backlog_bytes_max},
+      claim_changed_{std::move(claim_changed)},
       named_{fresh()} {}
 
 named_machines::contents named_machines::fresh() const {
@@ -58,9 +65,38 @@ bytes named_machines::apply(const bytes& command) {
   if (!to) return unnamed_->apply(command);
   const auto found = named_.known.find(std::string{to->name});
   if (found != named_.known.end()) return found->second->apply(bytes{to->payload});
-  skipped_ = true;
-  if (observer_.unknown && told_.emplace(to->name).second) observer_.unknown(std::string{to->name});
+  if (to->name == drop_address)
+    drop(std::string{to->payload});
+  else
+    keep_unclaimed(std::string{to->name}, to->payload);
   return {};
+}
+
+void named_machines::report(const std::string& name, claim_status status) const {
+  if (claim_changed_) claim_changed_(name, status);
+}
+
+void named_machines::keep_unclaimed(const std::string& name, std::string_view command) {
+  if (observer_.unknown && told_.emplace(name).second) observer_.unknown(name);
+  if (!named_.unknown.contains(name)) {
+    named_.unknown[name] = std::make_shared<unclaimed_state>();
+    report(name, claim_status::unclaimed);
+  }
+  auto& state = named_.unknown[name];
+  if (!state) return;
+  state->add_command(command);
+  if (backlog_bytes_max_ > 0 && state->command_bytes() <= backlog_bytes_max_ + 2 * state->saved_bytes())
+    return;
+  state.reset();
+  report(name, claim_status::blocks_snapshots);
+}
+
+void named_machines::drop(const std::string& name) {
+  if (named_.unknown.erase(name) > 0) report(name, claim_status::gone);
+  if (!factories_.contains(name)) return;
+  const auto& machine = named_.known[name] = factories_.at(name)();
+  // A machine tells the actor in front of it about a restore, but not about its construction.
+  if (const auto empty = machine->save()) static_cast<void>(machine->restore(*empty));
 }
 
 bytes named_machines::query(const bytes& question) const {
@@ -84,86 +120,80 @@ bool named_machines::understands() const {
 
 // -- saved and restored -----------------------------------------------------------------------------------
 
-std::optional<bytes> named_machines::save_named() const {
-  if (skipped_) return std::nullopt;
-  auto states = named_.unknown;
-  for (const auto& [name, machine] : named_.known) {
-    auto state = machine->save();
-    if (!state) return std::nullopt;
-    states.insert_or_assign(name, *std::move(state));
+std::unique_ptr<state_cursor> named_machines::save_before(std::unique_ptr<state_cursor> rest,
+                                                          bool with_unclaimed) const {
+  if (!rest) return nullptr;
+  std::map<std::string, named_source> sources;
+  for (const auto& [name, state] : named_.unknown) {
+    if (!with_unclaimed) break;
+    if (!state) return nullptr;
+    sources[name] = {state, state->begin_save(), state->begin_save()};
   }
-  if (states.empty()) return bytes{};
   constexpr std::uint64_t lengths = 2 * sizeof(std::uint32_t);
   std::uint64_t size = 0;
-  for (const auto& [name, state] : states) size += lengths + name.size() + state.size();
+  for (const auto& [name, machine] : named_.known) {
+    auto& source = sources[name] = {machine, machine->begin_save()};
+    if (!source.content) return nullptr;
+    if (!source.content->known_size()) source.to_measure = machine->begin_save();
+    source.size = source.content->known_size().value_or(0);
+    size += lengths + name.size() + source.size;
+  }
   if (size > saved_bytes_max_) {
     if (observer_.too_large) observer_.too_large(size, saved_bytes_max_);
-    return std::nullopt;
+    return nullptr;
   }
-  bytes all;
-  wire_writer out{all};
-  for (const auto& [name, state] : states) {
-    out.put_bytes(name);
-    out.put_bytes(state);
-  }
-  return saved_header(saved_mark, all);
-}
-
-std::optional<named_machines::contents> named_machines::read_named(std::string_view saved) const {
-  auto read = fresh();
-  wire_reader in{saved};
-  while (in.left() > 0) {
-    std::string_view name, state;
-    if (!in.get_bytes(name) || !in.get_bytes(state)) return std::nullopt;
-    const auto machine = read.known.find(std::string{name});
-    if (machine == read.known.end())
-      read.unknown.insert_or_assign(std::string{name}, bytes{state});
-    else if (const auto restorer = machine->second->begin_restore();
-             !restorer->take(state) || !restorer->finish())
-      return std::nullopt;
-  }
-  return read;
+  auto whole = std::make_unique<cursor_chain>();
+  whole->add(
+      save_named_states(std::move(sources), std::min<std::uint64_t>(saved_bytes_max_, wire_bytes_max)));
+  whole->add(std::move(rest));
+  return whole;
 }
 
 std::optional<bytes> named_machines::save() const {
-  auto named = save_named();
-  auto rest = named ? unnamed_->save() : std::nullopt;
-  if (!rest) return std::nullopt;
-  return *std::move(named) + *rest;
+  const auto cursor = save_before(unnamed_->state_machine::begin_save());
+  if (!cursor) return std::nullopt;
+  bytes saved;
+  while (cursor->next(1u << 20, saved)) continue;
+  return saved;
+}
+
+std::unique_ptr<state_cursor> named_machines::begin_save() { return save_before(unnamed_->begin_save()); }
+
+std::unique_ptr<state_cursor> named_machines::begin_backup() { return save_before(unnamed_->begin_backup()); }
+
+std::unique_ptr<state_cursor> named_machines::begin_comparison() {
+  return save_before(unnamed_->begin_comparison(), false);
+}
+
+std::unique_ptr<state_restorer> named_machines::contents::begin_restore(const std::string& name) {
+  if (known.contains(name)) return begin_claim(*known.at(name));
+  unknown[name] = std::make_shared<unclaimed_state>();
+  return unknown[name]->begin_restore();
+}
+
+void named_machines::replace_contents(contents next) {
+  for (const auto& [name, state] : named_.unknown) report(name, claim_status::gone);
+  named_ = std::move(next);
+  for (const auto& [name, state] : named_.unknown) report(name, claim_status::unclaimed);
 }
 
 bool named_machines::restore(std::string_view saved) {
-  const auto parts = split_header(saved_mark, saved);
-  if (!parts) return false;
-  auto named = read_named(parts->own.value_or(std::string_view{}));
-  if (!named || !unnamed_->restore(parts->rest)) return false;
-  named_ = *std::move(named);
-  skipped_ = false;
-  return true;
-}
-
-std::unique_ptr<state_cursor> named_machines::begin_save() {
-  auto named = save_named();
-  return named ? save_behind(*std::move(named), unnamed_->begin_save()) : nullptr;
-}
-
-std::unique_ptr<state_cursor> named_machines::begin_backup() {
-  auto named = save_named();
-  return named ? save_behind(*std::move(named), unnamed_->begin_backup()) : nullptr;
+  auto next = fresh();
+  // The default restorer changes nothing unless all is well.
+  const auto restorer = restore_named_states(
+      [&](const std::string& name) { return next.begin_restore(name); },
+      unnamed_->state_machine::begin_restore(), [&] { replace_contents(std::move(next)); });
+  return restorer->take(saved) && restorer->finish();
 }
 
 std::unique_ptr<state_restorer> named_machines::begin_restore() {
-  const auto read = std::make_shared<std::optional<contents>>();
-  return restore_behind(
-      saved_mark, unnamed_->begin_restore(),
-      [this, read](std::optional<std::string_view> saved) {
-        *read = read_named(saved.value_or(std::string_view{}));
-        return read->has_value();
-      },
-      [this, read] {
-        named_ = *std::move(*read);
-        skipped_ = false;
-      });
+  replace_contents(fresh());  // The old and the new states are never in memory together.
+  return restore_named_states([this](const std::string& name) { return named_.begin_restore(name); },
+                              unnamed_->begin_restore(),
+                              [this] {
+                                for (const auto& [name, state] : named_.unknown)
+                                  report(name, claim_status::unclaimed);
+                              });
 }
 
 }  // namespace bulwark::consensus

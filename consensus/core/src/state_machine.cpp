@@ -17,6 +17,8 @@ class whole_state_cursor final : public state_cursor {
     return given_ < state_.size();
   }
 
+  [[nodiscard]] std::optional<std::size_t> known_size() const override { return state_.size(); }
+
  private:
   const bytes state_;
   std::size_t given_ = 0;

@@ -4,6 +4,7 @@
 #include "../links/log_watch.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/actors/part_metrics.hpp"
 #include "bulwark/consensus/job_queue.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "post_office.hpp"
@@ -239,6 +240,68 @@ TEST_F(jobs_test, due_jobs_that_no_node_can_run_are_reported_until_a_worker_is_d
     world.advance(1s);
     EXPECT_THAT(process_warnings().all(), testing::Not(warns));
   }
+}
+
+TEST_F(jobs_test, a_job_that_outlasts_a_restart_moves_only_after_its_process_must_have_exited) {
+  rules.tries = 1;
+  start_node(1);
+  submit("j", {"Ada", 10s});
+  world.advance(100ms);
+  start_node(2);
+  draining = {1};
+  stop(1);
+  world.advance(4s);
+  EXPECT_THAT(began, ElementsAre("j@1"));
+  EXPECT_EQ(result("j").value, "Ada by n2");
+}
+
+TEST_F(jobs_test, a_recurring_job_keeps_its_anchor_through_a_manual_run_and_a_new_definition) {
+  start_node(1);
+  const auto anchor_ms = consensus::time_of_day_ms(world.system()) + 10'000;
+  const auto current = [this] { return await(queue.find("j")).value.value(); };
+  submit("j", {"Ada"}, {.after = 10s, .every = 1h});
+  await(queue.steer(jobs::order::retry, "j"));
+  world.advance(1s);
+  EXPECT_EQ(began.size(), 1u);
+  EXPECT_EQ(current().due_ms, anchor_ms);
+  world.advance(12s);
+  EXPECT_EQ(await(queue.submit("j", parcel{"Bob"}, {.every = 20s})).value, false);
+  EXPECT_EQ(current().due_ms, anchor_ms + 20'000);
+  EXPECT_EQ(unpack<parcel>(current().input).to, "Bob");
+  await(queue.submit("j", parcel{"Bob"}, {.after = 1s, .every = 20s, .moves_anchor = true}));
+  EXPECT_EQ(current().due_ms, anchor_ms + 4000);
+}
+
+struct package {
+  using answer = std::string;
+  static constexpr std::string_view stable_name = "shipment";
+  static constexpr std::array former_names{"parcel"};
+  std::string to{};
+};
+BULWARK_FIELDS(package)
+
+TEST_F(jobs_test, a_renamed_kind_runs_and_recognizes_the_jobs_of_its_former_name) {
+  submit("old", {"Ada"});
+  start(1, consensus::jobs_child(ties(1), {worker_for<package>([](const package& job) { return job.to; })}));
+  EXPECT_EQ(await(queue.submit("old", package{"Ada"})).value, false);
+  EXPECT_EQ(await(queue.result<package>("old", 5s)).value, "Ada");
+  await(queue.submit("new", package{}));
+  EXPECT_EQ(await(queue.find("new")).value->kind, "shipment");
+}
+
+TEST_F(jobs_test, metrics_and_status_show_a_backlog_that_nears_its_limit) {
+  start(1, consensus::jobs_child(ties(1), {}, {}, {.bytes_max = 1200}));
+  world.advance(1s);
+  submit("a", {});
+  submit("b", {});
+  EXPECT_EQ(*await(queue.submit("c", parcel{})).error, service_error::overloaded);
+  world.advance(5s);
+  std::map<std::string, double> values;
+  for (const auto& sample : part_metrics()) values[sample.name] = sample.value;
+  EXPECT_EQ(values["bulwark_jobs_queued"], 2);
+  EXPECT_NEAR(values["bulwark_jobs_oldest_age_seconds"], 5, 1.1);
+  EXPECT_THAT(process_warnings().all(),
+              testing::Contains(testing::Field(&node_warning::about, "job-capacity")));
 }
 
 }  // namespace

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a rollback breaks no stored key whose new fields still have their defaults.
+// Goal: neither an upgrade nor a rollback breaks a stored key, or changes its value.
 // Method: hosts with two versions of a nested state take turns on one table, in virtual time.
 #include "bulwark/actors/handlers.hpp"
+#include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
@@ -29,12 +30,20 @@ struct new_cart {
 };
 BULWARK_FIELDS(new_cart)
 
+struct cart_with_gift {
+  std::vector<old_line> lines{old_line{1}, old_line{1}};
+};
+BULWARK_FIELDS(cart_with_gift)
+
 /// Answers every action with the number of lines, or with the tax if it is asked for that.
 template <class Cart>
 caf::behavior shopping(keyed_actor<Cart>* self) {
   return handlers(self, [self](const std::string& action) {
     auto& lines = self->kept().lines;
     if (action == "add") lines.push_back({1});
+    if (action == "clear") self->kept().lines.clear();
+    if (action == "erase") self->erase();
+    if (action == "double") lines.front().pieces *= 2;
     if constexpr (std::is_same_v<Cart, new_cart>) {
       if (action == "lower tax") lines.front().tax = 7;
       if (action == "read tax") return lines.front().tax;
@@ -46,9 +55,9 @@ caf::behavior shopping(keyed_actor<Cart>* self) {
 class keyed_rollback_test : public virtual_nodes<consensus::keys::replicated_table> {
  protected:
   template <class Cart>
-  void deploy() {
+  void deploy(const keyed_options& options = {}) {
     stop_all();
-    auto spec = consensus::key_host_child(ties(1), keyed_kind_of("cart", {}, shopping<Cart>),
+    auto spec = consensus::key_host_child(ties(1), keyed_kind_of("cart", options, shopping<Cart>),
                                           [this](std::uint32_t) { return host; });
     spec.ref = host = make_stable_ref(world.system());
     start(1, std::move(spec));
@@ -60,7 +69,7 @@ class keyed_rollback_test : public virtual_nodes<consensus::keys::replicated_tab
   caf::actor host;
 };
 
-TEST_F(keyed_rollback_test, keys_keep_their_schema_until_a_new_field_is_changed) {
+TEST_F(keyed_rollback_test, an_older_release_serves_all_keys_and_loses_no_new_field) {
   deploy<old_cart>();
   for (const auto* key : {"only read", "changed", "upgraded"}) call(key, "add");
 
@@ -68,14 +77,56 @@ TEST_F(keyed_rollback_test, keys_keep_their_schema_until_a_new_field_is_changed)
   EXPECT_EQ(call("only read", "read tax"), 19);
   EXPECT_EQ(call("changed", "add"), 2);
   call("upgraded", "lower tax");
+  call("created", "add");
 
   deploy<old_cart>();
   EXPECT_EQ(call("only read", "count"), 1);
   EXPECT_EQ(call("changed", "count"), 2);
-  EXPECT_EQ(call("upgraded", "add"), std::nullopt) << "the old release would lose the tax";
+  EXPECT_EQ(call("created", "double"), 1);
+  EXPECT_EQ(call("upgraded", "add"), 2);
+  EXPECT_EQ(call("upgraded", "double"), std::nullopt) << "it is unknown whether that is still the same line";
 
   deploy<new_cart>();
   EXPECT_EQ(call("upgraded", "read tax"), 7);
+}
+
+TEST_F(keyed_rollback_test, a_new_default_applies_only_to_new_and_erased_keys) {
+  deploy<old_cart>();
+  for (const auto* action : {"clear", "erase"}) {
+    call(action, "add");
+    EXPECT_EQ(call(action, action), 0);
+  }
+  EXPECT_EQ(await(ask(state, std::chrono::seconds{1}, consensus::keys::count{})).value->bytes, 0u);
+
+  deploy<cart_with_gift>();
+  EXPECT_EQ(call("clear", "count"), 0);
+  EXPECT_EQ(call("erase", "count"), 2);
+  EXPECT_EQ(call("new", "count"), 2);
+  call("clear", "add");
+  call("clear", "add");
+
+  deploy<old_cart>();
+  EXPECT_EQ(call("clear", "count"), 2) << "it had reached the other release's default";
+}
+
+TEST_F(keyed_rollback_test, a_new_default_is_a_named_problem_if_keys_were_reset_without_a_note) {
+  using consensus::keys::exchange;
+  for (const auto& version_1 :
+       {exchange{.host = {9, 9, 1}},
+        exchange{.host = {9, 9, 2}, .saves = {{"old", {pack(old_cart{{{1}}})}}}, .leaves = true}})
+    await(ask(state, std::chrono::seconds{1}, version_1));
+  const auto warns = testing::Contains(testing::Field(&node_warning::about, "changed-default/cart"));
+  deploy<old_cart>();
+  EXPECT_EQ(call("old", "count"), 1);
+  deploy<new_cart>();
+  EXPECT_EQ(call("absent", "count"), 0);
+  EXPECT_THAT(process_warnings().all(), testing::Not(warns)) << "a new field is no new default";
+  deploy<cart_with_gift>();
+  EXPECT_EQ(call("absent", "count"), 0);
+  EXPECT_THAT(process_warnings().all(), warns);
+  deploy<cart_with_gift>({.accepts_new_default = true});
+  EXPECT_EQ(call("absent", "count"), 2);
+  EXPECT_THAT(process_warnings().all(), testing::Not(warns));
 }
 
 }  // namespace bulwark::test::rollback

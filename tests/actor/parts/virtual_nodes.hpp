@@ -27,6 +27,9 @@ class virtual_nodes : public testing::Test {
 
   consensus::node_ties ties(std::uint32_t node) {
     const auto cable = make_relay(world.system(), [this, node](letter what) {
+      if (replies_lost.contains(node))
+        what.sender =
+            caf::actor_cast<caf::strong_actor_ptr>(make_relay(world.system(), [](const letter&) {}));
       if (!cut_off.contains(node)) post_letter(state, std::move(what));
     });
     const auto hold = holds[node] = std::make_shared<bool>();
@@ -65,6 +68,7 @@ class virtual_nodes : public testing::Test {
   testkit::deterministic_system world;
   const caf::actor state = consensus::spawn_unreplicated<State>(world.system());
   std::set<std::uint32_t> cut_off;
+  std::set<std::uint32_t> replies_lost;  ///< Their commands still reach the state.
   std::set<std::uint32_t> draining;
   std::map<std::uint32_t, std::shared_ptr<const void>> holds;
   std::map<std::uint32_t, std::unique_ptr<testkit::observed_tree>> trees;

@@ -19,7 +19,8 @@ std::vector<std::string> describe_jobs(const std::vector<job>& entries) {
     auto& line = lines.emplace_back(to_string(entry.state));
     for (const auto& text : {entry.id, entry.kind, entry.input.bytes, entry.output.bytes, entry.problem})
       line += '|' + text;
-    for (const auto number : {entry.due_ms, entry.first_ms, std::int64_t{entry.tries}})
+    for (const auto number : {entry.due_ms, entry.first_ms, entry.every_ms, std::int64_t{entry.tries},
+                              std::int64_t{entry.crashes}})
       line += '|' + std::to_string(number);
     for (const auto number : {entry.number, entry.token, entry.runner.id})
       line += '|' + std::to_string(number);
@@ -29,10 +30,14 @@ std::vector<std::string> describe_jobs(const std::vector<job>& entries) {
 
 class board_simulation {
  public:
-  explicit board_simulation(std::uint64_t seed) : random_{seed}, model_{4200 + random_.below(4000)} {}
+  explicit board_simulation(std::uint64_t seed)
+      : random_{seed}, model_{4200 + random_.below(4000)}, is_crashy_{seed % 2 == 0} {}
 
   void step() {
+    ++steps_;
     now_ms_ += below(3);
+    if (is_crashy_ && below(8) == 0) now_ms_ += 2000;
+    snapshot_.step(board_.kept.jobs, [](const job& entry) { return describe_jobs({entry}); });
     const auto choice = below(20);
     if (choice < 6)
       submit_job();
@@ -55,15 +60,33 @@ class board_simulation {
   std::uint32_t below(std::uint64_t bound) { return static_cast<std::uint32_t>(random_.below(bound)); }
   std::string any_id() { return "j" + std::to_string(below(20)); }
   std::string any_kind() { return below(3) == 0 ? "resize" : "mail"; }
-  packed any_value() { return {"s", std::string(below(40), 'v')}; }
+  /// The members agree on version 2 in the middle of a history.
+  [[nodiscard]] bool is_version_2() const { return is_crashy_ || steps_ > 150; }
+  packed any_value(std::string_view schema = {}) {
+    return {"s", std::string(below(40), 'v'), stable_hash_of(schema)};
+  }
   std::int64_t skewed_now() { return now_ms_ + below(3); }
   std::vector<want> any_wants() {
-    return {{"mail", below(3), 1 + below(3), below(4)}, {"resize", below(2), 2}};
+    if (is_version_2() && below(3) == 0)
+      return {{below(2) == 0 ? "mail" : "letter", below(4), 9, below(4), {"resize"}}};
+    return {{"mail", below(3), is_crashy_ ? 9 : 1 + below(3), below(4)}, {"resize", below(2), 2}};
+  }
+
+  static void expect_schemas(const std::vector<job>& entries, const std::vector<std::string>& schemas) {
+    std::set<std::string> expected;
+    for (const auto& entry : entries) {
+      expected.insert("input");
+      if (entry.output.schema != 0) expected.insert("output");
+    }
+    EXPECT_THAT(schemas, testing::UnorderedElementsAreArray(expected));
   }
 
   void submit_job() {
-    submit command{any_id(), any_kind(), any_value(), skewed_now(), now_ms_ + below(8)};
-    if (below(8) == 0) command.every_ms = 1 + below(20);
+    submit command{any_id(), any_kind(), any_value("input"), skewed_now(), now_ms_ + below(8)};
+    if (command.id.size() == 2 && below(3) != 0)
+      command.every_ms = std::int64_t{is_crashy_ ? 700 : 7} * (1 + below(2));
+    if (is_version_2()) command.update = static_cast<job_update>(below(4));
+    command.schemas = {"input"};
     command.priority = static_cast<std::int32_t>(below(3)) - 1;
     const auto expected = model_.apply(command);
     EXPECT_EQ(board_.apply(command).how, expected);
@@ -73,13 +96,21 @@ class board_simulation {
   void send_exchange() {
     exchange command{runners_.next_sender(), skewed_now(), {}, any_wants(), runners_.suspects(model_.leases)};
     command.leaves = below(30) == 0;
-    for (auto count = below(3); count > 0 && !attempts_.empty(); --count) {
+    command.schemas = {"output"};
+    if (is_version_2()) {
+      command.bytes_max = 6000 + 10 * below(100);
+      command.may_isolate = below(3) != 0;
+      command.awaits_exit = below(2) == 0;
+    }
+    if (is_crashy_ && below(4) == 0) command.silent = model_.leases.holders;
+    std::erase_if(command.silent, [&](const holder& suspect) { return suspect.id == command.runner.id; });
+    for (auto count = is_crashy_ ? below(8) / 7 : below(3); count > 0 && !attempts_.empty(); --count) {
       const auto attempt = simulated::pick_recent(attempts_, random_);
-      command.reports.push_back({attempt.id, attempt.token, static_cast<try_end>(below(5) / 2), any_value(),
-                                 any_value().bytes, below(40)});
+      command.reports.push_back({attempt.id, attempt.token, static_cast<try_end>(below(5) / 2),
+                                 any_value("output"), any_value().bytes, below(40)});
     }
     sent_.push_back(command);
-    if (deliver(command).is_dismissed) runners_.restart(command.runner.id);
+    if (deliver(command).is_dismissed || command.leaves) runners_.restart(command.runner.id);
   }
 
   handout deliver(const exchange& command) {
@@ -87,6 +118,8 @@ class board_simulation {
     auto reply = board_.apply(command);
     EXPECT_EQ(reply.is_dismissed, expected.is_dismissed);
     EXPECT_EQ(describe_jobs(reply.jobs), describe_jobs(expected.jobs));
+    EXPECT_EQ(reply.has_suspects, expected.has_suspects);
+    expect_schemas(reply.jobs, reply.schemas);
     attempts_.insert(attempts_.end(), reply.jobs.begin(), reply.jobs.end());
     return reply;
   }
@@ -109,6 +142,7 @@ class board_simulation {
     for (const auto& [id, entry] : model_.jobs) {
       seen.insert(to_string(entry.state));
       if (entry.problem.ends_with("ran this")) seen.insert("evicted");
+      if (entry.crashes == 5) seen.insert("culprit");
       const bool has_state = query.states == 0 || (query.states & bit_of(entry.state)) != 0;
       if (has_state && (query.kind.empty() || query.kind == entry.kind)) expected.push_back(entry);
     }
@@ -116,6 +150,7 @@ class board_simulation {
       const auto page = board_.answer(query);
       ASSERT_LE(page.jobs.size(), query.count_max);
       ASSERT_TRUE(page.next.empty() || page.jobs.size() == query.count_max);
+      expect_schemas(page.jobs, page.schemas);
       listed.insert(listed.end(), page.jobs.begin(), page.jobs.end());
       query.after = page.next;
     } while (!query.after.empty());
@@ -128,7 +163,18 @@ class board_simulation {
     EXPECT_EQ(board_.answer(query).has_work, expected.has_work);
     EXPECT_EQ(board_.answer(query).busy, expected.busy);
     EXPECT_EQ(board_.kept.roll.holders.size(), model_.leases.holders.size());
-    auto counted = board_.answer(count{}).kinds;
+    EXPECT_EQ(board_.answer(query).has_suspects, expected.has_suspects);
+    EXPECT_EQ(board_.kept.exiting_runners, model_.exiting);
+    const auto id = any_id();
+    const auto found = board_.answer(find{id});
+    EXPECT_EQ(found.jobs.size(), model_.jobs.count(id));
+    expect_schemas(found.jobs, found.schemas);
+    auto [counted, unfinished_bytes, bytes_max, last_eviction_ms] = board_.answer(count{});
+    for (const auto* finished : model_.select(job_state::done))
+      unfinished_bytes += board_model::weight(*finished);
+    EXPECT_EQ(unfinished_bytes, model_.bytes());
+    EXPECT_EQ(bytes_max, model_.bytes_max);
+    EXPECT_EQ(last_eviction_ms, model_.last_eviction_ms);
     for (const auto& [kind, totals] : model_.kinds) {
       const auto& actual = counted[kind];
       EXPECT_EQ(actual.waiting, model_.select(job_state::waiting, kind).size());
@@ -138,22 +184,38 @@ class board_simulation {
       EXPECT_EQ(actual.so_far.done, totals.done);
       EXPECT_EQ(actual.so_far.retries, totals.retries);
       EXPECT_EQ(actual.so_far.late, totals.late);
+      EXPECT_EQ(actual.so_far.final_failures, totals.final_failures);
+      compare_extremes(kind, actual);
       if (totals.late > 0) seen.insert("late");
     }
   }
 
+  void compare_extremes(const std::string& kind, const kind_counts& actual) {
+    std::set<std::int64_t> due_times;
+    for (const auto state : {job_state::waiting, job_state::ready})
+      for (const auto* entry : model_.select(state, kind)) due_times.insert(entry->due_ms);
+    EXPECT_EQ(actual.oldest_due_ms, due_times.empty() ? 0 : *due_times.begin());
+    job worst;
+    for (const auto* entry : model_.select(job_state::put_aside, kind))
+      if (entry->crashes > worst.crashes) worst = *entry;
+    EXPECT_EQ(actual.crashed_job, worst.id);
+  }
+
   random_stream random_;
   board_model model_;
+  const bool is_crashy_;
+  int steps_ = 0;
+  simulated::snapshot_check<decltype(records::jobs)> snapshot_;
   job_board board_{model_.bytes_max};
   simulated::random_holders runners_{random_};
   std::vector<exchange> sent_;
   std::vector<job> attempts_;
-  std::int64_t now_ms_ = 0;
+  std::int64_t now_ms_ = 1;
 };
 
 TEST(job_board_simulation, agrees_with_its_reference_model) {
   std::set<std::string> seen;
-  for (int seed = 1; seed <= bulwark::test::sized(12, 500); ++seed) {
+  for (int seed = 1; seed <= bulwark::test::sized(20, 500); ++seed) {
     board_simulation simulation(seed);
     for (int step = 0; step < 400; ++step) {
       simulation.step();
@@ -161,8 +223,8 @@ TEST(job_board_simulation, agrees_with_its_reference_model) {
     }
     seen.merge(simulation.seen);
   }
-  EXPECT_THAT(seen, testing::ElementsAre("done", "evicted", "full", "late", "put_aside", "ready", "running",
-                                         "waiting"));
+  EXPECT_THAT(seen, testing::ElementsAre("culprit", "done", "evicted", "full", "late", "put_aside", "ready",
+                                         "running", "waiting"));
 }
 
 TEST(job_board_limits, values_at_a_limit_are_accepted_and_larger_ones_are_not) {
@@ -177,6 +239,20 @@ TEST(job_board_limits, values_at_a_limit_are_accepted_and_larger_ones_are_not) {
   EXPECT_EQ(admit({.id = "j", .every_ms = -1}), admission::invalid);
   EXPECT_EQ(job_board{513}.apply(submit{"j"}).how, admission::taken);
   EXPECT_EQ(job_board{512}.apply(submit{"j"}).how, admission::full);
+}
+
+TEST(job_board_limits, a_finished_job_keeps_its_message_unless_that_is_large) {
+  const auto kept_bytes = [](std::size_t size) {
+    job_board board;
+    board.apply(submit{"j", "mail", {"s", std::string(size, 'v')}});
+    const auto token = board.apply(exchange{.runner = {1, 1, 1}, .wants = {{"mail", 1}}, .bytes_max = 9999})
+                           .jobs.at(0)
+                           .token;
+    board.apply(exchange{.runner = {1, 1, 2}, .reports = {{.id = "j", .token = token, .for_ms = 1}}});
+    return board.kept.jobs.at("j").input.bytes.size();
+  };
+  EXPECT_EQ(kept_bytes(4096), 4096u);
+  EXPECT_EQ(kept_bytes(4097), 0u);
 }
 
 TEST(job_board_limits, a_reply_ends_when_it_has_two_mebibytes) {

@@ -168,5 +168,50 @@ TEST(named_machines, who_skipped_a_command_saves_nothing_until_it_is_restored) {
   EXPECT_EQ(older.save(), before);
 }
 
+named_machines without_names(std::uint64_t backlog_bytes_max,
+                             std::uint64_t version_1_bytes_max = wire_bytes_max) {
+  return {std::make_unique<diary>(), {}, {}, version_1_bytes_max, backlog_bytes_max};
+}
+
+TEST(named_machines, an_unclaimed_state_keeps_its_commands_through_snapshots_until_a_program_declares_it) {
+  for (const std::size_t piece_bytes : {1u, 5u, 1000u}) {
+    auto declared = make({"saved"});
+    declared.apply(addressed_to("saved", "a"));
+    auto saved = declared.save().value();
+    for (const auto* command : {"b", "", "c"}) {
+      auto removed = without_names(100);
+      ASSERT_TRUE(restore_in_pieces(removed, saved, piece_bytes));
+      removed.apply(addressed_to("saved", command));
+      removed.apply(addressed_to("only in the log", command));
+      saved = saved_in_pieces(removed, piece_bytes);
+    }
+    auto back = make({"saved", "only in the log"});
+    ASSERT_TRUE(restore_in_pieces(back, saved, piece_bytes));
+    EXPECT_EQ(back.query(addressed_to("saved", "q")), "q? a;b;;c;");
+    EXPECT_EQ(back.query(addressed_to("only in the log", "q")), "q? b;;c;");
+  }
+}
+
+TEST(named_machines, a_state_is_dropped_whether_or_not_it_is_declared) {
+  auto removed = without_names(10);
+  auto declared = make({"a"});
+  for (auto* machine : {&removed, &declared}) machine->apply(addressed_to("a", "more than ten bytes"));
+  EXPECT_EQ(removed.begin_save(), nullptr);
+  for (auto* machine : {&removed, &declared}) machine->apply(drop_state_command("a"));
+  EXPECT_EQ(removed.save(), "diary ");
+  EXPECT_EQ(declared.save(), make({"a"}).save());
+}
+
+TEST(named_machines, states_that_exceed_32_bit_sizes_are_saved_in_version_2) {
+  const bytes command(3u << 20, 'x');
+  auto large = without_names(4u << 20, 1000);
+  large.apply(addressed_to("a", command));
+  const auto saved = saved_in_pieces(large, 100'000);
+  EXPECT_EQ(saved[1], 2);
+  auto restored = make({"a"});
+  ASSERT_TRUE(restore_in_pieces(restored, saved, 70'000));
+  EXPECT_TRUE(restored.query(addressed_to("a", "q")) == "q? " + command + ';');
+}
+
 }  // namespace
 }  // namespace bulwark::consensus

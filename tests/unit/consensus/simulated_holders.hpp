@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <gtest/gtest.h>
+
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "bulwark/actors/core/random.hpp"
@@ -71,6 +74,35 @@ class random_holders {
   random_stream& random_;
   std::vector<holder> current_{{1, 1}, {2, 2}, {3, 3}};
   std::uint64_t last_id_ = 3;
+};
+
+/// Keeps a reader of a large_map open across commands, and checks that it sees the map as it was at its
+/// start.
+template <class Map>
+class snapshot_check {
+ public:
+  /// `describe` turns a value into something that can be compared.
+  template <class Describe>
+  void step(Map& map, Describe describe) {
+    if (!reader_) {
+      reader_ = map.begin_read();
+      expected_ = map;
+      return;
+    }
+    const bool has_more = reader_->step([&](const auto& key, const auto& value) {
+      ASSERT_FALSE(expected_.empty());
+      EXPECT_EQ(key, expected_.begin()->first);
+      EXPECT_EQ(describe(value), describe(expected_.begin()->second));
+      expected_.erase(expected_.begin());
+    });
+    if (has_more) return;
+    EXPECT_TRUE(expected_.empty());
+    reader_.reset();
+  }
+
+ private:
+  std::shared_ptr<typename Map::reader> reader_;
+  Map expected_;
 };
 
 /// Picks one of the last eight elements, as a network that duplicates and reorders messages would.

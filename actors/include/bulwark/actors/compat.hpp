@@ -10,15 +10,9 @@
 #include <typeinfo>
 #include <utility>
 
+#include "bulwark/actors/compat_version.hpp"
 #include "bulwark/actors/core/exit_status.hpp"
-
-#if CAF_MAJOR_VERSION == 0 && CAF_MINOR_VERSION == 17
-#include "bulwark/actors/compat_0_17.hpp"
-#elif CAF_MAJOR_VERSION == 1 && CAF_MINOR_VERSION >= 1
-#include "bulwark/actors/compat_1.hpp"
-#else
-#error "bulwark needs CAF 0.17, or CAF 1 from 1.1 on"
-#endif
+#include "bulwark/actors/message_schemas.hpp"
 
 namespace bulwark {
 

@@ -32,13 +32,15 @@
 ///
 /// A later version of a program may have more fields, behind these and with a value for those that did not
 /// have them; docs/versions.md says what else that takes.
-#define BULWARK_OBJECT(Type, ...)                                   \
-  template <class Inspector>                                        \
-  typename Inspector::result_type inspect(Inspector& f, Type& x) {  \
-    if constexpr (::std::is_same_v<Inspector, ::caf::deserializer>) \
-      return ::bulwark::detail::read_fields(f, __VA_ARGS__);        \
-    else                                                            \
-      return f(::caf::meta::type_name(#Type), __VA_ARGS__);         \
+#define BULWARK_OBJECT(Type, ...)                                              \
+  template <class Inspector>                                                   \
+  typename Inspector::result_type inspect(Inspector& f, Type& x) {             \
+    if constexpr (::std::is_same_v<Inspector, ::bulwark::detail::form_teller>) \
+      f.schema.name_fields(#__VA_ARGS__);                                      \
+    if constexpr (::std::is_same_v<Inspector, ::caf::deserializer>)            \
+      return ::bulwark::detail::read_fields(f, __VA_ARGS__);                   \
+    else                                                                       \
+      return f(::caf::meta::type_name(#Type), __VA_ARGS__);                    \
   }
 
 /// One field within BULWARK_OBJECT.
@@ -64,6 +66,13 @@
 
 namespace bulwark {
 
+namespace detail {
+class form_teller;
+/// See message_schemas.hpp.
+template <class Block>
+void add_message_schemas();
+}  // namespace detail
+
 /// The thread that brings a message or runs an actor; may be null.
 using actor_host = caf::execution_unit*;
 /// What `mailbox_element::content()` gives.
@@ -81,6 +90,7 @@ using replies_with = typename caf::replies_to<Words...>::template with<Reply>;
 template <class Block>
 void add_messages(caf::actor_system_config& config) {
   config.add_message_types<Block>();
+  detail::add_message_schemas<Block>();
 }
 
 /// Sets one of CAF's options, such as "scheduler.max-threads".

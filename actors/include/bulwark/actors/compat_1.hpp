@@ -16,13 +16,15 @@
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types
 
-#define BULWARK_OBJECT(Type, ...)                                          \
-  template <class Inspector>                                               \
-  bool inspect(Inspector& f, Type& x) {                                    \
-    if constexpr (::std::is_same_v<Inspector, ::caf::binary_deserializer>) \
-      return ::bulwark::detail::read_fields(f, __VA_ARGS__);               \
-    else                                                                   \
-      return f.object(x).pretty_name(#Type).fields(__VA_ARGS__);           \
+#define BULWARK_OBJECT(Type, ...)                                              \
+  template <class Inspector>                                                   \
+  bool inspect(Inspector& f, Type& x) {                                        \
+    if constexpr (::std::is_same_v<Inspector, ::bulwark::detail::form_teller>) \
+      f.schema.name_fields(#__VA_ARGS__);                                      \
+    if constexpr (::std::is_same_v<Inspector, ::caf::binary_deserializer>)     \
+      return ::bulwark::detail::read_fields(f, __VA_ARGS__);                   \
+    else                                                                       \
+      return f.object(x).pretty_name(#Type).fields(__VA_ARGS__);               \
   }
 
 #define BULWARK_FIELD(name) f.field(#name, x.name)
@@ -50,6 +52,13 @@
 
 namespace bulwark {
 
+namespace detail {
+class form_teller;
+/// See message_schemas.hpp.
+template <class Block>
+void add_message_schemas();
+}  // namespace detail
+
 /// A class of its own, so that what overrides enqueue() with it need not return anything.
 class actor_host {
  public:
@@ -71,6 +80,7 @@ using replies_with = caf::result<Reply>(Words...);
 template <class Block>
 void add_messages(caf::actor_system_config&) {
   detail::learn_block<Block>();
+  detail::add_message_schemas<Block>();
 }
 
 template <class Value>

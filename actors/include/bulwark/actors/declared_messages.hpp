@@ -168,6 +168,7 @@ struct check_field {
 
 template <class Inspector, class T>
 inspect_result<Inspector> inspect_plain(Inspector& f, T& x) {
+  if constexpr (std::is_same_v<Inspector, form_teller>) f.schema.name_fields(&field_names<T>::of);
   return with_fields(x, [&]<class... Fields>(Fields&... all) -> inspect_result<Inspector> {
     if constexpr (std::conjunction_v<check_field<T, Fields>...>)
       return inspect_fields<field_names<T>>(f, x, ended_name_of_type<T>.data(), all...);

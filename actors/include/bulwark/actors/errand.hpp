@@ -16,6 +16,9 @@ struct errand {
   instant deadline = instant::max();
   caf::actor_addr asker{};
   std::shared_ptr<const errand> above{};  ///< that the asker is at itself; may be null
+  /// Identifies the handler of a keyed actor that waits for the answer, to detect deadlocks. Only hosts of
+  /// keys know its type.
+  std::shared_ptr<const void> keyed_turn{};
 
   /// Its asker has ended, or one above. Thread-safe.
   [[nodiscard]] bool is_abandoned() const;

@@ -7,6 +7,7 @@
 
 #include "bulwark/actors/core/packed_value.hpp"
 #include "bulwark/actors/declared_messages.hpp"
+#include "bulwark/actors/known_schemas.hpp"
 #include "bulwark/actors/later.hpp"
 #include "bulwark/actors/object_bytes.hpp"
 
@@ -20,22 +21,33 @@ template <class T>
   static_assert(has_form<T>, "this type cannot be kept: name it in BULWARK_MESSAGES or BULWARK_FIELDS");
   packed made;
   if constexpr (has_form<T>) {
-    made.form = form_of<T>()->text();
+    static const auto schema = learn_schema(form_of<T>()->schema());
+    made.form = schema->text();
+    made.schema = schema->fingerprint();
     if (!write_as(made.bytes, what, nullptr)) throw std::length_error{"a value that cannot be written"};
   }
   return made;
 }
 
-/// Fields that it lacks keep the values of a new T. Throws std::runtime_error if it is of another type, or
-/// has something in fields that this program does not know.
+/// Says what unpack() does if a field that this program does not know differs from its default.
+enum class unknown_fields { refuse, ignore };
+
+/// Fields that the value lacks get their defaults. Throws schema_error, which is a std::runtime_error.
 template <class T>
-[[nodiscard]] T unpack(const packed& what) {
+[[nodiscard]] T unpack(const packed& value, unknown_fields policy = unknown_fields::refuse) {
   T made{};
   if constexpr (has_form<T>) {
-    const auto as = what.form == form_of<T>()->text() ? form_of<T>() : object_form::parse(what.form);
-    if (!as || read_as(what.bytes, made, &as->root()) != reading::whole)
-      throw std::runtime_error{"this program cannot read the " + std::string{detail::name_of_type<T>()} +
-                               " that was kept: it was written by one with other fields"};
+    const auto& own = *form_of<T>();
+    form_ptr written;
+    if (value.schema != own.fingerprint() || value.form != own.text()) {
+      written = schema_of(value);
+      require_compatible(written, own);
+    }
+    detail::form_reader in{value.bytes, nullptr};
+    if (!in.follow(made, value.form == own.text() ? nullptr : &written->root()) || !in.is_over())
+      throw schema_error{"this program cannot read the stored " + std::string{own.root().type}};
+    if (in.loses() && policy == unknown_fields::refuse)
+      throw schema_error{"this program cannot read " + in.lost_field() + ", which a newer release has set"};
   }
   return made;
 }
@@ -56,7 +68,7 @@ T unpack_result(const packed& value) {
   if constexpr (std::is_same_v<T, done>)
     return {};
   else
-    return unpack<T>(value);
+    return unpack<T>(value, unknown_fields::ignore);
 }
 
 /// With an error in place of the exception.

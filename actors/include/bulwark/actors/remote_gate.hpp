@@ -15,6 +15,8 @@ struct remote_gate_options {
   std::size_t in_flight_max = 65536;  ///< requests without an answer; more are refused as overloaded
   /// A request without an answer for so long is answered `sec::request_timeout`.
   duration answer_limit = std::chrono::seconds{60};
+  /// The remote actor is a fence in a release with other message schemas. See message_schemas.hpp.
+  bool attaches_schemas = false;
 };
 
 struct unhandled_request;  // bulwark/actors/unhandled_request.hpp

@@ -14,6 +14,8 @@ namespace bulwark::consensus::once {
 struct kept_answer {
   packed value{};
 };
+// Earlier releases know only these two. The schema travels in key_answer.
+BULWARK_OBJECT(kept_answer, BULWARK_FIELD(value.form), BULWARK_FIELD(value.bytes))
 
 /// To a key, whose host hands `content` on unless it knows the request.
 struct named_call {
@@ -47,9 +49,9 @@ BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::once, 170, named_call, kept_an
 
 namespace bulwark {
 
-/// Asks the actor of a key so that it is safe to ask again: a `request` of 1 to 255 bytes that is among the
-/// last 16 of that key, within a day, is not handled again, and gets the answer of then. Errors are not
-/// remembered.
+/// Asks the actor of a key so that it is safe to ask again. `request` is an idempotency key of 1 to 255
+/// bytes. For keyed_options::request_retention, a repetition gets the first answer and is not handled. An
+/// error is only remembered if the handler has changed the state.
 template <class Message>
 later<answer_to<Message>> ask_once(const caf::actor& key, duration limit, std::string request, Message what) {
   using answer = answer_to<Message>;

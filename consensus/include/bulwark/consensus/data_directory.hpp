@@ -40,6 +40,10 @@ class data_directory {
   /// Where the log store's segments go.
   [[nodiscard]] std::filesystem::path log_path() const { return path_ / "log"; }
 
+  /// Identifies the locked file in the running kernel. Two processes never hold a lock with the same identity
+  /// at the same time, and a copy of the directory has another. It is empty if the system does not tell.
+  [[nodiscard]] std::string lock_identity() const;
+
   /// What this node must not do since it lost a log in which it had given its word before.
   [[nodiscard]] const lost_word& lost() const { return lost_; }
   /// Notes that, durably, in the file `lost-word`; neither bound ever goes back. To be done before such a log

@@ -62,12 +62,33 @@ struct job_kind {
   json_value (*output_as_json)(const packed&) = nullptr;
 };
 
+/// The limits of all jobs of a cluster together.
+struct job_storage_options {
+  std::uint64_t bytes_max = 512u << 20;
+};
+
 namespace detail {
 
-/// The name of the type without its namespaces.
+/// Both functions are thread-safe.
+void note_former_job_kinds(const std::string& kind, std::vector<std::string> former_names);
+[[nodiscard]] std::vector<std::string> former_job_kinds(const std::string& kind);
+
+/// Returns whether a stored job belongs to a kind of this program, by its current or a former name.
+[[nodiscard]] bool is_job_of_kind(const std::string& stored_kind, const std::string& kind);
+
+/// Returns the static member `stable_name`, or else the name of the type without its namespaces. The static
+/// member `former_names` lists earlier names.
 template <class Job>
 std::string job_kind_name() {
-  return std::string{short_name_of_type<Job>()};
+  static const std::string name = [] {
+    std::string chosen{short_name_of_type<Job>()};
+    if constexpr (requires { *&Job::stable_name; }) chosen = Job::stable_name;
+    if constexpr (requires { *&Job::former_names; })
+      note_former_job_kinds(
+          chosen, std::vector<std::string>(std::begin(Job::former_names), std::end(Job::former_names)));
+    return chosen;
+  }();
+  return name;
 }
 
 }  // namespace detail
@@ -81,9 +102,9 @@ template <class Job, class Work>
   auto run = [work = std::move(work)](const packed& input, const job_try& at) {
     const auto call = [&] {
       if constexpr (std::is_invocable_v<const Work&, const Job&, const job_try&>)
-        return detail::call_for_later(work, unpack<Job>(input), at);
+        return detail::call_for_later(work, unpack<Job>(input, unknown_fields::ignore), at);
       else
-        return detail::call_for_later(work, unpack<Job>(input));
+        return detail::call_for_later(work, unpack<Job>(input, unknown_fields::ignore));
     };
     using returned = typename decltype(call())::value_type;
     static_assert(std::is_same_v<returned, result>,
@@ -91,7 +112,7 @@ template <class Job, class Work>
     return call().then([](const returned& value) { return detail::pack_result(value); });
   };
   return {detail::job_kind_name<Job>(), options, std::move(run),
-          [](const packed& one) { return as_json(unpack<Job>(one)); },
+          [](const packed& one) { return as_json(unpack<Job>(one, unknown_fields::ignore)); },
           [](const packed& one) { return as_json(detail::unpack_result<result>(one)); }};
 }
 
@@ -100,10 +121,11 @@ namespace consensus {
 /// The supervisor "jobs" of a node: its workers, and the runner that fetches jobs for them. `runner` is the
 /// stable reference that it is to have, or null. Throws std::invalid_argument if the kinds cannot work.
 [[nodiscard]] child jobs_child(const node_ties& ties, const std::vector<job_kind>& kinds,
-                               caf::actor runner = {});
+                               caf::actor runner = {}, job_storage_options storage = {});
 
 /// The same for a node of a cluster, whose states include jobs_state().
-[[nodiscard]] child jobs_child(const services& names, const std::vector<job_kind>& kinds);
+[[nodiscard]] child jobs_child(const services& names, const std::vector<job_kind>& kinds,
+                               job_storage_options storage = {});
 [[nodiscard]] replicated_state jobs_state();
 
 }  // namespace consensus

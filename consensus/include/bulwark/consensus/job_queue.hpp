@@ -20,6 +20,8 @@ struct submit_options {
   /// or was given up; what is missed is left out.
   duration every{};
   std::int32_t priority = 0;  ///< of those of its kind that are due, the highest goes first
+  /// Moves an existing recurring job to this `at` even if its period stays the same.
+  bool moves_anchor = false;
 };
 
 /// Why a job has no result. Travels as a caf::error; its context says more.
@@ -42,7 +44,7 @@ class job_queue {
 
   /// Comes once a majority has it. False if a job with this id was there, which then stays as it is: so it is
   /// safe to submit again. Errors: `sec::invalid_argument` with the cause; `service_error::overloaded` if too
-  /// many are not done.
+  /// many are not done. A recurring job takes the message, period and priority of a recurring submission.
   template <class Job>
   later<bool> submit(const std::string& id, const Job& what, const submit_options& options = {}) const {
     return submit_packed(id, detail::job_kind_name<Job>(), pack(what), options);

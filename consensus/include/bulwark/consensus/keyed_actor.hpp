@@ -51,6 +51,10 @@ class keyed_actor_base : public service_actor {
   void remind(std::string name, duration after);
   void forget_reminder(std::string name);
 
+  /// Deletes the key with its reminders: kept() becomes a new state. Unlike after `kept() = {}`, nothing of
+  /// it stays, and it follows the defaults of later releases.
+  void erase();
+
   const char* name() const override { return "bulwark.keyed"; }
 
   using service_actor::resume;
@@ -66,10 +70,12 @@ class keyed_actor_base : public service_actor {
   /// Once. Without a form if the key has none.
   [[nodiscard]] packed take_saved_state() { return std::exchange(given_.state, {}); }
   [[nodiscard]] virtual packed state_to_save() const = 0;
+  virtual void reset_state() {}
 
  private:
   key_start given_;
   std::vector<consensus::keys::alarm> alarms_;  ///< set since the last answer; with time 0: forgotten
+  bool is_erased_ = false;                      ///< since the last answer
   bool is_late_ = false;                        ///< its present turn on a thread began without the lease
 };
 
@@ -84,16 +90,12 @@ class keyed_actor : public keyed_actor_base {
   keyed_actor(caf::actor_config& config, key_start given, std::shared_ptr<const behaviour> begin)
       : keyed_actor_base{config, std::move(given)}, begin_{std::move(begin)} {}
 
-  /// A key whose state equals a new State, and that has no reminder, takes no room.
+  /// A key whose state equals a new State, and that has no reminder, is not stored.
   [[nodiscard]] State& kept() noexcept { return state_; }
 
   caf::behavior make_behavior() override {
     if (!may_work()) return {};
-    if (const auto saved = take_saved_state(); !saved.form.empty()) {
-      state_ = unpack<State>(saved);
-      if (saved.form != form_of<State>()->text()) older_schema_ = object_form::parse(saved.form);
-      if (older_schema_ && !covers(form_of<State>()->root(), older_schema_->root())) older_schema_ = nullptr;
-    }
+    if (const auto saved = take_saved_state(); !saved.form.empty()) state_ = unpack<State>(saved);
     return (*begin_)(this);
   }
 
@@ -102,21 +104,13 @@ class keyed_actor : public keyed_actor_base {
     static const auto fresh = pack(State{});
     auto now = pack(state_);
     if (now == fresh) return {};
-    if (older_schema_) {
-      packed compatible{older_schema_->text()};
-      if (write_as(compatible.bytes, state_, &older_schema_->root()) &&
-          pack(unpack<State>(compatible)) == now)
-        return compatible;
-      older_schema_ = nullptr;
-    }
     return now;
   }
 
+  void reset_state() override { state_ = State{}; }
+
   const std::shared_ptr<const behaviour> begin_;
   State state_{};
-  /// The schema that an older release stored the key with. It stays in use until a newer field is changed, so
-  /// that the key survives a rollback.
-  mutable form_ptr older_schema_;
 };
 
 }  // namespace bulwark

@@ -32,12 +32,19 @@ class state_forms {
   state_forms() = default;  ///< none: nothing is agreed on
   /// None if that is no such text.
   explicit state_forms(std::string_view text);
+  /// Each list has the schema of a message, then that of its reply, and so on.
+  state_forms(const std::vector<form_ptr>& commands, const std::vector<form_ptr>& queries,
+              const form_ptr& state);
 
   explicit operator bool() const { return form_ != nullptr; }
   [[nodiscard]] exchange command(std::size_t kind) const { return exchange_in(0, kind); }
   [[nodiscard]] exchange query(std::size_t kind) const { return exchange_in(1, kind); }
   [[nodiscard]] const form_part& state() const { return *form_->root().parts[2]; }
   [[nodiscard]] const std::string& text() const { return form_->text(); }
+  /// Returns the text with names and types of fields, or an empty string if those are not known.
+  [[nodiscard]] const std::string& schema() const { return form_->schema(); }
+  /// See bulwark::find_incompatibility().
+  [[nodiscard]] std::string conflict_with(const state_forms& other) const;
 
   /// Whoever lays things out so reads and writes what `older` does. Both must be some.
   [[nodiscard]] bool covers(const state_forms& older) const {
@@ -76,7 +83,18 @@ struct state_part {
   std::uint64_t total = 0;
   std::string bytes;
 };
-using forms_word = std::variant<forms_question, forms_answer, forms_agreement, state_part>;
+/// Precedes the forms_answer of a release that can record schemas. Earlier releases ignore this and the next.
+struct schema_offer {
+  std::uint64_t question = 0;
+  std::uint32_t node = 0;
+  std::string schema;
+};
+/// Adds the names and types of fields to the agreement, once every member has made an offer.
+struct schema_agreement {
+  std::string schema;
+};
+using forms_word =
+    std::variant<forms_question, forms_answer, forms_agreement, state_part, schema_offer, schema_agreement>;
 
 [[nodiscard]] std::string encode(const forms_word& word);
 [[nodiscard]] std::optional<forms_word> decode_forms_word(std::string_view bytes);
@@ -97,6 +115,7 @@ class forms_board {
   struct standing {
     state_forms agreed;
     bool understands = true;  ///< the machine has the state
+    std::string conflict{};   ///< Says why this program is incompatible with the recorded schema, if it is.
   };
   /// Something happened: the standing may be another one, a word came through the log, or a state is to be
   /// handed over.

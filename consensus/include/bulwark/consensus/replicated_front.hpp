@@ -64,7 +64,7 @@ class replicated_front : public system_actor {
 
  protected:
   /// Takes part in what members agree on from now on. `own`: what this program knows.
-  void speak_of_forms(const state_forms& own);
+  void speak_of_forms(const state_forms& own, state_forms baseline = {});
   bool takes(caf::mailbox_element& element) override;
 
  private:
@@ -83,6 +83,8 @@ class replicated_front : public system_actor {
   void submit_request(open_request what);
   /// None if the members would not understand all of it.
   std::optional<std::string> payload_of(const open_request& what);
+  /// Hands the request to the replica, holds it or refuses it.
+  void dispatch(std::uint64_t number);
   void hand_over(std::uint64_t number, std::string payload);
   void hold(std::uint64_t number);
   void try_again();
@@ -93,6 +95,7 @@ class replicated_front : public system_actor {
   caf::actor replica_;
   const std::string state_;
   const std::shared_ptr<forms_board> board_;
+  state_forms baseline_;  ///< None unless this is a library_state.
   std::unique_ptr<forms_speaker> speaker_;
   std::unordered_map<std::uint64_t, open_request> open_;
   std::set<std::uint64_t> held_;  ///< of the open ones, those that the replica does not have
@@ -191,7 +194,7 @@ class front_of final : public replicated_front {
  public:
   using replicated_front::replicated_front;
   caf::behavior make_behavior() override {
-    speak_of_forms(forms_of<T>());
+    speak_of_forms(forms_of<T>(), baseline_of<T>());
     return front_behavior<T>(this, typename T::commands{}, typename T::queries{});
   }
 };

@@ -20,6 +20,13 @@ BULWARK_FIELDS(records)
 struct replicated_board : job_board {
   using commands = message_list<submit, exchange, steer>;
   using queries = message_list<look, find, list, count>;
+  static constexpr std::string_view baseline_forms =
+      "(((ss(ss)8884)(1)((848)8[(s81(ss)s8)][(s444)][(848)]1)(1[(ss1(ss)(ss)s48884488(848))])(1s8)8)(("
+      "8[(s444)])(1[(848)])(s)([(ss1(ss)(ss)s48884488(848))]s)(s1s4)([(ss1(ss)(ss)s48884488(848))]s)()"
+      "([<s(8888(1888))>]))(([<s(ss1(ss)(ss)s48884488(848))>][<s(1888)>]([<8(848)>])8)))";
+
+  std::unique_ptr<state_cursor> begin_save(const form_part& schema);
+  std::unique_ptr<state_restorer> begin_restore(const form_part& schema);
 };
 BULWARK_OBJECT(replicated_board, BULWARK_FIELD(kept))
 

@@ -8,6 +8,7 @@
 #include "bulwark/actors/packed.hpp"
 #include "bulwark/consensus/ask_once.hpp"
 #include "bulwark/consensus/core/key_table.hpp"
+#include "bulwark/consensus/key_control.hpp"
 #include "bulwark/consensus/node_ties.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 
@@ -20,12 +21,25 @@ BULWARK_FIELDS(save)
 BULWARK_FIELDS(grant)
 BULWARK_FIELDS(host_share)
 BULWARK_FIELDS(shard)
+BULWARK_FIELDS(request_record)
+BULWARK_FIELDS(expiring_table<request_record>)
+BULWARK_FIELDS(handled_request)
+BULWARK_FIELDS(dead_reminder)
+BULWARK_FIELDS(table_usage)
+BULWARK_FIELDS(host_record)
+BULWARK_FIELDS(default_history)
 BULWARK_FIELDS(records)
 
 /// The table as a replicated state.
 struct replicated_table : key_table {
-  using commands = message_list<exchange>;
-  using queries = message_list<count>;
+  using commands = message_list<exchange, delete_dead_reminder>;
+  using queries = message_list<count, list_dead_reminders>;
+  static constexpr std::string_view baseline_forms =
+      "((((848)88[(s((ss)[(s8)][(s(ss))]))][s][4][(848)]11)(18[(848)][((ss)[(s8)][(s(ss))])][s][4][(84"
+      "8)]1))(()([(448)]8))(([((848)[<s((ss)[(s8)][(s(ss))])>])]([<8(848)>])[8]8)))";
+
+  std::unique_ptr<state_cursor> begin_save(const form_part& schema);
+  std::unique_ptr<state_restorer> begin_restore(const form_part& schema);
 };
 BULWARK_OBJECT(replicated_table, BULWARK_FIELD(kept))
 
@@ -35,6 +49,7 @@ BULWARK_OBJECT(replicated_table, BULWARK_FIELD(kept))
 /// What the actor answered, errors too: an error in its place is of the way there.
 struct key_answer {
   caf::message content{};
+  std::string schema{};  ///< The schema of the value, if the content is a kept_answer.
 };
 
 /// From one host to that of the key.
@@ -42,9 +57,10 @@ struct key_call {
   using answer = key_answer;
   std::string key{};
   caf::message content{};
+  key_control::turn_id caller{};
 };
 
 }  // namespace bulwark::consensus::keys
 
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::keys, 160, exchange, view, count, shares, key_call,
-                              key_answer)
+                              key_answer, list_dead_reminders, dead_reminder_page, delete_dead_reminder)

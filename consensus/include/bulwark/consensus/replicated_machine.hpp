@@ -112,23 +112,45 @@ reading read_inspected_as(std::string_view in, X& what, const form_part* as) {
 }
 
 template <class T, class... Commands>
-std::string command_forms(message_list<Commands...>) {
-  return (
-      std::string{} + ... +
-      (form_of<Commands>()->text() + form_of<std::remove_cvref_t<reply_of_command<T, Commands>>>()->text()));
+std::vector<form_ptr> command_forms(message_list<Commands...>) {
+  std::vector<form_ptr> forms;
+  (forms.insert(forms.end(),
+                {form_of<Commands>(), form_of<std::remove_cvref_t<reply_of_command<T, Commands>>>()}),
+   ...);
+  return forms;
 }
 template <class T, class... Queries>
-std::string query_forms(message_list<Queries...>) {
-  return (std::string{} + ... +
-          (form_of<Queries>()->text() + form_of<std::remove_cvref_t<reply_of_query<T, Queries>>>()->text()));
+std::vector<form_ptr> query_forms(message_list<Queries...>) {
+  std::vector<form_ptr> forms;
+  (forms.insert(forms.end(),
+                {form_of<Queries>(), form_of<std::remove_cvref_t<reply_of_query<T, Queries>>>()}),
+   ...);
+  return forms;
 }
 
 /// How this program lays out all of a T.
 template <class T>
 const state_forms& forms_of() {
-  static const state_forms forms{"((" + command_forms<T>(typename T::commands{}) + ")(" +
-                                 query_forms<T>(typename T::queries{}) + ")" + form_of<T>()->text() + ")"};
+  static const state_forms forms{command_forms<T>(typename T::commands{}),
+                                 query_forms<T>(typename T::queries{}), form_of<T>()};
   return forms;
+}
+
+/// One of the library's own states, such as jobs. It differs from an application's in three ways:
+/// - `baseline_forms` are those of its first release, and apply until the members have agreed on others.
+/// - New fields of its messages are dropped until all members know them. Only they may set new fields of the
+/// state.
+/// - It is saved and restored piece by piece, by `begin_save(schema)` and `begin_restore(schema)`.
+template <class T>
+concept library_state = requires {
+  T::baseline_forms;
+};
+
+/// Returns none for the state of an application.
+template <class T>
+state_forms baseline_of() {
+  if constexpr (library_state<T>) return state_forms{T::baseline_forms};
+  return {};
 }
 
 }  // namespace detail
@@ -143,12 +165,14 @@ const state_forms& forms_of() {
 class replicated_machine_base : public state_machine {
  public:
   /// `board`: shared with the actor in front; null if there is none that speaks of forms.
-  explicit replicated_machine_base(std::shared_ptr<forms_board> board = {}) : board_{std::move(board)} {}
+  explicit replicated_machine_base(std::shared_ptr<forms_board> board = {}, state_forms baseline = {})
+      : board_{std::move(board)}, baseline_{std::move(baseline)} {}
 
   bytes apply(const bytes& command) final;
   [[nodiscard]] bytes query(const bytes& question) const final;
   [[nodiscard]] std::optional<bytes> save() const final;
   [[nodiscard]] bool restore(std::string_view saved) final;
+  [[nodiscard]] std::unique_ptr<state_cursor> begin_save() override;
   /// Takes a state that this program cannot read as well, and then does not understand.
   [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() final;
   /// False: the state is not the one that the log says.
@@ -171,9 +195,20 @@ class replicated_machine_base : public state_machine {
   /// Gives every field that `as` lacks the value of a new one.
   virtual void forget_beyond(const form_part& as) = 0;
   [[nodiscard]] virtual const state_forms& own_forms() const = 0;
+  /// These two are only called for a library_state.
+  virtual std::unique_ptr<state_cursor> begin_save_state(const form_part&) { return nullptr; }
+  virtual std::unique_ptr<state_restorer> begin_restore_state(const form_part&) { return nullptr; }
 
  private:
   class lenient_restorer;
+  struct saved_parts;
+
+  [[nodiscard]] static std::optional<saved_parts> read_saved(std::string_view saved);
+  [[nodiscard]] std::optional<bytes> save_header() const;
+  /// Returns null if the state has the form of this program, or a shorter one.
+  [[nodiscard]] const form_part* state_form_under(const state_forms& agreed) const;
+  [[nodiscard]] bool can_read(const saved_parts& parts) const;
+  void finish_restore(const saved_parts& parts, session_table sessions);
 
   bytes run_guarded(std::size_t kind, std::string_view body, laid_out as, const apply_context& around);
   bytes apply_in_session(const session_key& session, std::size_t kind, std::string_view body, laid_out as,
@@ -186,6 +221,7 @@ class replicated_machine_base : public state_machine {
   // What members say of their programs.
   void obey(const forms_word& word, std::uint64_t said_ms);
   void adopt(const forms_agreement& what);
+  void adopt(const schema_agreement& agreement);
   void change_fields(const state_forms& before);
   void gather(const state_part& what);
   bytes put_off(const bytes& command);
@@ -193,6 +229,8 @@ class replicated_machine_base : public state_machine {
   void show() const;
 
   const std::shared_ptr<forms_board> board_;
+  const state_forms baseline_;
+  std::string conflict_;  ///< With the last schema that was recorded.
   bool understands_ = true;
   std::uint64_t log_time_ms_ = 0;
   session_table sessions_;
@@ -213,7 +251,9 @@ class replicated_machine_base : public state_machine {
 template <replicable T>
 class replicated_machine final : public replicated_machine_base {
  public:
-  using replicated_machine_base::replicated_machine_base;
+  replicated_machine() : replicated_machine{nullptr} {}
+  explicit replicated_machine(std::shared_ptr<forms_board> board)
+      : replicated_machine_base{std::move(board), detail::baseline_of<T>()} {}
 
   /// For tests: the state as it is.
   [[nodiscard]] const T& state() const { return state_; }
@@ -246,6 +286,19 @@ class replicated_machine final : public replicated_machine_base {
     if (detail::read_inspected_as(saved, restored, as) != reading::whole) return false;
     state_ = std::move(restored);
     return true;
+  }
+
+  std::unique_ptr<state_cursor> begin_save_state([[maybe_unused]] const form_part& schema) override {
+    if constexpr (detail::library_state<T>) return state_.begin_save(schema);
+    return nullptr;
+  }
+
+  std::unique_ptr<state_restorer> begin_restore_state([[maybe_unused]] const form_part& schema) override {
+    if constexpr (detail::library_state<T>) {
+      state_ = T{};
+      return state_.begin_restore(schema);
+    }
+    return nullptr;
   }
 
   void forget_beyond(const form_part& as) override {

@@ -91,10 +91,14 @@ class recoverable_actor : public recoverable_base {
                            std::string{"it is none of this program or an earlier one"});
   }
 
-  [[nodiscard]] std::string_view state_form() const override { return form_of<State>()->text(); }
+  [[nodiscard]] std::string_view state_form() const override { return form_of<State>()->schema(); }
 
   caf::error load_state_as(const std::string& saved, const std::string& form, std::string& note) override {
     const auto as = object_form::parse(form);
+    if (as)
+      if (const auto conflict = find_incompatibility(as->root(), form_of<State>()->root()); !conflict.empty())
+        return caf::make_error(caf::sec::runtime_error,
+                               "fields have changed, not only been added: " + conflict);
     State read{};
     const auto how = as ? read_as(saved, read, &as->root(), &this->system()) : reading::failed;
     if (how == reading::failed)

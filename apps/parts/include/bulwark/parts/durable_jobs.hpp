@@ -13,8 +13,9 @@ namespace bulwark {
 /// application has at most one, with all its kinds; job_queue submits to it.
 ///
 ///     .parts = {durable_jobs({worker_for<send_mail>(deliver), worker_for<resize>(shrink, {.workers = 2})})}
-[[nodiscard]] application_part durable_jobs(std::vector<job_kind> kinds);
+[[nodiscard]] application_part durable_jobs(std::vector<job_kind> kinds, job_storage_options storage = {});
 /// For workers that need the services of their node, or the values of options.
-[[nodiscard]] application_part durable_jobs(std::function<std::vector<job_kind>(const services&)> make_kinds);
+[[nodiscard]] application_part durable_jobs(std::function<std::vector<job_kind>(const services&)> make_kinds,
+                                            job_storage_options storage = {});
 
 }  // namespace bulwark

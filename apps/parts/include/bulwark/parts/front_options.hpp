@@ -10,6 +10,13 @@
 
 namespace bulwark {
 
+/// How the HTTP frontend remembers idempotency keys. Keyed services and jobs have their own options.
+struct idempotency_options {
+  duration retention = std::chrono::hours{24};
+  std::uint64_t bytes_max =
+      1u << 30;  ///< Once the keys and their answers take this much, new keys are refused.
+};
+
 /// Of a way in for clients. Nodes take the first seven as options, too: `--http-port`, `--lines-base-port` …
 struct front_options {
   std::uint16_t port = 0;          ///< 0: see base_port
@@ -24,6 +31,7 @@ struct front_options {
   std::size_t buffered_bytes_max = 256u << 20;  ///< of all requests that are being read or handled
   duration answer_limit = std::chrono::seconds{10};
   duration idle_limit = std::chrono::minutes{5};  ///< a connection that brings no whole request is closed
+  idempotency_options idempotency{};
 };
 
 }  // namespace bulwark

@@ -106,11 +106,15 @@ template <consensus::replicable State, class... Messages>
       if constexpr (detail::is_among<Message>(typename State::commands{})) {
         using reply = consensus::detail::reply_of_command<State, Message>;
         const auto client = below + '/' + std::string{detail::short_name_of_type<Message>()} + ' ';
-        return detail::route_for<Message, reply>(below, true, [=](const http_call& call, Message what) {
-          if (call.idempotency_key.empty()) return ask<reply>(state, detail::offer_limit, std::move(what));
-          return ask<reply>(state, detail::offer_limit,
-                            consensus::session_key{client + call.idempotency_key, 1}, std::move(what));
-        });
+        auto command =
+            detail::route_for<Message, reply>(below, true, [=](const http_call& call, Message what) {
+              if (call.idempotency_key.empty())
+                return ask<reply>(state, detail::offer_limit, std::move(what));
+              return ask<reply>(state, detail::offer_limit,
+                                consensus::session_key{client + call.idempotency_key, 1}, std::move(what));
+            });
+        command.uses_session = true;
+        return command;
       } else {
         using reply = consensus::detail::reply_of_query<State, Message>;
         return detail::route_for<Message, reply>(below, true, [=](const http_call&, Message what) {

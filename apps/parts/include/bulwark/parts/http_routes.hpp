@@ -9,6 +9,7 @@
 
 #include "bulwark/actors/json_value.hpp"
 #include "bulwark/actors/later.hpp"
+#include "bulwark/parts/front_options.hpp"
 
 namespace bulwark {
 
@@ -34,6 +35,9 @@ struct http_route {
   bool takes_idempotency_key = false;  ///< `call` sees to that; else the front remembers its answers
   /// May throw json_mismatch. Must not block.
   std::function<later<json_value>(const http_call&)> call{};
+  /// Goes with takes_idempotency_key: `call` uses a session_key, which does not last, so the frontend
+  /// remembers the answers as well.
+  bool uses_session = false;
 };
 
 struct http_request {
@@ -55,7 +59,7 @@ class http_routes {
   /// `answers`: the actor of given_answers_state(); without, an idempotency key that no route takes is
   /// refused.
   explicit http_routes(std::vector<http_route> all, const std::string& title = "bulwark",
-                       caf::actor answers = {});
+                       caf::actor answers = {}, idempotency_options idempotency = {});
 
   /// Never an error: those are answers with their status.
   [[nodiscard]] later<http_answer> answer(const http_request& what) const;
@@ -69,6 +73,7 @@ class http_routes {
  private:
   std::vector<http_route> all_;
   caf::actor answers_;
+  idempotency_options idempotency_;
 };
 
 /// Where the fronts of all nodes remember what they answered to idempotency keys; http_front() brings it.

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,12 +32,20 @@ struct form_part {
   std::uint64_t count = 0;              ///< of {N:F}
   std::vector<const form_part*> parts;  ///< may lead back to an object around it
   std::string_view text;
+
+  // The labels are empty unless the form was parsed from a schema.
+  std::string_view field{};  ///< The name of the field that this part is.
+  std::string_view type{};   ///< Such as "int32" or "list", or the name of a struct.
+  std::optional<std::string_view> default_bytes{};
 };
+
+/// The first character of a schema: a form with a label for each of its parts. See docs/protocol.md.
+inline constexpr char schema_mark = '#';
 
 /// The form of a value, read from its text. Immutable, and so for any thread.
 class object_form {
  public:
-  /// Null if the text says no form.
+  /// Returns null if the text is neither a form nor a schema.
   [[nodiscard]] static std::shared_ptr<const object_form> parse(std::string_view text);
 
   object_form(const object_form&) = delete;
@@ -44,12 +53,23 @@ class object_form {
 
   [[nodiscard]] const form_part& root() const { return *root_; }
   [[nodiscard]] const std::string& text() const { return text_; }
+  /// Returns the form with its labels, or an empty string if it has none.
+  [[nodiscard]] const std::string& schema() const { return schema_; }
+  /// Returns the encoded labels alone.
+  [[nodiscard]] std::string_view labels() const { return labels_; }
+  /// Returns a hash of the schema, or 0 if there is none.
+  [[nodiscard]] std::uint64_t fingerprint() const { return fingerprint_; }
 
  private:
   class reader;
   explicit object_form(std::string_view text) : text_{text} {}
 
+  bool read_labels(std::string_view schema, std::size_t label_bytes);
+
   const std::string text_;
+  std::string schema_;
+  std::string_view labels_;
+  std::uint64_t fingerprint_ = 0;
   std::deque<form_part> parts_;  ///< they point to each other
   const form_part* root_ = nullptr;
 };

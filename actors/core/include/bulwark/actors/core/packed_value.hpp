@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 
 namespace bulwark {
@@ -11,6 +12,7 @@ namespace bulwark {
 struct packed {
   std::string form{};
   std::string bytes{};
+  std::uint64_t schema = 0;  ///< The fingerprint of its schema, or 0 if that was not recorded.
 
   [[nodiscard]] std::size_t size() const noexcept { return form.size() + bytes.size(); }
   friend bool operator==(const packed&, const packed&) = default;

@@ -55,7 +55,7 @@ class job_board {
   using queue = std::map<std::tuple<std::int64_t, std::int64_t, std::uint64_t>, entry*>;
 
   struct kind_queues {
-    queue waiting, ready, put_aside;
+    queue waiting, suspects, ready, put_aside;  ///< Suspects are waiting jobs, too.
     std::uint64_t running = 0;
   };
 
@@ -64,7 +64,7 @@ class job_board {
     std::map<std::string, kind_queues> kinds;
     std::map<std::uint64_t, queue> held;  ///< by the id of a runner that holds any
     queue done;
-    std::size_t bytes = 0;
+    std::size_t bytes = 0, done_bytes = 0;
 
     void add(entry& one);
     void remove(entry& one);
@@ -78,8 +78,24 @@ class job_board {
 
   void take(const report& what, std::int64_t now_ms);
   void end_try(job& one, const report& how, std::int64_t now_ms);
-  void give_back_all(std::uint64_t runner, bool counts, std::int64_t now_ms);
-  void hand_out(const want& wanted, const exchange& to, std::size_t& bytes);
+  [[nodiscard]] bool is_version_2() const { return kept.bytes_max > 0; }
+  [[nodiscard]] std::size_t limit() const { return is_version_2() ? kept.bytes_max : bytes_max_; }
+  [[nodiscard]] bool make_room(std::size_t bytes, std::int64_t now_ms);
+  [[nodiscard]] admission update_recurring(entry& known, const submit& command);
+  void execute(const exchange& command);
+  void evict(const holder& lost, const exchange& command);
+  void count_crash(job& lost, bool ran_alone, std::int64_t now_ms);
+  /// Does not count their attempts. They wait until `not_before_ms` unless that is 0.
+  void give_back_all(std::uint64_t runner, std::int64_t not_before_ms);
+  void start_attempt(entry& next, const want& wanted, const holder& runner);
+  void hand_out(const want& wanted, const exchange& to, std::size_t& bytes, bool& may_isolate);
+  /// Returns the queues of the kind and its former names, the former first, unless they are paused.
+  [[nodiscard]] std::vector<kind_queues*> queues_for(const want& wanted) const;
+  [[nodiscard]] bool has_suspects(const std::vector<want>& wants, std::int64_t now_ms) const;
+  [[nodiscard]] std::vector<std::string> schemas_of(const std::vector<job>& jobs) const;
+  static bool is_due(const queue& jobs, std::int64_t now_ms);
+  static std::size_t weight_of(const std::string& id, const job& stored);
+  static job with_id(const entry& stored);
   /// How many of that kind may begin now.
   [[nodiscard]] std::uint64_t room_for(const want& wanted) const;
   [[nodiscard]] std::vector<holder> busy() const;

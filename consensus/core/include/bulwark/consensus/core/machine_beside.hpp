@@ -28,6 +28,7 @@ class machine_beside : public state_machine {
   [[nodiscard]] bool restore(std::string_view saved) final;
   [[nodiscard]] std::unique_ptr<state_cursor> begin_save() final;
   [[nodiscard]] std::unique_ptr<state_cursor> begin_backup() final { return service_->begin_backup(); }
+  [[nodiscard]] std::unique_ptr<state_cursor> begin_comparison() final;
   [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() final;
 
  protected:

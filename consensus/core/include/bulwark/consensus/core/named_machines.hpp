@@ -19,13 +19,18 @@ namespace bulwark::consensus {
 /// begins with eight bytes that no request to the machine without a name begins with, see group_request().
 [[nodiscard]] bytes addressed_to(std::string_view name, std::string_view payload);
 
+/// The payload of a command that deletes the state of this name. A program that declares it starts it empty.
+[[nodiscard]] bytes drop_state_command(std::string_view name);
+
+class unclaimed_state;
+
 /// Several state machines as one, in one log: one without a name, which gets all that is not addressed to
 /// another, and others by name.
 ///
 /// A name that this program does not declare comes from another version of it. What was saved under it is
-/// kept as it is. But once a command for it is applied, this replica goes on voting and saves no snapshot: a
-/// state that skipped a command would be a lie. Restarted with a program that declares the name, it begins
-/// where it was right.
+/// kept as it is, and so are the commands for it, up to a limit. Beyond that, this replica goes on voting and
+/// saves no snapshot: a state that skipped a command would be a lie. Restarted with a program that declares
+/// the name, it begins where it was right.
 ///
 /// Saved: that of the machine without a name, if there are no others; else with theirs in front of it, see
 ///        saved_header.hpp: a name and a state, each with its length in front (u32), in the order of names
@@ -33,6 +38,10 @@ namespace bulwark::consensus {
 class named_machines final : public state_machine {
  public:
   using factory = std::function<std::unique_ptr<state_machine>()>;
+
+  enum class claim_status { unclaimed, blocks_snapshots, gone };
+  /// Is called when a state becomes unclaimed, exceeds the limit for its commands, or is gone.
+  using claim_observer = std::function<void(const std::string& name, claim_status status)>;
 
   /// Why no snapshot is saved, for people. Each may be left empty.
   struct observer {
@@ -43,18 +52,21 @@ class named_machines final : public state_machine {
   };
 
   /// `unnamed` must not be saved as something that begins with 0xfd. `saved_bytes_max`: of those with names
-  /// together; no more than the default can be restored.
+  /// that are saved in one piece, together. An unclaimed state keeps `backlog_bytes_max` of commands, and
+  /// twice its saved size; with 0 it keeps none.
   named_machines(std::unique_ptr<state_machine> unnamed, std::map<std::string, factory> named,
-                 observer told = {}, std::uint64_t saved_bytes_max = wire_bytes_max);
+                 observer told = {}, std::uint64_t saved_bytes_max = wire_bytes_max,
+                 std::uint64_t backlog_bytes_max = 0, claim_observer claim_changed = {});
 
   /// Answers with nothing if the name is not declared.
   bytes apply(const bytes& command) override;
   [[nodiscard]] bytes query(const bytes& question) const override;
   [[nodiscard]] std::optional<bytes> save() const override;
   [[nodiscard]] bool restore(std::string_view saved) override;
-  /// Those with names go at once, the other one as it likes.
   [[nodiscard]] std::unique_ptr<state_cursor> begin_save() override;
   [[nodiscard]] std::unique_ptr<state_cursor> begin_backup() override;
+  /// Leaves out unclaimed states, because each replica has them as of its own last snapshot.
+  [[nodiscard]] std::unique_ptr<state_cursor> begin_comparison() override;
   [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() override;
   void stamp(bytes& command) override { unnamed_->stamp(command); }
   [[nodiscard]] bool may_take_long(std::string_view payload) const override;
@@ -64,23 +76,29 @@ class named_machines final : public state_machine {
 
  private:
   struct contents {
-    std::map<std::string, std::unique_ptr<state_machine>> known;
-    std::map<std::string, bytes> unknown;  ///< as they were saved
+    std::map<std::string, std::shared_ptr<state_machine>> known;
+    std::map<std::string, std::shared_ptr<unclaimed_state>> unknown;  ///< Null if a command was skipped.
+
+    [[nodiscard]] std::unique_ptr<state_restorer> begin_restore(const std::string& name);
   };
 
   [[nodiscard]] contents fresh() const;
-  /// None if `saved` is nothing that save_named() gives.
-  [[nodiscard]] std::optional<contents> read_named(std::string_view saved) const;
-  /// None if one of them cannot be saved, or all are too large; nothing if there are none.
-  [[nodiscard]] std::optional<bytes> save_named() const;
+  void replace_contents(contents next);
+  void keep_unclaimed(const std::string& name, std::string_view command);
+  void drop(const std::string& name);
+  void report(const std::string& name, claim_status status) const;
+  /// Gives the named states, and then `rest`. Returns null if any of them cannot be saved.
+  [[nodiscard]] std::unique_ptr<state_cursor> save_before(std::unique_ptr<state_cursor> rest,
+                                                          bool with_unclaimed = true) const;
 
   std::unique_ptr<state_machine> unnamed_;
   std::map<std::string, factory> factories_;
   observer observer_;
   std::uint64_t saved_bytes_max_;
+  std::uint64_t backlog_bytes_max_;
+  claim_observer claim_changed_;
   std::set<std::string> told_;  ///< names that the observer knows to be unknown
   contents named_;
-  bool skipped_ = false;  ///< a command, as its name is not declared
 };
 
 }  // namespace bulwark::consensus

@@ -23,6 +23,9 @@ class state_cursor {
   /// Appends up to `bytes_max` to `piece`, perhaps nothing. False once all is given.
   /// @pre bytes_max > 0, and not called again after false
   [[nodiscard]] virtual bool next(std::size_t bytes_max, bytes& piece) = 0;
+
+  /// Returns the size of the whole state, if that is known in advance.
+  [[nodiscard]] virtual std::optional<std::size_t> known_size() const { return std::nullopt; }
 };
 
 /// Makes a state machine what was saved, piece by piece. From its making on until finish() says true, nothing
@@ -84,6 +87,9 @@ class state_machine {
   /// What another cluster may begin with, piece by piece: all of the state, unless overridden by a machine
   /// that holds what concerns this cluster alone.
   [[nodiscard]] virtual std::unique_ptr<state_cursor> begin_backup() { return begin_save(); }
+
+  /// Gives the part of the state that must be equal on all replicas, so that it can be hashed.
+  [[nodiscard]] virtual std::unique_ptr<state_cursor> begin_comparison() { return begin_save(); }
 
   /// As restore(), piece by piece; what the machine held may be gone from now on. Unless overridden, the
   /// whole is gathered first.

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/actors/message_schemas.hpp"
+
+#include <map>
+#include <mutex>
+#include <shared_mutex>
+
+#include "bulwark/actors/core/stable_hash.hpp"
+#include "bulwark/actors/known_schemas.hpp"
+#include "encoded_value.hpp"
+#include "runtime/elements.hpp"
+#include "runtime/message_types.hpp"
+
+namespace bulwark {
+namespace {
+
+/// Entries are never changed or removed, so they can be used without the lock.
+struct codec_registry {
+  using entry = std::pair<const std::string, detail::message_codec>;
+
+  template <class Predicate>
+  const entry* find(Predicate is_wanted) {
+    const std::shared_lock guard{mutex};
+    const auto found = std::ranges::find_if(by_type, is_wanted);
+    return found == by_type.end() ? nullptr : &*found;
+  }
+
+  std::shared_mutex mutex;
+  std::map<std::string, detail::message_codec> by_type;
+};
+
+/// It is never destroyed, because threads may still send while the process exits.
+codec_registry& codecs() {
+  static auto& registry = *new codec_registry;
+  return registry;
+}
+
+caf::message encode_value(caf::actor_system& system, const caf::message& content, std::size_t index) {
+  const auto* found = codecs().find([&](const auto& entry) { return entry.second.matches(content, index); });
+  if (!found) return value_at(content, index);
+  const auto& [type, codec] = *found;
+  encoded_value value{type, codec.schema()->schema()};
+  detail::form_writer out{value.bytes, &system, attach_schemas};
+  if (!codec.write(out, content, index)) throw schema_error{"a " + type + " cannot be encoded"};
+  return caf::make_message(std::move(value));
+}
+
+caf::message decode_value(caf::actor_system& system, const caf::message& content, std::size_t index) {
+  if (!content.match_element<encoded_value>(index)) return value_at(content, index);
+  const auto& value = content.get_as<encoded_value>(index);
+  const auto* found = codecs().find([&](const auto& entry) { return entry.first == value.type; });
+  if (!found)
+    throw schema_error{"the message type " + value.type + " is unknown to the release that received it"};
+  const auto& own = *found->second.schema();
+  form_ptr written;
+  if (value.schema != own.schema()) {
+    written = learn_schema(value.schema);
+    require_compatible(written, own);
+  }
+  detail::form_reader in{value.bytes, &system, resolve_schemas};
+  auto decoded = found->second.read(in, written ? &written->root() : nullptr);
+  if (decoded.empty() || !in.is_over())
+    throw schema_error{"a " + value.type + " of another release cannot be decoded"};
+  return decoded;
+}
+
+using value_converter = caf::message (*)(caf::actor_system&, const caf::message&, std::size_t);
+
+// NOLINTNEXTLINE(misc-no-recursion): as deep as the message
+caf::message convert_values(caf::actor_system& system, const caf::message& content, value_converter convert) {
+  caf::message result;
+  for (std::size_t index = 0; index < content.size(); ++index) {
+    caf::message value;
+    if (content.match_element<caf::error>(index) && content.get_as<caf::error>(index)) {
+      auto error = content.get_as<caf::error>(index);
+      // CAF 1 has no other way to replace the context of an error whose category is only known at run time.
+      detail::unlocked(error.context()) = convert_values(system, error.context(), convert);
+      value = caf::make_message(std::move(error));
+    } else {
+      value = convert(system, content, index);
+    }
+    result = index == 0 ? value : caf::message::concat(result, value);
+  }
+  return result;
+}
+
+}  // namespace
+
+void detail::add_message_codec(std::string_view type, const message_codec& codec) {
+  const std::lock_guard guard{codecs().mutex};
+  codecs().by_type.emplace(type, codec);
+}
+
+std::uint64_t message_schemas_fingerprint() {
+  std::string summary;
+  const std::shared_lock guard{codecs().mutex};
+  for (const auto& [type, codec] : codecs().by_type)
+    summary += type + ' ' + std::to_string(codec.schema()->fingerprint());
+  return stable_hash_of(summary) | 1;
+}
+
+caf::message attach_schemas(caf::actor_system& system, const caf::message& content) {
+  return convert_values(system, content, encode_value);
+}
+
+caf::message resolve_schemas(caf::actor_system& system, const caf::message& content) {
+  return convert_values(system, content, decode_value);
+}
+
+std::string message_type_names(const caf::message& content) { return types_text(content); }
+
+}  // namespace bulwark

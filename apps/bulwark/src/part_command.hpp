@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <functional>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+#include "bulwark/cluster/commands.hpp"
+
+/// What the commands on the parts of an application have in common.
+namespace bulwark {
+
+/// Adds the common options, parses the command line and runs `action`. Prints any failure, and returns the
+/// exit code.
+int run_part_command(CLI::App& app, int argc, char** argv, cluster::common_options& common,
+                     const std::function<void()>& action);
+
+/// Asks a service of any node. Throws cluster::failure.
+[[nodiscard]] nlohmann::ordered_json ask_part(const cluster::common_options& common,
+                                              const std::string& service,
+                                              const nlohmann::ordered_json& request);
+
+[[nodiscard]] std::string text_of_cell(const nlohmann::ordered_json& value);
+void print_rows(const nlohmann::ordered_json& rows, const std::vector<std::string>& fields);
+
+}  // namespace bulwark

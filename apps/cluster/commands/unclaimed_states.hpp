@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <string>
+
+#include "bulwark/cluster/commands.hpp"
+
+namespace bulwark::cluster {
+
+/// These carry out the command `states`. Both print their result, or throw a failure.
+void list_unclaimed_states(const common_options& common);
+void drop_unclaimed_state(const common_options& common, const std::string& name);
+
+}  // namespace bulwark::cluster

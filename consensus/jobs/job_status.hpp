@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <cstdint>
+
+#include "bulwark/consensus/core/job_messages.hpp"
+
+namespace bulwark::consensus::jobs {
+
+/// Shows the state of the cluster's jobs in this node's `status`, log and metrics.
+void publish_job_status(const counts& counted, std::int64_t now_ms);
+
+}  // namespace bulwark::consensus::jobs

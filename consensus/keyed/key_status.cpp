@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "key_status.hpp"
+
+#include "bulwark/actors/core/one_line.hpp"
+#include "bulwark/actors/part_metrics.hpp"
+#include "bulwark/consensus/status_notes.hpp"
+
+namespace bulwark::consensus::keys {
+
+void publish_status(const keyed_kind& service, const key_status& status) {
+  const auto& name = service.name;
+  const auto& usage = status.usage;
+  const auto subject = "the keyed service " + name;
+  set_status("key-capacity/" + name, capacity_warning("the keys of " + subject, usage.key_bytes,
+                                                      service.options.bytes_max, "keyed_options::bytes_max"));
+  set_status("request-capacity/" + name,
+             capacity_warning("the idempotency keys of " + subject, usage.request_bytes,
+                              service.options.request_bytes_max, "keyed_options::request_bytes_max"));
+  std::string dead_letters, changed_default, schema, old_release;
+  if (usage.dead_reminders > 0)
+    dead_letters = one_line("the reminder \"" + usage.first_dead_reminder.name + "\" of the key \"" +
+                            usage.first_dead_reminder.key + "\" of " + subject +
+                            " crashed its nodes and is dead-lettered (" +
+                            std::to_string(usage.dead_reminders) + " in all); see `reminders list`");
+  if (status.keeps_old_default)
+    changed_default = "the default state of " + subject +
+                      " has changed, but not all keys that returned to the old default are recorded, so the "
+                      "old default stays in use; undo the change, or set keyed_options::accepts_new_default";
+  if (!status.schema_problem.empty())
+    schema = "requests to " + subject + " have failed: " + status.schema_problem;
+  if (status.awaits_version_2)
+    old_release = subject +
+                  " remembers only 16 idempotency keys per key until every member has run this release of "
+                  "bulwark; upgrade, start or retire the others";
+  set_status("dead-reminders/" + name, dead_letters);
+  set_status("changed-default/" + name, changed_default, warning_level::problem);
+  set_status("key-schema/" + name, schema);
+  set_status("key-format/" + name, old_release);
+
+  const auto gauge = [&](const char* metric, const char* help, std::uint64_t value) {
+    return metric_sample{metric, help, "service", name, static_cast<double>(value)};
+  };
+  publish_part_metrics(
+      subject, {gauge("bulwark_keyed_bytes", "The size of all keys of the service.", usage.key_bytes),
+                gauge("bulwark_keyed_request_bytes", "The size of its idempotency keys and their answers.",
+                      usage.request_bytes),
+                gauge("bulwark_keyed_dead_reminders", "Reminders that crashed their nodes and no longer run.",
+                      usage.dead_reminders)});
+}
+
+}  // namespace bulwark::consensus::keys

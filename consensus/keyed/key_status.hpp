@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <string>
+
+#include "bulwark/consensus/keyed_service.hpp"
+
+namespace bulwark::consensus::keys {
+
+/// What an operator should know about a keyed service.
+struct key_status {
+  table_usage usage{};
+  bool keeps_old_default = false;
+  std::string schema_problem{};  ///< Why a key has recently failed to load or to change.
+  bool awaits_version_2 = false;
+};
+
+/// Shows it in `status`, the log and the metrics.
+void publish_status(const keyed_kind& service, const key_status& status);
+
+}  // namespace bulwark::consensus::keys

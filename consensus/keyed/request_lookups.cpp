@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "request_lookups.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "bulwark/actors/core/wire.hpp"
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/consensus/ask_once.hpp"
+
+namespace bulwark::consensus::keys {
+namespace {
+
+constexpr std::size_t lookups_max = 4096;  ///< in one exchange
+/// Stands in place of a form. The bytes are: major version of CAF (u8), outcome (u8), text and message (each
+/// u32 and bytes).
+constexpr const char* other_answer_form = "!";
+
+}  // namespace
+
+std::shared_ptr<request_lookups::slot> request_lookups::open(const std::string& key,
+                                                             const std::string& request) {
+  auto id = scoped_name(key, request);
+  if (const auto found = open_.find(id); found != open_.end()) return found->second.lock();
+  const auto close = [this](const slot* released) {
+    open_.erase(released->id);
+    delete released;
+  };
+  const auto& opened = unanswered_.emplace_back(new slot{key, std::move(id)}, close);
+  open_.emplace(opened->id, opened);
+  return opened;
+}
+
+void request_lookups::fill(exchange& command) {
+  in_flight_ = std::min(unanswered_.size(), lookups_max);
+  for (std::size_t index = 0; index < in_flight_; ++index) command.lookups.push_back(unanswered_[index]->id);
+}
+
+std::vector<std::string> request_lookups::settle(view& reply) {
+  if (!reply.is_version_2) reply.requests.resize(in_flight_);  // Such a table has no records.
+  std::vector<std::string> keys;
+  for (auto& record : reply.requests) {
+    unanswered_.front()->record = std::move(record);
+    keys.push_back(unanswered_.front()->key);
+    unanswered_.pop_front();
+  }
+  return keys;
+}
+
+packed pack_other_answer(caf::actor_system& system, const caf::message& answer) {
+  auto error = caf::make_error(caf::sec::unexpected_response, message_type_names(answer));
+  if (answer.match_elements<caf::error>()) error = answer.get_as<caf::error>(0);
+  auto portable = attach_schemas(system, answer);
+  std::string encoded;
+  bulwark::detail::append_by_caf(&system, encoded, portable);
+  packed result{other_answer_form};
+  wire_writer{result.bytes}.write(std::uint8_t{CAF_MAJOR_VERSION},
+                                  static_cast<std::uint8_t>(outcome_of(error)), error_sentence(error),
+                                  encoded);
+  return result;
+}
+
+caf::message replay_answer(caf::actor_system& system, const packed& remembered) {
+  if (remembered.form != other_answer_form) return caf::make_message(once::kept_answer{remembered});
+  std::uint8_t caf_version = 0, outcome = 0;
+  std::string text;
+  std::string_view encoded;
+  wire_reader{remembered.bytes}.read(caf_version, outcome, text, encoded);
+  try {
+    if (caf::message answer;
+        caf_version == CAF_MAJOR_VERSION && bulwark::detail::take_by_caf(&system, encoded, answer))
+      return resolve_schemas(system, answer);
+  } catch (const schema_error& problem) {
+    text += std::string{"; "} + problem.what();
+  }
+  if (static_cast<request_outcome>(outcome) == request_outcome::refused)
+    return caf::make_message(caf::make_error(caf::sec::invalid_argument, text));
+  return caf::make_message(caf::make_error(service_error::partly_done, text));
+}
+
+}  // namespace bulwark::consensus::keys

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: the rules for renamed fields, units and changed containers hold. tests/cluster/parts/schemas.py
+// covers all paths with generated types. Method: values are packed with one type, and read or changed with
+// another.
+#include <gmock/gmock.h>
+
+#include "bulwark/actors/packed.hpp"
+#include "bulwark/consensus/replicated_forms.hpp"
+
+namespace bulwark::test::schemas {
+
+using testing::HasSubstr;
+
+struct line {
+  int cents = 0;
+};
+BULWARK_OBJECT(line, BULWARK_FIELD(cents))
+struct taxed_line {
+  int cents = 0;
+  int tax = 19;
+  friend bool operator==(const taxed_line&, const taxed_line&) = default;
+};
+BULWARK_FIELDS(taxed_line)
+struct replaced {
+  int price = 0;
+};
+BULWARK_FIELDS(replaced)
+struct renamed {
+  static constexpr std::string_view original_field_names = "other=older, price=cents";
+  int price = 0;
+};
+BULWARK_FIELDS(renamed)
+
+template <class Own, class Other>
+std::string conflict() {
+  return find_incompatibility(form_of<Other>()->root(), form_of<Own>()->root());
+}
+
+template <class Newer, class Older>
+Newer changed_by_older(const Newer& original, const Older& changed) {
+  auto stored = pack(original);
+  stored.bytes = restore_new_fields(form_of<Newer>()->root(), stored.bytes, form_of<Older>()->root(),
+                                    pack(changed).bytes);
+  return unpack<Newer>(stored);
+}
+
+TEST(schema_changes, a_field_with_another_name_is_only_read_if_the_rename_is_declared) {
+  EXPECT_THAT((conflict<replaced, line>()),
+              HasSubstr("replaced.price is at the position that line.cents has"));
+  EXPECT_THROW(static_cast<void>(unpack<replaced>(pack(line{5}))), schema_error);
+  EXPECT_EQ(unpack<renamed>(pack(line{5})).price, 5);
+  EXPECT_EQ(unpack<line>(pack(renamed{5})).cents, 5);
+}
+
+TEST(schema_changes, equal_layouts_with_other_meanings_conflict) {
+  EXPECT_THAT((conflict<std::chrono::seconds, std::chrono::milliseconds>()), HasSubstr("1/1000 s"));
+  EXPECT_THAT((conflict<std::set<int>, std::vector<int>>()), HasSubstr("is set"));
+  const auto number = form_of<int>(), first = form_of<line>(), second = form_of<renamed>();
+  const consensus::state_forms before{{first, number, second, number}, {}, number},
+      reordered{{second, number, first, number}, {}, number};
+  EXPECT_THAT(reordered.conflict_with(before), HasSubstr("renamed is at the position that line has"));
+}
+
+TEST(schema_changes, an_unknown_field_is_only_dropped_silently_if_it_has_its_default) {
+  EXPECT_EQ(unpack<line>(pack(taxed_line{5})).cents, 5);
+  EXPECT_THROW(static_cast<void>(unpack<line>(pack(taxed_line{5, 0}))), schema_error);
+}
+
+TEST(schema_changes, unknown_fields_follow_the_keys_of_a_map_and_the_unchanged_elements_of_a_list) {
+  using taxed_map = std::map<int, taxed_line>;
+  EXPECT_EQ(
+      changed_by_older(taxed_map{{2, {20, 7}}, {3, {30, 8}}}, std::map<int, line>{{1, {10}}, {2, {21}}}),
+      (taxed_map{{1, {10, 19}}, {2, {21, 7}}}));
+  using taxed_list = std::vector<taxed_line>;
+  const taxed_list original{{10, 7}, {10}};
+  EXPECT_EQ(changed_by_older(original, std::vector<line>{{10}, {21}, {30}}),
+            (taxed_list{{10, 7}, {21}, {30}}));
+  EXPECT_EQ(changed_by_older(original, std::vector<line>{}), taxed_list{});
+  EXPECT_THROW(changed_by_older(original, std::vector<line>{{10}}), schema_error)
+      << "either may have been removed";
+}
+
+TEST(schema_changes, a_truncated_schema_is_rejected) {
+  const auto& schema = form_of<std::map<int, taxed_line>>()->schema();
+  for (std::size_t size = 0; size < schema.size(); ++size)
+    EXPECT_EQ(object_form::parse(schema.substr(0, size)), nullptr);
+}
+
+}  // namespace bulwark::test::schemas
