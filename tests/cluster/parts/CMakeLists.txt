@@ -2,7 +2,25 @@
 # Jobs, keyed services and fronts of real nodes, spoken to from another language.
 set(programs PARTS=$<TARGET_FILE:bulwark-parts> EXAMPLE_JOBS=$<TARGET_FILE:example_jobs>)
 bulwark_unittest_cases(parts.under_faults under_faults.py TIMEOUT 600 ENVIRONMENT ${programs})
-foreach(script fronts jobs_example)
+foreach(script earlier_release fronts jobs_example)
   bulwark_script_test(parts.${script} TIMEOUT 600 ENVIRONMENT ${programs} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/${script}.py)
 endforeach()
 bulwark_tests_need(bulwark-parts)
+
+bulwark_program(deploy_app DEPENDS bulwark::program SOURCES deploy_app.cpp PCH <caf/all.hpp>)
+bulwark_unittest_cases(parts.deploys deploys.py TIMEOUT 600 SLOTS 2 ENVIRONMENT ${programs} DEPLOY_APP=$<TARGET_FILE:deploy_app>
+  TUTORIAL_6=$<TARGET_FILE:tutorial_6_front> TUTORIAL_7=$<TARGET_FILE:tutorial_7_upgrade>)
+
+set(BULWARK_SCHEMA_SEED 1 CACHE STRING "The seed of the generated types in the tests parts.schemas")
+mark_as_advanced(BULWARK_SCHEMA_SEED)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS schema_pairs.py)
+execute_process(COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/schema_pairs.py ${BULWARK_SCHEMA_SEED} OUTPUT_VARIABLE schema_pairs)
+file(CONFIGURE OUTPUT schema_pairs.inc CONTENT "${schema_pairs}" @ONLY)
+foreach(release 1 2)
+  bulwark_program(schema_app_${release} DEPENDS bulwark::program SOURCES schema_app.cpp)
+  target_compile_definitions(schema_app_${release} PRIVATE RELEASE=${release})
+  target_include_directories(schema_app_${release} PRIVATE "${PROJECT_SOURCE_DIR}/apps/parts" "${CMAKE_CURRENT_BINARY_DIR}")
+endforeach()
+bulwark_unittest_cases(parts.schemas schemas.py TIMEOUT 600
+  ENVIRONMENT SEED=${BULWARK_SCHEMA_SEED} RELEASE_1=$<TARGET_FILE:schema_app_1> RELEASE_2=$<TARGET_FILE:schema_app_2>)
+bulwark_tests_need(deploy_app schema_app_1 schema_app_2)
