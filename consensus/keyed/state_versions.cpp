@@ -88,11 +88,12 @@ void state_versions::store(packed reported, kept_key& stored) const {
       if (!known->lost_field.empty())
         reported = {before.form, restore_new_fields(schema->root(), before.bytes, own_->root(), after.bytes),
                     before.schema};
-    } else if (before.schema == 0 && !reported.form.empty()) {
+    } else if (auto older = drop_new_fields(own_->root(), after.bytes, schema->root());
+               older && older->lost_field.empty()) {
+      if (older->bytes == before.bytes) return;
       // A release that recorded no schemas cannot tell that new fields have their defaults, so leave them
       // out.
-      auto older = drop_new_fields(own_->root(), after.bytes, schema->root());
-      if (older && older->lost_field.empty()) reported = {before.form, std::move(older->bytes)};
+      if (before.schema == 0 && !reported.form.empty()) reported = {before.form, std::move(older->bytes)};
     }
   }
   stored.default_version = reported.form.empty() ? own_default_ : 0;

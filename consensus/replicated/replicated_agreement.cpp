@@ -13,6 +13,25 @@ namespace {
 constexpr std::uint64_t handed_bytes_max = 1u << 30;
 constexpr std::size_t later_bytes_max = 256u << 20;
 
+std::string find_changed_default(const form_part& recorded, const form_part& own, std::size_t first_field) {
+  for (auto index = first_field; index < recorded.parts.size(); ++index) {
+    const auto &theirs = *recorded.parts[index], &ours = *own.parts[index];
+    if (!theirs.default_bytes || !ours.default_bytes) continue;
+    const auto common = drop_new_fields(ours, *ours.default_bytes, theirs);
+    if (common && common->bytes != *theirs.default_bytes) return field_label(own, index);
+  }
+  return {};
+}
+
+std::optional<std::string> default_value_of(const form_part& object) {
+  std::string value;
+  for (const auto* field : object.parts) {
+    if (!field->default_bytes) return std::nullopt;
+    value += *field->default_bytes;
+  }
+  return value;
+}
+
 }  // namespace
 
 void replicated_machine_base::show() const {
@@ -61,7 +80,25 @@ void replicated_machine_base::adopt(const schema_agreement& agreement) {
     gathered_ = {};
     spdlog::error("this program cannot use a replicated state, and only votes: {}", conflict_);
   }
+  if (understands_) check_initial_values();
   show();
+}
+
+/// A program with other defaults would reach another state when it replays the log.
+void replicated_machine_base::check_initial_values() {
+  const auto first = std::exchange(first_unconfirmed_field_, std::nullopt);
+  const auto& recorded = agreed_.state();
+  if (!first) return;
+  const auto changed = find_changed_default(recorded, own_forms().state(), *first);
+  if (changed.empty()) return;
+  if (const auto initial = default_value_of(recorded);
+      is_untouched_ && initial && restore_state(*initial, &recorded))
+    return;
+  understands_ = false;
+  spdlog::error(
+      "the default of {} has changed, so this program cannot replay the log of its replicated state. It only "
+      "votes until another member hands the state over; if none can, restore the old default",
+      changed);
 }
 
 /// Until now, members that know more fields than the others may have kept anything in them: they began at
@@ -70,6 +107,7 @@ void replicated_machine_base::change_fields(const state_forms& before) {
   if (!before || before.text() == agreed_.text()) return;
   if (agreed_.covers(before)) {
     if (!baseline_) forget_beyond(before.state());
+    if (!first_unconfirmed_field_) first_unconfirmed_field_ = before.state().parts.size();
     return;
   }
   if (baseline_)

@@ -166,7 +166,7 @@ std::optional<std::string> replicated_front::payload_of(const open_request& what
       own = as;
     }
   }
-  if (!agreed)
+  if (!own || !agreed)
     return is_command ? make_command(what.kind, command_time(), seed, session, body)
                       : make_query(what.kind, body);
   return is_command ? make_command(what.kind, command_time(), seed, session, own->text, body)

@@ -77,6 +77,7 @@ bytes replicated_machine_base::apply(const bytes& command) {
       as->message != agreed_.command(what->kind).message)
     return say(machine_answer::other_form);
   move_log_time(what->now_ms);
+  is_untouched_ = false;
   const apply_context around{std::chrono::milliseconds{log_time_ms_}, what->seed};
   if (what->in_session == 0) return run_guarded(what->kind, what->body, *as, around);
   return apply_in_session(what->session, what->kind, what->body, *as, around);

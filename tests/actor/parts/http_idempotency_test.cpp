@@ -14,7 +14,7 @@ using testing::StartsWith;
 class http_idempotency_test : public virtual_nodes<fronts::given_answers> {
  protected:
   http_route counting(const std::string& path, bool uses_session = false) {
-    const auto work = wait_for(0s).then([this]() -> later<json_value> {
+    auto work = wait_for(0s).then([this]() -> later<json_value> {
       ++calls;
       if (failure) return failure;
       return as_json(calls);

@@ -63,7 +63,8 @@ void change(member<fronts::given_answers>& target) {
 template <class State>
 void check_snapshots() {
   member<State> source;
-  const auto version_1 = detail::baseline_of<State>(), version_2 = detail::forms_of<State>();
+  const auto version_1 = detail::baseline_of<State>();
+  const auto& version_2 = detail::forms_of<State>();
   ASSERT_TRUE(version_2.covers(version_1));
   source.agree_on(version_1);
   for (const auto& next : {version_1, version_2, version_2, version_1, version_1}) {

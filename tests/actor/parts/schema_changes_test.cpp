@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "bulwark/actors/packed.hpp"
-#include "bulwark/consensus/replicated_forms.hpp"
+#include "bulwark/consensus/replicated_machine.hpp"
 
 namespace bulwark::test::schemas {
 
@@ -55,7 +55,7 @@ TEST(schema_changes, a_field_with_another_name_is_only_read_if_the_rename_is_dec
 TEST(schema_changes, equal_layouts_with_other_meanings_conflict) {
   EXPECT_THAT((conflict<std::chrono::seconds, std::chrono::milliseconds>()), HasSubstr("1/1000 s"));
   EXPECT_THAT((conflict<std::set<int>, std::vector<int>>()), HasSubstr("is set"));
-  const auto number = form_of<int>(), first = form_of<line>(), second = form_of<renamed>();
+  const auto &number = form_of<int>(), &first = form_of<line>(), &second = form_of<renamed>();
   const consensus::state_forms before{{first, number, second, number}, {}, number},
       reordered{{second, number, first, number}, {}, number};
   EXPECT_THAT(reordered.conflict_with(before), HasSubstr("renamed is at the position that line has"));
@@ -78,6 +78,32 @@ TEST(schema_changes, unknown_fields_follow_the_keys_of_a_map_and_the_unchanged_e
   EXPECT_EQ(changed_by_older(original, std::vector<line>{}), taxed_list{});
   EXPECT_THROW(changed_by_older(original, std::vector<line>{{10}}), schema_error)
       << "either may have been removed";
+}
+
+template <int Start>
+struct till {
+  using commands = consensus::message_list<line>;
+  using queries = consensus::message_list<>;
+  int apply(const line& sale) { return cents += sale.cents; }
+  int cents = Start;
+};
+BULWARK_FIELDS(till<0>)
+BULWARK_FIELDS(till<100>)
+
+TEST(schema_changes, a_replicated_state_is_replayed_from_its_recorded_default_or_not_at_all) {
+  using namespace consensus;
+  const auto& forms = consensus::detail::forms_of<till<0>>();
+  const auto agreement = make_command(forms_agreement{1, 0, forms.text()}, 1);
+  const auto schema = make_command(schema_agreement{forms.schema()}, 1);
+  const auto sale = make_command(0, 1, 0, nullptr, form_of<line>()->text(), pack(line{5}).bytes);
+  replicated_machine<till<100>> in_time, too_late;
+  for (const auto& entry : {agreement, schema, sale}) in_time.apply(entry);
+  EXPECT_TRUE(in_time.understands());
+  EXPECT_EQ(in_time.state().cents, 5);
+  for (const auto& entry : {agreement, sale, schema}) too_late.apply(entry);
+  EXPECT_FALSE(too_late.understands());
+  ASSERT_TRUE(too_late.restore(in_time.save().value()));
+  EXPECT_EQ(too_late.state().cents, 5);
 }
 
 TEST(schema_changes, a_truncated_schema_is_rejected) {

@@ -53,6 +53,7 @@ namespace bulwark {
 /// bytes. For keyed_options::request_retention, a repetition gets the first answer and is not handled. An
 /// error is only remembered if the handler has changed the state.
 template <class Message>
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the request is moved
 later<answer_to<Message>> ask_once(const caf::actor& key, duration limit, std::string request, Message what) {
   using answer = answer_to<Message>;
   static_assert(detail::declared<Message>, "this message is not declared: name it in BULWARK_MESSAGES");

@@ -222,6 +222,7 @@ class replicated_machine_base : public state_machine {
   void obey(const forms_word& word, std::uint64_t said_ms);
   void adopt(const forms_agreement& what);
   void adopt(const schema_agreement& agreement);
+  void check_initial_values();
   void change_fields(const state_forms& before);
   void gather(const state_part& what);
   bytes put_off(const bytes& command);
@@ -231,6 +232,10 @@ class replicated_machine_base : public state_machine {
   const std::shared_ptr<forms_board> board_;
   const state_forms baseline_;
   std::string conflict_;  ///< With the last schema that was recorded.
+  /// From this field on, the state began with the defaults of this program, which no schema has confirmed
+  /// yet.
+  std::optional<std::size_t> first_unconfirmed_field_ = 0;
+  bool is_untouched_ = true;  ///< It was neither restored, nor has it applied a command.
   bool understands_ = true;
   std::uint64_t log_time_ms_ = 0;
   session_table sessions_;
