@@ -42,8 +42,8 @@ def durable_redis() -> Iterator[tuple[int, int]]:
         yield port, process.pid
 
 
-def resident_bytes(pid: int) -> int:
-    return int(re.findall(r"VmRSS:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) * 1024
+def resident_bytes(pid: int, field: str = "VmRSS") -> int:
+    return int(re.findall(field + r":\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) * 1024
 
 
 def tell(rounds: list[Figures]) -> None:
