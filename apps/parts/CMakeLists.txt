@@ -25,6 +25,7 @@ bulwark_library(parts
     fronts/http_routes.cpp
     fronts/json_text.cpp
     fronts/line_front.cpp
+    fronts/unknown_fields.cpp
     jobs/job_desk.cpp
     jobs/reminder_admin.cpp
   PCH <caf/all.hpp>)

@@ -175,8 +175,9 @@ void key_residents::take(turn_report& report) {
 kept_key key_residents::state_after(const resident& activation, turn_report& report) const {
   auto stored = *activation.kept;
   if (activation.turn->is_reminder) stored.alarms.erase(stored.alarms.begin());
-  if (report.is_erased) {
+  if (report.is_erased)
     std::erase_if(stored.alarms, [](const alarm& pending) { return !pending.name.empty(); });
+  if (report.is_erased && !versions_.keeps_old_default()) {
     stored.state = std::move(report.state);
     stored.default_version = 0;
   } else {

@@ -9,8 +9,9 @@
 
 namespace bulwark::consensus::keys {
 
-state_versions::state_versions(packed default_state, bool accepts_new_default)
-    : default_state_{std::move(default_state)},
+state_versions::state_versions(packed (*make_default)(), bool accepts_new_default)
+    : make_default_{make_default},
+      default_state_{make_default()},
       own_{schema_of(default_state_)},
       accepts_new_default_{accepts_new_default} {}
 
@@ -34,11 +35,14 @@ void state_versions::update(view& reply) {
     const auto own = std::ranges::find(defaults_, default_state_);
     own_default_ = own == defaults_.end() ? 0 : static_cast<std::uint32_t>(own - defaults_.begin()) + 1;
   }
-  if (std::exchange(untracked_default_, reply.untracked_default) == reply.untracked_default) return;
-  const bool is_known = untracked_default_ != 0 && untracked_default_ <= defaults_.size();
-  const bool must_keep =
-      is_known && !accepts_new_default_ && differs_from_default(defaults_[untracked_default_ - 1]);
-  kept_default_ = must_keep ? untracked_default_ : 0;
+  if (std::exchange(untracked_default_, reply.untracked_default) != reply.untracked_default) {
+    const bool is_known = untracked_default_ != 0 && untracked_default_ <= defaults_.size();
+    const bool must_keep =
+        is_known && !accepts_new_default_ && differs_from_default(defaults_[untracked_default_ - 1]);
+    kept_default_ = must_keep ? untracked_default_ : 0;
+  }
+  // A default that is computed, such as a timestamp, is meant to differ from key to key.
+  if (kept_default_ != 0 && make_default_() != default_state_) kept_default_ = 0;
 }
 
 /// Compares the fields that both have.
@@ -91,9 +95,8 @@ void state_versions::store(packed reported, kept_key& stored) const {
     } else if (auto older = drop_new_fields(own_->root(), after.bytes, schema->root());
                older && older->lost_field.empty()) {
       if (older->bytes == before.bytes) return;
-      // A release that recorded no schemas cannot tell that new fields have their defaults, so leave them
-      // out.
-      if (before.schema == 0 && !reported.form.empty()) reported = {before.form, std::move(older->bytes)};
+      // While no schemas are recorded, an older release cannot tell that new fields have their defaults.
+      if (defaults_.empty() && !reported.form.empty()) reported = {before.form, std::move(older->bytes)};
     }
   }
   stored.default_version = reported.form.empty() ? own_default_ : 0;

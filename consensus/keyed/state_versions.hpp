@@ -15,7 +15,7 @@ namespace bulwark::consensus::keys {
 /// has. It belongs to one host.
 class state_versions {
  public:
-  state_versions(packed default_state, bool accepts_new_default);
+  state_versions(packed (*make_default)(), bool accepts_new_default);
 
   /// Adds the schemas and the default state that the table lacks. The saves and handled requests must be
   /// there already.
@@ -36,6 +36,7 @@ class state_versions {
   [[nodiscard]] form_ptr schema_of_state(const packed& state) const;
   [[nodiscard]] bool differs_from_default(const packed& other) const;
 
+  packed (*const make_default_)();
   const packed default_state_;
   const form_ptr own_;
   const bool accepts_new_default_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // What a replicated_machine does as members agree on the fields of its state.
 
+#include <set>
 #include <type_traits>
 #include <utility>
 
@@ -13,9 +14,18 @@ namespace {
 constexpr std::uint64_t handed_bytes_max = 1u << 30;
 constexpr std::size_t later_bytes_max = 256u << 20;
 
-std::string find_changed_default(const form_part& recorded, const form_part& own, std::size_t first_field) {
-  for (auto index = first_field; index < recorded.parts.size(); ++index) {
+/// Compares the defaults of the fields that `before` lacks, at any depth. If that is null, it lacks all.
+// NOLINTNEXTLINE(misc-no-recursion): as deep as the schema
+std::string find_changed_default(const form_part* before, const form_part& recorded, const form_part& own,
+                                 std::set<const form_part*>& visited) {
+  if (!visited.insert(&recorded).second) return {};
+  for (std::size_t index = 0; index < recorded.parts.size(); ++index) {
     const auto &theirs = *recorded.parts[index], &ours = *own.parts[index];
+    if (before && index < before->parts.size()) {
+      if (auto changed = find_changed_default(before->parts[index], theirs, ours, visited); !changed.empty())
+        return changed;
+      continue;
+    }
     if (!theirs.default_bytes || !ours.default_bytes) continue;
     const auto common = drop_new_fields(ours, *ours.default_bytes, theirs);
     if (common && common->bytes != *theirs.default_bytes) return field_label(own, index);
@@ -86,10 +96,12 @@ void replicated_machine_base::adopt(const schema_agreement& agreement) {
 
 /// A program with other defaults would reach another state when it replays the log.
 void replicated_machine_base::check_initial_values() {
-  const auto first = std::exchange(first_unconfirmed_field_, std::nullopt);
+  const auto since = std::exchange(unconfirmed_since_, std::nullopt);
   const auto& recorded = agreed_.state();
-  if (!first) return;
-  const auto changed = find_changed_default(recorded, own_forms().state(), *first);
+  if (!since) return;
+  std::set<const form_part*> visited;
+  const auto changed =
+      find_changed_default(*since ? &since->state() : nullptr, recorded, own_forms().state(), visited);
   if (changed.empty()) return;
   if (const auto initial = default_value_of(recorded);
       is_untouched_ && initial && restore_state(*initial, &recorded))
@@ -107,7 +119,7 @@ void replicated_machine_base::change_fields(const state_forms& before) {
   if (!before || before.text() == agreed_.text()) return;
   if (agreed_.covers(before)) {
     if (!baseline_) forget_beyond(before.state());
-    if (!first_unconfirmed_field_) first_unconfirmed_field_ = before.state().parts.size();
+    if (!unconfirmed_since_) unconfirmed_since_ = before;
     return;
   }
   if (baseline_)

@@ -122,7 +122,7 @@ bool replicated_machine_base::restore(std::string_view saved) {
 void replicated_machine_base::finish_restore(const saved_parts& parts, session_table sessions) {
   sessions_ = std::move(sessions);
   log_time_ms_ = parts.log_time_ms;
-  first_unconfirmed_field_.reset();
+  unconfirmed_since_.reset();
   is_untouched_ = false;
   agreed_ = parts.agreed;
   conflict_.clear();

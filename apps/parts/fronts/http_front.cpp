@@ -151,12 +151,14 @@ class http_connection final : public fronts::connection {
 }  // namespace
 
 application_part http_front(std::vector<http_offer> offers, front_options options) {
+  const bool is_lenient = options.ignores_unknown_fields;
   const auto idempotency = options.idempotency;
   auto part = fronts::front_part(
-      "http", std::move(options), [offers = std::move(offers), idempotency](const services& names) {
+      "http", std::move(options),
+      [offers = std::move(offers), idempotency, is_lenient](const services& names) {
         std::vector<http_route> all;
         for (const auto& one : offers)
-          for (auto& route : one(names)) all.push_back(std::move(route));
+          for (auto& route : one(names)) all.push_back(is_lenient ? ignoring_unknown_fields(route) : route);
         return [routes = std::make_shared<const http_routes>(
                     std::move(all), cluster::program_name(), names.own_state(given_answers_state().name),
                     idempotency)](std::shared_ptr<fronts::server> of, fronts::tcp::socket socket) {

@@ -137,8 +137,8 @@ bool key_table::owns(std::uint64_t host, const std::string& key) const {
 void key_table::register_host(const exchange& command) {
   kept.hosts[command.host.id].now_ms = command.now_ms;
   kept.schemas.add(command.schemas);
-  // Version 1 kept no notes of the keys that returned to their default.
-  if (kept.defaults.states.empty() && indexed().bytes > 0) kept.defaults.untracked = 1;
+  // If shards were granted before, that was under version 1, which kept no notes of reset keys.
+  if (kept.defaults.states.empty() && kept.version > 1) kept.defaults.untracked = 1;
   kept.defaults.add(command.default_state);
 }
 

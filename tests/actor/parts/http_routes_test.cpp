@@ -64,6 +64,17 @@ TEST_F(http_routes_test, what_is_wrong_with_a_request_is_named) {
   EXPECT_THAT(call({"GET", "/jobs/parcel/%4"}), StartsWith("400"));
 }
 
+TEST_F(http_routes_test, unknown_fields_can_be_ignored_within_maps_and_lists) {
+  using shelves = std::map<std::string, std::vector<parcel>>;
+  const auto first_address = [](const http_call& request) -> later<json_value> {
+    return as_json(from_json<shelves>(request.body).at("top").at(0).to);
+  };
+  const http_routes lenient{{ignoring_unknown_fields(
+      {.path = "/", .request_schema = json_schema<shelves>(), .call = first_address})}};
+  EXPECT_EQ(await(lenient.answer({"POST", "/", R"({"top": [{"from": "Bob", "to": "Ada"}]})"})).value->body,
+            R"("Ada")");
+}
+
 TEST_F(http_routes_test, an_idempotency_key_is_honoured_or_refused_and_never_passed_over) {
   EXPECT_THAT(call({"POST", "/post/parcel", "{}", "k"}),
               AllOf(StartsWith("400"), HasSubstr("Idempotency-Key")));

@@ -35,6 +35,12 @@ struct cart_with_gift {
 };
 BULWARK_FIELDS(cart_with_gift)
 
+inline int serial_number = 0;
+struct numbered_cart {
+  std::vector<old_line> lines{old_line{++serial_number}};
+};
+BULWARK_FIELDS(numbered_cart)
+
 /// Answers every action with the number of lines, or with the tax if it is asked for that.
 template <class Cart>
 caf::behavior shopping(keyed_actor<Cart>* self) {
@@ -110,14 +116,14 @@ TEST_F(keyed_rollback_test, a_new_default_applies_only_to_new_and_erased_keys) {
 }
 
 TEST_F(keyed_rollback_test, a_new_default_is_a_named_problem_if_keys_were_reset_without_a_note) {
-  using consensus::keys::exchange;
-  for (const auto& version_1 :
-       {exchange{.host = {9, 9, 1}},
-        exchange{.host = {9, 9, 2}, .saves = {{"old", {pack(old_cart{{{1}}})}}}, .leaves = true}})
-    await(ask(state, std::chrono::seconds{1}, version_1));
+  for (const std::uint64_t turn : {1, 2})  // A host of version 1 comes and goes.
+    await(ask(state, std::chrono::seconds{1},
+              consensus::keys::exchange{.host = {9, 9, turn}, .leaves = turn == 2}));
   const auto warns = testing::Contains(testing::Field(&node_warning::about, "changed-default/cart"));
   deploy<old_cart>();
-  EXPECT_EQ(call("old", "count"), 1);
+  EXPECT_EQ(call("absent", "count"), 0);
+  deploy<numbered_cart>();
+  EXPECT_EQ(call("numbered", "count"), 1) << "a computed default is never replaced";
   deploy<new_cart>();
   EXPECT_EQ(call("absent", "count"), 0);
   EXPECT_THAT(process_warnings().all(), testing::Not(warns)) << "a new field is no new default";

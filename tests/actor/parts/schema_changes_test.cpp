@@ -106,6 +106,53 @@ TEST(schema_changes, a_replicated_state_is_replayed_from_its_recorded_default_or
   EXPECT_EQ(too_late.state().cents, 5);
 }
 
+struct untaxed_line {
+  int cents = 0;
+  int tax = 0;
+};
+BULWARK_FIELDS(untaxed_line)
+template <class Line>
+struct book {
+  using commands = consensus::message_list<>;
+  using queries = consensus::message_list<>;
+  std::vector<Line> lines{};
+};
+BULWARK_FIELDS(book<line>)
+BULWARK_FIELDS(book<taxed_line>)
+BULWARK_FIELDS(book<untaxed_line>)
+
+TEST(schema_changes, a_nested_field_is_not_appended_again_with_another_default) {
+  using namespace consensus;
+  const auto &first = consensus::detail::forms_of<book<line>>(),
+             &second = consensus::detail::forms_of<book<taxed_line>>();
+  replicated_machine<book<line>> original;
+  original.apply(make_command(forms_agreement{1, 0, first.text()}, 1));
+  const auto replays = [&](state_machine&& machine) {
+    EXPECT_TRUE(machine.restore(original.save().value()));
+    machine.apply(make_command(forms_agreement{2, 0, second.text()}, 1));
+    machine.apply(make_command(schema_agreement{second.schema()}, 1));
+    return machine.understands();
+  };
+  EXPECT_TRUE(replays(replicated_machine<book<taxed_line>>{}));
+  EXPECT_FALSE(replays(replicated_machine<book<untaxed_line>>{}));
+}
+
+#if CAF_MAJOR_VERSION >= 1
+struct hand_written {
+  int cents = 0;
+};
+template <class Inspector>
+bool inspect(Inspector& f, hand_written& x) {
+  const auto accept = [](auto...) { return true; };
+  return f.object(x).on_save(accept).on_load(accept).fields(
+      f.field("cents", x.cents).fallback(1).invariant(accept));
+}
+
+TEST(schema_changes, an_inspect_may_have_fallbacks_and_callbacks) {
+  EXPECT_EQ(unpack<line>(pack(hand_written{5})).cents, 5);
+}
+#endif
+
 TEST(schema_changes, a_truncated_schema_is_rejected) {
   const auto& schema = form_of<std::map<int, taxed_line>>()->schema();
   for (std::size_t size = 0; size < schema.size(); ++size)

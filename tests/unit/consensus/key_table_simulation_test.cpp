@@ -67,7 +67,7 @@ struct table_model {
 
   void execute_version_2(const exchange& command) {
     clocks[command.host.id] = command.now_ms;
-    if (defaults.empty() && bytes() > 0) untracked_default = 1;
+    if (defaults.empty() && version > 1) untracked_default = 1;
     if (command.default_state.size() > 0 && std::ranges::count(defaults, command.default_state) == 0)
       defaults.push_back(command.default_state);
     schemas.insert(command.schemas.begin(), command.schemas.end());

@@ -202,8 +202,8 @@ bool inspect_fields(Inspector& f, T& x, type_name_text name, Fields&... all) {
   (std::index_sequence_for<Fields...>{});
 }
 
-/// Of all that an `inspect` of CAF 1 may say, it understands object(), pretty_name(), on_load(), fields(),
-/// and field() and apply() of a member or of a pair of functions.
+/// Of all that an `inspect` of CAF 1 may say, it understands object(), pretty_name(), on_load(), on_save(),
+/// fields(), value(), errors, and field() and apply() of a member or of a pair of functions.
 template <class Self, bool Loads>
 class field_visitor {
   template <class Afterwards>
@@ -213,14 +213,42 @@ class field_visitor {
 
     object_of&& pretty_name(std::string_view) && { return std::move(*this); }
     template <class Function>
-    object_of<Function> on_load(Function then) && {
-      return {by, std::move(then)};
+    auto on_load(Function then) && {
+      return with_callback<Loads>(std::move(then));
+    }
+    template <class Function>
+    auto on_save(Function then) && {
+      return with_callback<!Loads>(std::move(then));
+    }
+    template <bool Applies, class Function>
+    auto with_callback([[maybe_unused]] Function then) {
+      if constexpr (Applies)
+        return object_of<Function>{by, std::move(then)};
+      else
+        return *this;
     }
     template <class... Fields>
     bool fields(Fields... each) {  // NOLINT(misc-no-recursion)
-      return (each(by) && ...) && (!Loads || went_well(afterwards));
+      return (each(by) && ...) && went_well(afterwards);
     }
   };
+
+  /// Every field is written, so a fallback is never needed. Invariants are not checked.
+  template <class Visit>
+  struct field_of : Visit {
+    template <class Value>
+    field_of fallback(const Value&) const {
+      return *this;
+    }
+    template <class Predicate>
+    field_of invariant(const Predicate&) const {
+      return *this;
+    }
+  };
+  template <class Visit>
+  static field_of<Visit> make_field(Visit visit) {
+    return {std::move(visit)};
+  }
 
  public:
   static constexpr bool is_loading = Loads;
@@ -232,12 +260,20 @@ class field_visitor {
   }
   template <class T>
   static auto field(std::string_view, T& member) {
-    return [&member](field_visitor& by) { return by.apply(member); };  // NOLINT(misc-no-recursion)
+    // NOLINTNEXTLINE(misc-no-recursion)
+    return make_field([&member](field_visitor& by) { return by.apply(member); });
   }
   template <class Get, class Set>
   static auto field(std::string_view, Get get, Set set) {
-    return [get, set](field_visitor& by) { return by.apply(get, set); };
+    return make_field([get, set](field_visitor& by) { return by.apply(get, set); });
   }
+  template <class T>
+  bool value(T&& content) {
+    return apply(content);
+  }
+  static void set_error(const caf::error&) {}
+  template <class... Arguments>
+  static void emplace_error(const Arguments&...) {}
   template <class T>
   bool apply(T& member) {  // NOLINT(misc-no-recursion)
     if constexpr (caf::is_allowed_unsafe_message_type_v<std::remove_const_t<T>>)
@@ -247,8 +283,8 @@ class field_visitor {
   }
   template <class Get, class Set>
   bool apply(Get get, Set set) {
-    auto value = get();
-    return apply(value) && (!Loads || went_well([&] { return set(std::move(value)); }));
+    auto copy = get();
+    return apply(copy) && (!Loads || went_well([&] { return set(std::move(copy)); }));
   }
 
  protected:

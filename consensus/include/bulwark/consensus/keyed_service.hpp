@@ -47,7 +47,7 @@ struct keyed_kind {
   std::string name;
   keyed_options options;
   std::function<caf::actor(caf::actor_system&, key_start)> spawn;
-  packed default_state{};
+  packed (*default_state)() = [] { return packed{}; };
 };
 
 /// Finds the host of the same service on another node.
@@ -75,7 +75,7 @@ template <class State, class... Parameters, class... Arguments>
           [begin](caf::actor_system& system, key_start given) -> caf::actor {
             return system.spawn<keyed_actor<State>>(std::move(given), begin);
           },
-          pack(State{})};
+          [] { return pack(State{}); }};
 }
 
 /// An actor for each key, on one node at a time; `names.keyed(name)[key]` stands for it on all of them.

@@ -232,9 +232,9 @@ class replicated_machine_base : public state_machine {
   const std::shared_ptr<forms_board> board_;
   const state_forms baseline_;
   std::string conflict_;  ///< With the last schema that was recorded.
-  /// From this field on, the state began with the defaults of this program, which no schema has confirmed
-  /// yet.
-  std::optional<std::size_t> first_unconfirmed_field_ = 0;
+  /// If set, the fields that these forms lack began with the defaults of this program, which no schema has
+  /// confirmed yet.
+  std::optional<state_forms> unconfirmed_since_ = state_forms{};
   bool is_untouched_ = true;  ///< It was neither restored, nor has it applied a command.
   bool understands_ = true;
   std::uint64_t log_time_ms_ = 0;

@@ -32,6 +32,8 @@ struct front_options {
   duration answer_limit = std::chrono::seconds{10};
   duration idle_limit = std::chrono::minutes{5};  ///< a connection that brings no whole request is closed
   idempotency_options idempotency{};
+  /// Lets clients send a new JSON field before all nodes know it. A misspelt field then goes unnoticed, too.
+  bool ignores_unknown_fields = false;
 };
 
 }  // namespace bulwark

@@ -40,6 +40,9 @@ struct http_route {
   bool uses_session = false;
 };
 
+/// Makes the route drop the fields of a body that its request schema does not name.
+[[nodiscard]] http_route ignoring_unknown_fields(http_route route);
+
 struct http_request {
   std::string method = "POST";
   std::string target{};  ///< path and query, as they were sent
