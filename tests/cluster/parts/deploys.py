@@ -103,7 +103,7 @@ class Deploys(unittest.TestCase):
         cluster = self.start(1)
         cluster.post("/jobs/task", {"milliseconds": 3000}, "innocent")
         cluster.post("/keyed/counter/bad/set_fatal_reminder", key="once")
-        until(lambda: "dead-reminders" in cluster.status(), "the reminder is dead-lettered", 120)
+        until(lambda: "is dead-lettered" in cluster.status(), "the reminder is dead-lettered", 120)
         self.assertIn('"fatal" of the key "bad"', cluster.run("status").stdout)
         self.assertIn('"fatal" of the key "bad"', cluster.logs())
         self.assertRegex(cluster.must("reminders"), "counter +bad +fatal")
@@ -120,7 +120,7 @@ class Deploys(unittest.TestCase):
         for job_id in ("before", "bad", "after"):
             cluster.post("/jobs/task", {"milliseconds": 500 if job_id == "bad" else 1500, "is_fatal": job_id == "bad"}, job_id)
         cluster.must("jobs resume", "task")
-        until(lambda: "job-crashes" in cluster.status(), "the job is dead-lettered", 120)
+        until(lambda: "is dead-lettered" in cluster.status(), "the job is dead-lettered", 120)
         self.assertIn('the job "bad" of kind task', cluster.run("status").stdout)
         self.assertEqual([self.job(cluster, job_id)["state"] for job_id in ("before", "bad", "after")], ["done", "put_aside", "done"])
         self.assertEqual(self.job(cluster, "bad")["tries"], 5)

@@ -44,10 +44,13 @@ template <class T>
       require_compatible(written, own);
     }
     detail::form_reader in{value.bytes, nullptr};
+    const auto refuse = [](const std::string& cause) {
+      throw schema_error{"this program cannot read the stored " + std::string{detail::name_of_type<T>()} +
+                         ": " + cause};
+    };
     if (!in.follow(made, value.form == own.text() ? nullptr : &written->root()) || !in.is_over())
-      throw schema_error{"this program cannot read the stored " + std::string{own.root().type}};
-    if (in.loses() && policy == unknown_fields::refuse)
-      throw schema_error{"this program cannot read " + in.lost_field() + ", which a newer release has set"};
+      refuse("its bytes do not match its schema");
+    if (in.loses() && policy == unknown_fields::refuse) refuse("a newer release has set " + in.lost_field());
   }
   return made;
 }

@@ -15,7 +15,10 @@ struct packed {
   std::uint64_t schema = 0;  ///< The fingerprint of its schema, or 0 if that was not recorded.
 
   [[nodiscard]] std::size_t size() const noexcept { return form.size() + bytes.size(); }
-  friend bool operator==(const packed&, const packed&) = default;
+  /// The schema only describes the value, so it is not compared.
+  friend bool operator==(const packed& left, const packed& right) {
+    return left.form == right.form && left.bytes == right.bytes;
+  }
 };
 
 }  // namespace bulwark
