@@ -45,6 +45,8 @@ void front_credentials::load() {
   if (!options_.tls_ca.empty()) {
     made->load_verify_file(options_.tls_ca, problem);
     require(options_.tls_ca, "the certificate of an authority in PEM");
+    // The file may hold an intermediate CA without its root.
+    ::X509_VERIFY_PARAM_set_flags(::SSL_CTX_get0_param(made->native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
     made->set_verify_mode(ssl::verify_peer | ssl::verify_fail_if_no_peer_cert);
   }
   context_ = std::move(made);

@@ -73,6 +73,10 @@ class http_connection final : public fronts::connection {
              false);
     else if (problem == http::error::header_limit)
       answer(http_routes::refusal(431, "the header is too large; expected at most 8192 bytes"), false);
+    else if (problem == http::error::buffer_overflow)
+      answer(http_routes::refusal(431, "a chunk header or the trailer is too large; expected at most " +
+                                           std::to_string(unparsed_bytes_max) + " bytes"),
+             false);
     else if (problem == http::error::end_of_stream || !parser_->got_some())
       close();
     else
@@ -90,9 +94,20 @@ class http_connection final : public fronts::connection {
              false;
     // Any page that is open in a browser on this machine could send to loopback.
     if (!home_->has_token() && got.count(http::field::origin) > 0)
-      return answer(http_routes::refusal(403, "a browser may call this front only if that has a token"),
+      return answer(http_routes::refusal(
+                        403, "this frontend does not serve web pages, and the request has an Origin header"),
                     false),
              false;
+    // Beast ignores other codings, and would take the body for the next request.
+    const auto codings = got.count(http::field::transfer_encoding);
+    if (codings > 1 ||
+        (codings == 1 && !boost::beast::iequals(got[http::field::transfer_encoding], "chunked"))) {
+      answer(http_routes::refusal(400, "this transfer coding is not supported; expected chunked",
+                                  "Transfer-Encoding"),
+             false);
+      return false;
+    }
+    idempotency_key_ = std::string{got["Idempotency-Key"]};
     if (parser_->is_done() || !boost::beast::iequals(got[http::field::expect], "100-continue")) return true;
     output_ = "HTTP/1.1 100 Continue\r\n\r\n";
     write([this] { go_on(); });
@@ -104,7 +119,7 @@ class http_connection final : public fronts::connection {
     parser_.reset();
     is_head_ = got.method() == http::verb::head;
     http_request what{std::string{got.method_string()}, std::string{got.target()}, std::move(got.body()),
-                      std::string{got["Idempotency-Key"]}};
+                      std::exchange(idempotency_key_, {})};
     work<http_answer>([routes = routes_, what = std::move(what)] { return routes->answer(what); },
                       [this, stays = got.keep_alive()](const caf::expected<http_answer>& told) {
                         answer(told ? *told : http_routes::failure(told.error()), stays);
@@ -138,10 +153,13 @@ class http_connection final : public fronts::connection {
         [this, self = shared_from_this(), then](auto problem, std::size_t) { problem ? close() : then(); });
   }
 
+  /// Beast has no limit for trailers, and throws if a field reaches 64 KiB.
+  static constexpr std::size_t unparsed_bytes_max = 32u << 10;
   static constexpr std::size_t kept_bytes = 4096;  ///< by a connection that rests
 
   const std::shared_ptr<const http_routes> routes_;
-  boost::beast::flat_buffer input_;
+  boost::beast::flat_buffer input_{unparsed_bytes_max};
+  std::string idempotency_key_;  ///< From the header. Beast adds the fields of a trailer to those.
   std::optional<http::request_parser<http::string_body>> parser_;  ///< while a request is expected
   std::string output_;
   bool is_admitted_ = false;

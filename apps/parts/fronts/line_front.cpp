@@ -22,6 +22,13 @@ std::string error_line(const caf::error& why) {
   return std::string{"ERROR "} + to_string(outcome_of(why)) + ' ' + one_line(error_sentence(why));
 }
 
+/// A web page can make a browser send these requests without asking first.
+bool is_browser_request(std::string_view line) {
+  const bool has_method = line.starts_with("POST /") || line.starts_with("GET /") ||
+                          line.starts_with("HEAD /") || line.starts_with("OPTIONS /");
+  return has_method && (line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0"));
+}
+
 /// Several lines are at work at a time, and answered in their order. Each that was begun is answered before
 /// the connection is ended from this side.
 class line_connection final : public fronts::connection {
@@ -94,6 +101,8 @@ class line_connection final : public fronts::connection {
   }
 
   void begin(std::string_view line) {
+    if (std::exchange(is_first_line_, false) && is_browser_request(line))
+      return refuse(caf::sec::invalid_argument, "this port takes lines, not HTTP");
     if (!is_admitted_) {
       is_admitted_ = line.starts_with("TOKEN ") && home_->is_token(line.substr(6));
       return is_admitted_ ? open_.push_back({0, "OK"})
@@ -160,6 +169,7 @@ class line_connection final : public fronts::connection {
   std::string unwritten_;
   std::string output_;  ///< being written
   bool is_admitted_;
+  bool is_first_line_ = true;
   bool is_reading_ = false;
   bool has_ended_input_ = false;
   bool ends_ = false;  ///< no further line is begun

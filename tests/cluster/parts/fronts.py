@@ -73,6 +73,19 @@ class OpenFronts(unittest.TestCase):
                    head + b'Expect: 100-continue\r\nContent-Length: 12\r\n\r\n{"amount":3}')
         self.assertEqual(re.findall(r"^(\d)$|(100) Continue", told, re.M), [("1", ""), ("2", ""), ("", "100"), ("3", "")])
 
+    def test_bad_framing_is_refused_and_a_trailer_is_no_header(self):
+        head = b"POST /jobs/doubling HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: %s\r\n\r\n"
+        chunks = b"2\r\n{}\r\n0\r\nIdempotency-Key: %s\r\n\r\n"
+        self.assertRegex(raw(self.port, head % b"chunked" + chunks % (b"x" * 70_000)), "^HTTP/1.1 431")
+        self.assertRegex(raw(self.port, head % b"chunked" + b"2;" + b"x" * 70_000), "^HTTP/1.1 431")
+        for coding in (b"identity", b"chunked, gzip", b"gzip, chunked"):
+            self.assertEqual(re.findall(r"HTTP/1.1 (\d+)", raw(self.port, head % coding + chunks % b"x")), ["400"])
+        self.assertRegex(raw(self.port, head % b"chunked" + chunks % b"trailer"), '"id":"[0-9a-f]{32}"')
+
+    def test_lines_in_the_body_of_an_http_request_are_not_run(self):
+        self.assertRegex(raw(self.cluster.lines(1), b"POST / HTTP/1.1\r\n\r\nK posted\n"), r"^ERROR refused .*not HTTP\n$")
+        self.assertEqual(say(self.cluster.lines(1), ["G posted"])[0], ["0"])
+
     def test_lines_are_answered_in_their_order_and_a_long_one_is_refused(self):
         port = self.cluster.lines(1)
         told = raw(port, b"".join(b"K o%d\r\nR\nK o%d\nK o%d\n" % (at, at, at) for at in range(100))).split()
@@ -168,15 +181,18 @@ class Options(unittest.TestCase):
             self.assertEqual(say(cluster.lines(1), ["TOKEN " + token, "R"])[0], ["OK", "1"])
             self.assertNotIn(token, cluster.run("logs").stdout)
 
-    def certificate(self, name):
-        """Its own authority; the file of the certificate, and that of its key."""
+    def certificate(self, name, issuer=None):
+        """Returns the files of a certificate and its key. Without an issuer, it is self-signed."""
+        signing = ["-CA", issuer[0], "-CAkey", issuer[1]] if issuer else []
         files = self.folder / f"{name}.pem", self.folder / f"{name}.key"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}",
-                        "-addext", "subjectAltName=IP:127.0.0.1", "-out", files[0], "-keyout", files[1]], check=True, capture_output=True)
+                        "-addext", "subjectAltName=IP:127.0.0.1", "-out", files[0], "-keyout", files[1], *signing], check=True, capture_output=True)
         return files
 
     def test_tls_serves_those_with_a_certificate_and_takes_up_a_new_one(self):
-        own, client, stranger = map(self.certificate, ("front", "client", "stranger"))
+        own, root = self.certificate("front"), self.certificate("root")
+        intermediate, stranger = self.certificate("intermediate", root), self.certificate("stranger", root)
+        client = self.certificate("client", intermediate)
 
         def told(port, data, shows=client):
             context = ssl.create_default_context(cafile=own[0])
@@ -189,7 +205,7 @@ class Options(unittest.TestCase):
             return ""
 
         self.assertIn("--http-tls-key", self.refusal("--http-port", str(free_base()), "--http-tls-cert", own[0]))
-        files = [word for front in ("http", "lines") for what, file in zip(("cert", "key", "ca"), (*own, client[0]))
+        files = [word for front in ("http", "lines") for what, file in zip(("cert", "key", "ca"), (*own, intermediate[0]))
                  for word in (f"--{front}-tls-{what}", file)]
         body = b'{"amount": 4}'.ljust(100_000)
         request = b"POST /services/echo/add HTTP/1.1\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body)
