@@ -241,6 +241,32 @@ TEST(job_board_limits, values_at_a_limit_are_accepted_and_larger_ones_are_not) {
   EXPECT_EQ(job_board{512}.apply(submit{"j"}).how, admission::full);
 }
 
+TEST(job_board_updates, an_anchor_moves_only_if_the_new_time_is_off_the_schedule) {
+  job_board board;
+  const auto due_after_defining = [&](std::int64_t at_ms) {
+    board.apply(submit{.id = "j", .due_ms = at_ms, .every_ms = 10, .update = job_update::move_anchor});
+    return board.kept.jobs.at("j").due_ms;
+  };
+  EXPECT_EQ(due_after_defining(3), 3);
+  EXPECT_EQ(due_after_defining(13), 3);
+  EXPECT_EQ(due_after_defining(7), 7);
+}
+
+TEST(job_board_limits, an_update_of_a_recurring_job_needs_room_only_for_its_growth) {
+  job_board board{513 + 20};
+  const auto define = [&](std::size_t size) {
+    return board
+        .apply(submit{.id = "j",
+                      .input = {{}, std::string(size, 'v')},
+                      .every_ms = 1,
+                      .update = job_update::keep_anchor})
+        .how;
+  };
+  EXPECT_EQ(define(10), admission::taken);
+  EXPECT_EQ(define(20), admission::known);
+  EXPECT_EQ(define(21), admission::full);
+}
+
 TEST(job_board_limits, a_finished_job_keeps_its_message_unless_that_is_large) {
   const auto kept_bytes = [](std::size_t size) {
     job_board board;
