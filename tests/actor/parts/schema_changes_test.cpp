@@ -151,6 +151,31 @@ bool inspect(Inspector& f, hand_written& x) {
 TEST(schema_changes, an_inspect_may_have_fallbacks_and_callbacks) {
   EXPECT_EQ(unpack<line>(pack(hand_written{5})).cents, 5);
 }
+
+struct step_by_step {
+  std::vector<int> numbers;
+  std::array<std::byte, 4> raw{};
+};
+template <class Inspector>
+bool inspect(Inspector& f, step_by_step& x) {
+  auto size = x.numbers.size();
+  if (!f.begin_object(caf::invalid_type_id, "step_by_step") || !f.begin_field("numbers") ||
+      !f.begin_sequence(size))
+    return false;
+  x.numbers.resize(size);
+  for (auto& number : x.numbers)
+    if (!f.value(number)) return false;
+  return f.end_sequence() && f.value(caf::make_span(x.raw)) && f.end_field() && f.end_object();
+}
+
+TEST(schema_changes, an_inspect_that_drives_the_inspector_is_left_to_caf) {
+  const auto before = message_schemas_fingerprint();
+  bulwark::detail::add_message_codec("steps",
+                                     {&form_of<std::vector<step_by_step>>, nullptr, nullptr, nullptr});
+  EXPECT_EQ(message_schemas_fingerprint(), before);
+  step_by_step value;
+  EXPECT_FALSE(bulwark::detail::form_reader("", nullptr).follow(value, nullptr));
+}
 #endif
 
 TEST(schema_changes, a_truncated_schema_is_rejected) {

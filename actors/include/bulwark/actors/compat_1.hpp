@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/compat_1_custom_encoding.hpp"
 #include "bulwark/actors/compat_1_types.hpp"
 #include "bulwark/actors/object_being_read.hpp"
 
@@ -205,7 +206,7 @@ bool inspect_fields(Inspector& f, T& x, type_name_text name, Fields&... all) {
 /// Of all that an `inspect` of CAF 1 may say, it understands object(), pretty_name(), on_load(), on_save(),
 /// fields(), value(), errors, and field() and apply() of a member or of a pair of functions.
 template <class Self, bool Loads>
-class field_visitor {
+class field_visitor : public custom_encoding_calls<Self> {
   template <class Afterwards>
   struct object_of {
     field_visitor& by;
@@ -267,9 +268,18 @@ class field_visitor {
   static auto field(std::string_view, Get get, Set set) {
     return make_field([get, set](field_visitor& by) { return by.apply(get, set); });
   }
+  auto virtual_object(std::string_view) { return object(*this); }
+  /// An optional field that is given by functions.
+  static auto field(std::string_view, auto&&, auto&&, auto&&, auto&&) {
+    return make_field([](field_visitor& by) { return by.visit_mark(); });
+  }
   template <class T>
   bool value(T&& content) {
-    return apply(content);
+    if constexpr (
+        requires { content.subspan(0); } || requires { content.remove_prefix(0); })
+      return this->visit_mark();
+    else
+      return apply(content);
   }
   static void set_error(const caf::error&) {}
   template <class... Arguments>
@@ -280,6 +290,10 @@ class field_visitor {
       return true;
     else
       return static_cast<Self*>(this)->take(const_cast<std::remove_const_t<T>&>(member));
+  }
+  template <class T>
+  bool apply(const T&& temporary) {
+    return apply(temporary);
   }
   template <class Get, class Set>
   bool apply(Get get, Set set) {
