@@ -18,7 +18,8 @@ if(CAF_VERSION MATCHES "^0\\.17\\." AND NOT BULWARK_CAF STREQUAL "1")
     runtime/caf_0_17/types.cpp)
 elseif(CAF_VERSION VERSION_GREATER_EQUAL 1.1 AND CAF_VERSION VERSION_LESS 2 AND NOT BULWARK_CAF STREQUAL "0.17")
   set(BULWARK_CAF_FOUND 1 CACHE INTERNAL "")
-  set(caf_headers include/bulwark/actors/compat_1.hpp include/bulwark/actors/compat_1_types.hpp)
+  set(caf_headers include/bulwark/actors/compat_1.hpp include/bulwark/actors/compat_1_custom_encoding.hpp
+    include/bulwark/actors/compat_1_types.hpp)
   set(caf_sources
     runtime/caf_1/errors.cpp
     runtime/caf_1/mailbox_actor.cpp
@@ -68,6 +69,7 @@ bulwark_library(actors
     include/bulwark/actors/last_heard.hpp
     include/bulwark/actors/later.hpp
     include/bulwark/actors/link.hpp
+    include/bulwark/actors/link_guard.hpp
     include/bulwark/actors/listening.hpp
     include/bulwark/actors/mandate.hpp
     include/bulwark/actors/message_schemas.hpp

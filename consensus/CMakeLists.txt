@@ -17,6 +17,7 @@ bulwark_library(consensus_store
     include/bulwark/consensus/record_codec.hpp
     include/bulwark/consensus/saved_state.hpp
     include/bulwark/consensus/shared_log_store.hpp
+    include/bulwark/consensus/sync_times.hpp
   SOURCES
     log/checked_text.cpp
     log/crc32c.cpp
@@ -24,6 +25,7 @@ bulwark_library(consensus_store
     log/disk_book.cpp
     log/file_layer.cpp
     log/file_log_store.cpp
+    log/history_file.cpp
     log/log_files.cpp
     log/log_inspector.cpp
     log/memory_log_store.cpp
@@ -91,6 +93,7 @@ bulwark_library(consensus
     node/group_host.cpp
     node/group_member.cpp
     node/holder_identity.cpp
+    node/identity_guard.cpp
     node/member_children.cpp
     node/node_assembly.cpp
     node/node_branches.cpp

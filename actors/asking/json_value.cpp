@@ -15,6 +15,12 @@ std::uint64_t detail::whole_number_in(const json_value& from, std::int64_t least
   const auto* natural = std::get_if<std::uint64_t>(&from.is);
   if (any && *any >= least && std::cmp_less_equal(*any, most)) return static_cast<std::uint64_t>(*any);
   if (natural && *natural <= most) return *natural;
+  // JSON Schema counts 4.0 as an integer. From 2^53 on, digits may have been lost.
+  if (const auto* real = std::get_if<double>(&from.is);
+      real && std::abs(*real) < 0x1p53 && std::trunc(*real) == *real) {
+    const auto whole = static_cast<std::int64_t>(*real);
+    if (whole >= least && std::cmp_less_equal(whole, most)) return static_cast<std::uint64_t>(whole);
+  }
   throw json_mismatch{"expected a whole number, " + std::to_string(least) + " to " + std::to_string(most)};
 }
 

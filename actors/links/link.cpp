@@ -14,6 +14,7 @@
 #include "bulwark/actors/own_turn.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
+#include "guarded_peer.hpp"
 #include "link_messages.hpp"
 #include "link_traffic.hpp"
 #include "packet_lane.hpp"
@@ -120,6 +121,7 @@ class link final : public system_actor {
         [this](const wire::hello& from_peer) { accept(from_peer); },
         [this](const wire::welcome& from_peer) { welcomed(from_peer); },
         [this](const wire::refusal& no) { refused(no); },
+        [this](const wire::restatement& update) { check(update); },
         [this](const wire::reset& unknown) { was_reset(unknown.session); },
         [this](const wire::introduction& of_peer) { meet(of_peer); },
         [this](lane_found& found) { traffic_.go(found.session, std::move(found.lane), caf::actor{this}); },
@@ -170,7 +172,7 @@ class link final : public system_actor {
     while (session_ == 0);
     const auto& self = options_.self;
     send(door, wire::hello{wire::protocol_version, self.cluster, self.node, options_.peer, self.incarnation,
-                           session_, offered_windows(), caf::actor{this}});
+                           session_, offered_windows(), caf::actor{this}, guard_.statement()});
     delayed_send(this, options_.hello_timeout, hello_overdue{session_});
   }
 
@@ -181,12 +183,14 @@ class link final : public system_actor {
   /// The connector has checked who it comes from.
   void accept(const wire::hello& from_peer) {
     if (dials() || !from_peer.link || (report_.up && from_peer.session == session_)) return;
+    if (const auto reason = guard_.check(from_peer.statement); !reason.empty())
+      return caf::anon_send(from_peer.link, wire::refusal{from_peer.session, reason, guard_.statement()});
     // The peer would not greet again if the session still were of use to it.
     if (report_.up) lost("it starts anew");
     session_ = from_peer.session;
     send(from_peer.link, wire::welcome{session_, options_.self.node, options_.self.incarnation,
-                                       offered_windows(), caf::actor{this}});
-    establish(from_peer.link, from_peer.incarnation, from_peer.windows);
+                                       offered_windows(), caf::actor{this}, guard_.statement()});
+    establish(from_peer.link, from_peer.incarnation, from_peer.windows, from_peer.statement);
   }
 
   void welcomed(const wire::welcome& from_peer) {
@@ -195,18 +199,21 @@ class link final : public system_actor {
       return;
     }
     if (from_peer.from != options_.peer) return;  // the next greeting may find the right one
-    establish(from_peer.link, from_peer.incarnation, from_peer.windows);
+    if (auto reason = guard_.check(from_peer.statement); !reason.empty())
+      return ask_for_door(std::move(reason));
+    establish(from_peer.link, from_peer.incarnation, from_peer.windows, from_peer.statement);
   }
 
   void refused(const wire::refusal& no) {
     if (report_.up || no.session != session_) return;
+    guard_.check(no.statement);  // It may tell this node that its own disk is outdated.
     ++report_.refusals;
     report_.refusal = no.reason;
     ask_for_door("it refuses this node: " + no.reason);
   }
 
   void establish(const caf::actor& remote, std::uint64_t incarnation,
-                 const std::vector<wire::window>& granted) {
+                 const std::vector<wire::window>& granted, const std::string& statement) {
     remote_ = remote;
     monitor(remote_);
     send(options_.connector, dial_succeeded{options_.peer});
@@ -221,6 +228,17 @@ class link final : public system_actor {
     traffic_.open(session_, remote_, granted, now(), [this] { tell_subscribers(); });
     find_lane(caf::actor{this}, remote_, session_);
     if (options_.envoy) send(remote_, wire::introduction{session_, options_.envoy});
+    guard_.begin_session(statement);
+    restate_if_changed();
+  }
+
+  void restate_if_changed() {
+    if (guard_.take_change()) send(remote_, wire::restatement{session_, guard_.statement()});
+  }
+
+  void check(const wire::restatement& update) {
+    if (!report_.up || update.session != session_) return;
+    if (const auto reason = guard_.check(update.statement, true); !reason.empty()) lost(reason);
   }
 
   /// Whose handle came by another way than its own connection would be of no use once that way ends.
@@ -275,6 +293,7 @@ class link final : public system_actor {
       send(remote_, wire::credit{session_, 0, 0, 0});
     }
     complain();
+    restate_if_changed();
     scheduled_send(this, next_tick(system(), tick_every), session_tick{session_});
   }
 
@@ -328,6 +347,7 @@ class link final : public system_actor {
   }
 
   const link_options options_;
+  guarded_peer guard_{options_.guard, options_.peer};
   link_traffic traffic_;
   random_stream random_;
   link_report report_;         ///< `up` is the state of this link; without what traffic_ counts

@@ -30,7 +30,8 @@ struct hello {
   std::uint64_t incarnation = 0;  ///< of the process
   std::uint64_t session = 0;      ///< random: of this attempt
   std::vector<window> windows;
-  caf::actor link;  ///< takes everything of this session
+  caf::actor link;          ///< takes everything of this session
+  std::string statement{};  ///< See link_guard. Older releases neither send nor read it.
 };
 
 /// "You are taken, so am I." The answer of the link to a hello.
@@ -40,12 +41,20 @@ struct welcome {
   std::uint64_t incarnation = 0;
   std::vector<window> windows;
   caf::actor link;
+  std::string statement{};
 };
 
 /// "You are not taken." The answer of the connector to a hello.
 struct refusal {
   std::uint64_t session = 0;
   std::string reason;
+  std::string statement{};
+};
+
+/// The current statement of the sender's link_guard. It is only sent to a peer that has sent a statement.
+struct restatement {
+  std::uint64_t session = 0;
+  std::string statement;
 };
 
 /// Bytes of one channel.
@@ -77,10 +86,11 @@ struct introduction {
 BULWARK_OBJECT(window, BULWARK_FIELD(messages), BULWARK_FIELD(bytes))
 BULWARK_OBJECT(hello, BULWARK_FIELD(protocol), BULWARK_FIELD(cluster), BULWARK_FIELD(from), BULWARK_FIELD(to),
                BULWARK_FIELD(incarnation), BULWARK_FIELD(session), BULWARK_FIELD(windows),
-               BULWARK_FIELD(link))
+               BULWARK_FIELD(link), BULWARK_FIELD(statement))
 BULWARK_OBJECT(welcome, BULWARK_FIELD(session), BULWARK_FIELD(from), BULWARK_FIELD(incarnation),
-               BULWARK_FIELD(windows), BULWARK_FIELD(link))
-BULWARK_OBJECT(refusal, BULWARK_FIELD(session), BULWARK_FIELD(reason))
+               BULWARK_FIELD(windows), BULWARK_FIELD(link), BULWARK_FIELD(statement))
+BULWARK_OBJECT(refusal, BULWARK_FIELD(session), BULWARK_FIELD(reason), BULWARK_FIELD(statement))
+BULWARK_OBJECT(restatement, BULWARK_FIELD(session), BULWARK_FIELD(statement))
 BULWARK_OBJECT(packet, BULWARK_FIELD(session), BULWARK_FIELD(channel), BULWARK_FIELD(bytes))
 BULWARK_OBJECT(credit, BULWARK_FIELD(session), BULWARK_FIELD(channel), BULWARK_FIELD(messages),
                BULWARK_FIELD(bytes))
@@ -129,6 +139,7 @@ CAF_ADD_TYPE_ID(bulwark_links, (bulwark::wire::packet))
 CAF_ADD_TYPE_ID(bulwark_links, (bulwark::wire::credit))
 CAF_ADD_TYPE_ID(bulwark_links, (bulwark::wire::reset))
 CAF_ADD_TYPE_ID(bulwark_links, (bulwark::wire::introduction))
+CAF_ADD_TYPE_ID(bulwark_links, (bulwark::wire::restatement))
 CAF_END_TYPE_ID_BLOCK(bulwark_links)
 BULWARK_DECLARE_BLOCK(bulwark_links)
 

@@ -7,8 +7,10 @@ bulwark_library(consensus_core
     include/bulwark/consensus/core/command.hpp
     include/bulwark/consensus/core/configuration.hpp
     include/bulwark/consensus/core/crash_policy.hpp
+    include/bulwark/consensus/core/disk_history.hpp
     include/bulwark/consensus/core/expiring_table.hpp
     include/bulwark/consensus/core/holder_ids.hpp
+    include/bulwark/consensus/core/identity_check.hpp
     include/bulwark/consensus/core/ids.hpp
     include/bulwark/consensus/core/job_board.hpp
     include/bulwark/consensus/core/job_messages.hpp
@@ -34,9 +36,11 @@ bulwark_library(consensus_core
     src/catch_up.cpp
     src/codec.cpp
     src/configuration.cpp
+    src/disk_history.cpp
     src/disks.cpp
     src/election.cpp
     src/gathering.cpp
+    src/identity_check.cpp
     src/job_board.cpp
     src/job_board_queries.cpp
     src/key_table.cpp

@@ -114,6 +114,7 @@ disk_book::disk_book(std::filesystem::path file) : file_{std::move(file)} {
     throw to_log_failure(error);
   }
   known_ = decode_book(text);
+  id_ = known_.id;
   if (known_.id == disk_id::none || encode_book(known_) != text)
     throw log_failure{log_error::damaged,
                       file_.string() +
@@ -137,9 +138,15 @@ disk_id disk_book::note(node_id node, disk_id disk) {
 
 void disk_book::note_standing(disk_standing standing) {
   const std::lock_guard guard{mutex_};
+  if (known_.standing == disk_standing::forgot) return;  // It may have been renumbered a moment ago.
   auto next = known_;
   next.standing = standing;
   if (next != known_) write(next);
+}
+
+void disk_book::renumber() {
+  const std::lock_guard guard{mutex_};
+  write({disk_id{random_not_zero()}, disk_standing::forgot, known_.others});
 }
 
 void disk_book::write(const own_disk& what) {
@@ -149,6 +156,7 @@ void disk_book::write(const own_disk& what) {
     throw to_log_failure(error);
   }
   known_ = what;
+  id_ = what.id;
 }
 
 }  // namespace bulwark::consensus

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <atomic>
 #include <filesystem>
 #include <memory>
 #include <mutex>
@@ -37,12 +38,22 @@ class disk_book {
   disk_id note(node_id node, disk_id disk);
   void note_standing(disk_standing standing);
 
+  [[nodiscard]] disk_id id() const { return id_.load(); }
+  /// Gives the disk a new number, so that it counts like an emptied one.
+  void renumber();
+
+  void note_log_write() { is_log_written_.store(true, std::memory_order_relaxed); }
+  /// Returns whether the log was written since the last call.
+  [[nodiscard]] bool take_log_write() { return is_log_written_.exchange(false); }
+
  private:
   void write(const own_disk& what);
 
   const std::filesystem::path file_;
   mutable std::mutex mutex_;
   own_disk known_;
+  std::atomic<disk_id> id_{};
+  std::atomic<bool> is_log_written_{false};
 };
 
 /// Whether there are segments or snapshots of a log.

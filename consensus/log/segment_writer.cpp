@@ -2,9 +2,11 @@
 #include "segment_writer.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <random>
 #include <utility>
 
+#include "bulwark/consensus/sync_times.hpp"
 #include "log_files.hpp"
 
 namespace bulwark::consensus {
@@ -56,8 +58,12 @@ void segment_writer::write(std::string& batch) {
     prints_.clear(end_ + whole, end_ + batch.size());
   }
   try {
+    const auto began = std::chrono::steady_clock::now();
     write_all_at(*file_, batch, end_);
     file_->sync();
+    process_sync_times.nanoseconds +=
+        (std::chrono::steady_clock::now() - began) / std::chrono::nanoseconds{1};
+    ++process_sync_times.count;
   } catch (const std::system_error& error) {
     leave(error);
   }

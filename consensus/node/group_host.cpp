@@ -13,7 +13,6 @@
 #include "bulwark/consensus/group_exchange.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/supervision/messages.hpp"
-#include "log/disk_book.hpp"
 #include "log/random_not_zero.hpp"
 #include "member_children.hpp"
 #include "node_assembly.hpp"
@@ -99,7 +98,14 @@ struct group_host::impl {
       : system{sys},
         options{std::move(given)},
         data{options.directory, {options.cluster, node_id{options.self}}},
-        node{sys, {options.cluster, options.self, random_not_zero()}, options.peers, tls_of_node(options)} {}
+        node{sys,
+             {options.cluster, options.self, random_not_zero()},
+             options.peers,
+             tls_of_node(options),
+             own_log()} {}
+
+  /// A log that is kept elsewhere is beyond what the directory knows.
+  [[nodiscard]] std::filesystem::path own_log() const { return options.open_log ? "" : data.log_path(); }
 
   [[nodiscard]] child exchange_child() const {
     group_exchange_options settings;
@@ -138,7 +144,7 @@ struct group_host::impl {
     replica_actor_options settings;
     settings.core = core_of(id);
     settings.log = node.log();
-    settings.disk = disk;
+    settings.disk = node.disk();
     settings.exchange = exchange;
     settings.machine = std::move(machine);
     settings.on_ready = [exchange = exchange, id] { caf::anon_send(exchange, replica_joined{id}); };
@@ -156,8 +162,6 @@ struct group_host::impl {
   const node_assembly node;
   const caf::actor exchange = node.make_ref("exchange");
   const caf::actor groups = node.make_ref("groups");
-  /// A log that is kept elsewhere is beyond what the directory knows.
-  const std::shared_ptr<disk_book> disk = options.open_log ? nullptr : disk_book::open(data.log_path());
   const std::shared_ptr<group_routes> routes = std::make_shared<group_routes>();
   const std::shared_ptr<group_table> table = std::make_shared<group_table>();
   std::uint16_t port = 0;

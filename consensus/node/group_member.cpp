@@ -88,6 +88,7 @@ child links_branch(const caf::actor& connector, connector_options dialling,
   link_options link{
       .self = dialling.self, .peer = 0, .connector = connector, .subscribers = std::move(subscribers)};
   link.envoy = envoy;
+  link.guard = dialling.guard;
   auto branch = member_tree("links", restart_strategy::one_for_one);
   branch.children.push_back(
       member_child("connector", connector, [dialling](caf::actor_system& system, const caf::actor&) {
@@ -108,7 +109,7 @@ std::vector<child> replica_children(const caf::actor& log, const caf::actor& rep
   const file_log_options files{
       .directory = std::move(log_directory), .cluster = cluster, .node = settings.core.self};
   settings.log = log;
-  settings.disk = disk_book::open(files.directory);
+  if (!settings.disk) settings.disk = disk_book::open(files.directory);
   return {log_child(log, [files] { return std::make_unique<file_log_store>(files); }),
           replica_child(replica, std::move(settings))};
 }
@@ -127,7 +128,11 @@ struct group_member::impl {
   impl(caf::actor_system& sys, const group_member_options& options)
       : system{sys},
         data{options.directory, {options.cluster, node_id{options.self}}},
-        node{sys, {options.cluster, options.self, random_not_zero()}, options.peers, tls_of_node(options)} {}
+        node{sys,
+             {options.cluster, options.self, random_not_zero()},
+             options.peers,
+             tls_of_node(options),
+             data.log_path()} {}
 
   caf::actor_system& system;
   const data_directory data;

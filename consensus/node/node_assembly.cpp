@@ -7,6 +7,7 @@
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/supervision/messages.hpp"
+#include "identity_guard.hpp"
 #include "member_children.hpp"
 
 namespace bulwark::consensus {
@@ -36,11 +37,18 @@ peer_list list_of(caf::actor_system& system, const std::map<std::uint32_t, peer_
 
 node_assembly::node_assembly(caf::actor_system& system, node_identity self,
                              const std::map<std::uint32_t, peer_address>& peers,
-                             std::shared_ptr<tls_endpoint> tls)
+                             std::shared_ptr<tls_endpoint> tls, const std::filesystem::path& log_directory,
+                             std::string architecture)
     : system_{system},
       book_{std::make_shared<peer_book>(list_of(system, peers, {}))},
       dialling_{.self = std::move(self), .addresses = {}, .links = {}, .tls = std::move(tls), .book = book_} {
+  if (!log_directory.empty()) disk_ = disk_book::open(log_directory);
+  if (disk_)
+    guard_ = std::make_shared<identity_guard>(dialling_.self, disk_, log_directory, std::move(architecture));
+  dialling_.guard = guard_;
 }
+
+node_assembly::~node_assembly() { close_door(); }
 
 caf::actor node_assembly::make_ref(std::string name) const {
   return make_stable_ref(system_, {.name = std::move(name), .hold_max = part_mail_max});
@@ -50,7 +58,10 @@ std::uint16_t node_assembly::listen(const peer_address& at) const {
   return open_door(system_, connector_, at.host, at.port, dialling_.tls);
 }
 
-void node_assembly::close_door() const { close(connector_, caf::exit_reason::normal); }
+void node_assembly::close_door() const {
+  close(connector_, caf::exit_reason::normal);
+  if (guard_) guard_->stop();
+}
 
 child node_assembly::links_child(const std::array<caf::actor, link_channels>& subscribers,
                                  const caf::actor& envoy) const {
@@ -85,7 +96,8 @@ void node_assembly::set_peers(const std::map<std::uint32_t, peer_address>& wante
                                                      .connector = connector_,
                                                      .subscribers = subscribers,
                                                      .envoy = envoy,
-                                                     .heard = next.heard.at(peer)},
+                                                     .heard = next.heard.at(peer),
+                                                     .guard = guard_},
                                                     link)});
   for (const auto& [peer, link] : before->links) {
     if (wanted.contains(peer)) continue;
@@ -103,6 +115,7 @@ child node_assembly::consensus_child(const caf::actor& replica, const std::files
                                      replica_actor_options settings, const std::vector<child>& fronts) const {
   for (const auto& [peer, ref] : links()) settings.links.emplace(node_id{peer}, ref);
   settings.book = book_;
+  settings.disk = disk_;
   auto children = replica_children(log_, replica, log_directory, dialling_.self.cluster, std::move(settings));
   children.insert(children.end(), fronts.begin(), fronts.end());
   return supervisor_child(member_tree("consensus", restart_strategy::rest_for_one, std::move(children)));

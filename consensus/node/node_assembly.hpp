@@ -17,16 +17,19 @@
 
 namespace bulwark::consensus {
 
+class identity_guard;
+
 /// What every kind of node is built on, whether it has one group, many, or a cluster's services: the door for
 /// its peers, the links to them, and a log with what depends on it. Holds the references that outlive these.
 ///
 /// Threads: all functions may be called from any thread
 class node_assembly {
  public:
-  /// `tls`: null if peers talk without.
+  /// `tls`: null if peers talk without. Without a `log_directory`, copied disks are not detected.
   node_assembly(caf::actor_system& system, node_identity self,
-                const std::map<std::uint32_t, peer_address>& peers, std::shared_ptr<tls_endpoint> tls);
-  ~node_assembly() { close_door(); }
+                const std::map<std::uint32_t, peer_address>& peers, std::shared_ptr<tls_endpoint> tls,
+                const std::filesystem::path& log_directory, std::string architecture = {});
+  ~node_assembly();
   node_assembly(const node_assembly&) = delete;
   node_assembly& operator=(const node_assembly&) = delete;
 
@@ -54,9 +57,13 @@ class node_assembly {
   [[nodiscard]] const caf::actor& log() const { return log_; }
   [[nodiscard]] std::map<std::uint32_t, caf::actor> links() const { return book_->latest()->links; }
   [[nodiscard]] std::shared_ptr<const peer_book> book() const { return book_; }
+  /// May be null.
+  [[nodiscard]] const std::shared_ptr<disk_book>& disk() const { return disk_; }
 
  private:
   caf::actor_system& system_;
+  std::shared_ptr<disk_book> disk_;
+  std::shared_ptr<identity_guard> guard_;
   const std::shared_ptr<peer_book> book_;
   connector_options dialling_;
   const caf::actor links_ = make_ref("links");

@@ -93,7 +93,8 @@ std::unique_ptr<state_machine> compose(const node_branches_options& node,
 
 struct node_branches::impl {
   impl(caf::actor_system& sys, node_branches_options given)
-      : system{sys}, options{std::move(given)}, base{sys, options.self, options.peers, options.tls} {
+      : system{sys}, options{std::move(given)}, base{sys,         options.self, options.peers,
+                                                     options.tls, options.log,  options.architecture} {
     for (const auto& state : options.states) states.emplace(state.name, base.make_ref(state.name));
   }
 

@@ -175,6 +175,11 @@ class replica_actor final : public actor_base {
   }
 
   void step(event what) {
+    // The guard of the links renumbers an outdated disk before it lets a packet pass.
+    if (options_.disk && options_.disk->id() != options_.core.disk.id) {
+      options_.core.disk = options_.disk->now();
+      core_->step(disk_renumbered{options_.core.disk.id}, now(), effects_);
+    }
     core_->step(std::move(what), now(), effects_);
     if (performing_) return;
     performing_ = true;
@@ -282,6 +287,7 @@ class replica_actor final : public actor_base {
 
   void appended() {
     auto durable = persists_.finish();
+    if (options_.disk) options_.disk->note_log_write();
     set_writable(true);
     for (auto& one : durable) {
       for (auto& message : one.then) post(std::move(message));

@@ -58,8 +58,8 @@ void vote_warning::look(const replica_status& status, instant now) {
            "voters are up with their data. If they are lost for good, save the state of a node that still "
            "has it "
            "(`bulwark snapshot save FILE --from NODE`) and begin a new cluster with that (`bulwark up "
-           "--restore "
-           "FILE --dir NEW`)",
+           "--restore FILE --dir NEW` on one machine, `bulwark create NAME --restore FILE --data NEW` for "
+           "several)",
        true);
 }
 

@@ -78,6 +78,19 @@ class member {
     book_ = std::move(now);
   }
 
+  /// Takes what is durable on the disk of `original`. Its lives are counted from `life` on. @pre !is_up()
+  void copy_disk_of(const member& original, std::uint64_t life) {
+    disk_ = original.disk_;
+    disk_.power_cut();
+    book_ = original.book_;
+    life_ = life;
+  }
+  void renumber_disk(consensus::disk_id disk, instant now) {
+    book_.id = disk;
+    book_.standing = consensus::disk_standing::forgot;
+    step(consensus::disk_renumbered{disk}, now);
+  }
+
   void step(consensus::event what, instant now);
   /// Completes the oldest `count` writes.
   void sync(std::size_t count, instant now);

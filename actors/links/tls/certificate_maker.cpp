@@ -55,14 +55,17 @@ void add_extension(X509& to, X509& issuer, int kind, const char* value) {
 }
 
 /// Not by X509V3_EXT_conf_nid: a name may hold what is syntax there.
-void add_name(X509& to, const std::string& name) {
+void add_names(X509& to, const std::vector<std::string>& hosts) {
   const names_ptr names{GENERAL_NAMES_new()};
-  GENERAL_NAME* const one = GENERAL_NAME_new();
-  ASN1_IA5STRING* const text = ASN1_IA5STRING_new();
-  if (!names || !one || !text) throw std::bad_alloc{};
-  ASN1_STRING_set(text, name.data(), static_cast<int>(name.size()));
-  GENERAL_NAME_set0_value(one, GEN_DNS, text);
-  sk_GENERAL_NAME_push(names.get(), one);
+  for (const auto& host : hosts) {
+    GENERAL_NAME* const name = GENERAL_NAME_new();
+    ASN1_STRING* const address = a2i_IPADDRESS(host.c_str());
+    ASN1_STRING* const content = address ? address : ASN1_IA5STRING_new();
+    if (!names || !name || !content) throw std::bad_alloc{};
+    if (!address) ASN1_STRING_set(content, host.data(), static_cast<int>(host.size()));
+    GENERAL_NAME_set0_value(name, address ? GEN_IPADD : GEN_DNS, content);
+    sk_GENERAL_NAME_push(names.get(), name);
+  }
   if (X509_add1_ext_i2d(&to, NID_subject_alt_name, names.get(), 0, 0) != 1) fail("a certificate");
 }
 
@@ -118,17 +121,17 @@ key_pair make_authority(const certificate_order& order) {
   return made;
 }
 
-key_pair make_for_node(const std::string& name, const certificate_order& order, const key_pair& authority,
-                       key_ptr key) {
-  auto made = draft(name.substr(0, name.find('.')), order, order.valid, std::move(key));
+key_pair issue(const std::string& common_name, const std::vector<std::string>& names, const char* purposes,
+               const certificate_order& order, const key_pair& authority, key_ptr key) {
+  auto made = draft(common_name, order, order.valid, std::move(key));
   auto& own = *made.certificate;
   auto& issuer = *authority.certificate;
   X509_set_issuer_name(&own, X509_get_subject_name(&issuer));
   add_extension(own, issuer, NID_basic_constraints, "critical,CA:FALSE");
   add_extension(own, issuer, NID_key_usage, "critical,digitalSignature");
-  add_extension(own, issuer, NID_ext_key_usage, "serverAuth,clientAuth");
+  add_extension(own, issuer, NID_ext_key_usage, purposes);
   add_extension(own, issuer, NID_authority_key_identifier, "keyid");
-  add_name(own, name);
+  add_names(own, names);
   sign(own, *authority.key);
   return made;
 }
@@ -196,11 +199,16 @@ bool is_own_authority(X509& certificate) {
   return size > 0 && std::string_view{name} == authority_name && X509_self_signed(&certificate, 0) == 1;
 }
 
+/// A certificate that has not begun was made while the clock was ahead.
+bool is_valid_for(const path& certificate, const certificate_order& order, std::chrono::hours ahead) {
+  const auto facts = read_certificate(certificate);
+  return facts.not_before <= order.now && facts.not_after > order.now + ahead;
+}
+
 /// With the same key and name, so that nodes may have the old or the new one. Returns whether it was time.
 bool extend_authority(const certificate_order& order, const path& certificate, const path& key) {
   const auto ahead = std::min<std::chrono::hours>(order.valid + renewed_ahead, authority_valid / 2);
-  if (read_certificate(certificate).not_after > order.now + ahead || !std::filesystem::exists(key))
-    return false;
+  if (is_valid_for(certificate, order, ahead) || !std::filesystem::exists(key)) return false;
   const auto found = read_authority(certificate, key);
   if (!is_own_authority(*found.certificate)) return false;
   set_random_serial(*found.certificate);
@@ -215,7 +223,7 @@ bool serves_on(const tls_files& files, const certificate_order& order) {
   if (!std::filesystem::exists(files.certificate, ignored) || !std::filesystem::exists(files.key, ignored))
     return false;
   const auto ahead = std::min<std::chrono::hours>(renewed_ahead, std::chrono::hours{order.valid} / 3);
-  return read_certificate(files.certificate).not_after > order.now + ahead;
+  return is_valid_for(files.certificate, order, ahead);
 }
 
 void check(const certificate_order& order) {
@@ -260,11 +268,20 @@ std::vector<path> make_certificates(const certificate_order& order) {
     }
     if (!authority) authority = read_authority(authority_certificate, authority_key);
     const bool has_key = order.keeps_keys && std::filesystem::exists(files.key);
-    write(make_for_node(name, order, *authority, has_key ? read_pem_key(files.key) : nullptr),
+    write(issue("n" + std::to_string(node), {name}, "serverAuth,clientAuth", order, *authority,
+                has_key ? read_pem_key(files.key) : nullptr),
           files.certificate, files.key);
     written.insert(written.end(), {files.certificate, files.key});
   }
   return written;
+}
+
+void make_server_certificate(const certificate_order& order, const std::vector<std::string>& hosts,
+                             const tls_files& files) {
+  const auto authority = read_authority(files.authority, order.directory / "ca.key");
+  auto key = std::filesystem::exists(files.key) ? read_pem_key(files.key) : nullptr;
+  write(issue("client port", hosts, "serverAuth", order, authority, std::move(key)), files.certificate,
+        files.key);
 }
 
 void make_own_key(const path& certificate, const path& key) {

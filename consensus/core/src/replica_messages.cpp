@@ -197,10 +197,18 @@ void replica::state::on(std::size_t from, disk_shown& what) {
 }
 
 void replica::state::on(sound_noted&) {
+  if (options.disk.standing == disk_standing::forgot) return;
   storage.on_sound_noted();
   if (!storage.is_to_be_trusted()) return;
   group.trust_disk();
   ballots.speak_up(log.chosen(), now);
+}
+
+void replica::state::on(disk_renumbered& change) {
+  options.disk.id = change.disk;
+  options.disk.standing = disk_standing::forgot;
+  group.renumber_disk(change.disk);
+  ballots.reconsider();
 }
 
 /// Its votes count for the disk of before, and so do its ballots.

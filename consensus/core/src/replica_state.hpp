@@ -57,6 +57,7 @@ struct replica::state {
   void on(change_members& what);
   void on(disk_noted& what) { storage.on_noted(what); }
   void on(sound_noted&);
+  void on(disk_renumbered& change);
 
   // Messages; `from` is the index of the sender, which is a member.
   void on(std::size_t from, beat& what);

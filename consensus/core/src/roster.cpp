@@ -26,6 +26,12 @@ bool roster::is_mute() const {
   return own && own->votes && !is_own_disk(own->disk);
 }
 
+void roster::renumber_disk(disk_id disk) {
+  disk_ = disk;
+  disk_is_sound_ = false;
+  count_votes();
+}
+
 void roster::trust_disk() {
   disk_is_sound_ = true;
   count_votes();

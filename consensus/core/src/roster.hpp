@@ -55,6 +55,8 @@ class roster {
   [[nodiscard]] bool is_mute() const;
   /// The own disk is sound from now on.
   void trust_disk();
+  /// The own disk counts as another one from now on.
+  void renumber_disk(disk_id disk);
   [[nodiscard]] bool trusts_disk() const { return disk_is_sound_; }
   /// A message that asks for the word of self with this disk (none: that with which the group began) asks the
   /// own one.

@@ -87,6 +87,10 @@ verdict change(node_register& all, const command& what) {
       if (what.number > 5 || (what.number != 0 && what.number % 2 == 0)) return {refusal::malformed};
       all.voters = what.number;
       return {};
+    case command::kind::set_client_tls:
+      all.has_client_tls = what.number != 0;
+      all.client_hosts = all.has_client_tls ? what.key : "";
+      return {};
     case command::kind::revoke: {
       const auto is_theirs = [&](const auto& one) { return one.second.name == what.terms.name; };
       return {all.persons.erase(what.terms.name) + std::erase_if(all.invitations, is_theirs) > 0

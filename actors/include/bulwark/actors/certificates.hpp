@@ -86,6 +86,11 @@ struct certificate_order {
 /// the files that it wrote. Errors: throws std::runtime_error, also if a file that is there cannot be used.
 std::vector<std::filesystem::path> make_certificates(const certificate_order& order);
 
+/// Issues a certificate for a listener that clients reach under these DNS names and IP addresses, with the
+/// ca.key in the directory of the order. An existing key is kept. Errors: as above.
+void make_server_certificate(const certificate_order& order, const std::vector<std::string>& hosts,
+                             const tls_files& files);
+
 /// Makes a key, and a certificate of it that nobody vouches for, unless both are there: for somebody who is
 /// known by the key. Errors: as above.
 void make_own_key(const std::filesystem::path& certificate, const std::filesystem::path& key);

@@ -35,6 +35,7 @@
 /// a link actor is noticed at once, silence is left to heartbeats.
 namespace bulwark {
 
+class link_guard;
 class peer_book;
 class tls_endpoint;
 
@@ -75,6 +76,7 @@ struct link_options {
   caf::actor envoy{};
   /// Is told of all that comes from the peer. May be empty.
   std::shared_ptr<last_heard> heard{};
+  std::shared_ptr<link_guard> guard{};  ///< May be empty.
 };
 
 /// Sent to the envoy of a link: its counterpart on the peer, of use until the link is down. The handle
@@ -102,6 +104,7 @@ struct connector_options {
   duration connect_timeout = std::chrono::milliseconds{500};  ///< to open a TCP connection
   std::shared_ptr<tls_endpoint> tls{};                        ///< see tls.hpp; null: connections are plain
   std::shared_ptr<const peer_book> book{};  ///< if set, takes the place of `addresses` and `links`
+  std::shared_ptr<link_guard> guard{};      ///< links_branch() gives it to every link.
 };
 
 /// Spawns the actor that dials on behalf of the links, and that answers those who dial this node: it hands a

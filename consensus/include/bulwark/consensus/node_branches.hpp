@@ -55,7 +55,8 @@ struct node_branches_options {
   std::function<void(std::uint32_t peer, const std::string& address)> on_serves_at{};
   std::function<bool()> has_chosen_voters{};  ///< true: somebody else sees to that, and none is replaced here
   std::string announced{};                    ///< its address in the list of members; empty: where it listens
-  caf::actor lookout{};  ///< a stable reference that subscribes to the lookout_channel; may be null
+  caf::actor lookout{};        ///< a stable reference that subscribes to the lookout_channel; may be null
+  std::string architecture{};  ///< If set, peers that name another processor architecture are refused.
 };
 
 /// What each node of a cluster consists of, whatever else it does: the branches of its supervision tree, and

@@ -153,6 +153,12 @@ struct disk_noted {
 /// What a `note_sound` effect asked for is durable.
 struct sound_noted {};
 
+/// The disk is an outdated copy, and has durably been given this new number. The replica keeps its log, but
+/// votes again only when the leader has admitted the new disk.
+struct disk_renumbered {
+  disk_id disk{};
+};
+
 /// Somebody wants another member to lead. Answered by exactly one `transferred` effect with the same number,
 /// within T_interval + T_timeout.
 struct transfer {
@@ -160,10 +166,10 @@ struct transfer {
   node_id to = node_id::none;  ///< none: the follower that knows most of the log
 };
 
-using event =
-    std::variant<received, tick, persisted, storage_state, machine_state, link_state, peer_silence,
-                 client_request, client_requests, fetched, replied, snapshot_saved, snapshot_piece_stored,
-                 restored, snapshot_fetched, transfer, change_members, disk_noted, sound_noted>;
+using event = std::variant<received, tick, persisted, storage_state, machine_state, link_state, peer_silence,
+                           client_request, client_requests, fetched, replied, snapshot_saved,
+                           snapshot_piece_stored, restored, snapshot_fetched, transfer, change_members,
+                           disk_noted, sound_noted, disk_renumbered>;
 
 // -- effects: performed in their order ------------------------------------------------------------
 

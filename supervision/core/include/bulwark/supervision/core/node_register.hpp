@@ -69,7 +69,8 @@ struct command {
     forget,
     settle,
     set_voters,
-    revoke
+    revoke,
+    set_client_tls  ///< `number` is 1 or 0, and `key` holds the further host names.
   };
   kind what = kind::none;
   std::uint32_t number = 0;  ///< of the node, or of the voters
@@ -111,6 +112,8 @@ struct node_register {
   std::map<std::uint32_t, enrolled_node> nodes{};
   std::map<std::string, invitation> invitations{};  ///< by token
   std::map<std::string, person> persons{};          ///< by name
+  bool has_client_tls = false;  ///< The nodes serve other machines, with certificates of the cluster's CA.
+  std::string client_hosts{};   ///< Further names for those certificates, with commas.
 
   /// No effect unless its revision is 0.
   void found(node_register with);
