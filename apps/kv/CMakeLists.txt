@@ -6,7 +6,7 @@ find_package(BulwarkLua REQUIRED)
 
 bulwark_library(kv
   DEPENDS bulwark::kv_core CAF::core
-  PRIVATE_DEPENDS bulwark::actors bulwark::consensus OpenSSL::SSL OpenSSL::Crypto ${BULWARK_LUA_LIBRARIES}
+  PRIVATE_DEPENDS bulwark::actors bulwark::consensus OpenSSL::SSL OpenSSL::Crypto
   HEADERS
     include/bulwark/kv/front.hpp
     include/bulwark/kv/lua_engine.hpp
@@ -19,6 +19,8 @@ bulwark_library(kv
     lua/lua_patterns.cpp
     lua/lua_replies.cpp
     lua/lua_struct.cpp
+    lua/lua_work_meter.cpp
+    src/cluster_subscribers.cpp
     src/connection.cpp
     src/connection_end.cpp
     src/digests.cpp
@@ -26,6 +28,7 @@ bulwark_library(kv
     src/io_loop.cpp
     src/monitors.cpp
     src/service_shared.cpp
+    src/service_subscriptions.cpp
     src/session.cpp
     src/silence.cpp
     src/tcp_server.cpp
@@ -33,6 +36,19 @@ bulwark_library(kv
     src/traffic_meter.cpp
   PCH <caf/all.hpp>)
 target_include_directories(bulwark_kv SYSTEM PRIVATE ${BULWARK_LUA_HEADERS})
+
+# Lua has no hooks for the work within an instruction. So it is linked here into one object, in which its calls of these symbols go to
+# lua/lua_work_meter.cpp. No other code of a program is affected.
+set(lua_wrapped luaS_newlstr luaO_str2d luaH_get luaH_set luaH_next luaT_gettm luaD_precall luaD_poscall
+  strcoll malloc realloc free stdin stdout stderr)
+set(lua_roots lua_newstate luaS_resize luaopen_base luaopen_table luaopen_math luaopen_string luaopen_bit luaopen_cjson)
+list(TRANSFORM lua_wrapped PREPEND --wrap=)
+list(TRANSFORM lua_roots PREPEND --undefined=)
+add_custom_command(OUTPUT lua_runtime.o
+  COMMAND "${CMAKE_LINKER}" -r -o lua_runtime.o ${lua_wrapped} ${lua_roots} ${BULWARK_LUA_LIBRARIES}
+  DEPENDS ${BULWARK_LUA_LIBRARIES}
+  VERBATIM)
+target_sources(bulwark_kv PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/lua_runtime.o")
 
 # Its header of the kernel is at odds with the one of the C library that others include.
 set_source_files_properties(src/silence.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)

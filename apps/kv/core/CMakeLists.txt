@@ -21,6 +21,8 @@ bulwark_library(kv_core
     include/bulwark/kv/core/server_view.hpp
     include/bulwark/kv/core/settings.hpp
     include/bulwark/kv/core/sorted_chunks.hpp
+    include/bulwark/kv/core/subscriber_counts.hpp
+    include/bulwark/kv/core/subscription_kind.hpp
     include/bulwark/kv/core/transaction.hpp
   SOURCES
     src/batch.cpp
@@ -51,6 +53,7 @@ bulwark_library(kv_core
     src/lengthy.cpp
     src/local/channels.cpp
     src/local/client_commands.cpp
+    src/local/command_annotations.cpp
     src/local/connection_commands.cpp
     src/local/descriptions.cpp
     src/local/door_log.cpp
@@ -73,6 +76,7 @@ bulwark_library(kv_core
     src/state/script_shelf.cpp
     src/state/settings.cpp
     src/state/user.cpp
+    src/subscriber_counts.cpp
     src/transaction.cpp
     src/transaction_needs.cpp
     src/transaction_words.cpp

@@ -13,6 +13,8 @@
 #include <system_error>
 #include <utility>
 
+#include "lua_work_meter.hpp"
+
 namespace bulwark::kv::lua {
 
 namespace {
@@ -69,7 +71,7 @@ bool may_be_string(std::size_t before, std::size_t size) {
   return before == 0 && !std::has_single_bit(size % 40 == 0 ? size / 40 : size);
 }
 
-void* reallocate(void* its, void* block, std::size_t before, std::size_t size) {
+void* reallocate_in_region(void* its, void* block, std::size_t before, std::size_t size) {
   auto& from = *static_cast<heap*>(its);
   if (size > memory_bytes_max) return nullptr;
   const auto had = block ? heap::rounded(before) : 0, wanted = heap::rounded(size);
@@ -80,6 +82,12 @@ void* reallocate(void* its, void* block, std::size_t before, std::size_t size) {
   if (block) from.give_back(block, had);
   from.steps_left -= static_cast<std::int64_t>(size / bytes_by_step);
   if (may_be_string(had, size)) from.longest = std::max(from.longest, size);
+  return moved;
+}
+
+void* reallocate(void* region, void* block, std::size_t before, std::size_t size) {
+  void* moved = reallocate_in_region(region, block, before, size);
+  if (!moved && size > 0) free_json_buffers();
   return moved;
 }
 
@@ -99,6 +107,8 @@ std::size_t longest_operand(lua_State* state, lua_Debug* frame) {
 }
 
 void count_instructions(lua_State* state, lua_Debug* frame) {
+  if (is_work_metered()) return spend(state, steps_by_hook);
+  // The second rules estimate the work on strings from their lengths.
   const auto longest = heap_of(state).longest;
   const auto operand = longest > 4 * bytes_by_operand ? longest_operand(state, frame) : 0;
   spend(state, steps_by_hook * static_cast<std::int64_t>(1 + longest / bytes_by_instruction +
@@ -116,17 +126,21 @@ std::int64_t jumps_in(std::string_view code) {
   return count;
 }
 
+/// Asks for aligned addresses below the one that the kernel would choose. Reserving 4 GiB to find one would
+/// count against `ulimit -v`.
 char* map_region() {
-  constexpr auto asked = alignment + memory_bytes_max;
-  auto* const any = static_cast<char*>(
-      ::mmap(nullptr, asked, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0));
-  if (any == MAP_FAILED) throw std::system_error{errno, std::generic_category(), "no addresses for scripts"};
-  const auto ahead = (alignment - reinterpret_cast<std::uintptr_t>(any) % alignment) % alignment;
-  if (ahead > 0) ::munmap(any, ahead);
-  ::munmap(any + ahead + memory_bytes_max, alignment - ahead);
-  if (::mprotect(any + ahead, memory_bytes_max, PROT_READ | PROT_WRITE) != 0)
-    throw std::system_error{errno, std::generic_category(), "no memory for scripts"};
-  return any + ahead;
+  char* wanted = nullptr;
+  for (int attempts = 0; attempts < 4096; ++attempts) {
+    void* const mapped = ::mmap(wanted, memory_bytes_max, PROT_READ | PROT_WRITE,
+                                MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    if (mapped == MAP_FAILED) break;
+    const auto excess = reinterpret_cast<std::uintptr_t>(mapped) % alignment;
+    if (excess == 0) return static_cast<char*>(mapped);
+    wanted = wanted ? wanted - alignment : static_cast<char*>(mapped) - excess;
+    ::munmap(mapped, memory_bytes_max);
+  }
+  throw std::system_error{ENOMEM, std::generic_category(),
+                          "cannot reserve 64 MiB of addresses for scripts; check `ulimit -v`"};
 }
 
 }  // namespace
@@ -156,6 +170,11 @@ void spend(lua_State* state, std::int64_t steps) {
   lua_sethook(state, count_instructions, LUA_MASKCOUNT, 1);
   lua_pushliteral(state, "the script has used up its 10000000 steps");
   lua_error(state);
+}
+
+void use_up_steps(lua_State* state) {
+  heap_of(state).steps_left = -1;
+  lua_sethook(state, count_instructions, LUA_MASKCOUNT, 1);
 }
 
 bool compile(lua_State* state, std::string_view code, const char* name) {

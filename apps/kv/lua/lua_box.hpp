@@ -39,6 +39,9 @@ class box {
 /// For work that the count of instructions does not see. Raises an error once all steps are spent.
 void spend(lua_State* state, std::int64_t steps);
 
+/// Makes the next step fail. It raises no error itself, so it may be called from within Lua.
+void use_up_steps(lua_State* state);
+
 /// Pushes the function that this text is, or an error; then false. Spends steps, and may raise that error.
 [[nodiscard]] bool compile(lua_State* state, std::string_view code, const char* name);
 

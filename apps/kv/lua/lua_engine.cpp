@@ -13,6 +13,7 @@
 #include "lua_box.hpp"
 #include "lua_libraries.hpp"
 #include "lua_replies.hpp"
+#include "lua_work_meter.hpp"
 #include "src/digests.hpp"
 
 namespace bulwark::kv::lua {
@@ -224,6 +225,8 @@ int do_job(lua_State* state) {
 
 class engine final : public script_engine {
  public:
+  void set_rules(store_rules rules) override { rules_ = rules; }
+
   std::string digest(std::string_view code) override { return sha1_of(code); }
 
   std::string fault_of(std::string_view code) override {
@@ -256,8 +259,8 @@ class engine final : public script_engine {
  private:
   /// Empty if there was none.
   std::string error_of(job& its) noexcept {
-    if (!box_) box_.emplace(furnish);
-    auto* state = box_->fresh();
+    auto* state = box_.fresh();
+    work_meter meter{state, rules_};
     if (lua_cpcall(state, do_job, &its) == 0) return {};
     const std::string text{lua_type(state, -1) == LUA_TSTRING ? text_at(state, -1).substr(0, error_bytes_max)
                                                               : ""};
@@ -269,7 +272,9 @@ class engine final : public script_engine {
     return has_code || (its.line > 0 && !text.empty()) ? text : "ERR " + text;
   }
 
-  std::optional<box> box_;
+  box box_{furnish};  ///< It is made at once, so that a lack of memory stops the start of a node and not a
+                      ///< log entry.
+  store_rules rules_ = store_rules::second;
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <locale>
 
 #include "lua_box.hpp"
+#include "lua_work_meter.hpp"
 
 namespace bulwark::kv::lua {
 
@@ -210,6 +211,7 @@ int search(lua_State* state) {
   const auto given = luaL_optinteger(state, 3, 1);
   auto from = static_cast<std::size_t>(
       std::clamp<lua_Integer>(given < 0 ? given + std::ssize(text) + 1 : given, 1, std::ssize(text) + 1) - 1);
+  count_work(4 * pattern.size());
   if (TellsPlaces && (lua_toboolean(state, 4) || pattern.find_first_of("^$*+?.([%-") == nowhere)) {
     for (; from + pattern.size() <= text.size(); ++from) {
       if (!pattern.empty() && text[from] != pattern[0] && from % 16 != 0) continue;

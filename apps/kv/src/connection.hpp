@@ -39,6 +39,7 @@ class connection final : public channel,
 
  private:
   void on_ready(readiness what) override;
+  void on_failure() override { drop(); }
   void await(bool readiness::*way, bool is_wanted);
   void on_readable();
   void take(std::size_t size);

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/kv/front.hpp"
 
+#include <netdb.h>
+#include <unistd.h>
+
+#include <array>
 #include <caf/all.hpp>
 #include <string>
 #include <utility>
 
 #include "bulwark/actors/core/invariant.hpp"
+#include "bulwark/actors/link.hpp"
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
 #include "bulwark/actors/system_actor.hpp"
@@ -35,13 +40,56 @@ constexpr auto asking_interval = std::chrono::milliseconds{10};
 /// Only then does a new node know that it has to ask.
 constexpr auto time_to_read_the_log = std::chrono::seconds{2};
 
+/// Client TLS may have been switched since the previous process handed its sockets over.
+void drop_if_reach_differs(std::vector<int>& sockets, const std::string& wanted_host) {
+  sockaddr_storage storage{};
+  auto* address = reinterpret_cast<sockaddr*>(&storage);
+  socklen_t size = sizeof storage;
+  std::array<char, NI_MAXHOST> host{};
+  if (sockets.empty() || ::getsockname(sockets.front(), address, &size) != 0 ||
+      ::getnameinfo(address, size, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST) != 0 ||
+      is_loopback(host.data()) == is_loopback(wanted_host))
+    return;
+  for (const int socket : std::exchange(sockets, {})) ::close(socket);
+}
+
+std::shared_ptr<tcp_server> open_port(caf::actor_system& system,
+                                      const std::shared_ptr<service::shared>& shared,
+                                      const std::shared_ptr<const client_listener>& listener,
+                                      std::vector<int> sockets) {
+  const auto& options = shared->options;
+  auto server = std::make_shared<tcp_server>(tcp_server_options{
+      .host = listener->options.host,
+      .port = shared->port,
+      .limits = {.input_bytes_max = options.conversation.requests.command_bytes_max + read_bytes_max,
+                 .output_bytes_pause = options.output_bytes_pause,
+                 .output_bytes_max = options.output_bytes_max},
+      .budget = shared->budget,
+      .admit = [shared, listener](
+                   const auto& peer,
+                   const auto& local) { return service::shared::admit(shared, *listener, peer, local); },
+      .around =
+          [&system](const auto& one_round) {
+            const own_turn turn{system};
+            one_round();
+          },
+      .sockets = std::move(sockets),
+  });
+  shared->port = server->port();
+  shared->opened(server);
+  return server;
+}
+
 /// Gives the client port a place in the supervision tree: the port is open as long as this actor lives. And
 /// lets the time pass in a log into which nobody writes, so that keys which have ended are erased.
 class front : public system_actor {
  public:
   front(caf::actor_config& config, std::shared_ptr<tcp_server> server,
-        std::shared_ptr<service::shared> service)
-      : system_actor{config}, server_{std::move(server)}, service_{std::move(service)} {}
+        std::shared_ptr<service::shared> service, std::shared_ptr<const client_listener> listener)
+      : system_actor{config},
+        server_{std::move(server)},
+        service_{std::move(service)},
+        listener_{std::move(listener)} {}
 
   caf::behavior make_behavior() override {
     rest();
@@ -59,7 +107,16 @@ class front : public system_actor {
     scheduled_send(this, next_tick(system(), interval), caf::tick_atom_v);
   }
 
+  void follow_listener() {
+    const auto wanted = service_->listener.load();
+    if (wanted == listener_ || service_->draining) return;
+    listener_ = wanted;
+    server_.reset();
+    server_ = open_port(system(), service_, listener_, {});
+  }
+
   void look() {
+    follow_listener();
     const auto now = std::chrono::steady_clock::now();
     service_->sample_commands(now);
     const auto state = service_->totals();
@@ -87,6 +144,7 @@ class front : public system_actor {
 
   std::shared_ptr<tcp_server> server_;
   std::shared_ptr<service::shared> service_;
+  std::shared_ptr<const client_listener> listener_;
   const instant began_ = std::chrono::steady_clock::now();
 };
 
@@ -126,24 +184,11 @@ service::child_start service::session_child(std::size_t) const {
 service::child_start service::front_child() const {
   return [shared = shared_](caf::actor_system& system, const caf::actor&) {
     const auto& options = shared->options;
-    auto server = std::make_shared<tcp_server>(tcp_server_options{
-        .host = options.host,
-        .port = shared->port,
-        .limits = {.input_bytes_max = options.conversation.requests.command_bytes_max + read_bytes_max,
-                   .output_bytes_pause = options.output_bytes_pause,
-                   .output_bytes_max = options.output_bytes_max},
-        .budget = shared->budget,
-        .admit = [shared](const auto& peer, const auto& local) { return shared::admit(shared, peer, local); },
-        .around =
-            [&system](const auto& one_round) {
-              const own_turn turn{system};
-              one_round();
-            },
-        .sockets = options.take_port_over ? options.take_port_over() : std::vector<int>{},
-    });
-    shared->port = server->port();
-    shared->opened(server);
-    auto result = system.spawn<front>(std::move(server), shared);
+    auto listener = shared->listener.load();
+    auto sockets = options.take_port_over ? options.take_port_over() : std::vector<int>{};
+    drop_if_reach_differs(sockets, listener->options.host);
+    auto server = open_port(system, shared, listener, std::move(sockets));
+    auto result = system.spawn<front>(std::move(server), shared, std::move(listener));
     if (options.on_listening) options.on_listening(shared->port);
     return result;
   };
@@ -153,7 +198,8 @@ std::function<std::unique_ptr<consensus::state_machine>()> service::machine_fact
   return [self = *this] { return self.make_machine({}); };
 }
 
-std::unique_ptr<consensus::state_machine> service::make_machine(std::function<std::string()> obstacle) const {
+std::unique_ptr<consensus::state_machine> service::make_machine(std::function<std::string()> obstacle,
+                                                                std::function<store_rules()> rules) const {
   shared_->life = std::stoull(random_digits(15), nullptr, 16) + 1;
   return std::make_unique<machine>(
       [shared = shared_](const machine_totals& totals) { shared->set_totals(totals); },
@@ -175,8 +221,18 @@ std::unique_ptr<consensus::state_machine> service::make_machine(std::function<st
               [shared = shared_](std::string_view user, const denial& what) {
                 shared->note_denial({what, std::string{user}, {}, "lua"});
               },
-          .on_published = [shared = shared_](const published_messages& all) { shared->deliver(all); }});
+          .on_published = [shared = shared_](const published_messages& all) { shared->deliver(all); },
+          .rules = std::move(rules),
+          .receptions_of = [shared = shared_](
+                               std::string_view channel,
+                               bool is_sharded) { return shared->receptions_of(channel, is_sharded); }});
 }
+
+void service::set_listener(const listener_options& wanted) const {
+  if (wanted != listener()) shared_->listener = std::make_shared<const client_listener>(wanted);
+}
+
+listener_options service::listener() const { return shared_->listener.load()->options; }
 
 void service::drain() { shared_->drain(); }
 

@@ -10,6 +10,8 @@
 #include <system_error>
 #include <utility>
 
+#include "bulwark/actors/complaints.hpp"
+
 namespace bulwark::kv {
 
 namespace {
@@ -78,7 +80,7 @@ void io_loop::run_round() {
   }
   if (timers_.empty()) return;
   for (const auto now = std::chrono::steady_clock::now(); !timers_.empty() && timers_.begin()->first < now;)
-    timers_.extract(timers_.begin()).mapped()();
+    contain("the client port", timers_.extract(timers_.begin()).mapped());
 }
 
 void io_loop::end() {
@@ -91,7 +93,13 @@ void io_loop::tell(int socket, std::uint32_t events) {
       sockets_[static_cast<std::size_t>(socket)];  // a copy: it may be forgotten meanwhile
   const auto has = [events](std::uint32_t what) { return (events & (what | EPOLLERR | EPOLLHUP)) != 0; };
   const readiness what{wanted.to_read && has(EPOLLIN), wanted.to_write && has(EPOLLOUT)};
-  if (what != readiness{}) by->on_ready(what);
+  if (what == readiness{}) return;
+  try {
+    by->on_ready(what);
+  } catch (...) {
+    complain_of_throw("a client connection", std::current_exception());
+    by->on_failure();
+  }
 }
 
 void io_loop::run_posted() {
@@ -100,7 +108,7 @@ void io_loop::run_posted() {
   ::eventfd_read(bell_, &rung);
   const auto all = std::exchange(posted_, {});
   lock.unlock();
-  for (const auto& action : all) action();
+  for (const auto& action : all) contain("the client port", action);
 }
 
 int io_loop::ms_until_timer() const {

@@ -35,6 +35,8 @@ class io_loop {
 
     /// For some of what it waits for. An error, or the end, is readiness; and it may be told in vain.
     virtual void on_ready(readiness what) = 0;
+    /// on_ready() has thrown.
+    virtual void on_failure() {}
   };
 
   /// Throws std::system_error.

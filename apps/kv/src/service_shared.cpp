@@ -72,7 +72,19 @@ double seconds_in(timeval time) {
   return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
 }
 
+/// Returns an empty string if the client is best sent to the address that it has reached.
+std::string host_to_announce(const client_listener& listener, const std::string& announced, bool is_local) {
+  if (!is_wildcard(listener.options.host)) return listener.options.host;
+  if (is_wildcard(announced) || (is_loopback(announced) && !is_local)) return {};
+  if (is_local && !listener.tls) return {};  // At another address, a local client would need a password.
+  return announced;
+}
+
 }  // namespace
+
+client_listener::client_listener(listener_options given) : options{std::move(given)} {
+  if (!options.certificate.empty()) tls = std::make_shared<tls_clients>(options.certificate, options.key);
+}
 
 service::shared::shared(front_options with)
     : options{std::move(with)},
@@ -81,14 +93,15 @@ service::shared::shared(front_options with)
       budget{std::make_shared<byte_budget>(options.buffers_bytes_max)},
       sessions{make_router(options.replica->home_system(), "sessions", options.routing)},
       port{options.port},
-      tls_{options.certificate.empty() ? nullptr
-                                       : std::make_shared<tls_clients>(options.certificate, options.key)} {}
+      listener{std::make_shared<const client_listener>(
+          listener_options{options.host, options.certificate, options.key})} {}
 
-admission service::shared::admit(const std::shared_ptr<shared>& self, const std::string& peer,
-                                 const std::string& local) {
+admission service::shared::admit(const std::shared_ptr<shared>& self, const client_listener& through,
+                                 const std::string& peer, const std::string& local) {
   ++self->accepted_;
   client_record client{.address = peer, .local_address = local};
   client.needs_password = self->options.guards_far_clients && !is_loopback(host_in(peer));
+  client.announced_host = host_to_announce(through, self->options.announced_host, is_loopback(host_in(peer)));
   auto to = pick(self->sessions);
   if (!to) {  // no word: a closed connection has clients connect again, an error goes to whoever asks first
     ++self->refused_;
@@ -104,7 +117,7 @@ admission service::shared::admit(const std::shared_ptr<shared>& self, const std:
     self->clients_.emplace(client.id, client);
   }
   std::unique_ptr<client_sink> sink = std::make_unique<session_sink>(self, std::move(client), std::move(*to));
-  return {self->tls_ ? self->tls_->in_front_of(std::move(sink)) : std::move(sink), {}};
+  return {through.tls ? through.tls->in_front_of(std::move(sink)) : std::move(sink), {}};
 }
 
 void service::shared::add_session(const caf::actor& session) {
@@ -131,10 +144,12 @@ void service::shared::drain() {
 }
 
 void service::shared::forget(std::uint64_t client) {
-  const std::lock_guard lock{mutex_};
-  clients_.erase(client);
-  subscribers_.erase(client);
+  std::unique_lock lock{mutex_};
+  if (const auto gone = clients_.extract(client)) count_subscriptions(gone.mapped(), false);
+  const bool was_subscriber = subscribers_.erase(client) > 0;
   monitors_.remove(client);
+  lock.unlock();
+  if (was_subscriber) all_subscribers.flush();
 }
 
 std::size_t service::shared::connections() const {
@@ -150,7 +165,8 @@ server_facts service::shared::facts() const {
           .process = static_cast<std::uint64_t>(::getpid()),
           .connections_max = connections_max,
           .memory_bytes_max = options.conversation.batches.memory_bytes_max,
-          .bulk_bytes_max = options.conversation.requests.bulk_bytes_max};
+          .bulk_bytes_max = options.conversation.requests.bulk_bytes_max,
+          .has_tls = listener.load()->tls != nullptr};
 }
 
 server_counts service::shared::counts() const {
@@ -228,13 +244,6 @@ void service::shared::show_to_monitors(std::string_view line) {
   for (const auto client : told.left_behind) close_client(client);
 }
 
-std::size_t service::shared::receptions_of(std::string_view channel, bool is_sharded) const {
-  std::size_t count = 0;
-  const std::lock_guard lock{mutex_};
-  for (const auto id : subscribers_) count += clients_.at(id).receptions_of(channel, is_sharded);
-  return count;
-}
-
 void service::shared::take_settings(const std::shared_ptr<const store_settings>& told) {
   std::vector<std::uint64_t> denied;
   std::unique_lock lock{mutex_};
@@ -283,7 +292,8 @@ void service::shared::update(const client_record& client) {
   const std::lock_guard lock{mutex_};
   const auto found = clients_.find(client.id);
   if (found == clients_.end()) return;
-  found->second = client;
+  count_subscriptions(client, true);
+  count_subscriptions(std::exchange(found->second, client), false);
   subscribers_.erase(client.id);
   if (client.subscriptions() > 0 || client.monitors) subscribers_.insert(client.id);
   client.monitors ? monitors_.add(client.id) : monitors_.remove(client.id);

@@ -13,6 +13,7 @@
 #include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/front.hpp"
 #include "channel.hpp"
+#include "cluster_subscribers.hpp"
 #include "monitors.hpp"
 #include "session_messages.hpp"
 #include "tcp_server.hpp"
@@ -21,13 +22,21 @@ namespace bulwark::kv {
 
 class tls_clients;
 
+struct client_listener {
+  /// Throws std::invalid_argument.
+  explicit client_listener(listener_options given);
+
+  listener_options options;
+  std::shared_ptr<tls_clients> tls;  ///< May be null.
+};
+
 /// What sessions and front have in common, and what outlives them. Thread-safe.
 struct service::shared final : server_view {
   explicit shared(front_options with);
 
   /// Decides on a new connection. Called in the I/O thread of the front.
-  static admission admit(const std::shared_ptr<shared>& self, const std::string& peer,
-                         const std::string& local);
+  static admission admit(const std::shared_ptr<shared>& self, const client_listener& through,
+                         const std::string& peer, const std::string& local);
 
   /// Has all sessions end their conversations.
   void drain();
@@ -66,6 +75,11 @@ struct service::shared final : server_view {
   void note_needless_password() override;
 
   [[nodiscard]] std::size_t receptions_of(std::string_view channel, bool is_sharded) const override;
+  void update_subscriptions(const client_record& client, subscription_kind kind,
+                            arguments_view names) override;
+  [[nodiscard]] bool has_room_for_subscriptions() const override;
+  [[nodiscard]] std::size_t subscribers_of(subscription_kind kind, std::string_view name) const override;
+  [[nodiscard]] std::vector<std::string> subscribed_names(subscription_kind kind) const override;
 
   [[nodiscard]] bool is_monitored() const override { return monitors_.any(); }
   void show_to_monitors(std::string_view line) override;
@@ -87,6 +101,9 @@ struct service::shared final : server_view {
   const std::shared_ptr<byte_budget> budget;
   const caf::actor sessions;  ///< router over the session workers that are there
   std::atomic<std::uint16_t> port;
+  std::atomic<std::shared_ptr<const client_listener>> listener;
+  mutable cluster_subscribers all_subscribers{
+      options, [this](std::uint64_t client) { tell_its_session(client, client_change::is_counted); }};
 
   traffic_meter traffic{started};
   std::atomic<bool> draining{false};  // open connections end once they are answered, new ones at once
@@ -96,6 +113,7 @@ struct service::shared final : server_view {
  private:
   [[nodiscard]] std::vector<caf::actor> living_sessions() const;
   void tell_its_session(std::uint64_t client, client_change what) const;
+  void count_subscriptions(const client_record& client, bool is_added);
 
   mutable std::mutex mutex_;
   std::unordered_map<std::uint64_t, client_record> clients_;
@@ -106,7 +124,6 @@ struct service::shared final : server_view {
   std::weak_ptr<tcp_server> server_;
   std::atomic<std::uint64_t> accepted_{0}, refused_{0}, commands_{0}, commands_at_reset_{0}, sampled_{0};
   std::atomic<std::uint64_t> settings_revision_{0};
-  const std::shared_ptr<tls_clients> tls_;  ///< may be null
   door_log door_;
   std::atomic<bool> has_told_of_password_{false};
   mutable std::mutex totals_mutex_;

@@ -8,6 +8,7 @@
 #include <set>
 #include <vector>
 
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
@@ -58,6 +59,8 @@ struct client {
   instant asked;  // when the awaited answer was asked for
   bool pause_awaited = false;            // a message will come when it may be over
   std::optional<instant> refuses_since;  // the rest of a pipeline
+  bool has_failed = false;
+  bool awaits_peers = false;  // Its subscriptions are confirmed once all nodes count them.
 };
 
 /// Whom an answer of the replica is for.
@@ -128,15 +131,27 @@ class session : public prompt_actor {
     if (what == client_change::input_ended) it->talk.input_ended();
     if (what == client_change::paused) it->pause_awaited = false;
     if (what == client_change::has_turn) it->talk.turn_came();
+    if (what == client_change::is_counted) {
+      it->awaits_peers = false;
+      say(*it);
+    }
     advance(*it);
   }
 
   /// Takes the conversation as far as it goes: until it needs input or an answer, or the client does not
   /// read.
   void advance(client& it) {
+    if (it.has_failed) return;
+    it.has_failed = !contain("a client connection", [&] { advance_unguarded(it); }).empty();
+    if (it.has_failed) service_->close_client(it.talk.client().id);
+  }
+
+  void advance_unguarded(client& it) {
     auto needed = conversation::need::more;
-    while (needed == conversation::need::more && !it.connection.must_pause()) {
+    while (needed == conversation::need::more && !it.awaits_peers && !it.connection.must_pause()) {
       needed = it.talk.advance();
+      if (it.talk.take_subscription_change())
+        it.awaits_peers = service_->all_subscribers.await_peers(it.talk.client().id);
       if (needed == conversation::need::submit) submit(it);
       if (needed == conversation::need::status) ask_status(it);
       if (const auto wait = it.talk.take_wait())
@@ -161,6 +176,7 @@ class session : public prompt_actor {
   }
 
   void say(client& it) {
+    if (it.awaits_peers) return;
     const auto output = it.talk.take_output();
     if (it.talk.finished())
       it.connection.finish(output);
@@ -174,7 +190,7 @@ class session : public prompt_actor {
     else if (!it.refuses_since)
       it.refuses_since = std::chrono::steady_clock::now();
     const auto pause = it.talk.pause_needed();
-    if (!pause || it.pause_awaited) return;
+    if (!pause || it.pause_awaited || it.awaits_peers) return;
     if (const auto left = it.connection.until_quiet(*pause); left.count() > 0) {
       it.pause_awaited = true;
       delayed_send(this, std::min(left, pause_look_interval),
@@ -268,6 +284,7 @@ class session : public prompt_actor {
     scheduled_send(this, next_tick(system(), tick_interval), session_tick{});
     if (service_->draining) drain();  // clients that were on their way here, too
     service_->traffic.add(0, std::exchange(waits_, {}));
+    service_->all_subscribers.flush();
     give_up_pauses();
     give_up_overdue();
     tell_who_leads();

@@ -47,6 +47,7 @@ enum class client_change : std::uint8_t {
   paused,       ///< it may have sent nothing for as long as the conversation wants to know
   has_turn,     ///< its login has waited for long enough
   is_shown,     ///< it monitors, and lines wait for it
+  is_counted,   ///< The peers know its subscriptions.
 };
 
 struct client_changed {

@@ -17,6 +17,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/peer_address.hpp"
 #include "bulwark/actors/listening.hpp"
 #include "connection.hpp"
@@ -143,7 +144,7 @@ void tcp_server::state::serve(int socket) {
       std::make_shared<connection>(loop, socket, options.limits, options.budget, std::move(answer.sink),
                                    [this](connection* it) { live.erase(it); });
   live.emplace(made.get(), made);
-  made->start();
+  if (!contain("a client connection", [&] { made->start(); }).empty()) made->drop();
 }
 
 /// A round takes all that is ready, so that what it sets in motion is done for all of it at once.

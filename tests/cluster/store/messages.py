@@ -3,7 +3,7 @@
 Method: redis-py against real nodes, whose leader is killed and whose replicas read their logs again."""
 import itertools
 
-from nodes import until
+from nodes import sized, until
 from stores import NODES, PATIENT, Bare, Launched, StoreTest, main, others, redis, served
 
 
@@ -40,6 +40,25 @@ class Messages(StoreTest):
             self.assertEqual(heard(one, 200), [str(number) for number in range(1, 201)])
         store.kill(others(leader)[0])
         self.expect_closed(listeners[1])
+
+    def test_subscribers_are_counted_on_all_nodes(self):
+        store = self.enterContext(Bare(*PATIENT))
+        store.await_serving()
+        clients = [store.client(node) for node in NODES]
+        listeners = [subscriber(client, "news") for client in clients]
+        by_pattern = clients[0].pubsub()
+        by_pattern.psubscribe("n*")
+        many = [f"result:{number}" for number in range(sized(15_000, 130_000))]
+        for first in range(0, len(many), 5000):
+            listeners[2].send_command("SUBSCRIBE", *many[first:first + 5000])
+            self.assertEqual(heard(listeners[2], 5000)[-1], first + 5001)
+        for client in clients:
+            until(lambda: client.pubsub_numsub("news", many[-1]) == [("news", 3), (many[-1], 1)] and client.pubsub_numpat() == 1, "all are counted", 10)
+            self.assertEqual([client.publish("news", "a"), *client.pipeline().publish("news", "b").execute()], [4, 4])
+        store.kill(3)
+        until(lambda: clients[0].pubsub_channels() == ["news"], "the subscribers of the dead node are gone")
+        store.start(3)
+        until(lambda: served(lambda: clients[2].publish("news", "c")) == 3, "the restarted node counts those of the others")
 
     def test_a_log_that_is_read_again_repeats_nothing(self):
         store = self.enterContext(Launched(*PATIENT))

@@ -9,7 +9,7 @@ bulwark_test(kv_core_test
   LABELS fast
   DEPENDS bulwark_kv_test_kit
   SOURCES conversation_test.cpp conversation_pauses_test.cpp hash_index_test.cpp machine_test.cpp request_parser_test.cpp saved_machine_test.cpp
-    transaction_test.cpp conversation_transactions_test.cpp)
+    subscriber_counts_test.cpp transaction_test.cpp conversation_transactions_test.cpp)
 
 add_library(bulwark_kv_front_rig STATIC front_rig.cpp)
 target_link_libraries(bulwark_kv_front_rig PUBLIC bulwark_kv_test_kit bulwark::consensus bulwark::kv)
@@ -34,7 +34,7 @@ bulwark_test(kv_store_test
   LABELS fast
   DEPENDS bulwark_kv_store_rig
   SOURCES dump_test.cpp every_command_test.cpp eviction_test.cpp expiry_test.cpp scan_test.cpp script_limits_test.cpp store_versions_test.cpp
-    users_test.cpp)
+    store_rules_test.cpp users_test.cpp)
 
 foreach(library IN ITEMS bulwark_kv_front_rig bulwark_kv_store_rig)
   target_compile_options(${library} PRIVATE ${BULWARK_TEST_OPTIMIZATION})

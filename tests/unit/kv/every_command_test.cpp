@@ -130,7 +130,7 @@ TEST_F(every_command, on_keys_has_an_example) {
   std::vector<std::string_view> in_table, with_example;
   for (const auto& command : all_commands())
     for (const auto& spec : command.has(trait::container) ? subcommands_of(command) : std::span{&command, 1})
-      if (spec.has(trait::on_keys | trait::on_strings | trait::on_bits) ||
+      if ((spec.has(trait::on_keys | trait::on_strings | trait::on_bits) && spec.name != "object|help") ||
           (spec.run && (spec.first_key > 0 || (spec.has(trait::scripting) && spec.name_words() == 1))))
         in_table.push_back(spec.name);
   for_each([&](auto, const command_spec& spec) { with_example.push_back(spec.name); });

@@ -16,7 +16,8 @@ std::unique_ptr<machine> store_rig::make_machine() {
                                    machine_surroundings{.life = ++lives_,
                                                         .now = [this] { return now; },
                                                         .scripts = make_lua_engine(),
-                                                        .obstacle = [this] { return obstacle; }});
+                                                        .obstacle = [this] { return obstacle; },
+                                                        .rules = [this] { return rules; }});
 }
 
 void store_rig::restore_follower() {

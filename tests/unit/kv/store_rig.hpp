@@ -52,6 +52,7 @@ class store_rig final : public server_view {
 
   clock_reading now{instant{} + std::chrono::hours{1}, 1'800'000'000'000};
   conversation_limits limits;
+  store_rules rules = store_rules::third;
   std::string obstacle;                                  ///< see machine_surroundings
   std::shared_ptr<const store_settings> stale_settings;  ///< if set, all that the clients' node knows
   std::vector<std::string> log;

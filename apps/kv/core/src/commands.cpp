@@ -76,8 +76,9 @@ const command_spec* row_named(std::string_view name, std::string_view sub) {
 }  // namespace
 
 std::uint32_t command_spec::categories() const {
-  const bool is_on_data = has(trait::on_keys | trait::on_strings | trait::on_bits) ||
-                          (kind == command_kind::write && name.starts_with("function|"));
+  const bool is_on_data =
+      (kind != command_kind::local && has(trait::on_keys | trait::on_strings | trait::on_bits)) ||
+      (kind == command_kind::write && name.starts_with("function|"));
   return traits | (has(trait::fast) ? 0 : of_slow) |
          (!is_on_data                   ? 0
           : kind == command_kind::write ? of_writes
@@ -135,6 +136,12 @@ std::string unknown_command(std::span<const std::string_view> arguments) {
   }
   return "ERR unknown command '" + std::string{arguments[0].substr(0, quoted_bytes_max)} +
          "', with args beginning with: " + quoted;
+}
+
+arguments_view declared_keys(arguments_view arguments) {
+  const auto count = to_integer(arguments[1]).value_or(0);
+  if (count < 0 || count > std::ssize(arguments) - 2) return {};
+  return arguments.subspan(2, static_cast<std::size_t>(count));
 }
 
 bool equal_ignoring_case(std::string_view a, std::string_view b) {

@@ -66,6 +66,7 @@ conversation::need conversation::advance() {
     const auto* spec = find_command(arguments);
     if (spec && std::exchange(client_.command, spec->name).data() != spec->name.data())
       server_.note_command(client_.id, spec->name);
+    if (spec && spec->id == command_id::select && arguments.size() == 2) note_selection(arguments[1]);
     const auto what =
         concerns_transaction(spec) ? go_on_in_transaction(spec, arguments) : carry_out(spec, arguments);
     if (what != need::more) return what;
@@ -213,7 +214,7 @@ conversation::need conversation::answer_locally(const command_spec* spec, argume
     spec->answer(call, rest, reply);
   say(neutral);
   if (spec->id == command_id::reset) transaction_.forget();
-  if (spec->has(trait::pubsub) || spec->id == command_id::reset) follow_subscriptions();
+  if (spec->name.ends_with("subscribe") || spec->id == command_id::reset) follow_subscriptions(rest);
   if (spec->has(trait::pubsub) && status_ && !master_) master_ = address_for(client_, server_, status_);
   status_asked_ = false;
   status_.reset();

@@ -15,6 +15,15 @@ constexpr std::string_view is_unprotected =
     "DENIED Other machines are served only as a user with a password. Set one from this machine: CONFIG SET "
     "requirepass, or ACL SETUSER";
 
+constexpr std::string_view lacks_database =
+    "ERR this connection has asked for a database that does not exist, so nothing was done; only database 0 "
+    "exists, and SELECT 0 switches to it";
+
+bool uses_database(const command_spec& spec) {
+  if (spec.first_key != 0 || spec.counts_its_keys()) return true;
+  return spec.kind != command_kind::local && spec.has(trait::on_keys);
+}
+
 /// A client whose user was deleted must not become the next of that name.
 void take_later(std::shared_ptr<const store_settings>& held, std::shared_ptr<const store_settings> told,
                 client_record& client) {
@@ -32,6 +41,14 @@ void conversation::follow_settings() {
   static const auto at_first = std::make_shared<const store_settings>();
   take_later(settings_, server_.settings(), client_);
   if (!settings_) settings_ = at_first;
+}
+
+/// Many clients only log that SELECT failed, for whatever reason, and would continue in database 0.
+void conversation::note_selection(std::string_view database) {
+  if (to_integer(database) != 0)
+    client_.lacks_database = true;
+  else if (!transaction_.open())
+    client_.lacks_database = false;
 }
 
 void conversation::take_settings(std::string_view saved) {
@@ -72,6 +89,8 @@ std::string conversation::objection_to(const command_spec& spec, arguments_view 
       spec.id != command_id::quit && spec.id != command_id::reset)
     return "ERR Can't execute '" + std::string{spec.name} +
            "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
+  if (client_.lacks_database && uses_database(spec) && settings_->acting_as(client_.user))
+    return std::string{lacks_database};
   if (spec.has(trait::for_anybody) || (settings_->revision == 0 && !client_.needs_password)) return {};
   const auto* who = settings_->acting_as(client_.user);
   if (!who) return std::string{lacks_login};

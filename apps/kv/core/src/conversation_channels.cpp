@@ -41,8 +41,9 @@ void conversation::messages_counted(consensus::outcome result, std::string_view 
   follow_subscriptions();
 }
 
-void conversation::follow_subscriptions() {
-  inbox_.follow(client_, std::exchange(listens_behind_, std::nullopt));
+void conversation::follow_subscriptions(arguments_view changed) {
+  has_subscription_change_ = true;
+  inbox_.follow(client_, std::exchange(listens_behind_, std::nullopt), changed);
   say_messages();
 }
 

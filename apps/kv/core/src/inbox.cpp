@@ -9,19 +9,23 @@
 
 namespace bulwark::kv {
 
-void inbox::follow(const client_record& client, std::optional<std::uint64_t> behind) {
+void inbox::follow(const client_record& client, std::optional<std::uint64_t> behind, arguments_view changed) {
   is_expecting_ = false;
-  const auto before = std::exchange(since_, {});
-  if (before.empty()) heard_ = behind.value_or(0);
-  for (const auto& [its, names] :
-       {std::pair{kind::channel, &client.channels}, std::pair{kind::shard, &client.shards},
-        std::pair{kind::pattern, &client.patterns}})
-    for (const auto& name : *names) {
-      if (const auto known = before.find({its, name}); known != before.end())
-        since_.insert(*known);
-      else if (behind && !is_of_sentinel(name))
-        since_[{its, name}] = *behind;
-    }
+  if (since_.empty()) heard_ = behind.value_or(0);
+  const auto follow_name = [&](kind type, std::string_view name) {
+    if (!client.is_subscribed(type, name))
+      since_.erase({type, std::string{name}});
+    else if (behind && !is_of_sentinel(name))
+      since_.try_emplace({type, std::string{name}}, *behind);
+  };
+  for (const auto type : subscription_kinds)
+    for (const auto name : changed) follow_name(type, name);
+  if (!changed.empty()) return;
+  std::erase_if(since_, [&](const auto& entry) {
+    return !client.is_subscribed(entry.first.first, entry.first.second);
+  });
+  for (const auto type : subscription_kinds)
+    for (const auto& name : client.subscribed(type)) follow_name(type, name);
 }
 
 void inbox::add(published_messages messages) {

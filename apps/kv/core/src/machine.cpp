@@ -35,6 +35,7 @@ void execute_numbered(execution& run, command_id id, arguments_view arguments, r
     erase_ended(run, erased_by_command);
     if (spec->may_need_room()) make_room(run, bytes_in(arguments));
   }
+  run.counts_subscribers = id == command_id::transaction;
   run.execute(*spec, arguments, reply);
 }
 
@@ -97,6 +98,7 @@ consensus::bytes machine::apply(const consensus::bytes& batch) {
   const auto& header = in.header();
   execution run{state_, &state_, in.limits(), header, around_.scripts.get()};
   run.on_denial = &around_.on_denial;
+  run.around = &around_;
   if (header.is_extended && !state_.keys.is_extended()) {
     // A node that does not know such batches does nothing, so nobody may.
     if (const auto obstacle = around_.obstacle ? around_.obstacle() : ""; !obstacle.empty())
@@ -133,6 +135,7 @@ consensus::bytes machine::query(const consensus::bytes& batch) const {
   batch_reader in{batch};
   execution run{state_, nullptr, in.limits(), in.header(), around_.scripts.get()};
   run.on_denial = &around_.on_denial;
+  run.around = &around_;
   run.now = run.reckoned = state_.clock.time;
   if (around_.now && (in.header().is_extended || state_.keys.ending() > 0)) {
     const auto now = around_.now();

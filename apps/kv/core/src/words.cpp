@@ -88,4 +88,11 @@ bool matches(std::string_view pattern, std::string_view text) {
   return pattern.find_first_not_of('*', at) == none;
 }
 
+std::vector<std::string_view> split(std::string_view text, std::string_view at) {
+  std::vector<std::string_view> parts;
+  for (std::size_t from = 0; (from = text.find_first_not_of(at, from)) != std::string_view::npos;)
+    from += parts.emplace_back(text.substr(from, text.find_first_of(at, from) - from)).size();
+  return parts;
+}
+
 }  // namespace bulwark::kv

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "bulwark/kv/core/commands.hpp"
 
@@ -32,5 +33,8 @@ inline constexpr std::string_view not_an_integer = "ERR value is not an integer 
 
 /// With `*`, `?`, `[a-z]`, `[^abc]` and a backslash. Takes at most the product of both lengths.
 [[nodiscard]] bool matches(std::string_view pattern, std::string_view text);
+
+/// Splits at each of the characters in `at`, and leaves out empty parts.
+[[nodiscard]] std::vector<std::string_view> split(std::string_view text, std::string_view at);
 
 }  // namespace bulwark::kv

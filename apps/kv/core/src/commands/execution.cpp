@@ -30,12 +30,18 @@ bool execution::has_room_for(std::uint64_t bytes) const {
   return memory_bound() == 0 || state.keys.bytes() + bytes <= memory_bound();
 }
 
+std::optional<denial> execution::denial_for(const user& acting, const command_spec& spec,
+                                            arguments_view arguments) const {
+  const bool depends_on_rules = spec.counts_its_keys() || spec.has_source_and_target();
+  return acting.objection_to(spec, arguments, depends_on_rules ? rules() : store_rules::third);
+}
+
 std::string execution::objection_to(const command_spec& spec, arguments_view arguments) const {
   if (state.settings->revision == 0 || spec.id == command_id::tick || spec.id == command_id::authenticate)
     return {};
   const auto* who = state.settings->acting_as(acting_name);
   if (!who) return std::string{lacks_login};
-  const auto denied = who->objection_to(spec, arguments);
+  const auto denied = denial_for(*who, spec, arguments);
   return denied ? denied->text() : "";
 }
 

@@ -36,6 +36,14 @@ struct execution {
   instant asked{};                                                                       ///< when, for these
   std::vector<published_message> published{};
   std::uint64_t expired = 0, evicted = 0, hits = 0, misses = 0;
+  const machine_surroundings* around = nullptr;
+  bool counts_subscribers = false;  ///< The reply goes to the client only: no script or session sees it.
+
+  [[nodiscard]] store_rules rules() const {
+    return around && around->rules ? around->rules() : store_rules::second;
+  }
+  [[nodiscard]] std::optional<denial> denial_for(const user& acting, const command_spec& spec,
+                                                 arguments_view arguments) const;
 
   /// Null if there is none. Valid until that key is changed.
   const record* look(std::string_view key);

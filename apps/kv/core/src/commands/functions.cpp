@@ -26,6 +26,7 @@ std::string read_library(execution& run, std::string_view code, bool replaces, s
            "character long";
   if (!replaces && run.state.scripts.libraries().contains(name))
     return "ERR Library '" + name + "' already exists";
+  run.scripts->set_rules(run.rules());
   if (auto fault = run.scripts->functions_of(code, into.functions); !fault.empty()) return fault;
   for (const auto& one : into.functions) {
     if (!is_library_name(one.name))

@@ -2,6 +2,7 @@
 #include "run_script.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 namespace bulwark::kv {
@@ -17,7 +18,7 @@ class store_host final : public script_host {
       : run_{run}, only_reads_{only_reads}, has_memory_{has_memory} {}
 
   std::size_t call(arguments_view words, reply_builder& reply) override {
-    const auto* spec = find_command(words);
+    const auto* spec = command_for(words);
     if (const auto fault = fault_of(spec, words); !fault.empty()) return reply.error(fault), 0;
     const auto walked = run_.walked;
     const auto revision = run_.state.keys.revision();
@@ -27,15 +28,26 @@ class store_host final : public script_host {
   }
 
   [[nodiscard]] std::optional<bool> permits(arguments_view words) const override {
-    const auto* spec = find_command(words);
+    const auto* spec = command_for(words);
     if (!spec || !arity_fits(*spec, words.size())) return std::nullopt;
-    return run_.objection_to(*spec, words.subspan(spec->name_words())).empty();
+    auto checked = *spec;
+    // Under the second rules, HELP subcommands are in no category.
+    if (checked.name.ends_with("|help") && run_.rules() < store_rules::third) checked.traits = 0;
+    return run_.objection_to(checked, words.subspan(spec->name_words())).empty();
   }
 
  private:
+  /// A replayed script must not see subcommands that its rules did not have.
+  [[nodiscard]] const command_spec* command_for(arguments_view words) const {
+    const auto* spec = find_command(words);
+    const bool is_too_new = spec && spec->kind == command_kind::local && run_.rules() < store_rules::third &&
+                            needs_third_rules('+' + std::string{spec->name});
+    return is_too_new ? find_command(words[0]) : spec;
+  }
+
   [[nodiscard]] std::string deny(const command_spec& spec, arguments_view arguments) const {
     const auto* who = run_.state.settings->acting_as(run_.acting_name);
-    const auto denied = who ? who->objection_to(spec, arguments) : std::nullopt;
+    const auto denied = who ? run_.denial_for(*who, spec, arguments) : std::nullopt;
     if (denied && run_.on_denial && *run_.on_denial)
       (*run_.on_denial)(run_.acting_name.empty() ? default_user : run_.acting_name, *denied);
     if (denied && denied->of == denial::cause::channel)
@@ -69,13 +81,6 @@ class store_host final : public script_host {
   const bool only_reads_;
   bool has_memory_;  ///< or it has begun to write, and is not stopped halfway
 };
-
-std::vector<std::string_view> split(std::string_view text, std::string_view at) {
-  std::vector<std::string_view> parts;
-  for (std::size_t from = 0; (from = text.find_first_not_of(at, from)) != std::string_view::npos;)
-    from += parts.emplace_back(text.substr(from, text.find_first_of(at, from) - from)).size();
-  return parts;
-}
 
 }  // namespace
 
@@ -122,7 +127,10 @@ void run_script(execution& run, script_run what, const function_entry* declared,
   what.reply_bytes_max = run.limits.reply_bytes_max;
   what.slow_ms = run.state.settings->slow_script_ms;
   store_host host{run, only_reads, has_memory};
+  const bool counted_subscribers = std::exchange(run.counts_subscribers, false);
+  run.scripts->set_rules(run.rules());
   run.scripts->run(what, host, reply);
+  run.counts_subscribers = counted_subscribers;
 }
 
 }  // namespace bulwark::kv

@@ -13,6 +13,7 @@ std::string load_script(execution& run, std::string_view code, reply_builder& re
   if (run.state.scripts.script(digest)) return digest;
   script_heading heading;
   auto fault = read_heading(code, false, heading);
+  run.scripts->set_rules(run.rules());
   if (fault.empty()) fault = run.scripts->fault_of(code);
   if (!fault.empty()) return reply.error(fault), "";
   if (run.changes) run.changes->scripts.add_script(digest, code);

@@ -44,6 +44,9 @@ void set_user(execution& run, arguments_view arguments, reply_builder& reply) {
   auto changed = users.contains(name) ? users.at(name) : user{.since = run.state.settings->revision + 1};
   const auto too_many = "ERR a user has at most " + std::to_string(user::rules_max) + " rules";
   if (arguments.size() > user::rules_max) return reply.error(too_many);
+  if (run.rules() < store_rules::third && std::ranges::any_of(arguments.subspan(1), needs_third_rules))
+    return reply.error(std::string{lacks_upgrade} +
+                       ": an older program does not know a command in these rules");
   for (const auto rule : arguments.subspan(1))
     if (const auto fault = changed.take_rule(rule); !fault.empty())
       return reply.error("ERR Error in ACL SETUSER modifier '" + quotable(rule) + "': " + fault);
@@ -96,7 +99,7 @@ void dry_run(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto* spec = find_command(words);
   if (!spec) return reply.error("ERR Command '" + quotable(words[0]) + "' not found");
   if (!arity_fits(*spec, words.size())) return reply.error(wrong_arity(*spec));
-  const auto denied = found->second.objection_to(*spec, words.subspan(spec->name_words()));
+  const auto denied = run.denial_for(found->second, *spec, words.subspan(spec->name_words()));
   if (!denied) return reply.status("OK");
   reply.bulk(std::string{"This user has no permissions to "} +
              (denied->of == denial::cause::command ? "run" : "access") + " the '" + denied->object + "' " +

@@ -13,21 +13,28 @@ namespace bulwark::kv {
 
 namespace {
 
-constexpr std::size_t names_by_client_max = 1024;
+constexpr std::size_t names_by_client_max = 131'072;
+/// Every message is matched against every pattern.
+constexpr std::size_t patterns_by_client_max = 1024;
 constexpr std::string_view channel_too_long = "ERR a channel has at most 512 bytes";
 
-using names_of_client = std::vector<std::string> client_record::*;
-constexpr names_of_client to_channels = &client_record::channels, to_patterns = &client_record::patterns,
-                          to_shards = &client_record::shards;
+constexpr auto to_channels = subscription_kind::channel, to_patterns = subscription_kind::pattern,
+               to_shards = subscription_kind::shard;
 
-/// The machine knows of no subscribers: the client's node puts in how many it has.
+auto list_of(subscription_kind kind) {
+  constexpr std::array lists{&client_record::channels, &client_record::shards, &client_record::patterns};
+  return lists.at(static_cast<std::size_t>(kind));
+}
+
+/// Outside of transactions, the client's node puts in the number of subscribers.
 template <bool IsSharded>
 void publish(execution& run, arguments_view arguments, reply_builder& reply) {
   if (arguments[0].size() > channel_bytes_max) return reply.error(channel_too_long);
   if (is_of_sentinel(arguments[0])) return reply.error("ERR that channel is kept for the events of Sentinel");
   run.published.push_back(
       {++run.changes->messages, IsSharded, std::string{arguments[0]}, std::string{arguments[1]}});
-  reply.integer(0);
+  if (!run.counts_subscribers || !run.around->receptions_of) return reply.integer(0);
+  reply.integer(static_cast<std::int64_t>(run.around->receptions_of(arguments[0], IsSharded)));
 }
 
 void count_messages(execution& run, arguments_view, reply_builder& reply) {
@@ -44,63 +51,92 @@ void confirm_listening(const client_record& client, const std::string_view* name
 }
 
 /// Writes a reply for each.
-template <names_of_client Names>
+template <subscription_kind Kind>
 void listen_to(local_call& call, arguments_view names, reply_builder& reply) {
   if (std::ranges::any_of(names, [](std::string_view one) { return one.size() > channel_bytes_max; }))
     return reply.error(channel_too_long);
   if (call.client.subscriptions() + names.size() > names_by_client_max)
-    return reply.error("ERR a connection has at most 1024 subscriptions");
-  auto& its = call.client.*Names;
+    return reply.error("ERR a connection has at most 131072 subscriptions");
+  if (Kind == to_patterns && call.client.patterns.size() + names.size() > patterns_by_client_max)
+    return reply.error("ERR a connection subscribes to at most 1024 patterns");
+  if (!call.server.has_room_for_subscriptions())
+    return reply.error("ERR the subscriptions at this node have reached their limit of 512 MiB");
   for (const auto name : names) {
-    if (std::ranges::count(its, name) == 0) its.emplace_back(name);
+    call.client.set_subscribed(Kind, name, true);
     confirm_listening(call.client, &name, reply);
   }
-  call.server.update(call.client);
+  call.server.update_subscriptions(call.client, Kind, names);
 }
 
-template <names_of_client Names>
+template <subscription_kind Kind>
 void stop_listening(local_call& call, arguments_view names, reply_builder& reply) {
-  auto& its = call.client.*Names;
-  const auto gone = names.empty() ? its : std::vector<std::string>{names.begin(), names.end()};
+  std::vector<std::string> gone{names.begin(), names.end()};
+  // The last one is the quickest to erase.
+  if (names.empty()) gone.assign(call.client.subscribed(Kind).rbegin(), call.client.subscribed(Kind).rend());
   for (const std::string_view name : gone) {
-    std::erase(its, name);
+    call.client.set_subscribed(Kind, name, false);
     confirm_listening(call.client, &name, reply);
   }
   if (gone.empty()) confirm_listening(call.client, nullptr, reply);
-  call.server.update(call.client);
+  call.server.update_subscriptions(call.client, Kind,
+                                   std::vector<std::string_view>{gone.begin(), gone.end()});
 }
 
-/// Once for each client of this node.
-std::multiset<std::string, std::less<>> subscribed_here(const local_call& call, names_of_client names) {
-  std::multiset<std::string, std::less<>> all;
-  for (const auto& one : call.server.clients()) all.insert((one.*names).begin(), (one.*names).end());
-  return all;
-}
-
-template <names_of_client Names>
+template <subscription_kind Kind>
 void list_channels(local_call& call, arguments_view arguments, reply_builder& reply) {
   if (arguments.size() > 1) return reply.error(syntax_error);
-  const auto all = subscribed_here(call, Names);
-  std::set<std::string_view> found;
-  for (const auto& name : all)
-    if (arguments.empty() || matches(arguments[0], name)) found.insert(name);
-  reply.array(found.size());
-  for (const auto name : found) reply.bulk(name);
+  auto names = call.server.subscribed_names(Kind);
+  if (!arguments.empty())
+    std::erase_if(names, [&](const std::string& name) { return !matches(arguments[0], name); });
+  reply.array(names.size());
+  for (const auto& name : names) reply.bulk(name);
 }
 
-template <names_of_client Names>
+template <subscription_kind Kind>
 void count_subscribers(local_call& call, arguments_view names, reply_builder& reply) {
-  const auto all = subscribed_here(call, Names);
   reply.array(2 * names.size());
-  for (const auto name : names) reply.bulk(name), reply.integer(static_cast<std::int64_t>(all.count(name)));
+  for (const auto name : names) {
+    reply.bulk(name);
+    reply.integer(static_cast<std::int64_t>(call.server.subscribers_of(Kind, name)));
+  }
 }
 
 void count_patterns(local_call& call, arguments_view, reply_builder& reply) {
-  const auto all = subscribed_here(call, to_patterns);
-  reply.integer(std::ssize(std::set<std::string_view>{all.begin(), all.end()}));
+  reply.integer(std::ssize(call.server.subscribed_names(to_patterns)));
 }
 
 }  // namespace
+
+const std::vector<std::string>& client_record::subscribed(subscription_kind kind) const {
+  return this->*list_of(kind);
+}
+
+bool client_record::is_subscribed(subscription_kind kind, std::string_view topic) const {
+  return std::ranges::binary_search(subscribed(kind), topic);
+}
+
+bool client_record::set_subscribed(subscription_kind kind, std::string_view topic, bool is_wanted) {
+  if (is_subscribed(kind, topic) == is_wanted) return false;
+  auto& names = this->*list_of(kind);
+  const auto place = std::ranges::lower_bound(names, topic);
+  if (is_wanted)
+    names.emplace(place, topic);
+  else
+    names.erase(place);
+  return true;
+}
+
+std::size_t server_view::subscribers_of(subscription_kind kind, std::string_view name) const {
+  const auto is_subscriber = [&](const client_record& client) { return client.is_subscribed(kind, name); };
+  return static_cast<std::size_t>(std::ranges::count_if(clients(), is_subscriber));
+}
+
+std::vector<std::string> server_view::subscribed_names(subscription_kind kind) const {
+  std::set<std::string> names;
+  for (const auto& client : clients())
+    names.insert(client.subscribed(kind).begin(), client.subscribed(kind).end());
+  return {names.begin(), names.end()};
+}
 
 bool subscribes_to_messages(const command_spec& spec, arguments_view arguments) {
   return spec.has(trait::on_channels) && spec.kind == command_kind::local &&
@@ -135,7 +171,7 @@ command_rows channel_rows() {
       {"unsubscribe",  other,        local, -1, 0, 0, 0, false, false, "Listens no more", pubsub, nullptr, stop_listening<to_channels>},
       {"punsubscribe", other,        local, -1, 0, 0, 0, false, false, "Listens no more by patterns", pubsub, nullptr, stop_listening<to_patterns>},
       {"sunsubscribe", other,        local, -1, 0, 0, 0, false, false, "Listens no more to shard channels", pubsub, nullptr, stop_listening<to_shards>},
-      {"pubsub",               other, local, -2, 0, 0, 0, false, false, "Looks at the subscribers of this node", container},
+      {"pubsub",               other, local, -2, 0, 0, 0, false, false, "Looks at the subscribers of all nodes", container},
       {"pubsub|channels",      other, local, -2, 0, 0, 0, false, false, "Returns their channels", pubsub, nullptr, list_channels<to_channels>},
       {"pubsub|shardchannels", other, local, -2, 0, 0, 0, false, false, "Returns their shard channels", pubsub, nullptr, list_channels<to_shards>},
       {"pubsub|numsub",        other, local, -2, 0, 0, 0, false, false, "Counts them by channel", pubsub, nullptr, count_subscribers<to_channels>},

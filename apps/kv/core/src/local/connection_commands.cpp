@@ -36,7 +36,7 @@ void reset_connection(local_call& call, arguments_view, reply_builder& reply) {
   client.spoken = protocol::resp2;
   client.name = client.user = {};
   client.channels = client.patterns = client.shards = {};
-  client.monitors = client.wants_dump = false;
+  client.monitors = client.wants_dump = client.lacks_database = false;
   call.server.update(client);
   reply.status("RESET");
 }

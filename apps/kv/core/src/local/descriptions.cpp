@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "command_annotations.hpp"
 #include "local_call.hpp"
 #include "src/commands/rows.hpp"
 
@@ -10,32 +11,65 @@ namespace bulwark::kv {
 
 namespace {
 
-/// Scripts say how many of their arguments are keys.
-bool counts_its_keys(const command_spec& spec) {
-  return spec.has(trait::scripting) && spec.name_words() == 1;
+template <class Words>
+void reply_flags(const Words& flags, reply_builder& reply) {
+  reply.set(flags.size());
+  for (const auto& flag : flags) reply.status(flag);
+}
+
+void reply_key_search(std::string_view type, std::initializer_list<std::pair<std::string_view, int>> fields,
+                      reply_builder& reply) {
+  reply.map(2);
+  reply.bulk("type");
+  reply.bulk(type);
+  reply.bulk("spec");
+  reply.map(fields.size());
+  for (const auto& [name, number] : fields) {
+    reply.bulk(name);
+    reply.integer(number);
+  }
+}
+
+void describe_keys(const command_spec& spec, reply_builder& reply) {
+  const auto by_key = key_flags_of_command(spec.name);
+  int position = spec.counts_its_keys() ? 2 : spec.first_key;
+  int further_keys = spec.last_key < 0 ? -1 : spec.last_key - spec.first_key;
+  if (spec.has_source_and_target()) further_keys = 0;
+  reply.set(by_key.size());
+  for (const auto& flags : by_key) {
+    reply.map(3);
+    reply.bulk("flags");
+    reply_flags(flags, reply);
+    reply.bulk("begin_search");
+    reply_key_search("index", {{"index", position++}}, reply);
+    reply.bulk("find_keys");
+    if (spec.counts_its_keys())
+      reply_key_search("keynum", {{"keynumidx", 0}, {"firstkey", 1}, {"keystep", 1}}, reply);
+    else
+      reply_key_search("range", {{"lastkey", further_keys}, {"keystep", spec.key_step}, {"limit", 0}}, reply);
+  }
 }
 
 /// One row of COMMAND, with the ten fields of Redis 7.
-void describe(const command_spec& spec, reply_builder& reply) {
-  std::vector<std::string> flags{spec.kind == command_kind::local   ? "fast"
-                                 : spec.kind == command_kind::write ? "write"
-                                                                    : "readonly"};
-  if (spec.grows) flags.emplace_back("denyoom");
-  if (counts_its_keys(spec)) flags.emplace_back("movablekeys");
+void describe(command_spec spec, reply_builder& reply) {
+  if (spec.has(trait::pubsub) &&
+      !key_flags_of_command(spec.name).empty()) {  // Clients route shard channels like keys.
+    spec.first_key = spec.key_step = 1;
+    spec.last_key = spec.arity < 0 ? -1 : 1;
+  }
   std::vector<std::string> categories;
   for (const auto name : all_categories())
     if ((spec.categories() & *category_named(name)) != 0) categories.push_back('@' + std::string{name});
-  const auto put_all = [&](const std::vector<std::string>& words) {
-    reply.array(words.size());
-    for (const auto& one : words) reply.status(one);
-  };
   reply.array(10);
   reply.bulk(spec.name);
   reply.integer(spec.arity);
-  put_all(flags);
-  reply.integer(spec.first_key), reply.integer(spec.last_key), reply.integer(spec.key_step);
-  put_all(categories);
-  reply.array(0), reply.array(0);  // tips, key specifications
+  reply_flags(flags_of_command(spec.name), reply);
+  for (const int number : {spec.first_key, spec.last_key, spec.key_step}) reply.integer(number);
+  reply_flags(categories, reply);
+  const auto tips = tips_of_command(spec.name);
+  reply.set(tips.size());
+  for (const auto tip : tips) reply.bulk(tip);
+  describe_keys(spec, reply);
   reply.array(subcommands_of(spec).size());
   for (const auto& one : subcommands_of(spec)) describe(one, reply);
 }
@@ -43,6 +77,7 @@ void describe(const command_spec& spec, reply_builder& reply) {
 std::string_view group_of(const command_spec& spec) {
   if (spec.has(trait::on_transaction)) return "transactions";
   if (spec.has(trait::scripting)) return "scripting";
+  if (spec.has(trait::pubsub)) return "pubsub";
   if (spec.has(trait::on_strings)) return "string";
   if (spec.has(trait::on_keys)) return "generic";
   return spec.has(trait::on_connection) ? "connection" : "server";
@@ -51,7 +86,11 @@ std::string_view group_of(const command_spec& spec) {
 /// All without names; else null for each that is not known.
 std::vector<const command_spec*> commands_named(arguments_view names) {
   std::vector<const command_spec*> all;
-  for (const auto name : names) all.push_back(find_command(name));
+  for (const auto name : names) {
+    const auto words = split(name, "|");
+    const auto* found = words.empty() ? nullptr : find_command(arguments_view{words});
+    all.push_back(found && equal_ignoring_case(found->name, name) ? found : nullptr);
+  }
   if (names.empty())
     for (const auto& one : all_commands()) all.push_back(&one);
   return all;
@@ -86,6 +125,8 @@ void command_list(local_call&, arguments_view arguments, reply_builder& reply) {
   if (!arguments.empty() && filter != "pattern" && filter != "aclcat" && filter != "module")
     return reply.error(syntax_error);
   auto all = commands_named({});
+  for (const auto& command : all_commands())
+    for (const auto& subcommand : subcommands_of(command)) all.push_back(&subcommand);
   std::erase_if(all, [&](const command_spec* one) {
     if (filter == "pattern") return !matches(lowered(arguments[2]), one->name);
     return filter == "aclcat" ? (one->categories() & category_named(arguments[2]).value_or(0)) == 0
@@ -102,9 +143,8 @@ void command_keys(local_call&, arguments_view words, reply_builder& reply) {
     return reply.error("ERR Invalid number of arguments specified for command");
   std::vector<std::string_view> keys;
   for_each_key(*spec, words, [&](std::size_t at) { keys.push_back(words[at]); });
-  if (counts_its_keys(*spec)) {
-    const auto count = std::clamp<std::int64_t>(to_integer(words[2]).value_or(0), 0, std::ssize(words) - 3);
-    keys.assign(words.begin() + 3, words.begin() + 3 + count);
+  if (spec->counts_its_keys()) {
+    std::ranges::copy(declared_keys(words.subspan(1)), std::back_inserter(keys));
   } else if (keys.empty()) {
     return reply.error("ERR The command has no key arguments");
   }
@@ -131,11 +171,16 @@ void answer_for_container(const command_spec& container, arguments_view argument
 }
 
 command_spec help_row(std::string_view name) {
+  std::uint32_t category = 0;
+  if (name == "client|help" || name == "command|help") category = trait::on_connection;
+  if (name == "function|help" || name == "script|help") category = trait::scripting;
+  if (name == "object|help") category = trait::on_keys;
   return {.name = name,
           .id = command_id::other_local,
           .kind = command_kind::local,
           .arity = 2,
           .summary = "Returns this list",
+          .traits = category,
           .answer = list_subcommands};
 }
 

@@ -19,8 +19,9 @@ constexpr std::string_view usual_master = "mymaster";
 /// All that nodes say by themselves. node-redis hears the second only.
 constexpr auto sentinel_events = std::to_array<std::string_view>({"+switch-master", "+sdown"});
 
-/// As the client has reached it.
+/// The announced host, or else the address at which the client has reached the node.
 resp_address own_address(const client_record& client, const server_view& server) {
+  if (!client.announced_host.empty()) return {client.announced_host, server.facts().port};
   auto host = client.local_address.substr(0, client.local_address.rfind(':'));
   std::erase_if(host, [](char one) { return one == '[' || one == ']'; });
   return {host, server.facts().port};
@@ -47,22 +48,30 @@ std::vector<way> ways_of(const local_call& call) {
   return all;
 }
 
-void describe_instance(const way& one, std::string_view name, std::string_view flags, std::size_t others,
-                       reply_builder& reply) {
-  const auto fields = std::to_array<std::pair<std::string_view, std::string>>(
-      {{"name", std::string{name}},
-       {"ip", one.at.host},
-       {"port", std::to_string(one.at.port)},
-       {"runid", one.id},
-       {"flags", std::string{flags}},
-       {"role-reported", std::string{flags}},
-       {"master-link-status", "ok"},
-       {"config-epoch", "0"},
-       {"num-slaves", std::to_string(others)},
-       {"num-other-sentinels", std::to_string(others)},
-       {"quorum", "1"}});
+using instance_fields = std::vector<std::pair<std::string_view, std::string>>;
+
+/// Clients parse all fields of a real Sentinel. Those that measure its own probes are constant here.
+void describe_instance(const way& node, std::string_view name, const std::string& role,
+                       const instance_fields& of_role, reply_builder& reply) {
+  instance_fields fields{{"name", std::string{name}},
+                         {"ip", node.at.host},
+                         {"port", std::to_string(node.at.port)},
+                         {"runid", node.id},
+                         {"flags", role},
+                         {"role-reported", role},
+                         {"master-link-status", "ok"},
+                         {"link-refcount", "1"},
+                         {"down-after-milliseconds", "1000"},
+                         {"quorum", "1"}};
+  for (const auto* counter : {"config-epoch", "link-pending-commands", "last-ping-sent", "last-ok-ping-reply",
+                              "last-ping-reply", "info-refresh", "role-reported-time"})
+    fields.emplace_back(counter, "0");
+  fields.insert(fields.end(), of_role.begin(), of_role.end());
   reply.map(fields.size());
-  for (const auto& [key, value] : fields) reply.bulk(key), reply.bulk(value);
+  for (const auto& [key, value] : fields) {
+    reply.bulk(key);
+    reply.bulk(value);
+  }
 }
 
 void master_address(local_call& call, arguments_view, reply_builder& reply) {
@@ -72,7 +81,13 @@ void master_address(local_call& call, arguments_view, reply_builder& reply) {
 
 void master(local_call& call, arguments_view arguments, reply_builder& reply) {
   const auto all = ways_of(call);
-  describe_instance(all.front(), arguments[0], "master", all.size() - 1, reply);
+  const auto others = std::to_string(all.size() - 1);
+  describe_instance(all.front(), arguments[0], "master",
+                    {{"num-slaves", others},
+                     {"num-other-sentinels", others},
+                     {"failover-timeout", "5000"},
+                     {"parallel-syncs", "1"}},
+                    reply);
 }
 
 std::vector<std::string> master_names(const server_view& server) {
@@ -90,19 +105,56 @@ void masters(local_call& call, arguments_view, reply_builder& reply) {
 template <bool AsSentinels>
 void other_instances(local_call& call, arguments_view, reply_builder& reply) {
   const auto all = ways_of(call);
+  instance_fields fields{{"num-slaves", "0"}, {"num-other-sentinels", "0"}};
+  if (AsSentinels)
+    fields.insert(fields.end(),
+                  {{"last-hello-message", "0"}, {"voted-leader", "?"}, {"voted-leader-epoch", "0"}});
+  else
+    fields.insert(fields.end(), {{"master-host", all.front().at.host},
+                                 {"master-port", std::to_string(all.front().at.port)},
+                                 {"master-link-down-time", "0"},
+                                 {"slave-priority", "100"},
+                                 {"slave-repl-offset", "0"},
+                                 {"replica-announced", "1"}});
   reply.array(all.size() - 1);
   for (const auto& one : all)
     if (AsSentinels ? !one.is_own : &one != &all.front())
       describe_instance(one, one.at.host + ':' + std::to_string(one.at.port),
-                        AsSentinels ? "sentinel" : "slave", 0, reply);
+                        AsSentinels ? "sentinel" : "slave", fields, reply);
+}
+
+void check_quorum(local_call& call, arguments_view, reply_builder& reply) {
+  const auto usable = std::to_string(ways_of(call).size()) + " usable Sentinels.";
+  if (!call.status || !call.status->quorum)
+    return reply.error("NOQUORUM " + usable + " This node reaches no majority");
+  reply.status("OK " + usable + " This node reaches a majority");
+}
+
+/// Computes the CRC-16/XMODEM of the key, or of its hash tag.
+void key_slot(local_call&, arguments_view arguments, reply_builder& reply) {
+  auto key = arguments[0];
+  const auto open = key.find('{');
+  if (const auto close = key.find('}', open); close != std::string_view::npos && close > open + 1)
+    key = key.substr(open + 1, close - open - 1);
+  std::uint32_t crc = 0;
+  for (const char byte : key) {
+    crc ^= std::uint32_t{static_cast<unsigned char>(byte)} << 8;
+    for (int bit = 0; bit < 8; ++bit) crc = (crc << 1) ^ ((crc & 0x8000) != 0 ? 0x1021 : 0);
+  }
+  reply.integer(crc & last_slot);
 }
 
 void cluster_slots(local_call& call, arguments_view, reply_builder& reply) {
   const auto all = ways_of(call);
   reply.array(1);
   reply.array(2 + all.size()), reply.integer(0), reply.integer(last_slot);
-  for (const auto& one : all)
-    reply.array(3), reply.bulk(one.at.host), reply.integer(one.at.port), reply.bulk(one.id);
+  for (const auto& node : all) {
+    reply.array(4);
+    reply.bulk(node.at.host);
+    reply.integer(node.at.port);
+    reply.bulk(node.id);
+    reply.map(0);
+  }
 }
 
 void cluster_shards(local_call& call, arguments_view, reply_builder& reply) {
@@ -111,9 +163,14 @@ void cluster_shards(local_call& call, arguments_view, reply_builder& reply) {
   reply.bulk("slots"), reply.array(2), reply.integer(0), reply.integer(last_slot);
   reply.bulk("nodes"), reply.array(all.size());
   for (const auto& one : all) {
-    reply.map(7);
+    const bool has_tls = call.server.facts().has_tls;
+    reply.map(has_tls ? 8 : 7);
     reply.bulk("id"), reply.bulk(one.id);
     reply.bulk("port"), reply.integer(one.at.port);
+    if (has_tls) {
+      reply.bulk("tls-port");
+      reply.integer(one.at.port);
+    }
     reply.bulk("ip"), reply.bulk(one.at.host);
     reply.bulk("endpoint"), reply.bulk(one.at.host);
     reply.bulk("role"), reply.bulk(&one == &all.front() ? "master" : "replica");
@@ -122,21 +179,38 @@ void cluster_shards(local_call& call, arguments_view, reply_builder& reply) {
   }
 }
 
+std::string cluster_line(const way& node, const way& leader) {
+  const auto start = node.id + ' ' + node.at.host + ':' + std::to_string(node.at.port) + "@0 " +
+                     (node.is_own ? "myself," : "");
+  if (node.id == leader.id) return start + "master - 0 0 1 connected 0-16383";
+  return start + "slave " + leader.id + " 0 0 1 connected";
+}
+
 void cluster_nodes(local_call& call, arguments_view, reply_builder& reply) {
   const auto all = ways_of(call);
   std::string lines;
-  for (const auto& one : all)
-    lines += one.id + ' ' + one.at.host + ':' + std::to_string(one.at.port) + "@0 " +
-             (one.is_own ? "myself," : "") +
-             (&one == &all.front() ? "master - 0 0 1 connected 0-16383\n"
-                                   : "slave " + all.front().id + " 0 0 1 connected\n");
+  for (const auto& node : all) lines += cluster_line(node, all.front()) + '\n';
   reply.bulk(lines);
 }
 
+void cluster_replicas(local_call& call, arguments_view arguments, reply_builder& reply) {
+  const auto all = ways_of(call);
+  const auto named = std::ranges::find(all, arguments[0], &way::id);
+  if (named == all.end()) return reply.error("ERR Unknown node " + quotable(arguments[0]));
+  if (named != all.begin()) return reply.error("ERR The specified node is not a master");
+  reply.array(all.size() - 1);
+  for (const auto& node : std::span{all}.subspan(1)) reply.bulk(cluster_line(node, all.front()));
+}
+
 void cluster_info(local_call& call, arguments_view, reply_builder& reply) {
-  reply.bulk(std::string{"cluster_state:"} + (call.status && call.status->leader != 0 ? "ok" : "fail") +
-             "\r\ncluster_slots_assigned:16384\r\ncluster_slots_ok:16384\r\ncluster_known_nodes:" +
-             std::to_string(ways_of(call).size()) + "\r\ncluster_size:1\r\n");
+  reply.bulk(
+      std::string{"cluster_state:"} + (call.status && call.status->leader != 0 ? "ok" : "fail") +
+      "\r\ncluster_slots_assigned:16384\r\ncluster_slots_ok:16384\r\ncluster_known_nodes:" +
+      std::to_string(ways_of(call).size()) +
+      "\r\ncluster_size:1\r\n"
+      "cluster_slots_pfail:0\r\ncluster_slots_fail:0\r\ncluster_current_epoch:1\r\ncluster_my_epoch:1\r\n"
+      "cluster_stats_messages_sent:0\r\ncluster_stats_messages_received:0\r\n"
+      "total_cluster_links_buffer_limit_exceeded:0\r\n");
 }
 
 void cluster_own_id(local_call& call, arguments_view, reply_builder& reply) {
@@ -181,12 +255,17 @@ command_rows way_rows() {
       {"sentinel|replicas",  other, local, 3,  0, 0, 0, false, false, "Describes the nodes that do not lead", on_connection | needs_status, nullptr, other_instances<false>},
       {"sentinel|slaves",    other, local, 3,  0, 0, 0, false, false, "The same as REPLICAS", on_connection | needs_status, nullptr, other_instances<false>},
       {"sentinel|sentinels", other, local, 3,  0, 0, 0, false, false, "Describes the other nodes", on_connection | needs_status, nullptr, other_instances<true>},
+      {"sentinel|ckquorum",  other, local, 3,  0, 0, 0, false, false, "Tells whether this node reaches a majority", on_connection | needs_status, nullptr, check_quorum},
+      {"sentinel|myid",      other, local, 2,  0, 0, 0, false, false, "Returns the id of this node", on_connection, nullptr, cluster_own_id},
       {"cluster",            other, local, -2, 0, 0, 0, false, false, "Tells clients of Redis Cluster where to go", container},
       {"cluster|slots",      other, local, 2,  0, 0, 0, false, false, "Gives all slots to the leader", on_connection | needs_status, nullptr, cluster_slots},
       {"cluster|shards",     other, local, 2,  0, 0, 0, false, false, "The same as one shard", on_connection | needs_status, nullptr, cluster_shards},
       {"cluster|nodes",      other, local, 2,  0, 0, 0, false, false, "The same as text", on_connection | needs_status, nullptr, cluster_nodes},
       {"cluster|info",       other, local, 2,  0, 0, 0, false, false, "Tells whether somebody leads", on_connection | needs_status, nullptr, cluster_info},
       {"cluster|myid",       other, local, 2,  0, 0, 0, false, false, "Returns what this node is called there", on_connection, nullptr, cluster_own_id},
+      {"cluster|keyslot",    other, local, 3,  0, 0, 0, false, false, "Returns the hash slot of a key", 0, nullptr, key_slot},
+      {"cluster|replicas",   other, local, 3,  0, 0, 0, false, false, "Describes the nodes that follow the leader", admin | dangerous | needs_status, nullptr, cluster_replicas},
+      {"cluster|slaves",     other, local, 3,  0, 0, 0, false, false, "The same as REPLICAS", admin | dangerous | needs_status, nullptr, cluster_replicas},
       {"readonly",           other, local, 1,  0, 0, 0, false, false, "Does nothing, as each node takes each command", on_connection | fast, nullptr, as_before},
       {"readwrite",          other, local, 1,  0, 0, 0, false, false, "Does nothing, likewise", on_connection | fast, nullptr, as_before},
   });

@@ -167,7 +167,16 @@ void answer_role(local_call& call, arguments_view, reply_builder& reply) {
   const auto offset = static_cast<std::int64_t>(status ? status->applied : 0);
   if (status && status->leads()) {
     reply.array(3);
-    reply.bulk("master"), reply.integer(offset), reply.array(0);
+    std::vector<resp_address> replicas;
+    for (const auto node : call.server.peers_up())
+      if (const auto address = call.server.address_of(node)) replicas.push_back(*address);
+    reply.bulk("master");
+    reply.integer(offset);
+    reply.array(replicas.size());
+    for (const auto& [host, port] : replicas) {
+      reply.array(3);
+      for (const auto& text : {host, std::to_string(port), std::to_string(offset)}) reply.bulk(text);
+    }
     return;
   }
   const auto leader = status ? call.server.address_of(status->leader) : std::nullopt;

@@ -25,6 +25,19 @@ constexpr std::string_view absent_commands =
     " zrangebylex zrangebyscore zrank zrem zremrangebyrank zremrangebyscore zrevrange zrevrangebyscore"
     " zrevrank zscan zscore zunion zunionstore ";
 
+/// The second rules refuse these names, so a log entry that has one fails under those rules.
+constexpr std::string_view names_of_third_rules =
+    " bitfield_ro client|caching client|getredir client|no-evict client|pause client|reply"
+    " client|tracking client|trackinginfo client|unblock client|unpause cluster|addslots"
+    " cluster|addslotsrange cluster|bumpepoch cluster|count-failure-reports cluster|countkeysinslot"
+    " cluster|delslots cluster|delslotsrange cluster|failover cluster|flushslots cluster|forget"
+    " cluster|getkeysinslot cluster|keyslot cluster|links cluster|meet cluster|replicas"
+    " cluster|replicate cluster|reset cluster|saveconfig cluster|set-config-epoch cluster|setslot"
+    " cluster|slaves command|getkeysandflags config|rewrite function|dump function|restore"
+    " function|stats georadius_ro georadiusbymember_ro memory|malloc-stats memory|purge pfdebug"
+    " pfselftest restore-asking script|debug sentinel|ckquorum sentinel|myid xsetid zdiffstore"
+    " zintercard zrangestore zremrangebylex zrevrangebylex ";
+
 bool is_all(const user::key_rule& rule) { return rule.pattern == "*" && rule.reads && rule.writes; }
 
 std::string take_hash(user& one, std::string_view rule) {
@@ -88,7 +101,7 @@ std::string take_commands(user& one, const std::string& rule) {
     const auto* named = find_command(std::string_view{rule}.substr(1, rule.find('|') - 1));
     if (named && named->has(trait::container)) return "Allowing first-arg of a subcommand is not supported";
   }
-  if (!names_commands(rule)) return "Unknown command or category name in ACL";
+  if (!names_commands(rule) && !needs_third_rules(rule)) return "Unknown command or category name in ACL";
   const auto subject = rule.substr(1);
   std::erase_if(one.commands, [&](std::string_view earlier) {
     return subject == "@all" || earlier.substr(1) == subject || earlier.substr(1).starts_with(subject + '|');
@@ -117,7 +130,20 @@ bool may_run(const user& one, const command_spec& spec, arguments_view arguments
   return false;
 }
 
+std::optional<denial> denial_of_key(const user& acting, std::string_view key, bool reads, bool writes) {
+  const auto permits = [&](const user::key_rule& rule) {
+    return (rule.writes || !writes) && (rule.reads || !reads) && matches(rule.pattern, key);
+  };
+  if (std::ranges::any_of(acting.keys, permits)) return std::nullopt;
+  return denial{denial::cause::key, std::string{key}};
+}
+
 }  // namespace
+
+bool needs_third_rules(std::string_view rule) {
+  if (!rule.starts_with('+') && !rule.starts_with('-')) return false;
+  return names_of_third_rules.find(' ' + lowered(rule.substr(1)) + ' ') != std::string_view::npos;
+}
 
 std::string denial::text() const {
   switch (of) {
@@ -193,7 +219,8 @@ bool user::has_channel(std::string_view name, bool is_pattern) const {
   });
 }
 
-std::optional<denial> user::objection_to(const command_spec& spec, arguments_view arguments) const {
+std::optional<denial> user::objection_to(const command_spec& spec, arguments_view arguments,
+                                         store_rules rules) const {
   const bool has_all_keys = keys.size() == 1 && is_all(keys.front());
   if (has_all_keys && commands.size() == 1 && commands.front() == "+@all" && !spec.has(trait::on_channels))
     return std::nullopt;
@@ -206,14 +233,18 @@ std::optional<denial> user::objection_to(const command_spec& spec, arguments_vie
     for (const auto name : writes ? arguments.first(1) : arguments)
       if (!has_channel(name, spec.name == "psubscribe"))
         return denial{denial::cause::channel, std::string{name}};
+  if (rules >= store_rules::third && spec.counts_its_keys())
+    for (const auto key : declared_keys(arguments))
+      if (auto denied = denial_of_key(*this, key, true, writes)) return denied;
+  if (rules >= store_rules::third && spec.has_source_and_target()) {
+    if (auto denied = denial_of_key(*this, arguments[0], true, spec.name != "copy")) return denied;
+    return denial_of_key(*this, arguments[1], false, true);
+  }
   const bool is_blind =
       spec.has(trait::blind) && (spec.id != command_id::set || !has_word(arguments.subspan(2), "get"));
   std::optional<denial> found;
   for_each_key_argument(spec, arguments, [&](std::string_view key) {
-    const auto opens = [&](const key_rule& rule) {
-      return (rule.writes || !writes) && (rule.reads || is_blind) && matches(rule.pattern, key);
-    };
-    if (!found && std::ranges::none_of(keys, opens)) found = denial{denial::cause::key, std::string{key}};
+    if (!found) found = denial_of_key(*this, key, !is_blind, writes);
   });
   return found;
 }

@@ -75,8 +75,24 @@ struct front_options {
   std::function<std::vector<std::uint32_t>()> peers_up{};  ///< thread-safe
   bool replica_takes_several = false;  ///< it also answers consensus::submit_several, as a replica_actor does
 
+  /// With these two, PUBLISH and PUBSUB count the subscribers of all nodes. See service::receive_from_peer().
+  /// They must be thread-safe.
+  std::function<std::vector<std::uint32_t>()> peers{};
+  std::function<void(std::uint32_t peer, std::string packet)> send_to_peer{};
+  /// If `host` is a wildcard, Sentinel and Cluster clients are sent to this one. Empty: to the address that
+  /// they have reached.
+  std::string announced_host{};
+
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;
+};
+
+/// The options of the listener that can change while a node runs. See front_options.
+struct listener_options {
+  std::string host;
+  std::filesystem::path certificate{}, key{};
+
+  friend bool operator==(const listener_options&, const listener_options&) = default;
 };
 
 /// What of the client side outlives its actors: limits, counts, the port, the router over the sessions.
@@ -101,7 +117,16 @@ class service {
   [[nodiscard]] std::function<std::unique_ptr<consensus::state_machine>()> machine_factory() const;
   /// One of them, for a group in which older programs may run: see machine_surroundings::obstacle.
   [[nodiscard]] std::unique_ptr<consensus::state_machine> make_machine(
-      std::function<std::string()> obstacle) const;
+      std::function<std::string()> obstacle, std::function<store_rules()> rules = {}) const;
+
+  /// Takes what the service of another node gave to `send_to_peer`. Returns false for any other packet.
+  bool receive_from_peer(std::uint32_t peer, std::string_view packet) const;
+  void peer_link_changed(std::uint32_t peer, bool is_up) const;
+
+  /// If that is a change, all connections are closed and the port is reopened within a moment. Throws
+  /// std::invalid_argument if the certificate cannot be used.
+  void set_listener(const listener_options& wanted) const;
+  [[nodiscard]] listener_options listener() const;
 
   /// Closes the port, and each connection as soon as all that its client sent is answered and the client
   /// pauses; if it never does, after a second.

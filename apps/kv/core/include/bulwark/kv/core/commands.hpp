@@ -67,6 +67,10 @@ enum class command_id : std::uint8_t {
   other_local = 255,
 };
 
+/// What log entries mean where releases differ: the limits of scripts, and ACL. All replicas must apply an
+/// entry by the same rules. See docs/protocol.md#rules-of-the-store.
+enum class store_rules : std::uint8_t { second = 2, third = 3 };
+
 enum class command_kind : std::uint8_t {
   read,   ///< looks at the keys: linearizable, without a log entry
   write,  ///< may change keys: goes through the log
@@ -119,6 +123,14 @@ struct command_spec {
   [[nodiscard]] bool has(std::uint32_t any_of_traits) const { return (traits & any_of_traits) != 0; }
   [[nodiscard]] bool may_need_room() const {
     return grows || (kind == command_kind::write && has(trait::scripting));
+  }
+  /// EVAL, FCALL and their like say how many of their arguments are keys.
+  [[nodiscard]] bool counts_its_keys() const {
+    return has(trait::scripting) && !has(trait::container) && name_words() == 1;
+  }
+  /// COPY and RENAME read their first key and write their second.
+  [[nodiscard]] bool has_source_and_target() const {
+    return kind == command_kind::write && first_key == 1 && last_key == 2;
   }
   /// Its traits, with those categories that follow from the rest.
   [[nodiscard]] std::uint32_t categories() const;
@@ -175,6 +187,9 @@ void for_each_key_argument(const command_spec& spec, arguments_view arguments, W
        at += static_cast<std::size_t>(spec.key_step))
     what(arguments[at]);
 }
+
+/// Returns the keys that a script declares. `arguments` are those behind the name. @pre counts_its_keys()
+arguments_view declared_keys(arguments_view arguments);
 
 /// Whether two texts are equal but for the case of ASCII letters.
 bool equal_ignoring_case(std::string_view a, std::string_view b);

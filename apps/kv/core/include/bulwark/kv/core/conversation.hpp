@@ -108,6 +108,8 @@ class conversation {
   /// Whether `heard` wants to be called with all that this node applies from now on.
   [[nodiscard]] bool listens() const { return inbox_.is_open(); }
   void heard(published_messages messages);
+  /// Returns whether the subscriptions may have changed since the last call.
+  [[nodiscard]] bool take_subscription_change() { return std::exchange(has_subscription_change_, false); }
 
   /// nullopt if the replica did not answer. Ignored if not awaited.
   void status_known(std::optional<replica_view> status);
@@ -167,6 +169,7 @@ class conversation {
 
   // conversation_access.cpp
   void follow_settings();
+  void note_selection(std::string_view database);
   [[nodiscard]] std::optional<denial> denial_of(const command_spec& spec, arguments_view words) const;
   [[nodiscard]] std::string objection_to(const command_spec& spec, arguments_view words) const;
   void note_if_denied(const command_spec* spec, arguments_view words, std::string_view fault);
@@ -179,7 +182,7 @@ class conversation {
   // conversation_channels.cpp
   need begin_listening();
   void messages_counted(consensus::outcome result, std::string_view answer);
-  void follow_subscriptions();
+  void follow_subscriptions(arguments_view changed = {});
   void say_messages();
   bool render_receptions(std::string_view& answers);
   void show_to_monitors(const command_spec& spec, arguments_view words);
@@ -239,11 +242,12 @@ class conversation {
   int turns_held_ = 0;
   std::optional<resp_address> master_;  // as a client that has subscribed knows it
   inbox inbox_;
+  bool has_subscription_change_ = false;
   bool asks_for_messages_ = false;               // the submission
   std::optional<std::uint64_t> listens_behind_;  // what has come of that
   std::uint64_t listens_by_ = 0;  // the revision of the settings that were seen to allow its subscriptions
   int looks_without_quorum_ = 0;
-  /// For each PUBLISH its place in the batch and its subscribers here. Once submitted, both run from the end.
+  /// For each PUBLISH its place in the batch and its subscribers. Once submitted, both run from the end.
   std::vector<std::pair<std::size_t, std::size_t>> receptions_;
   std::optional<dump_progress> dump_;
   bool status_asked_ = false;

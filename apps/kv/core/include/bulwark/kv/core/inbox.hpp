@@ -8,7 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/kv/core/commands.hpp"
 #include "bulwark/kv/core/reply.hpp"
+#include "bulwark/kv/core/subscription_kind.hpp"
 
 namespace bulwark::kv {
 
@@ -38,15 +40,15 @@ class inbox {
   /// A subscription is under way: messages wait until `follow`.
   void expect() { is_expecting_ = true; }
   /// The client's subscriptions may have changed. New ones begin behind so many messages of the log; without
-  /// that number they get none.
-  void follow(const client_record& client, std::optional<std::uint64_t> behind);
+  /// that number they get none. If `changed` is not empty, only those names are looked at.
+  void follow(const client_record& client, std::optional<std::uint64_t> behind, arguments_view changed = {});
 
   void add(published_messages messages);
   /// Writes a push for each that is due. False if one is lost: the client has to know that.
   [[nodiscard]] bool take(reply_builder& pushes);
 
  private:
-  enum class kind : std::uint8_t { channel, shard, pattern };
+  using kind = subscription_kind;
 
   /// False if that is too much.
   [[nodiscard]] bool push(const published_message& one, reply_builder& pushes) const;

@@ -54,6 +54,11 @@ struct machine_surroundings {
   std::function<void(std::uint64_t hits, std::uint64_t misses)> on_read{};
   std::function<void(std::string_view user, const denial&)> on_denial{};  ///< of what a script has called
   std::function<void(const published_messages&)> on_published{};          ///< also when the log is read again
+  /// Must follow from the log so far. Without it, the second rules apply.
+  std::function<store_rules()> rules{};
+  /// Counts subscribers for the reply to a PUBLISH within EXEC. That number is never stored, and may differ
+  /// between replicas.
+  std::function<std::size_t(std::string_view channel, bool is_sharded)> receptions_of{};
 };
 
 /// The replicated key-value machine. A command or question is a batch (batch.hpp); the answer is the number

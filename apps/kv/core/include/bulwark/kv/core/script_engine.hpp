@@ -55,6 +55,9 @@ class script_engine {
  public:
   virtual ~script_engine() = default;
 
+  /// The calls that follow are limited by these rules. At first, the second rules apply.
+  virtual void set_rules(store_rules /*rules*/) {}
+
   /// SHA-1, in hexadecimal digits.
   [[nodiscard]] virtual std::string digest(std::string_view code) = 0;
   /// The error for the client; empty if it can be run.

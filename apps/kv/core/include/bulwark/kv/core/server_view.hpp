@@ -12,6 +12,7 @@
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/kv/core/reply.hpp"
 #include "bulwark/kv/core/settings.hpp"
+#include "bulwark/kv/core/subscription_kind.hpp"
 
 namespace bulwark::kv {
 
@@ -35,14 +36,20 @@ struct client_record {
   std::string user{};           ///< as whom it has logged in; empty: it has not
   bool needs_password = false;  ///< it comes from another machine, and may not act as a user without one
   std::string_view command = "NULL";                          ///< its last, by the name in the table
-  std::vector<std::string> channels{}, patterns{}, shards{};  ///< that it has subscribed to
+  std::vector<std::string> channels{}, patterns{}, shards{};  ///< that it has subscribed to; sorted
   bool monitors = false;                                      ///< it has said MONITOR
   bool wants_dump = false;                                    ///< it has said REPLCONF RDB-ONLY 1
+  bool lacks_database = false;   ///< Its last SELECT named another database than 0.
+  std::string announced_host{};  ///< Where it is told to find this node; empty: at `local_address`.
 
   [[nodiscard]] std::string_view user_name() const { return user.empty() ? default_user : user; }
   [[nodiscard]] std::size_t subscriptions() const {
     return channels.size() + patterns.size() + shards.size();
   }
+  [[nodiscard]] const std::vector<std::string>& subscribed(subscription_kind kind) const;
+  [[nodiscard]] bool is_subscribed(subscription_kind kind, std::string_view topic) const;
+  /// Returns whether that has changed anything.
+  bool set_subscribed(subscription_kind kind, std::string_view topic, bool is_wanted);
   /// How often it gets a message of that channel.
   [[nodiscard]] std::size_t receptions_of(std::string_view channel, bool is_sharded) const;
   /// Whether its user has all that it has subscribed to, and MONITOR if it monitors.
@@ -83,6 +90,7 @@ struct server_facts {
   std::size_t connections_max = 0;
   std::uint64_t memory_bytes_max = 0;  ///< 0: no bound
   std::size_t bulk_bytes_max = 0;
+  bool has_tls = false;
 };
 
 /// Counts that change.
@@ -130,7 +138,16 @@ class server_view {
   [[nodiscard]] virtual std::vector<std::uint32_t> peers_up() const { return {}; }
   virtual void note_command(std::uint64_t /*client*/, std::string_view /*name in the table*/) {}
   virtual void reset_counts() {}
-  /// Of all clients of this node together.
+  /// Like update(), if only its subscriptions to these names have changed.
+  virtual void update_subscriptions(const client_record& client, subscription_kind /*kind*/,
+                                    arguments_view /*names*/) {
+    update(client);
+  }
+  [[nodiscard]] virtual bool has_room_for_subscriptions() const { return true; }
+  /// This and the next two count the clients of all nodes. By default, the first two count those of
+  /// clients().
+  [[nodiscard]] virtual std::size_t subscribers_of(subscription_kind kind, std::string_view name) const;
+  [[nodiscard]] virtual std::vector<std::string> subscribed_names(subscription_kind kind) const;
   [[nodiscard]] virtual std::size_t receptions_of(std::string_view /*channel*/, bool /*is_sharded*/) const {
     return 0;
   }

@@ -57,8 +57,12 @@ struct user {
   /// A pattern must be one of its own, letter for letter.
   [[nodiscard]] bool has_channel(std::string_view name, bool is_pattern) const;
   /// `arguments`: those behind the name. @pre the arity fits
-  [[nodiscard]] std::optional<denial> objection_to(const command_spec& spec, arguments_view arguments) const;
+  [[nodiscard]] std::optional<denial> objection_to(const command_spec& spec, arguments_view arguments,
+                                                   store_rules rules = store_rules::third) const;
 };
+
+/// Returns whether this rule of ACL SETUSER names a command that the second rules do not know.
+[[nodiscard]] bool needs_third_rules(std::string_view rule);
 
 /// Which keys go when memory is used up. The numbers are saved.
 enum class eviction : std::uint8_t {

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+/// What clients expect COMMAND to say about each command. They route and retry by it; the store does not use
+/// it. tests/cluster/store/like_redis.py compares it with a real Redis.
+namespace bulwark::kv {
+
+using annotations = std::vector<std::string_view>;
+
+[[nodiscard]] annotations flags_of_command(std::string_view name);
+[[nodiscard]] annotations tips_of_command(std::string_view name);
+/// Returns the flags of each key specification.
+[[nodiscard]] std::vector<annotations> key_flags_of_command(std::string_view name);
+
+}  // namespace bulwark::kv
