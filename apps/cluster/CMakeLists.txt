@@ -23,6 +23,7 @@ bulwark_library(cluster COLD
     include/bulwark/cluster/events_view.hpp
     include/bulwark/cluster/failure.hpp
     include/bulwark/cluster/health.hpp
+    include/bulwark/cluster/host_header.hpp
     include/bulwark/cluster/ignored_signal.hpp
     include/bulwark/cluster/launcher.hpp
     include/bulwark/cluster/launcher_link.hpp
@@ -45,6 +46,7 @@ bulwark_library(cluster COLD
   SOURCES
     commands/ask_command.cpp
     commands/certificate_command.cpp
+    commands/client_tls_command.cpp
     commands/commands.cpp
     commands/detached.cpp
     commands/events_command.cpp
@@ -89,10 +91,13 @@ bulwark_library(cluster COLD
     output/plain_text.cpp
     output/program_name.cpp
     output/table.cpp
+    output/terminal.cpp
     remote/cluster_contact.cpp
+    remote/host_header.cpp
     remote/node_file.cpp
     remote/secure_line.cpp
     remote/state_transfer.cpp
+    views/advice.cpp
     views/cluster_view.cpp
     views/events_view.cpp
     views/health.cpp

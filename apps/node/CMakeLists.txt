@@ -12,7 +12,7 @@ add_custom_command(OUTPUT page_files.cpp
   DEPENDS ${page_files} "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake" VERBATIM)
 
 bulwark_library(node COLD
-  UNITY_GROUPS "^src/|enrolling_options"  # The two sources that use CLI11 share a unit.
+  UNITY_GROUPS "^src/|enrolling_options"  # The sources that use CLI11 share a unit.
   DEPENDS bulwark::certificates bulwark::consensus bulwark::supervision
   PRIVATE_DEPENDS
     bulwark::cluster bulwark::kv
@@ -29,6 +29,7 @@ bulwark_library(node COLD
   SOURCES
     growing/admin_door.cpp
     growing/admin_requests.cpp
+    growing/client_tls.cpp
     growing/enrol.cpp
     growing/enrolling_options.cpp
     growing/greeter.cpp
@@ -41,6 +42,7 @@ bulwark_library(node COLD
     lookout/lookout.cpp
     src/application.cpp
     src/application_metrics.cpp
+    src/architecture.cpp
     src/control.cpp
     src/control_socket.cpp
     src/end_cause.cpp
@@ -50,7 +52,10 @@ bulwark_library(node COLD
     src/logging.cpp
     src/members_json.cpp
     src/node_tree.cpp
+    src/option_files.cpp
     src/options.cpp
+    src/process_end.cpp
+    src/resource_watch.cpp
     src/run_node.cpp
     src/slow_port.cpp
     src/status_json.cpp

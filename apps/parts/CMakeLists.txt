@@ -21,6 +21,7 @@ bulwark_library(parts
     fronts/front_server.cpp
     fronts/given_answers.cpp
     fronts/http_front.cpp
+    fronts/http_header.cpp
     fronts/http_offers.cpp
     fronts/http_routes.cpp
     fronts/json_text.cpp

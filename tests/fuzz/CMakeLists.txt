@@ -5,6 +5,15 @@ target_link_libraries(bulwark_fuzz_targets PUBLIC bulwark::consensus_store bulwa
 
 bulwark_test(fuzz_test LABELS fast DEPENDS bulwark_fuzz_targets SOURCES fuzz_test.cpp)
 
+if(NOT BULWARK_CORES_ONLY)
+  target_sources(bulwark_fuzz_targets PRIVATE frontend_targets.cpp)
+  target_compile_definitions(bulwark_fuzz_targets PRIVATE BULWARK_FUZZ_FRONTENDS)
+  target_compile_options(bulwark_fuzz_targets PRIVATE ${BULWARK_TEST_OPTIMIZATION})
+  target_link_libraries(bulwark_fuzz_targets PUBLIC bulwark::parts)
+  target_sources(fuzz_test PRIVATE frontend_exceptions_test.cpp)
+  target_include_directories(fuzz_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/parts")
+endif()
+
 # libFuzzer comes with clang alone: tests/fuzz/run builds this in a directory of its own.
 if(BULWARK_FUZZERS)
   add_executable(bulwark_fuzzer fuzz_main.cpp)

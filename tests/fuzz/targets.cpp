@@ -315,14 +315,22 @@ std::vector<std::string> members_words() {
 
 }  // namespace
 
-const std::vector<target>& all_targets() {
-  static const std::vector<target> all{
+static std::vector<target> list_targets() {
+  std::vector<target> all{
       {"packet", run_packet, packets},         {"record", run_record, records},
       {"segment", run_segment, segments},      {"batch", run_batch, records},
       {"sessions", run_sessions, sessions},    {"keys", run_keys, keys},
       {"command", run_command, commands},      {"requests", run_requests, requests},
       {"members", run_members, members_words}, {"configuration", run_configuration, configurations},
   };
+#ifdef BULWARK_FUZZ_FRONTENDS
+  for (const auto& frontend : frontend_targets()) all.push_back(frontend);
+#endif
+  return all;
+}
+
+const std::vector<target>& all_targets() {
+  static const auto all = list_targets();
   return all;
 }
 

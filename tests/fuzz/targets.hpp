@@ -20,4 +20,8 @@ struct target {
 /// and what members say to each other.
 const std::vector<target>& all_targets();
 
+/// The HTTP and line frontends, through their sockets. all_targets() includes them unless only the cores are
+/// built.
+std::vector<target> frontend_targets();
+
 }  // namespace bulwark::fuzz

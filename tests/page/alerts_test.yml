@@ -23,3 +23,24 @@ tests:
       - {expr: ALERTS, eval_time: 10m, exp_samples: []}
       - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 29m, exp_samples: [{labels: '{}', value: 9}]}
       - {expr: 'count(count by (alertname) (ALERTS{alertstate="firing", job="shop"}))', eval_time: 29m, exp_samples: [{labels: '{}', value: 9}]}
+  - name: all nodes stay down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop", instance="a"}', values: 1x10 0x2000}
+      - {series: 'up{job="another", instance="c"}', values: 0x2010}
+      - {series: 'bulwark_up{job="shop", instance="a", node="n1"}', values: 1x10 stale}
+    promql_expr_test:
+      - {expr: 'count by (job) (ALERTS{alertstate="firing", severity="critical"})', eval_time: 15m, exp_samples: [{labels: '{job="shop"}', value: 1}]}
+      - {expr: 'count by (job) (ALERTS{alertstate="firing"})', eval_time: 30h, exp_samples: [{labels: '{job="shop"}', value: 2}]}
+  - name: resources run out
+    interval: 1m
+    input_series:
+      - {series: 'bulwark_memory_used_bytes{node="n1"}', values: 50x10 90x20}
+      - {series: 'bulwark_memory_limit_bytes{node="n1"}', values: 100x30}
+      - {series: 'bulwark_disk_free_bytes{node="n1"}', values: 50x10 5x20}
+      - {series: 'bulwark_disk_size_bytes{node="n1"}', values: 100x30}
+      - {series: 'bulwark_fsyncs_total{node="n1"}', values: 0+100x30}
+      - {series: 'bulwark_fsync_seconds_total{node="n1"}', values: 0+1x10 10+50x20}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 10m, exp_samples: []}
+      - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 29m, exp_samples: [{labels: '{}', value: 3}]}

@@ -62,3 +62,12 @@ test('a day of crashes takes bounded memory', () => {
   for (let at = 0; at < 3000; ++at) after(30000, ['started', 'exited', 'restarted', 'parked'], {path: `app/${at}`});
   for (const kept of [model.events.length, model.routine.length, model.bins.size, model.ends.size, model.lasting.size]) assert.ok(kept > 0 && kept <= 2000, `${kept}`);
 });
+
+test('a page that is opened after a restart tells of it for half a minute', () => {
+  for (const [uptime_s, is_restart, expected] of [[5, true, ['n1 was restarted']], [40, true, []], [5, false, []]]) {
+    const model = new Model(), look = {attention: [], names: [], nodes: [{id: 'n1', life: '2', uptime_s, is_restart, events: {last: 0, skipped: 0, list: []}}]};
+    model.take({}, look, 1e9);
+    assert.deepEqual(attentionOf(model, look).map(line => line.text), expected);
+    assert.equal(model.events.length, Number(is_restart));
+  }
+});

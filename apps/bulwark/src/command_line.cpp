@@ -134,7 +134,7 @@ class command_line {
         [this] { return run_ps(common_); });
     add("status", "Judge the cluster: leader, quorum, laggards, who hears whom; 1 unhealthy, 4 no quorum",
         [this] { return run_status(common_); });
-    add("top", "Show status, traffic and crashes, anew each second; Ctrl-C ends it",
+    add("top", "Show status, traffic and crashes, anew each second; q ends it",
         [this] { return run_top(common_); });
     auto& page =
         add("page", "Print where a browser shows the cluster", [this] { return run_page(common_, page_); });
@@ -315,7 +315,7 @@ class command_line {
   }
 
   exit_code start_cluster() {
-    if (!common_.at.empty() || !common_.context.empty())
+    if (!common_.at.empty() || !common_.context.empty() || !common_.token_file.empty())
       throw failure(exit_code::usage, "`up` runs a cluster on this machine only");
     return run_up(common_, up_.chosen(std::chrono::seconds(wait_s_)));
   }

@@ -22,7 +22,7 @@ void growing_line::add_to(const cluster::common_options& common, const adder& ad
                   "This node is retired if it is down when the new one is ready")
       ->excludes(person);
   invite.add_option("--revoke", invitation_.revoke, "Invite nobody, and let this person in no more")
-      ->excludes(person);
+      ->excludes("--person", "--uses", "--for", "--replaces");
 
   auto& login = add("login", "Save a context for a cluster, by the line that `invite --person` has printed",
                     [&] { return run_login(common, first_, token_); });
@@ -40,6 +40,15 @@ void growing_line::add_to(const cluster::common_options& common, const adder& ad
       [&] { return run_voters(common, first_); })
       .add_option("COUNT", first_, "manual: `member` chooses them")
       ->check(CLI::IsMember({"1", "3", "5", "manual"}));
+
+  auto& client_tls =
+      add("client-tls", "Serve Redis clients of other machines; print the CA and a line for redis-cli",
+          [&] { return run_client_tls(common, first_, names_); });
+  client_tls.add_option("SETTING", first_, "on or off, for all nodes; it closes all client connections")
+      ->check(CLI::IsMember({"on", "off"}));
+  client_tls.add_option(
+      "--names", names_,
+      "Further DNS names or addresses for the certificates, with commas, such as a load balancer's");
 }
 
 }  // namespace bulwark

@@ -21,6 +21,7 @@ class growing_line {
   cluster::invite_options invitation_;
   std::string first_;  ///< the first word behind the command
   std::string token_;
+  std::string names_;
   bool is_forced_ = false;
   int wait_s_ = 60;
 };

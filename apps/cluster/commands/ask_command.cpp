@@ -23,7 +23,7 @@ using namespace std::chrono_literals;
 namespace {
 
 /// Longer than a node gives the service.
-constexpr auto service_answer_limit = 11s;
+constexpr auto service_answer_limit = 16s;
 
 /// A name is granted a moment after its service has started, and is free for a moment when it moves.
 constexpr auto name_patience = 2s;

@@ -24,6 +24,7 @@
 #include "bulwark/cluster/tree_view.hpp"
 #include "control/json_fields.hpp"
 #include "remote/cluster_contact.hpp"
+#include "views/advice.hpp"
 
 namespace bulwark::cluster {
 
@@ -99,7 +100,8 @@ exit_code run_ps(const common_options& common) {
   const auto view = observe(resolve_cluster(common), common.timeout);
   std::cout << (common.json ? ps_json(view) : ps_table(view, colour_for(common))) << std::flush;
   if (view.launched || (!view.has_launcher && view.any_answer())) return exit_code::ok;
-  if (!view.has_launcher) throw failure(exit_code::unreachable, "no node of " + view.cluster + " answers");
+  if (!view.has_launcher)
+    throw failure(exit_code::unreachable, "no node of " + view.cluster + " answers", advice_to_start(false));
   throw failure(exit_code::unreachable,
                 "the launcher of " + view.directory + " does not answer: " + view.launcher_error,
                 "`bulwark up` starts the cluster");
@@ -132,6 +134,8 @@ exit_code run_services(const common_options& common) {
 }
 
 exit_code run_metrics(const common_options& common) {
+  if (common.json)
+    throw failure(exit_code::usage, "metrics have the text format of Prometheus only", "leave -o json out");
   const auto directory = resolve_cluster(common);
   const auto told = told_by_all(directory, R"({"do":"status"})", common.timeout);
   const auto trees = told_by_all(directory, R"({"do":"tree"})", common.timeout);

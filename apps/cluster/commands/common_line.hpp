@@ -6,6 +6,7 @@
 #include <string>
 
 #include "bulwark/cluster/commands.hpp"
+#include "bulwark/cluster/own_command.hpp"
 #include "bulwark/cluster/program_name.hpp"
 
 namespace bulwark::cluster {
@@ -22,9 +23,16 @@ inline void add_common_options(CLI::App& to, common_options& into, std::string& 
                                    : "HOST:PORT for administration of a node, on any machine";
   to.add_option("--at", at_help)->type_name("TEXT")->each([&into, node](const std::string& given) {
     (node && given.find(':') == std::string::npos ? *node : into.at) = given;
+    if (!into.at.empty()) repeat_in_advice("--at", into.at);
   });
-  to.add_option("--context", into.context, "The cluster, if `login` has saved several");
-  to.add_option("--token-file", into.token_file, "With --at: a person's token, in place of a login");
+  to.add_option("--context", into.context, "The cluster, if `login` has saved several")
+      ->each([](const std::string& name) { repeat_in_advice("--context", name); });
+  to.add_option("--token-file", into.token_file, "With --at: a person's token, in place of a login")
+      ->each([](const std::string& path) {
+        // A token that was pasted in place of its file must not be printed.
+        if (std::error_code ignored; std::filesystem::exists(path, ignored))
+          repeat_in_advice("--token-file", path);
+      });
   to.add_option("-o,--output", format, "table (default) or json");
   to.add_option_function<int>(
         "--timeout", [&into](int ms) { into.timeout = std::chrono::milliseconds{ms}; },

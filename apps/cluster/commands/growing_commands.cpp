@@ -65,6 +65,11 @@ exit_code run_invite(const common_options& common, const invite_options& wanted)
 }
 
 exit_code run_login(const common_options& common, const std::string& door, const std::string& token) try {
+  if (!common.directory.empty() || !common.context.empty() || !common.at.empty() ||
+      !common.token_file.empty())
+    throw failure(exit_code::usage,
+                  "`login` takes none of --dir, --context, --at and --token-file; the context is named after "
+                  "the cluster");
   const auto shown = token == "-" ? join_token::read(token) : join_token::parse(token);
   const auto address = parse_address(door);
   // The same key if it is repeated, as the token may be used up by then.

@@ -8,6 +8,7 @@
 #include "bulwark/cluster/rebuild_plan.hpp"
 #include "control/json_fields.hpp"
 #include "remote/cluster_contact.hpp"
+#include "views/advice.hpp"
 
 namespace bulwark::cluster {
 
@@ -21,7 +22,7 @@ std::string leader_of(const cluster_view& view) {
   if (auto leader = view.leader(); !leader.empty()) return leader;
   if (!view.any_answer())
     throw failure(exit_code::unreachable, "no node of " + view.directory + " answers",
-                  "`bulwark up` starts the cluster");
+                  advice_to_start(view.has_launcher));
   throw failure(exit_code::no_quorum, "no node leads now", "see `bulwark status`");
 }
 

@@ -119,6 +119,8 @@ exit_code run_logs(const common_options& common, const std::string& node, std::s
 }
 
 exit_code run_log_inspect(const common_options& common, const std::string& where, bool records) {
+  if (!common.at.empty() || !common.context.empty() || !common.token_file.empty())
+    throw failure(exit_code::usage, "`log inspect` reads the disk of this machine only");
   std::filesystem::path data = where;
   if (!std::filesystem::is_directory(data)) {
     const auto directory = resolve_directory(common.directory);

@@ -16,6 +16,7 @@
 #include "control/json_fields.hpp"
 #include "member_change.hpp"
 #include "remote/cluster_contact.hpp"
+#include "views/advice.hpp"
 
 namespace bulwark::cluster {
 
@@ -63,7 +64,7 @@ class member_work {
       const auto view = observe(directory_, common_.timeout);
       if (!view.any_answer())
         throw failure(exit_code::unreachable, "no node of " + view.directory + " answers",
-                      "`bulwark up` starts the cluster");
+                      advice_to_start(view.has_launcher));
       const auto leader = view.leader();
       if (leader.empty()) {
         if (clock::now() >= until_)
@@ -142,7 +143,7 @@ exit_code run_member_list(const common_options& common) {
   const auto group = voting_in(view);
   if (!group.configured)
     throw failure(exit_code::unreachable, "no node of " + view.directory + " answers",
-                  "`bulwark up` starts the cluster");
+                  advice_to_start(view.has_launcher));
   if (common.json) {
     auto out = json_of(group);
     auto& outside = out["outside"] = ordered_json::array();

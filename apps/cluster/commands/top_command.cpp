@@ -7,13 +7,13 @@
 #include <iostream>
 #include <map>
 #include <sstream>
-#include <thread>
 
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/events_view.hpp"
 #include "bulwark/cluster/health.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "control/json_fields.hpp"
+#include "output/terminal.hpp"
 #include "remote/cluster_contact.hpp"
 
 namespace bulwark::cluster {
@@ -64,13 +64,15 @@ std::string latest_events(const common_options& common, const cluster_directory&
   return text.empty() ? "no actor has crashed or blocked lately\n" : text;
 }
 
-/// Over the last one, without a flicker. Nothing of the terminal stays changed, so any signal may end this.
+/// Over the last one, without a flicker.
 std::string on_screen(const std::string& frame) {
   winsize size{};
   const int rows = ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 1 ? size.ws_row : 24;
-  std::string text = "\x1b[H\x1b[?7l", line;  // long lines are cut
+  std::string text = "\x1b[H\x1b[?7l", line;
+  const std::size_t columns = size.ws_col > 0 ? size.ws_col : SIZE_MAX;
   std::istringstream lines{frame};
-  for (int left = rows - 1; left > 0 && std::getline(lines, line); --left) text += "\x1b[K" + line + '\n';
+  for (int left = rows - 1; left > 0 && std::getline(lines, line); --left)
+    text += "\x1b[K" + fit_to_width(line, columns) + '\n';
   return text + "\x1b[J\x1b[?7h";
 }
 
@@ -79,7 +81,8 @@ std::string on_screen(const std::string& frame) {
 exit_code run_top(const common_options& common) {
   if (common.json) return run_status(common);
   const bool colour = wants_colour(STDOUT_FILENO, common.no_colour), is_live = ::isatty(STDOUT_FILENO) == 1;
-  for (;; std::this_thread::sleep_for(std::chrono::seconds{1})) {
+  const keyboard keys;
+  for (;;) {
     const auto directory = resolve_cluster(common);  // anew, as nodes come and go
     const auto view = observe(directory, common.timeout);
     const auto judged = judge(view);
@@ -87,6 +90,7 @@ exit_code run_top(const common_options& common) {
                        latest_events(common, directory, colour);
     std::cout << (is_live ? on_screen(frame) : frame) << std::flush;
     if (!is_live || !std::cout) return judged.code;
+    if (keys.await_key(std::chrono::seconds{1}) == 'q') return exit_code::ok;
   }
 }
 

@@ -201,7 +201,14 @@ void print_tails(const launcher_options& launch) {
 
 exit_code run_snapshot_restore(const common_options& common, const std::string& file,
                                const cluster_wish& wish) {
-  if (!common.at.empty() || !common.context.empty()) return send_state(common, file);
+  if (!common.at.empty() || !common.context.empty() || !common.token_file.empty()) {
+    if (wish.nodes || wish.voters || wish.accept_quorum || wish.base_port)
+      throw failure(
+          exit_code::usage,
+          "--nodes, --voters, --accept-quorum and --base-port are for a new cluster on this machine",
+          "leave them out");
+    return send_state(common, file);
+  }
   const auto directory = resolve_directory(common.directory);
   make_directory(directory);
   directory_lock lock(directory);

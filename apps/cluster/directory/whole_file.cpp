@@ -35,7 +35,9 @@ std::optional<std::string> read_whole(const std::filesystem::path& file) {
   if (!std::filesystem::exists(file)) return std::nullopt;
   std::ifstream in(file, std::ios::binary);
   std::string text{std::istreambuf_iterator<char>(in), {}};
-  if (!in) throw failure(exit_code::unhealthy, "cannot read " + file.string());
+  if (!in)
+    throw failure(exit_code::unhealthy,
+                  "cannot read " + file.string() + ": " + std::generic_category().message(errno));
   return text;
 }
 
@@ -45,6 +47,10 @@ void write_whole(const std::filesystem::path& file, std::string_view text) {
   if (!fd) throw_errno("cannot create " + draft);
   write_all(fd.get(), text, draft);
   rename_durably(draft, file);
+}
+
+void write_if_changed(const std::filesystem::path& file, std::string_view text) {
+  if (read_whole(file) != text) write_whole(file, text);
 }
 
 void rename_durably(const std::filesystem::path& from, const std::filesystem::path& to) {

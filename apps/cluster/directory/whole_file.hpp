@@ -17,4 +17,7 @@ void write_whole(const std::filesystem::path& file, std::string_view text);
 /// Syncs the file, and its new name. Errors: as above.
 void rename_durably(const std::filesystem::path& from, const std::filesystem::path& to);
 
+/// Like write_whole(), but it needs no room on the disk if the file has this text already.
+void write_if_changed(const std::filesystem::path& file, std::string_view text);
+
 }  // namespace bulwark::cluster

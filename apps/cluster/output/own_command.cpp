@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <map>
 #include <system_error>
 
 #include "bulwark/cluster/child_process.hpp"
@@ -40,7 +41,28 @@ bool takes_directory(std::string_view command) {
          command.find("--dir") == std::string_view::npos && command.find("--help") == std::string_view::npos;
 }
 
+std::map<std::string, std::string>& remote_options() {
+  static std::map<std::string, std::string> options;
+  return options;
+}
+
+/// Returns the options by which a suggested command reaches the same cluster as this one.
+std::string cluster_options_for(std::string_view command, const std::string& directory) {
+  constexpr std::array<std::string_view, 6> local_commands{"up", "down", "pause", "resume", "rebuild", "log"};
+  const auto& remote = remote_options();
+  std::string options;
+  if (!directory.empty() && !remote.contains("--context") && !remote.contains("--token-file"))
+    options = " --dir " + shell_word(directory);
+  if (std::ranges::count(local_commands, command.substr(0, command.find(' '))) == 0)
+    for (const auto& [option, value] : remote) options += ' ' + option + ' ' + shell_word(value);
+  return options;
+}
+
 }  // namespace
+
+void repeat_in_advice(const std::string& option, const std::string& value) {
+  remote_options()[option] = value;
+}
 
 program_call call_of(const fs::path& file, std::string_view search_path, const fs::path& here) {
   const auto name = file.filename();
@@ -69,7 +91,7 @@ std::string with_commands(std::string_view advice, const std::string& directory)
     const auto end = std::min(advice.find('`', begin), advice.size());
     const auto command = advice.substr(begin, end - begin);
     said += std::string{advice.substr(0, at)} + "`" + own_command().path + " " + std::string{command};
-    if (!directory.empty() && takes_directory(command)) said += " --dir " + shell_word(directory);
+    if (takes_directory(command)) said += cluster_options_for(command, directory);
     advice.remove_prefix(end);
   }
   return said + std::string{advice};

@@ -11,6 +11,7 @@
 #include "bulwark/actors/link.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "control/json_fields.hpp"
+#include "views/advice.hpp"
 
 namespace bulwark::cluster {
 
@@ -173,6 +174,10 @@ std::filesystem::path contexts_directory() {
 
 cluster_directory resolve_cluster(const common_options& common) try {
   if (!common.at.empty()) static_cast<void>(parse_address(common.at));
+  const std::array sources{common.directory.empty(), common.context.empty(), common.token_file.empty()};
+  if (std::ranges::count(sources, false) > 1)
+    throw failure(exit_code::usage, "--dir, --context and --token-file each name a cluster",
+                  "give only one of them");
   if (!common.token_file.empty()) {
     if (common.at.empty()) throw failure(exit_code::usage, "--token-file takes --at HOST:PORT");
     return cluster_directory{
@@ -182,7 +187,12 @@ cluster_directory resolve_cluster(const common_options& common) try {
   const bool wants_context = !is_named && !(common.context.empty() && common.at.empty());
   auto directory =
       wants_context ? cluster_directory{context_called(common.context)} : resolve_directory(common.directory);
-  if (const auto config = load_config(directory)) return of_launcher(directory, *config);
+  if (const auto config = load_config(directory)) {
+    if (!common.at.empty())
+      throw failure(exit_code::usage, "--at HOST:PORT has no effect on the directory of a launcher",
+                    "give only one of --at and --dir");
+    return of_launcher(directory, *config);
+  }
   auto root = directory.root();
   if (!is_named && !wants_context) root.replace_filename("node");
   if (!is_named && !std::filesystem::exists(node_file_in(root)) && !all_contexts().empty())
@@ -232,7 +242,7 @@ std::vector<std::pair<std::string, std::string>> told_by_all(const cluster_direc
 
 failure nobody_answers(const cluster_directory& directory) {
   return {exit_code::unreachable, "no node of " + directory.root().string() + " answers",
-          "see `bulwark ps`; `bulwark up` starts the cluster"};
+          advice_to_start(has_launcher(directory))};
 }
 
 std::string user_name() {
@@ -252,6 +262,11 @@ std::string page_at(const std::string& monitor) {
 void end_node(cluster_contact& by, const std::string& node, bool restarts, std::chrono::milliseconds limit) {
   const auto before =
       by.require(node, {{"do", restarts ? "restart" : "drain"}}).at("incarnation").get<std::uint64_t>();
+  await_end(by, node, before, restarts, limit);
+}
+
+void await_end(cluster_contact& by, const std::string& node, std::uint64_t before, bool restarts,
+               std::chrono::milliseconds limit) {
   for (const auto until = std::chrono::steady_clock::now() + limit; std::chrono::steady_clock::now() < until;
        std::this_thread::sleep_for(std::chrono::milliseconds{100})) {
     const auto answer = by.ask(node, R"({"do":"status"})", std::chrono::seconds{1});

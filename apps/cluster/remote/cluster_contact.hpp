@@ -86,4 +86,8 @@ class cluster_contact {
 /// failure.
 void end_node(cluster_contact& by, const std::string& node, bool restarts, std::chrono::milliseconds limit);
 
+/// Waits like end_node(), for a process with the incarnation `before` that is ending already.
+void await_end(cluster_contact& by, const std::string& node, std::uint64_t before, bool restarts,
+               std::chrono::milliseconds limit);
+
 }  // namespace bulwark::cluster

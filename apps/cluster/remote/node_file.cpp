@@ -9,6 +9,29 @@
 #include "bulwark/cluster/failure.hpp"
 #include "directory/whole_file.hpp"
 
+namespace bulwark::enrolment {
+
+/// A setting that is off is left out, so that the state has the same bytes as in older releases.
+void to_json(nlohmann::json& out, const node_register& known) {
+  out = {{"revision", known.revision}, {"highest", known.highest},         {"voters", known.voters},
+         {"nodes", known.nodes},       {"invitations", known.invitations}, {"persons", known.persons}};
+  if (known.has_client_tls) out["client_tls"] = known.client_hosts;
+}
+
+void from_json(const nlohmann::json& in, node_register& known) {
+  known = {};
+  known.revision = in.value("revision", known.revision);
+  known.highest = in.value("highest", known.highest);
+  known.voters = in.value("voters", known.voters);
+  known.nodes = in.value("nodes", known.nodes);
+  known.invitations = in.value("invitations", known.invitations);
+  known.persons = in.value("persons", known.persons);
+  known.has_client_tls = in.contains("client_tls");
+  known.client_hosts = in.value("client_tls", "");
+}
+
+}  // namespace bulwark::enrolment
+
 namespace bulwark::cluster {
 
 tls_files node_file::files_in(const std::filesystem::path& directory) const {
@@ -27,7 +50,7 @@ std::optional<node_file> load_node_file(const std::filesystem::path& directory) 
 }
 
 void save_node_file(const std::filesystem::path& directory, const node_file& what) {
-  write_whole(node_file_in(directory), nlohmann::json(what).dump(1) + '\n');
+  write_if_changed(node_file_in(directory), nlohmann::json(what).dump(1) + '\n');
 }
 
 std::uint32_t number_of(const std::string& name) {

@@ -21,8 +21,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(invitation, ends_ms, uses, may, 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(command, what, number, token, terms, key, at, now_ms,
                                                 is_forced)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(verdict, why, node)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(node_register, revision, highest, voters, nodes, invitations,
-                                                persons)
+void to_json(nlohmann::json& out, const node_register& known);
+void from_json(const nlohmann::json& in, node_register& known);
 
 }  // namespace bulwark::enrolment
 

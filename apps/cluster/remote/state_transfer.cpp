@@ -60,9 +60,12 @@ exit_code send_state(const common_options& common, const std::string& file) {
              ->require({}, {{"do", "write_state"}, {"offset", at}, {"piece", read_piece(file, at)}},
                        std::chrono::minutes{1})
              .at("offset");
-  const bool restarts =
-      contact->require({}, {{"do", "take_state"}}, std::chrono::hours{1}).at("is_supervised");
-  if (restarts) end_node(*contact, "n1", true, std::chrono::hours{1});
+  const auto taken = contact->require({}, {{"do", "take_state"}}, std::chrono::hours{1});
+  const bool restarts = taken.contains("incarnation") || taken.value("is_supervised", false);
+  if (taken.contains("incarnation"))
+    await_end(*contact, "n1", taken.at("incarnation"), true, std::chrono::hours{1});
+  else  // An older release would serve on, and discard those writes at its next start.
+    end_node(*contact, "n1", restarts, std::chrono::hours{1});
   if (common.json)
     std::cout << pretty({{"ok", true}, {"keys", found.keys}, {"restarted", restarts}});
   else

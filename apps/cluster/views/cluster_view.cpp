@@ -99,6 +99,12 @@ const json* find_node(const json& list, const std::string& id) {
   return found == list.end() ? nullptr : &*found;
 }
 
+bool is_heard_by_a_peer(const cluster_view& view, const std::string& id) {
+  const auto is_heard = [&](const peer_view& peer) { return peer.id == id && peer.is_well(); };
+  return std::ranges::any_of(
+      view.nodes, [&](const node_view& observer) { return std::ranges::any_of(observer.peers, is_heard); });
+}
+
 tint tint_of(const std::string& state) {
   if (state == "up") return tint::good;
   if (state == "removed") return tint::dim;
@@ -151,6 +157,7 @@ cluster_view merge(const cluster_directory& directory, const cluster_config& con
     node.resp = entry.resp;
     const bool is_near = is_here(directory, entry.id);
     if (is_near) node.data = directory.node_data(entry.id).string();
+    if (!is_near) node.started_by = node_starter::joining;
     if (const auto* told = find_node(listed, entry.id)) add_launcher_fields(node, *told);
     if (i < node_answers.size())
       add_node_fields(node, parse_object(node_answers[i]), view.launched && is_near);
@@ -176,6 +183,16 @@ cluster_view observe(const cluster_directory& directory, std::chrono::millisecon
   for (const auto& answer : answers) lines.push_back(answer.line);
   auto view = merge(directory, config, lines.front(), {lines.begin() + 1, lines.end()});
   for (std::size_t i = 0; i < view.nodes.size(); ++i) view.nodes[i].status_line = std::move(lines.at(i + 1));
+  // This machine may fail to reach a node that its peers hear, as during a DNS outage.
+  for (std::size_t index = 0; index < view.nodes.size(); ++index) {
+    auto& node = view.nodes[index];
+    if (node.started_by == node_starter::launcher || node.state != "down" ||
+        !is_heard_by_a_peer(view, node.id))
+      continue;
+    node.state = "up";
+    node.may_vote_unasked = true;
+    node.reason = answers.at(index + 1).error;
+  }
   if (!view.launched)
     view.launcher_error =
         answers.front().error.empty() ? "its answer was not understood" : answers.front().error;

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <map>
 
+#include "advice.hpp"
 #include "bulwark/cluster/member_plan.hpp"
 #include "bulwark/cluster/own_command.hpp"
 #include "bulwark/cluster/table.hpp"
@@ -34,28 +35,29 @@ void note_problem(verdict& result, const std::string& text, std::string advice) 
   result.advice[text] = std::move(advice);
 }
 
-std::string advice_on(const node_view& node) {
-  if (node.state == "starting" || node.state == "draining") return "This passes by itself.";
-  const auto log = "`bulwark logs " + node.id + "`";
-  if (node.state == "up") return "It may be overloaded, or run an earlier release. See " + log + '.';
-  return "If it does not come back, see " + log + " and the network. `bulwark restart " + node.id +
-         "` starts one that was stopped.";
-}
-
 constexpr const char* advice_on_elections =
     "An election takes under a second. If this lasts, check the network between the nodes.";
 
-void note_nodes(const cluster_view& view, const voting_view& group, verdict& result) {
+void note_nodes(const cluster_view& view, const voting_view& group, bool has_quorum, verdict& result) {
   for (const auto& node : view.nodes) {
     if (node.state == "removed") {
       if (group.votes(node.id)) result.notes.push_back(node.id + " is removed, and still has a vote");
     } else if (node.state != "up") {
       note_problem(result, node.id + " is " + node.state + (node.reason.empty() ? "" : ": " + node.reason),
-                   advice_on(node));
+                   advice_on_node(view, node, has_quorum));
     } else if (!node.answered) {
-      note_problem(result, node.id + " runs but does not answer", advice_on(node));
+      const auto cause = node.may_vote_unasked && !node.reason.empty() ? ": " + node.reason : "";
+      note_problem(result, node.id + " runs but does not answer" + cause,
+                   advice_on_node(view, node, has_quorum));
     }
   }
+}
+
+void note_single_voter(const cluster_view& view, const voting_view& group, verdict& result) {
+  if (group.voters.size() != 1 || view.nodes.size() < 2) return;
+  result.notes.push_back(
+      "only " + *group.voters.begin() +
+      " votes, so the cluster stops when that node fails; it takes three voters to survive a failure");
 }
 
 void note_leaders(const cluster_view& view, verdict& result) {
@@ -183,7 +185,11 @@ verdict judge(const cluster_view& view) {
   if (!view.any_answer()) {
     result.code = exit_code::unreachable;
     result.word = "unreachable";
-    result.problems.push_back("the cluster does not run: " + view.launcher_error);
+    if (view.has_launcher)
+      result.problems.push_back("the cluster does not run: " + view.launcher_error);
+    else
+      note_problem(result, "no node can be reached: " + view.launcher_error,
+                   "Check the network, or " + advice_to_start(false) + '.');
     return result;
   }
   result.leader = agreed_leader(view);
@@ -199,7 +205,7 @@ verdict judge(const cluster_view& view) {
                  "only " + std::to_string(result.votes) + " of " + std::to_string(result.voters) +
                      (result.voters < view.nodes.size() ? " voters" : " nodes") + " are up, " +
                      std::to_string(result.quorum) + " are needed",
-                 "Nothing is read or written until more are back. Start them, or mend the network.");
+                 advice_without_quorum(view));
   else if (!result.leader)
     note_problem(result, "no node knows a leader", advice_on_elections);
   else if (!heard)
@@ -207,7 +213,8 @@ verdict judge(const cluster_view& view) {
   const bool decides = result.problems.empty();
   if (view.has_launcher && !view.launched)
     result.problems.push_back("the launcher does not answer: " + view.launcher_error);
-  note_nodes(view, group, result);
+  note_nodes(view, group, decides, result);
+  note_single_voter(view, group, result);
   note_warnings(view, result);
   note_unusual(view, result);
   if (decides) {
@@ -227,13 +234,20 @@ std::string status_text(const cluster_view& view, const verdict& judged, bool co
                                                          : tint::bad;
   std::string word = judged.word;
   std::replace(word.begin(), word.end(), '_', ' ');
+  const auto group = voting_in(view);
+  const auto unasked = std::ranges::count_if(
+      view.nodes, [&](const node_view& node) { return node.may_vote_unasked && group.votes(node.id); });
   std::string text = "cluster " + view.cluster + ": " + tinted(word, how, colour) + ", leader " +
-                     judged.leader.value_or("none") + ", " + std::to_string(judged.votes) + " of " +
+                     judged.leader.value_or("none") + ", " + std::to_string(judged.votes + unasked) + " of " +
                      std::to_string(judged.voters) +
                      (judged.voters < view.nodes.size() ? " voters" : " nodes") + " up (" +
                      std::to_string(judged.quorum) + " needed)\n";
-  for (const auto& problem : judged.problems)
+  for (const auto& problem : judged.problems) {
     text += "  " + tinted("!", how, colour) + " " + with_commands(problem, view.directory) + "\n";
+    // A launcher restarts its nodes by itself.
+    if (const auto advice = judged.advice.find(problem); advice != judged.advice.end() && !view.has_launcher)
+      text += "    " + with_commands(advice->second, view.directory) + "\n";
+  }
   for (const auto& note : judged.notes) text += "  " + tinted("~", tint::warn, colour) + " " + note + "\n";
   return text + "\n" + ps_table(view, colour) + "\n" + peers_table(view, colour);
 }
@@ -251,6 +265,9 @@ std::string status_json(const cluster_view& view, const verdict& judged) {
   out["quorum"] = judged.quorum;
   out["problems"] = judged.problems;
   out["notes"] = judged.notes;
+  out["advice"] = nlohmann::ordered_json::object();
+  for (const auto& [problem, advice] : judged.advice)
+    out["advice"][problem] = with_commands(advice, view.directory);
   auto& nodes = out["nodes"] = nlohmann::ordered_json::array();
   for (const auto& node : view.nodes) {
     auto entry = node_json(node);

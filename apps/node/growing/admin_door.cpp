@@ -29,6 +29,8 @@ right right_for(const std::string& verb) {
                                                 {"logs", right::read},
                                                 {"hash", right::read},
                                                 {"nodes", right::read},
+                                                {"client_tls", right::read},
+                                                {"set_client_tls", right::operate},
                                                 {"application_metrics", right::read},
                                                 {"ask", right::operate},
                                                 {"kill", right::operate},

@@ -14,8 +14,10 @@
 #include "directory/whole_file.hpp"
 #include "enrol.hpp"
 #include "remote/state_transfer.hpp"
+#include "src/architecture.hpp"
 #include "src/group_json.hpp"
 #include "src/logging.hpp"
+#include "src/store_upgrade.hpp"
 
 namespace bulwark::node {
 
@@ -66,6 +68,13 @@ std::filesystem::path key_of_authority(const growing_parts& parts) {
 /// Why a node cannot be at that address.
 std::string objection_to_newcomer(const growing_parts& parts, const json& what,
                                   const enrolment::contact& at) {
+  if (const auto own = processor_architecture(); what.value("architecture", own) != own)
+    return "the cluster runs on " + own +
+           ", and this machine has another processor architecture, whose results would differ";
+  // Releases that do not name their architecture would replay the log under older rules.
+  if (const auto group = parts.branches->board()->latest();
+      group && !what.contains("architecture") && member_without(third_rules_role, *group).empty())
+    return "this machine runs an older release than all nodes of the cluster: upgrade it first";
   const auto apart = what.at("now_ms").get<std::int64_t>() / 1000 - unix_ms() / 1000;
   if (std::abs(apart) > clocks_apart_max_s)
     return "this machine's clock is " + std::to_string(std::abs(apart) / 60) + " min " +
@@ -163,7 +172,42 @@ json on_state(const growing_parts& parts, const std::string& verb, const json& w
     return {{"ok", true}, {"offset", cluster::write_piece(draft, what.at("offset"), what.at("piece"))}};
   cluster::verify_saved(draft);
   cluster::rename_durably(draft, incoming_state_in(options.data));
-  return {{"ok", true}, {"is_supervised", options.is_supervised}};
+  parts.end(true);  // The state is taken at the start, which discards every write until then.
+  return {{"ok", true}, {"is_supervised", options.is_supervised}, {"incarnation", parts.facts->incarnation}};
+}
+
+json set_client_tls(const growing_parts& parts, bool is_on, const std::string& hosts) {
+  const auto is_plain = [](unsigned char letter) {
+    return std::isalnum(letter) != 0 ||
+           std::string_view{",.-_:*"}.find(static_cast<char>(letter)) != std::string_view::npos;
+  };
+  if (hosts.size() > 4096 || !std::ranges::all_of(hosts, is_plain))
+    return failure("expected DNS names or IP addresses, with commas, in up to 4096 bytes");
+  if (is_on && !std::filesystem::exists(key_of_authority(parts)))
+    return failure("the key of the CA is needed to issue certificates; expected it at " +
+                   key_of_authority(parts).string());
+  const auto group = parts.branches->board()->latest();
+  if (!group) return without_quorum();
+  if (const auto obstacle = member_without(third_rules_role, *group); !obstacle.empty())
+    return failure("this takes an upgrade of all nodes: " + obstacle);
+  return answer_to(
+      parts,
+      tell_register(parts, {.what = command::kind::set_client_tls, .number = is_on ? 1U : 0U, .key = hosts}));
+}
+
+json describe_client_tls(const growing_parts& parts) {
+  const auto& options = parts.own->options();
+  const auto file = parts.own->file();
+  const auto listener = parts.clients.listener();
+  return {{"ok", true},
+          {"cluster", file->cluster},
+          {"enabled", file->known.has_client_tls},
+          {"names", file->known.client_hosts},
+          {"ca", cluster::read_whole(options.tls.authority).value()},
+          {"host", is_wildcard(listener.host) ? options.address.host : listener.host},
+          {"port", parts.clients.port()},
+          {"serves_tls", !listener.certificate.empty()},
+          {"has_own_certificate", !options.resp_certificate.empty()}};
 }
 
 }  // namespace
@@ -228,6 +272,8 @@ json answer_admin(const growing_parts& parts, const json& what) {
         recent_lines(goes_on ? what.value("after", std::uint64_t{0}) : 0, what.value("newest", SIZE_MAX));
     return {{"ok", true}, {"incarnation", parts.facts->incarnation}, {"last", last}, {"lines", lines}};
   }
+  if (verb == "client_tls") return describe_client_tls(parts);
+  if (verb == "set_client_tls") return set_client_tls(parts, what.at("enabled"), what.at("names"));
   if (verb == "invite") return invite(parts, what);
   if (verb == "revoke")
     return answer_to(

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <span>
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/unix_time.hpp"
@@ -19,6 +20,8 @@
 #include "bulwark/consensus/data_directory.hpp"
 #include "commands/saved_state_files.hpp"
 #include "directory/whole_file.hpp"
+#include "src/option_files.hpp"
+#include "src/process_end.hpp"
 #include "src/service_manager.hpp"
 
 namespace bulwark::node {
@@ -28,25 +31,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr int unfit_data = 73;
-
-/// Of this machine, without loopback and link-local ones; IPv4 first.
-std::vector<std::string> own_hosts() {
-  std::vector<std::string> all;
-  ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return all;
-  for (const auto* one = first; one; one = one->ifa_next) {
-    std::array<char, NI_MAXHOST> host{};
-    if (one->ifa_addr && (one->ifa_flags & IFF_UP) != 0 && (one->ifa_flags & IFF_LOOPBACK) == 0 &&
-        ::getnameinfo(one->ifa_addr, sizeof(sockaddr_in6), host.data(), host.size(), nullptr, 0,
-                      NI_NUMERICHOST) == 0 &&
-        !std::string_view{host.data()}.starts_with("fe80"))
-      all.emplace_back(host.data());
-  }
-  ::freeifaddrs(first);
-  std::stable_partition(all.begin(), all.end(),
-                        [](const std::string& one) { return one.find(':') == std::string::npos; });
-  return all;
-}
 
 /// `before`: where it was; without a host if it is new. `was_given`: by --address.
 peer_address address_now(const node_options& options, const peer_address& before, bool was_given) {
@@ -116,12 +100,21 @@ void create_cluster(const node_options& options) {
   file.known = {
       .highest = 1,
       .voters = 5,
-      .nodes = {{1, {{1, address, options.zone}, read_holder(options.data / files.certificate).key}}}};
+      .nodes = {{1, {{1, address, options.zone}, read_holder(options.data / files.certificate).key}}},
+      .has_client_tls = options.wants_client_tls};
   cluster::rename_durably(options.data / files.authority,
                           options.data / files.authority);  // syncs the names in that folder
   cluster::save_node_file(options.data, file);
   std::printf("n1 founded %s as %s; \"invite\" prints the line for the next machine\n", file.cluster.c_str(),
               address.c_str());
+  if (const auto hosts = own_hosts(); options.address.host.empty() && hosts.size() > 1) {
+    std::string others = hosts[1];
+    for (const auto& host : std::span{hosts}.subspan(2)) others += ", " + host;
+    std::fprintf(stderr,
+                 "this machine has several addresses: chose %s, not %s; to use another, start the node with "
+                 "--address HOST\n",
+                 hosts.front().c_str(), others.c_str());
+  }
   std::fflush(stdout);
 }
 
@@ -147,7 +140,8 @@ std::string try_to_join(const node_options& options) {
            (options.token_file.empty() ? "the file that --token-file is to name" : options.token_file);
   if (!obstacle.empty()) {
     require_stopped(options.data);
-    set_aside(options.data, {"node.json", "log", "tls", "lost-word", "incoming-state", "identity"});
+    set_aside(options.data,
+              {"node.json", "log", "tls", "lost-word", "incoming-state", "architecture", "identity"});
   }
   try {
     join_cluster(options, *token);
@@ -192,6 +186,13 @@ cluster::node_file file_by_options(const node_options& options,
 }
 
 void complete(node_options& options, cluster::node_file& file) {
+  if (options.cluster != node_options{}.cluster && options.cluster != file.cluster)
+    throw options_exit{2, "--cluster-id is " + options.cluster + ", but this node belongs to " +
+                              file.cluster + "; leave the option out"};
+  if (!options.voters.empty() || options.tls.any())
+    throw options_exit{2,
+                       "--voters and certificates have no effect on a node that `create` or `join` has made; "
+                       "leave them out"};
   options.id = file.id;
   options.cluster = file.cluster;
   options.tls = file.files_in(options.data);
@@ -239,6 +240,24 @@ void settle_address(node_options& options, cluster::node_file& file) {
 
 }  // namespace
 
+std::vector<std::string> own_hosts() {
+  std::vector<std::string> all;
+  ifaddrs* first = nullptr;
+  if (::getifaddrs(&first) != 0) return all;
+  for (const auto* one = first; one; one = one->ifa_next) {
+    std::array<char, NI_MAXHOST> host{};
+    if (one->ifa_addr && (one->ifa_flags & IFF_UP) != 0 && (one->ifa_flags & IFF_LOOPBACK) == 0 &&
+        ::getnameinfo(one->ifa_addr, sizeof(sockaddr_in6), host.data(), host.size(), nullptr, 0,
+                      NI_NUMERICHOST) == 0 &&
+        !std::string_view{host.data()}.starts_with("fe80"))
+      all.emplace_back(host.data());
+  }
+  ::freeifaddrs(first);
+  std::stable_partition(all.begin(), all.end(),
+                        [](const std::string& one) { return one.find(':') == std::string::npos; });
+  return all;
+}
+
 peer_address listening_for(const peer_address& address) {
   if (is_loopback(address.host)) return address;
   const cluster::unique_fd has_ipv6{::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0)};
@@ -268,9 +287,15 @@ void set_aside(const fs::path& data, const std::vector<fs::path>& all) {
 }
 
 std::optional<cluster::node_file> enrol(node_options& options, const std::function<bool()>& pause) try {
-  if (!options.create.empty()) create_cluster(options);
+  if (!options.create.empty() && !is_restart_in_place()) create_cluster(options);
   if (!options.join.empty() && options.id == 0) await_joining(options, pause);
   auto file = cluster::load_node_file(options.data);
+  if (file && options.options_to_save)
+    cluster::write_if_changed(saved_options_in(options.data), *options.options_to_save);
+  if (file && !options.starts && options.listen.port != 0) {
+    file->listen = to_string(options.listen);
+    cluster::save_node_file(options.data, *file);
+  }
   if (!options.starts) throw options_exit{0, ""};
   if (!file && options.address.host.empty()) return file;
   if (file && file->is_retired)
@@ -290,7 +315,7 @@ std::optional<cluster::node_file> enrol(node_options& options, const std::functi
 } catch (const cluster::failure& problem) {
   throw options_exit{problem.code() == cluster::exit_code::usage ? 2 : unfit_data, problem.what()};
 } catch (const std::runtime_error& problem) {
-  throw options_exit{unfit_data, problem.what()};
+  throw options_exit{exit_code_for_data_problem(options.data), problem.what()};
 }
 
 void begin_enrolled(const node_options& options, cluster::node_file& file) {

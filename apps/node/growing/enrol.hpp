@@ -38,6 +38,9 @@ void set_aside(const std::filesystem::path& data, const std::vector<std::filesys
 /// throws options_exit if it is refused, else std::runtime_error.
 void join_cluster(const node_options& options, const cluster::join_token& token);
 
+/// Returns the addresses of this machine, IPv4 first, without loopback and link-local ones.
+[[nodiscard]] std::vector<std::string> own_hosts();
+
 /// Where a node with this address listens, unless it is told.
 [[nodiscard]] peer_address listening_for(const peer_address& address);
 

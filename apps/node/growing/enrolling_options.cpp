@@ -2,11 +2,12 @@
 #include "enrolling_options.hpp"
 
 #include <algorithm>
-#include <sstream>
 
+#include "bulwark/actors/link.hpp"
 #include "bulwark/cluster/directory.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "remote/node_file.hpp"
+#include "src/option_files.hpp"
 
 namespace bulwark::node {
 
@@ -30,14 +31,15 @@ bool is_plain_name(const std::string& text, std::size_t most, std::string_view s
 
 void add_enrolling_options(CLI::App& to, const std::string& command, node_options& into) {
   const auto read_doors = [&into](const std::string& text) {
-    std::istringstream all{text};
-    for (std::string one; std::getline(all, one, ',');)
-      into.join.push_back(address_in("--join", one, default_link_port + cluster::admin_above));
+    for (const auto& item : items_of_list(text))
+      into.join.push_back(address_in("--join", item, default_link_port + cluster::admin_above));
   };
   if (command == "create") {
     to.description("Founds a cluster, and runs its first node in the foreground.");
     to.add_option("NAME", into.create, "of the cluster; random characters are added")->required();
     to.add_option("--restore", into.restore, "a saved state that it begins with");
+    to.add_flag("--client-tls", into.wants_client_tls,
+                "all nodes serve Redis clients of other machines, with certificates of the cluster's CA");
   } else if (command == "join") {
     to.description(
         "Joins a cluster, and runs the node in the foreground. If it belongs to it already, it just starts.");
@@ -86,6 +88,8 @@ void add_enrolling_options(CLI::App& to, const std::string& command, node_option
         into.monitor = text == "off" ? std::nullopt : std::optional{parse_endpoint(text)};
       },
       "HOST:PORT of HTTP for the page, /livez, /readyz and /metrics, or off; by default on loopback");
+  to.add_option("--monitor-allowed-hosts", into.monitor_allowed_hosts,
+                "further DNS names, with commas, under which the dashboard is served");
 }
 
 std::string problem_of_enrolling(const node_options& options, bool is_enrolled) {
@@ -96,7 +100,30 @@ std::string problem_of_enrolling(const node_options& options, bool is_enrolled) 
       (!options.peers.empty() || !options.voters.empty() || options.tls.any() || options.accept_quorum != 0))
     return "--peers, --voters, --accept-quorum or certificates are given without --id; expected none, as the "
            "cluster tells all that";
+  if (is_wildcard(options.address.host))
+    return "--address is " + options.address.host +
+           ", which no other machine can dial; expected a name or an address of this machine (--listen takes "
+           "a wildcard)";
+  if (options.join.empty() && (options.sets_aside || !options.token_file.empty()))
+    return "--token-file and --set-aside are for joining a cluster; expected --join as well, or neither";
+  if (options.id != 0 && (options.sets_aside || !options.token_file.empty()))
+    return "--token-file and --set-aside have no effect with --id, as a node that joins is given its number";
+  if (is_enrolled && options.listen.port == 0 && options.listen.host != node_options{}.listen.host)
+    return "--listen has port 0; expected a fixed port for a node that other machines dial";
+  std::error_code ignored;
+  const bool has_address = is_enrolled || !options.address.host.empty() ||
+                           std::filesystem::exists(cluster::node_file_in(options.data), ignored);
+  if (!has_address && (!options.zone.empty() || !options.join.empty()))
+    return "--zone and --join have no effect on a node with --id and without --address; leave them out, or "
+           "add --address";
   return {};
+}
+
+bool may_have_client_tls(const node_options& options) {
+  if (!options.create.empty()) return options.wants_client_tls;
+  // The setting may have changed while the node was down, so it must start either way.
+  std::error_code ignored;
+  return !options.join.empty() || std::filesystem::exists(cluster::node_file_in(options.data), ignored);
 }
 
 std::filesystem::path default_node_data() {

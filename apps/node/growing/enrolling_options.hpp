@@ -18,4 +18,7 @@ void add_enrolling_options(CLI::App& to, const std::string& command, node_option
 /// Of `create` and `join`; commands look there by themselves.
 [[nodiscard]] std::filesystem::path default_node_data();
 
+/// Returns whether the cluster issues certificates for clients. Before a node has joined, that is assumed.
+[[nodiscard]] bool may_have_client_tls(const node_options& options);
+
 }  // namespace bulwark::node

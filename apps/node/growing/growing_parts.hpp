@@ -6,6 +6,7 @@
 
 #include "bulwark/cluster/unique_fd.hpp"
 #include "bulwark/consensus/node_branches.hpp"
+#include "bulwark/kv/front.hpp"
 #include "bulwark/node/node_status.hpp"
 #include "own_register.hpp"
 
@@ -23,6 +24,7 @@ struct growing_parts {
   std::shared_ptr<node_facts> facts;
   /// Drains the node and ends it: for good, or to be started again.
   std::function<void(bool restarts)> end;
+  kv::service clients;
 };
 
 /// Follows the register with links and with the node's file, and says where this node is. While it leads: has

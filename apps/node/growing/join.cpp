@@ -6,6 +6,7 @@
 #include "control/json_fields.hpp"
 #include "directory/whole_file.hpp"
 #include "enrol.hpp"
+#include "src/architecture.hpp"
 
 namespace bulwark::node {
 
@@ -47,12 +48,14 @@ void join_at(const peer_address& door, const node_options& options, const tls_fi
     throw options_exit{74, "cannot listen on " + to_string(at) + ": " + problem.what() +
                                "; --address HOST:PORT chooses another port"};
   }
-  line.send(
-      cluster::compact(
-          {{"ask",
-            {{"do", "join"}, {"address", to_string(address)}, {"zone", options.zone}, {"now_ms", unix_ms()}}},
-           {"token", token.secret}}),
-      std::chrono::seconds{3});
+  line.send(cluster::compact({{"ask",
+                               {{"do", "join"},
+                                {"address", to_string(address)},
+                                {"zone", options.zone},
+                                {"now_ms", unix_ms()},
+                                {"architecture", processor_architecture()}}},
+                              {"token", token.secret}}),
+            std::chrono::seconds{3});
   const auto told = cluster::parse_object(line.receive(std::chrono::seconds{15}));
   if (told.contains("no_quorum")) throw std::runtime_error{cluster::refusal_in(told)};
   if (!cluster::field<bool>(told, "ok").value_or(false))

@@ -53,16 +53,32 @@ void own_register::hear(const enrolment::node_register& told) {
   const std::lock_guard guard{mutex_};
   auto next = *file_;
   next.known.take_in(told);
+  // A copy of this disk may have announced another address under the same version.
+  if (told.nodes.contains(next.id) && next.known.nodes.contains(next.id)) {
+    const auto& announced = told.nodes.at(next.id).at;
+    if (auto& own = next.known.nodes.at(next.id).at; announced.version == own.version) own = announced;
+  }
   if (next.known.has_ended(next.id)) {
     next.is_retired = true;
   } else if (const auto self = next.known.nodes.find(next.id); self != next.known.nodes.end()) {
     // The cluster has heard of a move that this disk has forgotten.
     auto& at = self->second.at;
-    if ((at.address != is_.address || at.zone != is_.zone) && corrections_left_-- > 0)
+    const auto now = std::chrono::steady_clock::now();
+    if ((at.address != is_.address || at.zone != is_.zone) && now >= next_correction_) {
       at = {at.version + 1, is_.address, is_.zone};
+      next_correction_ = now + std::chrono::seconds{1};
+    }
   }
   file_ = std::make_shared<const cluster::node_file>(std::move(next));
   wake_();
+}
+
+void own_register::correct_address() {
+  const auto known = file();
+  const auto self = known->known.nodes.find(known->id);
+  if (self != known->known.nodes.end() &&
+      (self->second.at.address != is_.address || self->second.at.zone != is_.zone))
+    hear({});
 }
 
 bool own_register::note_turned_away() {

@@ -33,6 +33,8 @@ class own_register {
 
   void apply(const enrolment::node_register& from_log);
   void hear(const enrolment::node_register& told);
+  /// Repeats a correction of the own address that hear() has had to postpone. Call it now and then.
+  void correct_address();
   /// A node of the cluster has asked the group, and does not let this one in. If the register goes by this
   /// node's key, that can only mean that it is retired; else its certificate may be at fault: false then.
   bool note_turned_away();
@@ -51,7 +53,8 @@ class own_register {
   std::shared_ptr<const cluster::node_file> file_;
   enrolment::node_register applied_;
   std::function<void()> wake_ = [] {};
-  int corrections_left_ = 3;  ///< or two processes with one identity would correct each other for ever
+  /// Two processes with one identity correct each other. In between, their peers must get to see both.
+  instant next_correction_{};
 };
 
 /// A node with this role in the list of members understands the register, and has a port for administration.

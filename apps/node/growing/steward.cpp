@@ -10,6 +10,7 @@
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/consensus/voter_keeper_actor.hpp"
 #include "bulwark/supervision/core/register_keeper.hpp"
+#include "client_tls.hpp"
 #include "enrol.hpp"
 #include "growing_parts.hpp"
 
@@ -49,11 +50,16 @@ class steward final : public system_actor {
       const auto& file = *held;
       parts_.branches->set_peers(own().peers());
       contain("keeping the node's file and certificate", [&] { keep(file); });
+      contain("following the setting for client TLS", [&] {
+        if (!file.is_retired)
+          parts_.clients.set_listener(client_tls_.listener_for(file.known, clock().now()));
+      });
       if (file.is_retired && !std::exchange(has_ended_, true)) {
         spdlog::warn("this node is retired from {}, and stops", file.cluster);
         parts_.end(false);
       }
       if (!turn.is_timed) return;
+      own().correct_address();
       const bool goes_on = !file.is_retired && parts_.facts->phase == node_phase::up && speak(file);
       delayed_send(this, std::chrono::milliseconds{goes_on ? 5 : 200}, turn);
     }};
@@ -68,7 +74,7 @@ class steward final : public system_actor {
     saved_ = file;
     if (file.is_retired) return give_up_authority(own().options().data, file);
     if (clock().now() < renews_at_) return;
-    renews_at_ = clock().now() + std::chrono::hours{1};
+    renews_at_ = clock().now() + std::chrono::seconds{10};  // The clock may be set at any time.
     renew_certificate(own().options().data, file);
   }
 
@@ -137,6 +143,7 @@ class steward final : public system_actor {
 
   const growing_parts parts_;
   enrolment::register_keeper keeper_;
+  client_tls client_tls_{own().options()};
   cluster::node_file saved_;
   instant renews_at_{};
   bool has_ended_ = false;

@@ -71,6 +71,7 @@ json glance_json(const control_options& of, const json& asked) {
   if (field<std::string>(seen, "life") != life) seen = nullptr;
   const auto now = std::chrono::steady_clock::now();
   return {{"life", life},
+          {"is_restart", of.facts->is_restart},
           {"events", events_after(*of.events, field<std::uint64_t>(seen, "events").value_or(0),
                                   field<std::uint64_t>(asked, "events_max").value_or(0), now)},
           {"samples", samples_json(*of.traffic, field<std::uint64_t>(seen, "samples").value_or(0), now)},

@@ -96,7 +96,13 @@ json node_in_look(const cluster::cluster_view& view, const cluster::node_view& n
 }  // namespace
 
 json look_json(const node_facts& own, const node_hosts& hosts, const membership_group* group, json glances) {
-  const auto view = view_of(hosts, group, glances);
+  auto view = view_of(hosts, group, glances);
+  for (auto& node : view.nodes) {
+    const auto number = cluster::number_of(node.id);
+    node.listen = hosts.at(number);
+    if (number > own.launched_nodes)
+      node.started_by = own.admin.empty() ? cluster::node_starter::options : cluster::node_starter::joining;
+  }
   const auto judged = judge(view);
   auto nodes = json::array(), names = json::array();
   for (const auto& node : view.nodes) {
@@ -110,6 +116,8 @@ json look_json(const node_facts& own, const node_hosts& hosts, const membership_
   glances.update({{"ok", true},
                   {"cluster", own.cluster},
                   {"by", own.id},
+                  {"has_commands", own.launched_nodes > 0 || !own.admin.empty()},
+                  {"is_supervised", own.is_supervised},
                   {"program", cluster::program_name()},
                   {"verdict", judged.word},
                   {"leader", judged.leader ? json(*judged.leader) : json{}},

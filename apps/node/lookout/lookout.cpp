@@ -82,18 +82,22 @@ class lookout_actor final : public service_actor {
   const char* name() const override { return "bulwark.lookout"; }
 
   caf::behavior make_behavior() override {
-    return {
-        [this](const json_parcel& asked) -> caf::result<json_parcel> {
-          auto promise = make_response_promise<json_parcel>();
-          const json_taker then = [promise](json told) mutable {
-            promise.deliver(json_parcel{std::move(told)});
-          };
-          field<std::string>(asked.what, "do") == "look" ? look(asked.what, then) : change(asked.what, then);
-          return promise;
-        },
-        [this](const peer_packet& packet) { take(packet); },
-        [this](const peer_link_state& link) { link.up ? void(unlinked_.erase(link.peer)) : lose(link.peer); },
-        [this](answer_overdue late) { finish(late.number, nullptr); }};
+    return {[this](const json_parcel& asked) -> caf::result<json_parcel> {
+              auto promise = make_response_promise<json_parcel>();
+              const json_taker then = [promise](json told) mutable {
+                promise.deliver(json_parcel{std::move(told)});
+              };
+              field<std::string>(asked.what, "do") == "look" ? look(asked.what, then)
+                                                             : change(asked.what, then);
+              return promise;
+            },
+            [this](const peer_packet& packet) { take(packet); },
+            [this](const peer_link_state& link) {
+              if (options_.on_link) options_.on_link(link.peer, link.up);
+              if (!link.up) return lose(link.peer);
+              unlinked_.erase(link.peer);
+            },
+            [this](answer_overdue late) { finish(late.number, nullptr); }};
   }
 
   /// Both hold references to this actor.
@@ -246,6 +250,7 @@ class lookout_actor final : public service_actor {
   }
 
   void take(const peer_packet& packet) {
+    if (options_.offer_packet && options_.offer_packet(packet.peer, packet.bytes)) return;
     auto said = cluster::parse_object(packet.bytes);
     const auto number = field<std::uint64_t>(said, "number").value_or(0);
     if (!said.contains("ask")) return finish(number, std::move(said["told"]));

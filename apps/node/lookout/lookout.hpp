@@ -18,6 +18,9 @@ struct lookout_options {
   std::string host;            ///< as other nodes know this one
   duration patience{};         ///< for the answer of another node
   std::function<void()> stop;  ///< drains the node, which then stays down
+  /// The store shares the channel of the lookout. The first returns whether a packet was meant for it.
+  std::function<bool(std::uint32_t peer, std::string_view packet)> offer_packet{};
+  std::function<void(std::uint32_t peer, bool is_up)> on_link{};
 };
 
 /// Spawns the actor that looks at the whole cluster for the page, and does nothing while nobody asks. It

@@ -10,6 +10,7 @@
 
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/core/replica.hpp"
@@ -43,6 +44,7 @@ using reply_function = control_socket::reply_function;
 struct control_request {
   json what;
   reply_function reply;
+  std::optional<instant> waits_until{};  ///< It is an "ask" that waits for its service to become reachable.
 };
 
 }  // namespace
@@ -57,6 +59,7 @@ constexpr duration answer_limit = std::chrono::milliseconds{400};
 constexpr duration hash_limit = std::chrono::seconds{60};  ///< for a state that is large
 constexpr duration save_limit = std::chrono::minutes{60};  ///< likewise, and a slow disk
 constexpr duration service_limit = std::chrono::seconds{10};
+constexpr duration binding_limit = std::chrono::seconds{5};
 constexpr duration change_limit = std::chrono::seconds{12};
 constexpr duration transfer_limit = std::chrono::seconds{10};  ///< the replica itself ends it much earlier
 constexpr std::chrono::milliseconds answer_head_start{20};
@@ -128,7 +131,7 @@ class control_actor final : public system_actor {
     if (what == "tree") return tree(request.reply);
     if (what == "events")
       return request.reply(events_json(*options_.events, options_.facts->incarnation, request.what));
-    if (what == "ask") return ask(request.what, request.reply);
+    if (what == "ask") return ask(request);
     if (what == "kill") return kill(request.what.value("actor", json{}), request.reply);
     if (what == "move_leader") return move_leader(request.what.value("to", json{}), request.reply);
     if (what == "change_group") return change_group(request.what, request.reply);
@@ -241,14 +244,24 @@ class control_actor final : public system_actor {
   }
 
   /// Sends "text" to the service called "service", or to one of its instances.
-  void ask(const json& what, const reply_function& reply) {
+  void ask(control_request& question) {
+    const auto& what = question.what;
+    const auto& reply = question.reply;
     const auto name = what.value("service", json{});
     const auto text = what.value("text", json{});
     if (!name.is_string() || !text.is_string())
       return reply(failure("expected the name of a service in \"service\", and a text in \"text\""));
     const auto whom = serving(name.get<std::string>());
     if (!whom) return reply(failure(error_text(whom.error())));
-    if (!*whom) return reply(ask_another("nobody serves \"" + name.get<std::string>() + "\""));
+    // A reference would hold the text for an instance that may be leaving, while others could answer.
+    if (!*whom || (is_stable_ref(*whom) && ref_stats(*whom).state != ref_state::bound)) {
+      const auto now = clock().now();
+      if (*whom && !question.waits_until) question.waits_until = now + binding_limit;
+      if (question.waits_until <= now || options_.facts->phase == node_phase::draining)
+        return reply(ask_another("nobody serves \"" + name.get<std::string>() + "\""));
+      delayed_send(this, std::chrono::milliseconds{2}, std::move(question));
+      return;
+    }
     request(*whom, service_limit, text.get<std::string>())
         .then(
             [reply](const std::string& answer) {

@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/cluster/control_server.hpp"
 #include "control/json_fields.hpp"
 #include "group_json.hpp"
@@ -38,8 +39,9 @@ struct control_socket::impl {
   impl(const std::filesystem::path& directory, take_function taker)
       : take{std::move(taker)},
         server{*loop, directory,
-               [this](const std::string& line, cluster::control_server::reply reply) {
-                 receive(line, std::move(reply));
+               [this](const std::string& line, const cluster::control_server::reply& reply) {
+                 const auto thrown = contain("a control request", [&] { receive(line, reply); });
+                 if (!thrown.empty()) reply(cluster::compact(failure(thrown)));
                }},
         thread{[this] { loop->run(); }} {}
 

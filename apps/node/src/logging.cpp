@@ -3,6 +3,8 @@
 
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/base_sink.h>
+#include <unistd.h>
+#include <csignal>
 
 #include <chrono>
 #include <cstdio>
@@ -145,6 +147,12 @@ void set_up_logging(const node_options& options) {
   if (!relay)
     relay = std::make_unique<output_relay>(
         loss_line(options), is_launched ? output_relay::which::errors : output_relay::which::both);
+  // The first process of a container cannot abort itself, and its end kills the relay.
+  if (::getpid() == 1)
+    std::signal(SIGABRT, [](int) {
+      relay->flush(flush_limit);
+      ::_exit(128 + SIGABRT);
+    });
   auto logger = std::make_shared<spdlog::logger>("bulwark", std::make_shared<log_sink>());
   logger->set_formatter(make_formatter(options));
   logger->set_level(spdlog::level::from_str(options.log_level == "error" ? "err" : options.log_level));

@@ -9,7 +9,10 @@
 #include <utility>
 #include <vector>
 
+#include "architecture.hpp"
 #include "bulwark/actors/link.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/peer_book.hpp"
 #include "bulwark/actors/tls.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
@@ -20,9 +23,11 @@
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/supervision/supervisor.hpp"
 #include "control.hpp"
+#include "growing/client_tls.hpp"
 #include "growing/growing_parts.hpp"
 #include "growing/register_machine.hpp"
 #include "lookout/lookout.hpp"
+#include "process_end.hpp"
 #include "serving_addresses.hpp"
 #include "slow_port.hpp"
 #include "store_upgrade.hpp"
@@ -40,8 +45,6 @@ namespace {
 constexpr std::size_t snapshot_bytes = 128u << 20;
 /// The same for a small state.
 constexpr std::size_t cheap_snapshot_bytes = 32u << 20;
-
-constexpr int exit_to_restart = 75;
 
 /// Of a member.
 constexpr std::size_t roles_max = 16;
@@ -77,17 +80,20 @@ struct node_tree::impl {
     made.core = replica_core();
     made.log = parts.data->log_path();
     made.machine = [this] {
-      return with_register(clients.make_machine(obstacle_to_extending(branches.board())),
-                           [own = parts.own](const enrolment::node_register& known) {
-                             if (own) own->apply(known);
-                           });
+      return with_register(
+          clients.make_machine(obstacle_to_extending(branches.board()), rules_of_members(branches.board())),
+          [own = parts.own](const enrolment::node_register& known) {
+            if (own) own->apply(known);
+          });
     };
     if (parts.own) {
       made.roles.emplace_back(register_role);
       made.announced = to_string(told.address);
       made.has_chosen_voters = [this] { return has_chosen_voters(); };
     }
-    if (made.roles.size() < roles_max) made.roles.emplace_back(extended_store_role);
+    for (const auto* role : {extended_store_role, third_rules_role})
+      if (made.roles.size() < roles_max) made.roles.emplace_back(role);
+    made.architecture = processor_architecture();
     made.prompt = true;
     made.lookout = lookout;
     made.states = parts.app->states;
@@ -136,7 +142,27 @@ struct node_tree::impl {
     };
     settings.certificate = parts.options->resp_certificate;
     settings.key = parts.options->resp_key;
-    settings.guards_far_clients = !parts.options->insecure;
+    if (parts.own) {
+      const auto listener =
+          client_tls{*parts.options}.listener_for(parts.own->file()->known, parts.facts->started);
+      settings.host = listener.host;
+      settings.certificate = listener.certificate;
+      settings.key = listener.key;
+    }
+    settings.announced_host = own_host();
+    settings.peers = [book = branches.peers()] {
+      const auto known = book->latest();
+      std::vector<std::uint32_t> numbers;
+      for (const auto& [number, address] : known->addresses) numbers.push_back(number);
+      return numbers;
+    };
+    settings.send_to_peer = [book = branches.peers()](std::uint32_t peer, std::string packet) {
+      if (const auto link = book->link_to(peer))
+        caf::anon_send(link, peer_packet{peer, lookout_channel, std::move(packet)});
+    };
+    // --insecure does not cover the addresses that the cluster's setting for client TLS opens.
+    settings.guards_far_clients =
+        !parts.options->insecure || (parts.own && is_loopback(parts.options->resp.host));
     if (const auto& locker = cluster::launcher_link::of_process().locker()) {
       settings.hand_port_over = [&locker](const std::vector<int>& sockets) { locker->deposit(sockets); };
       settings.take_port_over = [&locker] { return locker->take(); };
@@ -183,7 +209,9 @@ struct node_tree::impl {
                                  .peers = branches.peers(),
                                  .host = own_host(),
                                  .patience = std::clamp<duration>(parts.options->timeout, 300ms, 2s),
-                                 .stop = [this] { end(false); }});
+                                 .stop = [this] { end(false); },
+                                 .offer_packet = std::bind_front(&kv::service::receive_from_peer, clients),
+                                 .on_link = std::bind_front(&kv::service::peer_link_changed, clients)});
     });
   }
 
@@ -206,7 +234,7 @@ struct node_tree::impl {
   std::vector<child> growing_branches(const std::shared_ptr<impl>& self) const {
     const auto& told = *parts.options;
     const growing_parts shared{parts.own, &branches, parts.facts,
-                               [self](bool restarts) { self->end(restarts); }};
+                               [self](bool restarts) { self->end(restarts); }, clients};
     set_doorkeeper(*parts.tls, [own = parts.own](std::uint32_t node, const std::string& key) {
       return cluster::objection_to(own->file()->known, node, key);
     });
@@ -231,12 +259,11 @@ struct node_tree::impl {
     return supervisor_child(member_tree("clients", restart_strategy::rest_for_one, {sessions, front}));
   }
 
-  std::string resp() const { return to_string(endpoint{parts.options->resp.host, clients.port()}); }
+  std::string resp() const { return to_string(endpoint{clients.listener().host, clients.port()}); }
 
   /// Nobody can be sent to "all addresses".
   std::string resp_for_others() const {
-    const auto& told = *parts.options;
-    if (!is_wildcard(told.resp.host)) return resp();
+    if (!is_wildcard(clients.listener().host)) return resp();
     return to_string(endpoint{own_host(), clients.port()});
   }
 
@@ -268,8 +295,9 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
   root.children.push_back(node.control_branch(impl_));
   root.children.push_back(node.lookout_branch(impl_));
   if (const auto& told = *node.parts.options; told.monitor) {
-    const auto chosen = open_monitor_port({*told.monitor, told.data, node.parts.facts->id, node.own_host(),
-                                           node.lookout, node.branches.peers(), told.insecure});
+    const auto chosen =
+        open_monitor_port({*told.monitor, told.data, node.parts.facts->id, node.own_host(), node.lookout,
+                           node.branches.peers(), told.insecure, told.monitor_allowed_hosts});
     node.parts.facts->monitor = to_string(endpoint{told.monitor->host, chosen});
   }
   if (node.parts.own) std::ranges::move(node.growing_branches(impl_), std::back_inserter(root.children));

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/node/options.hpp"
 
-#include <toml++/toml.h>
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <charconv>
-#include <sstream>
 #include <string>
 #include <vector>
 
 #include "bulwark/actors/link.hpp"
 #include "growing/enrolling_options.hpp"
+#include "option_files.hpp"
 #include "remote/node_file.hpp"
 
 namespace bulwark::node {
@@ -27,57 +26,9 @@ std::uint32_t parse_number(const std::string& text, std::uint64_t most, const st
   return number;
 }
 
-std::string value_text(const toml::node& value) {
-  if (const auto* text = value.as_string()) return text->get();
-  std::ostringstream out;
-  value.visit([&out](const auto& plain) {
-    if constexpr (toml::is_value<decltype(plain)>) out << plain;
-  });
-  return out.str();
-}
-
-/// The file as arguments of the command line, so that both are read by one set of rules.
-std::vector<std::string> arguments_of_file(const std::string& path) {
-  toml::table settings;
-  try {
-    settings = toml::parse_file(path);
-  } catch (const toml::parse_error& problem) {
-    std::ostringstream text;
-    text << path << ':' << problem.source().begin.line << ": " << problem.description();
-    throw options_exit{usage, text.str()};
-  }
-  std::vector<std::string> arguments;
-  for (auto&& [key, value] : settings) {
-    const std::string name{key.str()};
-    if (name == "config") throw options_exit{usage, path + ": a configuration file cannot name another one"};
-    if (value.is_table())
-      throw options_exit{usage,
-                         path + ": [" + name + "] is a table; expected only lines of the form name = value"};
-    std::string text;
-    if (const auto* list = value.as_array()) {
-      for (const auto& one : *list) text += (text.empty() ? "" : ",") + value_text(one);
-    } else {
-      text = value_text(value);
-    }
-    arguments.push_back("--" + name + "=" + text);
-  }
-  return arguments;
-}
-
-/// The value of --config, looked for ahead of everything else.
-std::string config_of(const std::vector<std::string>& arguments) {
-  for (std::size_t i = 0; i < arguments.size(); ++i) {
-    if (arguments[i] == "--config" && i + 1 < arguments.size()) return arguments[i + 1];
-    if (arguments[i].starts_with("--config=")) return arguments[i].substr(9);
-  }
-  return {};
-}
-
 std::map<std::uint32_t, endpoint> parse_peers(const std::string& text) {
   std::map<std::uint32_t, endpoint> peers;
-  std::istringstream in{text};
-  for (std::string one; std::getline(in, one, ',');) {
-    if (one.empty()) continue;
+  for (const auto& one : items_of_list(text)) {
     const auto sign = one.find('=');
     if (sign == std::string::npos)
       throw std::invalid_argument{"\"" + one +
@@ -91,9 +42,8 @@ std::map<std::uint32_t, endpoint> parse_peers(const std::string& text) {
 
 std::vector<std::uint32_t> parse_voters(const std::string& text) {
   std::vector<std::uint32_t> voters;
-  std::istringstream in{text};
-  for (std::string one; std::getline(in, one, ',');)
-    if (!one.empty()) voters.push_back(parse_number(one, 0xffffffff, "number of a node; expected 1 or more"));
+  for (const auto& one : items_of_list(text))
+    voters.push_back(parse_number(one, 0xffffffff, "number of a node; expected 1 or more"));
   std::sort(voters.begin(), voters.end());
   voters.erase(std::unique(voters.begin(), voters.end()), voters.end());
   return voters;
@@ -115,7 +65,7 @@ void add_own(CLI::App& to, const application_option& one) {
   auto* added = one.is_flag ? to.add_flag_function(
                                   name, [set](std::int64_t on) { set(on > 0 ? "true" : "false"); }, one.help)
                             : to.add_option_function<std::string>(name, set, one.help)->type_name("VALUE");
-  added->default_str(one.shown_default)->group("Options of the application");
+  added->default_str(one.shown_default)->group(application_group);
 }
 
 }  // namespace
@@ -141,9 +91,12 @@ std::vector<std::string> node_options::doubts() const {
 
 std::string node_options::validate() const {
   using namespace std::chrono_literals;
-  std::error_code ignored;
+  std::error_code unreadable;
   const bool is_enrolled = id == 0 && (!create.empty() || !join.empty() ||
-                                       std::filesystem::exists(cluster::node_file_in(data), ignored));
+                                       std::filesystem::exists(cluster::node_file_in(data), unreadable));
+  if (unreadable)
+    return "cannot read " + data.string() + ": " + unreadable.message() +
+           "; run the node as the owner of that directory, or change the owner with chown -R";
   if (id == 0 && !is_enrolled)
     return (data.empty() ? "" : data.string() + " holds no node that \"create\" or \"join\" has made, and ") +
            "--id is 0 or missing; expected the number of this node, 1 or more";
@@ -189,11 +142,11 @@ std::string node_options::validate() const {
   if (resp_certificate.empty() != resp_key.empty())
     return "TLS for clients needs a certificate and its key; expected both --resp-cert and --resp-key, or "
            "none";
-  if (!insecure && resp_certificate.empty() && !is_loopback(resp.host))
+  if (!insecure && resp_certificate.empty() && !is_loopback(resp.host) && !may_have_client_tls(*this))
     return "--resp is " + to_string(resp) +
            ", which other machines can reach, and clients are served without TLS; expected an address of "
            "this machine only (127.0.0.1), or --resp-cert and --resp-key, or --insecure to do without "
-           "protection";
+           "protection; `create` also takes --client-tls";
   return {};
 }
 
@@ -267,11 +220,9 @@ node_options parse_options(int argc, char** argv, const std::string& program,
   add_enrolling_options(app, argc > 0 ? argv[0] : "", options);
   for (const auto& one : more) add_own(app, one);
 
-  std::vector<std::string> arguments{argv + 1, argv + argc};
-  if (const auto path = config_of(arguments); !path.empty()) {
-    const auto from_file = arguments_of_file(path);
-    arguments.insert(arguments.begin(), from_file.begin(), from_file.end());
-  }
+  const std::string command = argc > 0 ? argv[0] : "";
+  const std::vector<std::string> typed{argv + 1, argv + argc};
+  auto arguments = arguments_with_files(app, command, typed);
   try {
     std::reverse(arguments.begin(), arguments.end());  // CLI11 takes them from the back
     app.parse(std::move(arguments));
@@ -289,6 +240,9 @@ node_options parse_options(int argc, char** argv, const std::string& program,
   }
   if (options.data.empty() && (!options.create.empty() || !options.token.empty()))
     options.data = default_node_data();
+  if (command == "create" || command == "join")
+    options.options_to_save = options_as_toml(app, typed, options.data);
+  options.is_resp_given = app.count("--resp") > 0;
   options.priority = static_cast<std::uint8_t>(priority);
   options.interval = std::chrono::milliseconds{interval};
   options.timeout = std::chrono::milliseconds{timeout};

@@ -14,6 +14,7 @@
 #include <set>
 #include <string>
 
+#include "architecture.hpp"
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/node_config.hpp"
@@ -33,6 +34,8 @@
 #include "growing/own_register.hpp"
 #include "logging.hpp"
 #include "node_tree.hpp"
+#include "process_end.hpp"
+#include "resource_watch.hpp"
 #include "service_manager.hpp"
 
 namespace bulwark {
@@ -42,10 +45,10 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-constexpr int exit_usage = 2;
-constexpr int exit_gave_up = 70;
-constexpr int exit_data = 73;
-constexpr int exit_not_started = 74;
+using node::exit_data;
+using node::exit_gave_up;
+using node::exit_not_started;
+using node::exit_usage;
 
 /// Events of the tree that can be asked for.
 constexpr std::size_t events_kept = 1000;
@@ -114,12 +117,15 @@ class node_run {
  public:
   node_run(const node::node_options& options, const application& app, const consensus::data_directory& data,
            std::shared_ptr<tls_endpoint> tls, std::shared_ptr<node::own_register> own,
-           caf::actor_system& system, const sigset_t& signals)
+           caf::actor_system& system, const sigset_t& signals, bool is_restart)
       : options_{options}, app_{app}, signals_{signals}, facts_{std::make_shared<node::node_facts>()} {
     facts_->id = "n" + std::to_string(options.id);
     facts_->cluster = options.cluster;
     facts_->incarnation = draw_incarnation();
     facts_->is_supervised = options.is_supervised;
+    facts_->is_restart = is_restart;
+    if (cluster::launcher_link::of_process().exists())
+      facts_->launched_nodes = static_cast<std::uint32_t>(options.peers.size() + 1);
     facts_->started = clock::now();
     const auto main_thread = pthread_self();
     parent_ = system.spawn(ready_listener, main_thread);
@@ -148,6 +154,8 @@ class node_run {
       const int got = await_signal(signals_, clock::now() + 1s);
       log_.tick(clock::now());
       if (got == signal_ready) announce();
+      resources_.look(clock::now());
+      if (is_duplicate()) node::end_process(exit_data);
       if (is_watched_ && cluster::ask({options_.data, R"({"do":"status"})"}, 1s).ok())
         node::tell_service_manager("WATCHDOG=1");
       if (facts_->phase == node::node_phase::starting)
@@ -166,6 +174,14 @@ class node_run {
   }
 
  private:
+  /// It must not drain or leave: the cluster would take that for the word of the other process.
+  static bool is_duplicate() {
+    const auto warnings = process_warnings().all();
+    const auto found = std::ranges::find(warnings, "duplicate-node", &node_warning::about);
+    if (found != warnings.end()) spdlog::critical("the node stops: {}", found->text);
+    return found != warnings.end();
+  }
+
   void announce() {
     if (facts_->phase.exchange(node::node_phase::up) != node::node_phase::starting) return;
     spdlog::info("serves clients at {} and peers at {}", tree_->resp(), facts_->listen);
@@ -224,10 +240,10 @@ class node_run {
     while (!has_ended_) {
       const int got = await_signal(signals_, stopped_by);
       if (got == signal_ended) break;
-      if (is_stop(got)) ::_exit(128 + got);
+      if (is_stop(got)) node::end_process(128 + got);
       if (got == 0) {
         spdlog::error("the tree did not stop in time; the process ends without waiting for it");
-        ::_exit(exit_gave_up);
+        node::end_process(exit_gave_up);
       }
     }
     spdlog::info("stopped");
@@ -239,7 +255,7 @@ class node_run {
     const auto until = clock::now() + time;
     while (clock::now() < until) {
       const int got = await_signal(signals_, until);
-      if (is_stop(got)) ::_exit(128 + got);
+      if (is_stop(got)) node::end_process(128 + got);
       has_ended_ = has_ended_ || got == signal_ended;
     }
   }
@@ -252,6 +268,7 @@ class node_run {
   const std::shared_ptr<node::event_ring> events_ = std::make_shared<node::event_ring>(events_kept);
   caf::actor parent_;
   std::unique_ptr<node::node_tree> tree_;
+  node::resource_watch resources_;
   std::set<std::string> told_;  ///< what it has said that it waits for
   bool has_ended_ = false;      ///< the tree, while it was to drain
   const bool is_watched_ = std::getenv("WATCHDOG_USEC") != nullptr;
@@ -268,20 +285,22 @@ int run(node::node_options options, const application& app) {
   const auto signals = block_signals();
   node::set_up_logging(options);
   std::unique_ptr<consensus::data_directory> data;
+  bool is_restart = false;
   try {
     if (file) node::begin_enrolled(options, *file);
     data = std::make_unique<consensus::data_directory>(
         options.data, consensus::data_identity{options.cluster, consensus::node_id{options.id}});
+    is_restart = node::claim_for_architecture(options.data);
   } catch (const std::runtime_error& problem) {
     spdlog::critical("{}", problem.what());
-    return exit_data;
+    return node::exit_code_for_data_problem(options.data);
   }
   std::shared_ptr<tls_endpoint> tls;
   try {
     if (options.tls.any()) tls = make_tls_endpoint(options.tls, options.cluster, options.id);
   } catch (const std::runtime_error& problem) {
     spdlog::critical("{}", problem.what());
-    return exit_usage;
+    return node::exit_code_for_tls_problem(options.tls);
   }
   consensus::set_process_lock_identity(data->lock_identity());
   node_config config;
@@ -297,7 +316,8 @@ int run(node::node_options options, const application& app) {
                     tls,
                     file ? std::make_shared<node::own_register>(options, *file) : nullptr,
                     system,
-                    signals}
+                    signals,
+                    is_restart}
                .run();
   } catch (const std::invalid_argument& problem) {
     spdlog::critical("{}", problem.what());
@@ -308,7 +328,8 @@ int run(node::node_options options, const application& app) {
   }
   // What is durable is durable; nothing is won by waiting for actors that may be stuck.
   std::fflush(nullptr);
-  ::_exit(code);
+  if (code == node::exit_to_restart && !options.is_supervised) node::restart_in_place();
+  node::end_process(code);
 }
 
 }  // namespace

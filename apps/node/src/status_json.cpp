@@ -11,6 +11,7 @@
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "group_json.hpp"
+#include "resource_watch.hpp"
 
 namespace bulwark::node {
 
@@ -135,6 +136,7 @@ json status_json(const control_options& of) {
 
 void add_work(json& out, const control_options& of) {
   out["routers"] = routers_json(*of.names);
+  out["resources"] = resources_json(of.directory);
   out["store"] = store_json(*of.traffic);
 }
 

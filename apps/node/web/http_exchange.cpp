@@ -29,6 +29,13 @@ std::string peer_of(const cluster::unique_fd& socket) {
   return unmapped(text.data());
 }
 
+std::uint16_t port_of(const cluster::unique_fd& socket) {
+  sockaddr_in6 address{};  // An IPv4 address has its port at the same place.
+  socklen_t size = sizeof address;
+  ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size);
+  return ntohs(address.sin6_port);
+}
+
 }  // namespace
 
 std::optional<web_request> read_request(const cluster::unique_fd& socket) {
@@ -57,7 +64,9 @@ std::optional<web_request> read_request(const cluster::unique_fd& socket) {
                      std::string{all[http::field::origin]},
                      std::string{all[http::field::authorization]},
                      std::move(all.body()),
-                     peer_of(socket)};
+                     peer_of(socket),
+                     port_of(socket),
+                     all.count(http::field::via) > 0};
 }
 
 void write_answer(const cluster::unique_fd& socket, const web_request& to, const web_answer& what) {

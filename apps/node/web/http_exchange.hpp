@@ -17,6 +17,8 @@ struct web_request {
   std::string host, origin, authorization;
   std::string body;
   std::string peer;  ///< the address that it came from, without the port
+  std::uint16_t own_port = 0;
+  bool has_via = false;  ///< A proxy has added a Via header, which web pages cannot set.
 };
 
 struct web_answer {

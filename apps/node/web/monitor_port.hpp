@@ -18,7 +18,8 @@ struct monitor_options {
   std::string host;    ///< as other nodes know this one
   caf::actor lookout;  ///< stable reference
   std::shared_ptr<const peer_book> peers;
-  bool is_insecure = false;  ///< tokens are taken from other machines, too
+  bool is_insecure = false;     ///< tokens are taken from other machines, too
+  std::string allowed_hosts{};  ///< See node_options.
 };
 
 /// Serves probes, metrics and the page, as open_slow_port() does. Returns the port.

@@ -10,6 +10,7 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/peer_book.hpp"
 #include "bulwark/actors/spdlog.hpp"
+#include "bulwark/cluster/host_header.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "control/json_fields.hpp"
 #include "lookout/json_parcel.hpp"
@@ -25,12 +26,6 @@ using nlohmann::json;
 
 constexpr std::chrono::seconds lookout_limit{30};  ///< its own limits are shorter
 
-/// Of "name:7300" or "[::1]".
-std::string without_port(const std::string& authority) {
-  return authority.starts_with('[') ? authority.substr(1, authority.find(']') - 1)
-                                    : authority.substr(0, authority.find(':'));
-}
-
 /// The page may ask these, and be asked for from there: so it goes on when its own node is gone.
 std::set<std::string> hosts_of_cluster(const monitor_options& options, const web_request& asked) {
   std::set<std::string> all{options.host, options.at.host};
@@ -42,7 +37,7 @@ std::set<std::string> hosts_of_cluster(const monitor_options& options, const web
              return std::isalnum(letter) != 0 || letter == '.' || letter == '-';
            });
   });
-  if (is_loopback(without_port(asked.host))) all.insert({"127.0.0.1", "localhost"});
+  if (is_loopback(cluster::host_without_port(asked.host))) all.insert({"127.0.0.1", "localhost"});
   return all;
 }
 
@@ -50,7 +45,8 @@ bool is_from_a_page(const monitor_options& options, const web_request& asked) {
   const auto scheme_end = asked.origin.find("://");
   if (scheme_end == std::string::npos) return asked.origin.empty();
   const auto authority = asked.origin.substr(scheme_end + 3);
-  return authority == asked.host || hosts_of_cluster(options, asked).contains(without_port(authority));
+  return authority == asked.host ||
+         hosts_of_cluster(options, asked).contains(cluster::host_without_port(authority));
 }
 
 web_answer answer_with_file(const monitor_options& options, const web_request& asked) {
@@ -126,10 +122,20 @@ web_answer answer_call(const monitor_options& options, const web_request& asked)
   return with_json(told.value("ok", false) ? "200 OK" : "503 Service Unavailable", told);
 }
 
+/// Any site can have its name stand for this machine, and then read what a browser gets from here.
+bool is_allowed_host(const monitor_options& options, const web_request& asked) {
+  if (asked.host.empty() || cluster::is_listed_host(asked.host, options.allowed_hosts)) return true;
+  if (is_loopback(options.at.host)) return is_loopback(cluster::host_without_port(asked.host));
+  const auto is_named = [&](const std::string& host) { return cluster::is_listed_host(asked.host, host); };
+  return asked.has_via || !cluster::may_be_dns_rebinding(asked.host, asked.own_port) ||
+         std::ranges::any_of(hosts_of_cluster(options, asked), is_named);
+}
+
 web_answer route_for_page(const monitor_options& options, const web_request& asked) {
-  // Any site can have its name stand for 127.0.0.1, and then read what a browser gets from there.
-  if (is_loopback(options.at.host) && !asked.host.empty() && !is_loopback(without_port(asked.host)))
-    return {"403 Forbidden", "expected localhost or 127.0.0.1 as the host, since the port is on loopback\n"};
+  if (!is_allowed_host(options, asked))
+    return {"403 Forbidden",
+            "this host name is not allowed; use the node's IP address, or list the name in "
+            "--monitor-allowed-hosts\n"};
   if (asked.method == "GET" || asked.method == "HEAD") return answer_with_file(options, asked);
   if ((asked.method != "POST" && asked.method != "OPTIONS") ||
       (asked.path != "/look" && asked.path != "/change"))

@@ -3,13 +3,21 @@
 groups:
   - name: bulwark
     rules:
+      # The metrics of a node end when it is down. This remembers which jobs are clusters, for as long as they have targets.
+      - record: job:bulwark_cluster:seen
+        expr: (group by (job) (last_over_time(bulwark_up[1h])) or group by (job) (last_over_time(job:bulwark_cluster:seen[1d]))) and on (job) last_over_time(up[1h])
+      - alert: ClusterIsDown
+        expr: job:bulwark_cluster:seen unless on (job) (up == 1)
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "No node of {{ $labels.job }} answers. Check the machines and the network."}
       - alert: NoLeader
         expr: max by (job) (bulwark_paxos_is_leader) == 0
         for: 30s
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.job }} has no leader, so nothing is read or written. See `bulwark status`."}
       - alert: NodeIsDown
-        expr: up == 0 and on (job) max_over_time(bulwark_up[1h])
+        expr: up == 0 and on (job) job:bulwark_cluster:seen
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} does not answer. Start it, or retire it."}
@@ -46,3 +54,18 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "One request in a hundred to {{ $labels.job }} takes over 250 ms. Look at the disks and the network."}
+      - alert: MemoryIsLow
+        expr: bulwark_memory_used_bytes / bulwark_memory_limit_bytes > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} uses over 80 % of its memory limit. Raise the limit, or set maxmemory."}
+      - alert: DiskIsNearlyFull
+        expr: bulwark_disk_free_bytes / bulwark_disk_size_bytes < 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "Less than a tenth of the disk of {{ $labels.node }} is free."}
+      - alert: FsyncIsSlow
+        expr: rate(bulwark_fsync_seconds_total[5m]) / rate(bulwark_fsyncs_total[5m]) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "An fsync takes over 100 ms on {{ $labels.node }}. Look at its disk."}

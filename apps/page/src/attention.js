@@ -17,16 +17,19 @@ function ofActor({place, count, latest, back}) {
           advice: back ? `Its supervisor had it back after ${span(back.t_restart_ms ?? 0)}. Nothing is to be done.` : 'Its supervisor decides whether it starts again.'};
 }
 
+/** The command works only if something starts the node again. @param {string} node @param {Look} look */
+const restartOf = (node, look) => look.has_commands && look.is_supervised ? `\`bulwark restart ${node}\`` : `restart ${node} on its machine`;
+
 /** The problems first. @param {import('./model.js').Model} model @param {Look} look @returns {Attention[]} */
 export function attentionOf(model, look) {
   const since = model.lookedAt - recentMs, all = [...look.attention];
   const renewed = [...model.renewed].filter(([, at]) => at > since).map(([id]) => id);
   if (renewed.length > 0)
-    all.push({level: 'note', text: `${listed(renewed)} ${renewed.length > 1 ? 'were' : 'was'} restarted`, advice: 'If nobody has asked for that, `bulwark logs` tells why.'});
+    all.push({level: 'note', text: `${listed(renewed)} ${renewed.length > 1 ? 'were' : 'was'} restarted`, advice: 'If nobody has asked for that, the log on its machine tells why.'});
   for (const one of model.lasting.values()) {
     if (one.kind === 'parked' || one.kind === 'given_up')
       all.push({level: 'problem', actor: one, text: `${nameOf(one)} has crashed too often, and ${one.kind === 'parked' ? 'rests' : 'stays down'}`,
-                advice: `Mend the cause${one.kind === 'parked' ? '; it is tried again by itself' : `, then \`bulwark restart ${one.node}\``}.`});
+                advice: `Mend the cause${one.kind === 'parked' ? '; it is tried again by itself' : `, then ${restartOf(one.node, look)}`}.`});
     if (one.kind === 'blocked' && one.at < model.lookedAt - 1000)
       all.push({level: 'note', actor: one, text: `${nameOf(one)} blocks its thread`, advice: 'Others go on, but its own messages wait.'});
   }
@@ -53,7 +56,7 @@ export function verdictOf(look, all) {
 export function attentionView(model, look, isLost, controls) {
   const all = look && !isLost ? attentionOf(model, look) : [];
   const [tone, verdict] = isLost ? /** @type {const} */ (['bad', 'No node answers']) : look ? verdictOf(look, all) : /** @type {const} */ (['off', 'Looking…']);
-  const facts = isLost ? `${look ? `This is how it was at ${timeOfDay(model.lookedAt)}. ` : ''}The page keeps asking; \`bulwark ps\` tells what runs.`
+  const facts = isLost ? `${look ? `This is how it was at ${timeOfDay(model.lookedAt)}. ` : ''}The page keeps asking${look?.has_commands ? '; `bulwark ps` tells what runs' : ''}.`
     : look ? `${look.leader ? `${look.leader} leads` : 'Nobody leads'}. ${look.votes} of ${counted(look.voters, 'voter')} answer, and it takes ${look.quorum}.` : '';
   return h('section.attention', {key: 'attention', id: 'attention', class: tone, 'aria-label': 'Verdict'},
     h('div.verdict', {role: 'status'}, sign(tone), h('h2', {}, verdict), h('p', {}, withCommands(facts, look))),

@@ -23,12 +23,19 @@ function sentence(event) {
 const toneOfEvent = kind => endKinds.has(kind) || kind.endsWith('_up') ? 'bad' : routineKinds.has(kind) ? 'off'
   : ['restarted', 'leads', 'unblocked', 'restored', 'resized'].includes(kind) ? 'good' : 'warn';
 
+/** @param {Look | null} look @param {Choice} choice */
+function withoutEvents(look, choice) {
+  if (look?.nodes.some(node => node.state !== 'removed' && !node.life)) return hint('The nodes that answer report no events.');
+  if (!look?.has_commands) return hint('Nothing has crashed.');
+  return hint('Nothing has crashed. To see a supervisor at work, try ', h('code', {}, `${look.program} kill ${choice.node}/replica`), '.');
+}
+
 /** @param {import('./model.js').Model} model @param {Choice} choice @param {Controls} controls */
 export function eventsView(model, choice, controls) {
   const all = [...model.events, ...choice.withRoutine ? model.routine : []].sort((a, b) => b.number - a.number).slice(0, rowsMax);
   const toggle = h('label.toggle', {}, h('input', {type: 'checkbox', checked: choice.withRoutine, onchange: () => controls.choose({withRoutine: !choice.withRoutine})}), 'Starts and stops');
   return panel('events', 'Events', toggle,
-    all.length === 0 ? hint('Nothing has crashed. To see a supervisor at work, try ', h('code', {}, `${model.look?.program} kill ${choice.node}/replica`), '.')
+    all.length === 0 ? withoutEvents(model.look, choice)
       : h('div.scrolls.long', {tabindex: 0, role: 'group', 'aria-label': 'The latest events'}, h('ol.events', {}, all.map(one => h('li', {key: one.number},
         h('time', {}, timeOfDay(one.at)), sign(toneOfEvent(one.kind)),
         h('p', {}, one.path ? actorLink(controls, one) : h('strong', {}, one.node), ' ', sentence(one).slice(0, 300)))))),

@@ -70,8 +70,8 @@ export class Model {
     if (isSame) this.skipped += node.events.skipped;
     else for (const [name, one] of this.lasting) if (one.node === node.id) this.lasting.delete(name);
     const list = [...node.events.list];
-    if (before && !isSame) {
-      this.renewed.set(node.id, now);
+    if (before ? !isSame : node.is_restart) {
+      this.renewed.set(node.id, before ? now : now - 1000 * (node.uptime_s ?? 0));
       list.push({kind: 'renewed', path: '', ago_ms: 1000 * (node.uptime_s ?? 0)});
     }
     return list.map(one => ({...one, node: node.id, at: now - one.ago_ms, number: 0}));

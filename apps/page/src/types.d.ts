@@ -30,7 +30,7 @@ interface Router {
 /** Of a node that does not answer: `id`, `state` and no peers. */
 interface NodeLook {
   id: string; state: string; peers: { id: string; state: string; rtt_ms: number }[];
-  life?: string; role?: string | null; chosen?: number | null; applied?: number | null; uptime_s?: number;
+  life?: string; is_restart?: boolean; role?: string | null; chosen?: number | null; applied?: number | null; uptime_s?: number;
   connections?: number; door?: string | null; cpu?: number; memory_mib?: number;
   events?: { last: number; skipped: number; list: TreeEvent[] }; samples?: Sample[]; routers?: Router[];
   tree?: { tree?: Actor }; spec?: Spec | null;
@@ -40,7 +40,7 @@ interface JobKind { kind: string; paused: boolean; waiting: number; ready: numbe
 interface Job { id: string; kind: string; tries: number; problem: string }
 
 interface Look {
-  cluster: string; by: string; program: string; verdict: string; leader: string | null; votes: number; voters: number; quorum: number;
+  cluster: string; by: string; program: string; has_commands?: boolean; is_supervised?: boolean; verdict: string; leader: string | null; votes: number; voters: number; quorum: number;
   takes_tokens: boolean; attention: Attention[]; nodes: NodeLook[]; names: { name: string; owner: string }[]; wait_bounds: number[];
   job_counts?: { kinds?: JobKind[] }; jobs_put_aside?: { jobs?: Job[]; next?: string };
 }

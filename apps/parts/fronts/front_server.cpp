@@ -159,6 +159,7 @@ void connection::expect_request() { closes_at = steady_now() + home_->options.id
 
 server::server(front_options given, const tcp::endpoint& at, services names, connection_maker make)
     : options{std::move(given)},
+      port{at.port()},
       token_{read_token(options.token_file)},
       descriptors_max_{descriptors_for_clients()},
       names_{std::move(names)},
@@ -177,7 +178,18 @@ void server::start(const caf::actor& actor) {
   actor_ = actor.address();
   drain_hold_ = names_.hold_drain();
   tick();
-  thread_ = std::thread{[this] { io_.run(); }};
+  thread_ = std::thread{[this] { run(); }};
+}
+
+/// An exception destroys the handler that threw it. A connection that no handler holds any more would only
+/// hang.
+void server::run() {
+  while (!contain("a connection of a frontend", [this] { io_.run(); }).empty()) {
+    std::vector<std::shared_ptr<connection>> abandoned;
+    for (const auto& client : connections_)
+      if (client.use_count() == 1) abandoned.push_back(client);
+    for (const auto& client : abandoned) client->close();
+  }
 }
 
 void server::stop() {
@@ -255,6 +267,10 @@ void server::begin_drain() {
 }
 
 void server::tick() {
+  timer_.expires_after(server_tick);
+  timer_.async_wait([this](error_code) {
+    if (!stops_) tick();
+  });
   const auto now = steady_now();
   if (!drains() && names_.is_draining()) begin_drain();
   if (!is_accepting_) accept();
@@ -265,18 +281,13 @@ void server::tick() {
       if (now >= one->closes_at)
         one->close();
       else if (drains())
-        one->on_drain(now >= drains_since_ + drain_grace);
+        one->guarded([&] { one->on_drain(now >= drains_since_ + drain_grace); });
   }
   if (drains() && connections_.empty()) drain_hold_.reset();
-  timer_.expires_after(server_tick);
-  timer_.async_wait([this](error_code) {
-    if (!stops_) tick();
-  });
 }
 
-application_part front_part(const std::string& name, front_options given,
+application_part front_part(const std::string& name, const std::shared_ptr<front_options>& options,
                             std::function<connection_maker(const services&)> connections) {
-  const auto options = std::make_shared<front_options>(std::move(given));
   const auto children = [name, options, connections = std::move(connections)](const services& names) {
     if (options->port == 0 && options->base_port == 0) return std::vector<child>{};
     child front;

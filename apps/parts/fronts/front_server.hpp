@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/later.hpp"
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/parts/front_options.hpp"
@@ -39,6 +40,12 @@ class connection : public std::enable_shared_from_this<connection> {
   /// Its server drains, and has done so for a while if `is_late`.
   virtual void on_drain(bool is_late) = 0;
   void close();
+
+  /// An exception costs this connection only.
+  template <class Action>
+  void guarded(Action action) {
+    if (!contain("a connection of a frontend", action).empty()) close();
+  }
 
   instant closes_at = instant::max();
 
@@ -85,10 +92,12 @@ class server : public std::enable_shared_from_this<server> {
   [[nodiscard]] bool drains() const noexcept { return drains_since_ != instant::max(); }
 
   const front_options options;
+  const std::uint16_t port;
 
  private:
   friend class connection;
 
+  void run();
   void accept();
   void take(tcp::socket socket);
   void tick();
@@ -134,14 +143,15 @@ void connection::work(Make make, Then then) {
         }();
         made.within(self->home_->options.answer_limit).start(actor, [self, then](caf::expected<T> got) {
           self->home_->run_in_thread([self, then, got = std::move(got)]() mutable {
-            if (self->is_open()) then(std::move(got));
+            if (self->is_open()) self->guarded([&] { then(std::move(got)); });
           });
         });
       });
 }
 
 /// The child "NAME-front" and the options `--NAME-port` … `connections` is called once the node runs.
-[[nodiscard]] application_part front_part(const std::string& name, front_options options,
+[[nodiscard]] application_part front_part(const std::string& name,
+                                          const std::shared_ptr<front_options>& options,
                                           std::function<connection_maker(const services&)> connections);
 
 }  // namespace bulwark::fronts

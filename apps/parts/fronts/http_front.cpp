@@ -12,6 +12,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "front_server.hpp"
+#include "http_header.hpp"
 
 namespace bulwark {
 
@@ -31,15 +32,31 @@ class http_connection final : public fronts::connection {
     parser_.emplace();
     parser_->body_limit(home_->options.request_bytes_max);
     is_admitted_ = false;
-    read();
+    await_request();
   }
 
   void on_drain(bool is_late) override {
     boost::system::error_code ignored;
-    if (is_late && parser_ && !parser_->got_some() && stream_.socket.available(ignored) == 0) part();
+    if (is_late && parser_ && !parser_->got_some() && input_.size() == 0 &&
+        stream_.socket.available(ignored) == 0)
+      part();
   }
 
  private:
+  /// Skips empty lines before a request, which Beast would refuse (RFC 9112, section 2.2).
+  void await_request() {
+    const std::string_view buffered{static_cast<const char*>(input_.data().data()), input_.size()};
+    input_.consume(std::min(buffered.find_first_not_of("\r\n"), buffered.size()));
+    if (input_.size() > 0) return read();
+    stream_.async_read_some(input_.prepare(std::max<std::size_t>(input_.capacity(), 512)),
+                            [this, self = shared_from_this()](auto problem, std::size_t bytes) {
+                              if (is_parting() || !is_open()) return;
+                              if (problem) return close();
+                              input_.commit(bytes);
+                              await_request();
+                            });
+  }
+
   /// The header comes first: a body is neither waited for nor given room unless that is admitted.
   void read() {
     http::async_read_some(stream_, input_, *parser_,
@@ -85,26 +102,10 @@ class http_connection final : public fronts::connection {
 
   /// False: it goes on by itself, if at all.
   bool admit() {
-    const auto& got = parser_->get();
-    const auto shown = got[http::field::authorization];
-    constexpr boost::beast::string_view scheme = "Bearer ";
-    if (home_->has_token() && !(boost::beast::iequals(shown.substr(0, scheme.size()), scheme) &&
-                                home_->is_token(shown.substr(scheme.size()))))
-      return answer(http_routes::refusal(401, "expected the header \"Authorization: Bearer TOKEN\""), false),
-             false;
-    // Any page that is open in a browser on this machine could send to loopback.
-    if (!home_->has_token() && got.count(http::field::origin) > 0)
-      return answer(http_routes::refusal(
-                        403, "this frontend does not serve web pages, and the request has an Origin header"),
-                    false),
-             false;
-    // Beast ignores other codings, and would take the body for the next request.
-    const auto codings = got.count(http::field::transfer_encoding);
-    if (codings > 1 ||
-        (codings == 1 && !boost::beast::iequals(got[http::field::transfer_encoding], "chunked"))) {
-      answer(http_routes::refusal(400, "this transfer coding is not supported; expected chunked",
-                                  "Transfer-Encoding"),
-             false);
+    auto& got = parser_->get();
+    is_head_ = got.method() == http::verb::head;
+    if (const auto refusal = fronts::check_header(got, *home_)) {
+      answer(*refusal, false);
       return false;
     }
     idempotency_key_ = std::string{got["Idempotency-Key"]};
@@ -117,7 +118,6 @@ class http_connection final : public fronts::connection {
   void handle() {
     auto got = parser_->release();
     parser_.reset();
-    is_head_ = got.method() == http::verb::head;
     http_request what{std::string{got.method_string()}, std::string{got.target()}, std::move(got.body()),
                       std::exchange(idempotency_key_, {})};
     work<http_answer>([routes = routes_, what = std::move(what)] { return routes->answer(what); },
@@ -129,13 +129,7 @@ class http_connection final : public fronts::connection {
   void answer(const http_answer& told, bool stays) {
     parser_.reset();
     stays = stays && !home_->drains();
-    output_ = "HTTP/1.1 " + std::to_string(told.status) + ' ';
-    output_ += http::obsolete_reason(http::int_to_status(told.status));
-    output_ +=
-        "\r\nContent-Type: application/json\r\nContent-Length: " + std::to_string(told.body.size() + 1);
-    if (told.status == 401) output_ += "\r\nWWW-Authenticate: Bearer";
-    if (told.status == 503) output_ += "\r\nRetry-After: 1";
-    output_ += stays ? "\r\nConnection: keep-alive\r\n\r\n" : "\r\nConnection: close\r\n\r\n";
+    output_ = fronts::header_of(told, stays);
     if (!std::exchange(is_head_, false)) (output_ += told.body) += '\n';
     expect_request();  // nor does it wait for ever for a client that does not read
     write([this, stays] {
@@ -169,20 +163,23 @@ class http_connection final : public fronts::connection {
 }  // namespace
 
 application_part http_front(std::vector<http_offer> offers, front_options options) {
-  const bool is_lenient = options.ignores_unknown_fields;
-  const auto idempotency = options.idempotency;
-  auto part = fronts::front_part(
-      "http", std::move(options),
-      [offers = std::move(offers), idempotency, is_lenient](const services& names) {
-        std::vector<http_route> all;
-        for (const auto& one : offers)
-          for (auto& route : one(names)) all.push_back(is_lenient ? ignoring_unknown_fields(route) : route);
-        return [routes = std::make_shared<const http_routes>(
-                    std::move(all), cluster::program_name(), names.own_state(given_answers_state().name),
-                    idempotency)](std::shared_ptr<fronts::server> of, fronts::tcp::socket socket) {
-          return std::make_shared<http_connection>(std::move(of), std::move(socket), routes);
-        };
-      });
+  const auto shared_options = std::make_shared<front_options>(std::move(options));
+  const auto make_connections = [offers = std::move(offers), shared_options](const services& names) {
+    const auto& chosen = *shared_options;
+    std::vector<http_route> all;
+    for (const auto& offer : offers)
+      for (auto& route : offer(names))
+        all.push_back(chosen.ignores_unknown_fields ? ignoring_unknown_fields(route) : route);
+    const auto routes = std::make_shared<const http_routes>(std::move(all), cluster::program_name(),
+                                                            names.own_state(given_answers_state().name),
+                                                            chosen.idempotency, !chosen.token_file.empty());
+    return [routes](std::shared_ptr<fronts::server> of, fronts::tcp::socket socket) {
+      return std::make_shared<http_connection>(std::move(of), std::move(socket), routes);
+    };
+  };
+  auto part = fronts::front_part("http", shared_options, make_connections);
+  part.options.push_back(bind_option("http-allowed-hosts", shared_options->allowed_hosts,
+                                     "DNS names, with commas, that clients may use if there is no token"));
   part.states = {given_answers_state()};
   return part;
 }

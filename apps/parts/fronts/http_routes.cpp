@@ -107,7 +107,7 @@ json_value operation_of(const http_route& one) {
   return {std::move(told)};
 }
 
-json_value openapi_page(const std::vector<http_route>& all, const std::string& title) {
+json_value openapi_page(const std::vector<http_route>& all, const std::string& title, bool needs_token) {
   std::map<std::string, json_object> by_path;
   for (const auto& one : all) {
     auto method = one.method;
@@ -119,9 +119,15 @@ json_value openapi_page(const std::vector<http_route>& all, const std::string& t
   }
   json_object paths;
   for (auto& [path, its] : by_path) paths.push_back({path, {std::move(its)}});
-  return {json_object{{"openapi", json_word("3.1.0")},
-                      {"info", {json_object{{"title", json_word(title)}, {"version", json_word("1")}}}},
-                      {"paths", {std::move(paths)}}}};
+  json_object page{{"openapi", json_word("3.1.0")},
+                   {"info", {json_object{{"title", json_word(title)}, {"version", json_word("1")}}}},
+                   {"paths", {std::move(paths)}}};
+  if (needs_token) {
+    page.push_back(
+        {"components", read_json(R"({"securitySchemes": {"token": {"type": "http", "scheme": "bearer"}}})")});
+    page.push_back({"security", read_json(R"([{"token": []}])")});
+  }
+  return {std::move(page)};
 }
 
 http_answer told_as(unsigned status, request_outcome outcome, const std::string& why,
@@ -134,11 +140,13 @@ http_answer told_as(unsigned status, request_outcome outcome, const std::string&
 }  // namespace
 
 http_routes::http_routes(std::vector<http_route> all, const std::string& title, caf::actor answers,
-                         idempotency_options idempotency)
+                         idempotency_options idempotency, bool needs_token)
     : all_{std::move(all)}, answers_{std::move(answers)}, idempotency_{idempotency} {
   if (idempotency.retention <= duration::zero() || idempotency.bytes_max == 0)
     throw std::invalid_argument{"the retention or bytes_max of idempotency keys is not above zero"};
-  auto show = [page = openapi_page(all_, title)](const http_call&) -> later<json_value> { return page; };
+  auto show = [page = openapi_page(all_, title, needs_token)](const http_call&) -> later<json_value> {
+    return page;
+  };
   all_.push_back({.method = "GET", .path = "/openapi.json", .call = std::move(show)});
 }
 
@@ -160,11 +168,15 @@ later<http_answer> http_routes::answer(const http_request& what) const {
   const std::string_view target = what.target;
   const auto path = target.substr(0, target.find('?'));
   const auto query = target.substr(std::min(target.size(), path.size() + 1));
-  std::string other_method;
+  const auto method = what.method == "HEAD" ? "GET" : what.method;
+  std::string allowed;
   for (const auto& route : all_) {
     const auto key = key_in(path, route.path);
-    if (key && route.method != what.method) other_method = route.method;
-    if (!key || route.method != what.method) continue;
+    if (!key) continue;
+    if (route.method != method && route.method != what.method) {
+      allowed += (allowed.empty() ? "" : ", ") + route.method;
+      continue;
+    }
     try {
       auto work = route.call(taken_apart(what, route, *key, query))
                       .then([](const json_value& got) {
@@ -189,8 +201,11 @@ later<http_answer> http_routes::answer(const http_request& what) const {
       return refusal(400, problem.what(), problem.field());
     }
   }
-  if (!other_method.empty()) return refusal(405, "expected " + other_method);
-  return refusal(404, "nothing is offered at this path; GET /openapi.json lists what is");
+  if (allowed.empty())
+    return refusal(404, "nothing is offered at this path; GET /openapi.json lists what is");
+  auto refused = refusal(405, "expected " + allowed);
+  refused.allowed_methods = allowed.find("GET") == std::string::npos ? allowed : allowed + ", HEAD";
+  return refused;
 }
 
 }  // namespace bulwark

@@ -130,7 +130,7 @@ class line_connection final : public fronts::connection {
       const auto piece = std::make_shared<input_piece>();
       return stream_.async_read_some(boost::asio::buffer(*piece), [this, self = shared_from_this(), piece](
                                                                       auto problem, std::size_t bytes) {
-        take(problem, {piece->data(), bytes});
+        guarded([&] { take(problem, {piece->data(), bytes}); });
       });
     }
     // Without a buffer of its own while it waits: most connections do.
@@ -139,7 +139,7 @@ class line_connection final : public fronts::connection {
           input_piece piece;
           if (!problem) stream_.socket.non_blocking(true, problem);
           const auto bytes = problem ? 0 : stream_.socket.read_some(boost::asio::buffer(piece), problem);
-          take(problem, {piece.data(), bytes});
+          guarded([&] { take(problem, {piece.data(), bytes}); });
         });
   }
 
@@ -157,7 +157,8 @@ class line_connection final : public fronts::connection {
     boost::asio::async_write(stream_, boost::asio::buffer(output_),
                              [this, self = shared_from_this()](auto problem, std::size_t) {
                                std::string{}.swap(output_);
-                               problem ? close() : go_on();
+                               if (problem) return close();
+                               guarded([&] { go_on(); });
                              });
   }
 
@@ -178,12 +179,14 @@ class line_connection final : public fronts::connection {
 }  // namespace
 
 application_part line_front(line_handler obey, front_options options) {
-  return fronts::front_part("lines", std::move(options), [obey = std::move(obey)](const services& names) {
-    return [bound = std::make_shared<const bound_line_handler>(std::bind_front(obey, names))](
-               std::shared_ptr<fronts::server> of, fronts::tcp::socket socket) {
-      return std::make_shared<line_connection>(std::move(of), std::move(socket), bound);
-    };
-  });
+  return fronts::front_part(
+      "lines", std::make_shared<front_options>(std::move(options)),
+      [obey = std::move(obey)](const services& names) {
+        return [bound = std::make_shared<const bound_line_handler>(std::bind_front(obey, names))](
+                   std::shared_ptr<fronts::server> of, fronts::tcp::socket socket) {
+          return std::make_shared<line_connection>(std::move(of), std::move(socket), bound);
+        };
+      });
 }
 
 }  // namespace bulwark

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Clusters that machines join and leave, each machine in a network namespace.
-foreach(script coming_and_going interrupted refusals from_afar)
+foreach(script coming_and_going interrupted refusals from_afar copied_disks advice settings surroundings)
   bulwark_unittest_cases(growing.${script} ${script}.py TIMEOUT 300
-    ENVIRONMENT BULWARK=$<TARGET_FILE:bulwark> PARTS=$<TARGET_FILE:bulwark-parts>)
+    ENVIRONMENT BULWARK=$<TARGET_FILE:bulwark> PARTS=$<TARGET_FILE:bulwark-parts> CLOCK_SHIM=$<TARGET_FILE:bulwark_clock_shim>)
 endforeach()

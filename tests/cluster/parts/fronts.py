@@ -41,6 +41,18 @@ class OpenFronts(unittest.TestCase):
         cls.cluster = cls.enterClassContext(Launched(PROGRAM, 3, "--log-format", "json"))
         cls.port = cls.cluster.http(1)
 
+    def test_the_rules_of_http_hold(self):
+        self.assertRegex(raw(self.port, b"\r\nHEAD http://localhost/openapi.json HTTP/1.1\r\nHost: a\r\n\r\n"), r"(?s)^HTTP/1.1 200.*\nDate: .*\r\n\r\n$")
+        self.assertRegex(raw(self.port, b"GET /services/echo/add HTTP/1.0\r\n\r\n"), r"(?s)^HTTP/1.1 405.*\nAllow: POST\r")
+        for hosts in (b"", b"Host: a\r\nHost: b\r\n"):
+            self.assertRegex(raw(self.port, b"GET /openapi.json HTTP/1.1\r\n%s\r\n" % hosts), "^HTTP/1.1 400")
+
+    def test_a_rebound_name_is_refused_and_proxies_are_not(self):
+        rebound = {"Host": f"elsewhere.example:{self.port}", "X-Forwarded-For": "192.0.2.1"}
+        self.assertEqual(call(self.port, "/openapi.json", headers=rebound)[0], 403)
+        for headers in ({"Host": "shop.example"}, {"Host": "shop.example:8443"}, {"Host": f"upstream:{self.port}"}, {**rebound, "Via": "1.1 proxy"}):
+            self.assertEqual(call(self.port, "/openapi.json", headers=headers)[0], 200, headers)
+
     def test_services_keys_states_and_jobs_are_called_by_their_fields(self):
         self.assertEqual(call(self.port, "/services/echo/add", '{"amount": 4}'), (200, 4))
         for node in (1, 2, 3):
@@ -105,7 +117,7 @@ class OpenFronts(unittest.TestCase):
                 one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             self.assertEqual(call(self.port, "/services/echo/add", '{"amount": 4}'), (200, 4))
             for one in idle[::1000]:
-                one.sendall(b"GET /openapi.json HTTP/1.1\r\n\r\n")
+                one.sendall(b"GET /openapi.json HTTP/1.1\r\nHost: a\r\n\r\n")
                 self.assertEqual(one.recv(12), b"HTTP/1.1 200")
 
     def test_a_planned_restart_fails_no_request(self):
@@ -208,7 +220,7 @@ class Options(unittest.TestCase):
         files = [word for front in ("http", "lines") for what, file in zip(("cert", "key", "ca"), (*own, intermediate[0]))
                  for word in (f"--{front}-tls-{what}", file)]
         body = b'{"amount": 4}'.ljust(100_000)
-        request = b"POST /services/echo/add HTTP/1.1\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body)
+        request = b"POST /services/echo/add HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body)
         with Launched(PROGRAM, 1, *files) as cluster:
             self.assertRegex(told(cluster.http(1), request), r"(?s)^HTTP/1.1 200.*\n4\n$")
             self.assertRegex(told(cluster.lines(1), b"R\n" * 5000 + b"x" * ((1 << 20) + 1)), r"^(1\n){5000}ERROR refused .*too long.*\n$")

@@ -44,6 +44,13 @@ struct warning_view {
   bool bars_leading = false;
 };
 
+/// How a node came to run, which decides what can be done about it.
+enum class node_starter : std::uint8_t {
+  launcher,
+  joining,  ///< It has an address, as after `create` or `join`.
+  options,  ///< It was given --id and --peers, and commands do not reach it.
+};
+
 /// What is known of one node, from the launcher and from the node itself. What is not known is empty.
 struct node_view {
   std::string id;
@@ -71,6 +78,7 @@ struct node_view {
   std::vector<warning_view> warnings;
   bool may_vote_unasked = false;  ///< it runs, and may be of a release that does not know the question
   std::string status_line{};      ///< its whole answer, if observe() has got one
+  node_starter started_by = node_starter::launcher;
 };
 
 /// What is known of a cluster at one moment.

@@ -121,6 +121,8 @@ exit_code run_retire(const common_options& common, const std::string& node, bool
                      std::chrono::seconds patience);
 /// Sets how many vote at most, "1", "3", "5" or "manual", unless that is empty; prints the nodes.
 exit_code run_voters(const common_options& common, const std::string& count);
+/// Prints the CA and a line for redis-cli. `setting` is "on", "off", or empty to change nothing.
+exit_code run_client_tls(const common_options& common, const std::string& setting, std::string names);
 
 struct certificate_options {
   std::string directory;

@@ -18,10 +18,12 @@ struct node_facts {
   std::uint64_t incarnation = 0;
   std::chrono::steady_clock::time_point started{};
   std::atomic<node_phase> phase{node_phase::starting};
-  std::string monitor;            ///< host:port; empty: it is off
-  std::string admin;              ///< host:port as others dial it; empty: it has none
-  bool is_supervised = false;     ///< see node_options
-  std::atomic<int> exit_code{0};  ///< after an orderly stop
+  std::string monitor;               ///< host:port; empty: it is off
+  std::string admin;                 ///< host:port as others dial it; empty: it has none
+  bool is_supervised = false;        ///< see node_options
+  std::atomic<int> exit_code{0};     ///< after an orderly stop
+  bool is_restart = false;           ///< Another process has run in its data directory before.
+  std::uint32_t launched_nodes = 0;  ///< A launcher runs the nodes from n1 up to this one.
 };
 
 }  // namespace bulwark::node

@@ -71,6 +71,14 @@ struct node_options {
 
   std::filesystem::path resp_certificate{}, resp_key{};  ///< with them clients talk by TLS
 
+  bool wants_client_tls =
+      false;  ///< The cluster that is created serves other machines, with certificates of its CA.
+  bool is_resp_given = false;
+  std::string
+      monitor_allowed_hosts{};  ///< Further DNS names under which the dashboard is served, with commas.
+  std::optional<std::string>
+      options_to_save{};  ///< The options of `create` or `join`, as TOML for later starts.
+
   /// After how much silence behind T_interval another leader is elected.
   [[nodiscard]] std::chrono::milliseconds leader_silence() const {
     return std::min(std::max(election_timeout, lease - interval), timeout);  // an election waits for leases

@@ -34,6 +34,9 @@ struct front_options {
   idempotency_options idempotency{};
   /// Lets clients send a new JSON field before all nodes know it. A misspelt field then goes unnoticed, too.
   bool ignores_unknown_fields = false;
+  /// Public DNS names, with commas, under which an HTTP frontend without a token or TLS is served at its own
+  /// port.
+  std::string allowed_hosts{};
 };
 
 }  // namespace bulwark

@@ -52,7 +52,8 @@ struct http_request {
 
 struct http_answer {
   unsigned status = 200;
-  std::string body{};  ///< JSON
+  std::string body{};             ///< JSON
+  std::string allowed_methods{};  ///< For the Allow header of a 405.
 };
 
 /// All of an HTTP front but its sockets, so that it can be tested in virtual time. Thread-safe.
@@ -62,7 +63,8 @@ class http_routes {
   /// `answers`: the actor of given_answers_state(); without, an idempotency key that no route takes is
   /// refused.
   explicit http_routes(std::vector<http_route> all, const std::string& title = "bulwark",
-                       caf::actor answers = {}, idempotency_options idempotency = {});
+                       caf::actor answers = {}, idempotency_options idempotency = {},
+                       bool needs_token = false);
 
   /// Never an error: those are answers with their status.
   [[nodiscard]] later<http_answer> answer(const http_request& what) const;

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "bulwark/actors/core/time.hpp"
+#include "bulwark/kv/front.hpp"
+#include "bulwark/node/options.hpp"
+#include "bulwark/supervision/core/node_register.hpp"
+
+namespace bulwark::node {
+
+/// Follows the cluster's setting for client TLS: issues and renews the node's certificate, and says how to
+/// listen.
+class client_tls {
+ public:
+  /// `options` must outlive it.
+  explicit client_tls(const node_options& options) : options_{options} {}
+
+  /// Falls back to loopback, with a warning, if other machines cannot be served by TLS.
+  [[nodiscard]] kv::listener_options listener_for(const enrolment::node_register& known, instant now);
+
+ private:
+  [[nodiscard]] kv::listener_options configured_listener() const;
+  void issue_if_needed(const tls_files& files);
+  [[nodiscard]] std::vector<std::string> host_names(const std::string& further) const;
+
+  const node_options& options_;
+  std::string further_hosts_;
+  std::vector<std::string> issued_for_;
+  instant next_look_{};
+};
+
+}  // namespace bulwark::node

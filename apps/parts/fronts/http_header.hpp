@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <boost/beast/http/message.hpp>
+#include <optional>
+#include <string>
+
+#include "bulwark/parts/http_routes.hpp"
+#include "front_server.hpp"
+
+namespace bulwark::fronts {
+
+/// Returns the refusal that a request gets for its header alone, if any. A target in absolute form is
+/// rewritten to a path and a Host header.
+[[nodiscard]] std::optional<http_answer> check_header(boost::beast::http::request_header<>& header,
+                                                      const server& listener);
+
+/// Returns the status line and the header of an answer whose body is followed by a line break.
+[[nodiscard]] std::string header_of(const http_answer& answer, bool keeps_alive);
+
+}  // namespace bulwark::fronts

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <arpa/inet.h>
+#include <unistd.h>
+
+#include <array>
+#include <caf/all.hpp>
+#include <cerrno>
+#include <stdexcept>
+
+#include "bulwark/actors/core/invariant.hpp"
+#include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/parts/http_front.hpp"
+#include "bulwark/parts/line_front.hpp"
+#include "running_frontend.hpp"
+#include "targets.hpp"
+
+namespace bulwark::fuzz {
+namespace {
+
+sockaddr_in loopback_at(std::uint16_t port) { return {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}}; }
+
+/// The socket stays bound, which keeps others from being given the port.
+std::uint16_t reserve_port() {
+  const int socket = ::socket(AF_INET, SOCK_STREAM, 0), on = 1;
+  ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  auto address = loopback_at(0);
+  socklen_t size = sizeof address;
+  BULWARK_INVARIANT(::bind(socket, reinterpret_cast<sockaddr*>(&address), size) == 0);
+  ::getsockname(socket, reinterpret_cast<sockaddr*>(&address), &size);
+  return ntohs(address.sin_port);
+}
+
+std::vector<http_route> echo_routes(const services&) {
+  const auto echo = [](const http_call& call) -> later<json_value> {
+    if (call.key == "throw") throw std::runtime_error{"the handler fails"};
+    return call.body;
+  };
+  return {{.path = "/echo/{key}/now", .query_names = {"wait_ms"}, .call = echo}};
+}
+
+later<std::string> echo_line(const services&, const std::string& line) {
+  if (line == "throw") throw std::runtime_error{"the handler fails"};
+  return line;
+}
+
+void run_http(std::string_view bytes) {
+  static const auto& frontend = *new running_frontend{
+      [](front_options options) { return http_front({echo_routes}, std::move(options)); }};
+  const auto answer = frontend.exchange(bytes);
+  const bool is_blank = bytes.find_first_not_of("\r\n") == std::string_view::npos;
+  BULWARK_INVARIANT(is_blank ? answer.empty() : answer.starts_with("HTTP/1.1 "));
+}
+
+void run_lines(std::string_view bytes) {
+  static const auto& frontend =
+      *new running_frontend{[](front_options options) { return line_front(echo_line, std::move(options)); }};
+  const auto answer = frontend.exchange(bytes);
+  BULWARK_INVARIANT(answer.find("ERROR ") != std::string::npos ||
+                    std::ranges::count(answer, '\n') == std::ranges::count(bytes, '\n'));
+}
+
+std::vector<std::string> http_requests() {
+  const std::string post = "POST /echo/a%20b/now?wait_ms=5 HTTP/1.1\r\nHost: localhost\r\n";
+  const std::string chunked = post + "Transfer-Encoding: chunked\r\n\r\n2;a=b\r\n{}\r\n0\r\nTrailer: ";
+  return {post + "Content-Length: 16\r\nExpect: 100-continue\r\n\r\n{\"a\": [1, 2.5e3]}",
+          post + "Idempotency-Key: k\r\n\r\n\r\nHEAD http://localhost/openapi.json HTTP/1.0\r\n\r\n",
+          "POST /echo/throw/now HTTP/1.1\r\nHost: [::1]:80\r\nConnection: close\r\n\r\n",
+          chunked + "x\r\n\r\n" + post + "\r\n", chunked + std::string(70'000, 'x') + "\r\n\r\n"};
+}
+
+std::vector<std::string> request_lines() {
+  return {"one\r\ntwo\n\nthrow\nrest", "POST / HTTP/1.1\r\n\r\nbody\n", std::string(3000, 'x') + '\n',
+          std::string(100, '\n')};
+}
+
+}  // namespace
+
+running_frontend::running_frontend(const std::function<application_part(front_options)>& make_part)
+    : port_{reserve_port()} {
+  static auto& config = *new caf::actor_system_config;
+  static auto& system = *new caf::actor_system{config};
+  services_options options{.self = 1};
+  options.group.latest = [] { return nullptr; };
+  options.group.life = [] { return node_life{}; };
+  options.group.speaker = make_stable_ref(system, {.name = "speaker"});
+  actor_ = make_part({.port = port_, .request_bytes_max = 2048})
+               .children(services{system, options})
+               .at(0)
+               .start(system, {});
+}
+
+std::string running_frontend::exchange(std::string_view bytes) const {
+  const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
+  const timeval timeout{30, 0};
+  ::setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
+  const auto address = loopback_at(port_);
+  BULWARK_INVARIANT(::connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
+  for (const auto part : {bytes.substr(0, bytes.size() / 2), bytes.substr(bytes.size() / 2)})
+    ::send(socket, part.data(), part.size(), MSG_NOSIGNAL);
+  ::shutdown(socket, SHUT_WR);
+  std::string answer;
+  std::array<char, 4096> piece{};
+  for (;;) {
+    const auto size = ::recv(socket, piece.data(), piece.size(), 0);
+    BULWARK_INVARIANT(size >= 0 || errno != EAGAIN);
+    if (size < 0 && errno == EINTR) continue;
+    if (size <= 0) break;
+    answer.append(piece.data(), static_cast<std::size_t>(size));
+  }
+  ::close(socket);
+  return answer;
+}
+
+std::vector<target> frontend_targets() {
+  return {{"http", run_http, http_requests}, {"lines", run_lines, request_lines}};
+}
+
+}  // namespace bulwark::fuzz
