@@ -9,7 +9,7 @@ foreach(name IN LISTS names)
   string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${digits}")
   string(APPEND rows "      {\"/${name}\", \"${bytes}\"},\n")
 endforeach()
-file(WRITE "${TO}" "#include \"web/page_files.hpp\"
+file(WRITE "${TO}" "#include \"dashboard/page_files.hpp\"
 
 std::span<const bulwark::node::page_file> bulwark::node::page_files() {
   static constexpr page_file all[] = {

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 add_subdirectory(core)
+add_subdirectory(durable/core)
 find_package(Threads REQUIRED)
 
 # The log on disk knows nothing of CAF, so that it is tested like the cores, also by the thread sanitizer.
@@ -49,7 +50,7 @@ find_package(CAF REQUIRED COMPONENTS core)
 find_package(spdlog REQUIRED)
 
 bulwark_library(consensus
-  UNITY_GROUPS "^(log|replica)/" "^replicated/"
+  UNITY_GROUPS "^(log|replica)/|group_exchange" "^replicated/"
   DEPENDS bulwark::consensus_store bulwark::supervision CAF::core
   PRIVATE_DEPENDS spdlog::spdlog
   HEADERS
@@ -76,8 +77,12 @@ bulwark_library(consensus
     include/bulwark/consensus/replicated_machine.hpp
     include/bulwark/consensus/replicated_payloads.hpp
     include/bulwark/consensus/replicated_recovery_store.hpp
+    include/bulwark/consensus/submit_several.hpp
+    include/bulwark/consensus/unreplicated.hpp
     include/bulwark/consensus/voter_keeper_actor.hpp
   SOURCES
+    groups/group_exchange.cpp
+    groups/group_host.cpp
     log/disk_watch.cpp
     log/log_store_actor.cpp
     log/snapshots/snapshot_desk.cpp
@@ -90,9 +95,7 @@ bulwark_library(consensus
     membership/voter_keeper_actor.cpp
     node/application_part.cpp
     node/cluster_node.cpp
-    node/group_host.cpp
     node/group_member.cpp
-    node/holder_identity.cpp
     node/identity_guard.cpp
     node/member_children.cpp
     node/node_assembly.cpp
@@ -100,7 +103,6 @@ bulwark_library(consensus
     node/own_status.cpp
     node/own_watch.cpp
     replica/disk_notes.cpp
-    replica/group_exchange.cpp
     replica/machine_line.cpp
     replica/machine_work.cpp
     replica/messages.cpp
@@ -121,40 +123,4 @@ bulwark_library(consensus
     replicated/replicated_snapshot.cpp
   PCH <caf/all.hpp>)
 
-# Jobs and keyed services.
-bulwark_library(durable
-  DEPENDS bulwark::consensus
-  HEADERS
-    include/bulwark/consensus/ask_once.hpp
-    include/bulwark/consensus/job_kind.hpp
-    include/bulwark/consensus/job_queue.hpp
-    include/bulwark/consensus/key_control.hpp
-    include/bulwark/consensus/keyed_actor.hpp
-    include/bulwark/consensus/keyed_service.hpp
-    include/bulwark/consensus/node_in_memory.hpp
-    include/bulwark/consensus/node_ties.hpp
-    include/bulwark/consensus/replicated_jobs.hpp
-    include/bulwark/consensus/replicated_keys.hpp
-    include/bulwark/consensus/submit_several.hpp
-    include/bulwark/consensus/unreplicated.hpp
-  SOURCES
-    holders/holder_actor.cpp
-    holders/large_states.cpp
-    jobs/job_kind_names.cpp
-    jobs/job_queue.cpp
-    jobs/job_runner.cpp
-    jobs/job_status.cpp
-    jobs/job_workers.cpp
-    jobs/missing_worker_watch.cpp
-    keyed/ask_once.cpp
-    keyed/key_deadlocks.cpp
-    keyed/key_host.cpp
-    keyed/key_residents.cpp
-    keyed/key_status.cpp
-    keyed/key_turns.cpp
-    keyed/keyed_service.cpp
-    keyed/lease_watchdog.cpp
-    keyed/request_lookups.cpp
-    keyed/state_versions.cpp
-    node/node_in_memory.cpp
-  PCH <caf/all.hpp>)
+add_subdirectory(durable)

@@ -6,25 +6,15 @@ bulwark_library(consensus_core
     include/bulwark/consensus/core/codec.hpp
     include/bulwark/consensus/core/command.hpp
     include/bulwark/consensus/core/configuration.hpp
-    include/bulwark/consensus/core/crash_policy.hpp
     include/bulwark/consensus/core/disk_history.hpp
-    include/bulwark/consensus/core/expiring_table.hpp
-    include/bulwark/consensus/core/holder_ids.hpp
     include/bulwark/consensus/core/identity_check.hpp
     include/bulwark/consensus/core/ids.hpp
-    include/bulwark/consensus/core/job_board.hpp
-    include/bulwark/consensus/core/job_messages.hpp
-    include/bulwark/consensus/core/key_messages.hpp
-    include/bulwark/consensus/core/key_table.hpp
-    include/bulwark/consensus/core/large_map.hpp
     include/bulwark/consensus/core/machine_beside.hpp
     include/bulwark/consensus/core/messages.hpp
     include/bulwark/consensus/core/named_machines.hpp
     include/bulwark/consensus/core/replica.hpp
     include/bulwark/consensus/core/replica_options.hpp
-    include/bulwark/consensus/core/roll_call.hpp
     include/bulwark/consensus/core/saved_header.hpp
-    include/bulwark/consensus/core/schema_store.hpp
     include/bulwark/consensus/core/session_table.hpp
     include/bulwark/consensus/core/snapshot.hpp
     include/bulwark/consensus/core/snapshot_stream.hpp
@@ -41,10 +31,6 @@ bulwark_library(consensus_core
     src/election.cpp
     src/gathering.cpp
     src/identity_check.cpp
-    src/job_board.cpp
-    src/job_board_queries.cpp
-    src/key_table.cpp
-    src/key_table_reminders.cpp
     src/leader.cpp
     src/leases.cpp
     src/machine_beside.cpp
@@ -60,7 +46,6 @@ bulwark_library(consensus_core
     src/replica_messages.cpp
     src/replica_requests.cpp
     src/requests.cpp
-    src/roll_call.cpp
     src/roster.cpp
     src/saved_header.cpp
     src/seen_requests.cpp

@@ -11,7 +11,7 @@ if(NOT BULWARK_CORES_ONLY)
   target_compile_options(bulwark_fuzz_targets PRIVATE ${BULWARK_TEST_OPTIMIZATION})
   target_link_libraries(bulwark_fuzz_targets PUBLIC bulwark::parts)
   target_sources(fuzz_test PRIVATE frontend_exceptions_test.cpp)
-  target_include_directories(fuzz_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/parts")
+  target_include_directories(fuzz_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/platform")
 endif()
 
 # libFuzzer comes with clang alone: tests/fuzz/run builds this in a directory of its own.

@@ -6,7 +6,7 @@
 #include <boost/asio/write.hpp>
 #include <stdexcept>
 
-#include "fronts/front_server.hpp"
+#include "frontends/front_server.hpp"
 #include "running_frontend.hpp"
 
 namespace bulwark::fuzz {

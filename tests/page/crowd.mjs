@@ -30,7 +30,7 @@ export async function crowd() {
   const server = http.createServer(async (asked, answer) => {
     if (asked.url !== '/look') {
       const name = asked.url === '/' ? 'index.html' : asked.url.split('/').pop();
-      return answer.setHeader('Content-Type', types[name.split('.').pop()]).end(readFileSync(new URL(`../../apps/page/src/${name}`, import.meta.url)));
+      return answer.setHeader('Content-Type', types[name.split('.').pop()]).end(readFileSync(new URL(`../../apps/platform/dashboard/web/src/${name}`, import.meta.url)));
     }
     const question = await json(asked).catch(problem => {
       if (asked.complete) throw problem;

@@ -3,9 +3,9 @@
 // Method: looks made by hand.
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
-import {attentionOf} from '../../apps/page/src/attention.js';
-import {JobList} from '../../apps/page/src/job_list.js';
-import {Model, quantile} from '../../apps/page/src/model.js';
+import {attentionOf} from '../../apps/platform/dashboard/web/src/attention.js';
+import {JobList} from '../../apps/platform/dashboard/web/src/job_list.js';
+import {Model, quantile} from '../../apps/platform/dashboard/web/src/model.js';
 
 /** Lets time pass, tells events of n1, and returns what needs attention. */
 function watcher(model = new Model()) {

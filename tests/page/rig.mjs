@@ -9,7 +9,7 @@ import {tmpdir} from 'node:os';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {promisify} from 'node:util';
 
-export const require = createRequire(new URL('../../apps/page/', import.meta.url));
+export const require = createRequire(new URL('../../apps/platform/dashboard/web/', import.meta.url));
 export const bin = process.env.BULWARK_BIN ?? new URL('../../build/release/bin', import.meta.url).pathname;
 
 const patience = Number(process.env.BULWARK_PATIENCE_MS ?? 60000);

@@ -8,7 +8,7 @@ import {parseArgs} from 'node:util';
 import {crowd} from '../../../tests/page/crowd.mjs';
 import {faults} from '../../../tests/page/faults.mjs';
 import {launched, openPage, startBrowser} from '../../../tests/page/rig.mjs';
-import {lookEveryMs, Model} from '../../page/src/model.js';
+import {lookEveryMs, Model} from '../../platform/dashboard/web/src/model.js';
 
 async function withBrowser(use) {
   const browser = await startBrowser();

@@ -5,4 +5,5 @@ bulwark_test(parts_test LABELS fast
   SOURCES application_test.cpp http_routes_test.cpp jobs_test.cpp keyed_rollback_test.cpp keyed_test.cpp
     http_idempotency_test.cpp keyed_accounts_test.cpp large_state_test.cpp schema_changes_test.cpp
   PCH <caf/all.hpp>)
-target_include_directories(parts_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/parts" "${PROJECT_SOURCE_DIR}/consensus")
+target_include_directories(parts_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/platform" "${PROJECT_SOURCE_DIR}/consensus"
+  "${PROJECT_SOURCE_DIR}/consensus/durable")

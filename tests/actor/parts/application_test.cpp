@@ -11,7 +11,7 @@
 #include "bulwark/parts/service.hpp"
 #include "bulwark/testkit/matchers.hpp"
 #include "bulwark/testkit/started.hpp"
-#include "fronts/given_answers.hpp"
+#include "frontends/given_answers.hpp"
 #include "post_office.hpp"
 
 namespace bulwark::test {

@@ -3,7 +3,7 @@
 // Method: routes that count their calls, with the real table, in virtual time.
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/parts/http_front.hpp"
-#include "fronts/given_answers.hpp"
+#include "frontends/given_answers.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test::idempotency {

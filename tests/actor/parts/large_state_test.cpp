@@ -10,7 +10,7 @@
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
-#include "fronts/given_answers.hpp"
+#include "frontends/given_answers.hpp"
 #include "replicated/replicated_envelope.hpp"
 
 namespace bulwark::consensus::large_states {

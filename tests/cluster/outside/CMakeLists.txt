@@ -10,7 +10,7 @@ bulwark_test(outside_test LABELS cluster TIMEOUT 90
     names_test.cpp
     small_world.cpp)
 target_include_directories(outside_test PRIVATE
-  "${PROJECT_SOURCE_DIR}/tests/cluster" "${PROJECT_SOURCE_DIR}/apps/cluster")
+  "${PROJECT_SOURCE_DIR}/tests/cluster" "${PROJECT_SOURCE_DIR}/apps/platform")
 target_link_libraries(outside_test PRIVATE bulwark::certificates)
 bulwark_test_paths(outside_test BULWARK_PROGRAM "$<TARGET_FILE:bulwark>")
 add_dependencies(outside_test bulwark)

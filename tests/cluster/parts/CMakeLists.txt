@@ -19,7 +19,7 @@ file(CONFIGURE OUTPUT schema_pairs.inc CONTENT "${schema_pairs}" @ONLY)
 foreach(release 1 2)
   bulwark_program(schema_app_${release} DEPENDS bulwark::program SOURCES schema_app.cpp)
   target_compile_definitions(schema_app_${release} PRIVATE RELEASE=${release})
-  target_include_directories(schema_app_${release} PRIVATE "${PROJECT_SOURCE_DIR}/apps/parts" "${CMAKE_CURRENT_BINARY_DIR}")
+  target_include_directories(schema_app_${release} PRIVATE "${PROJECT_SOURCE_DIR}/apps/platform" "${CMAKE_CURRENT_BINARY_DIR}")
 endforeach()
 bulwark_unittest_cases(parts.schemas schemas.py TIMEOUT 600
   ENVIRONMENT SEED=${BULWARK_SCHEMA_SEED} RELEASE_1=$<TARGET_FILE:schema_app_1> RELEASE_2=$<TARGET_FILE:schema_app_2>)

@@ -5,7 +5,7 @@
 
 #include "bulwark/parts.hpp"
 #include "bulwark/supervision/recoverable_actor.hpp"
-#include "fronts/json_text.hpp"
+#include "frontends/json_text.hpp"
 #include "schema_pairs.inc"
 
 namespace probes {

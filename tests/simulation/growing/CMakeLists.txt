@@ -5,4 +5,4 @@ bulwark_test(growing_simulation_test TIMEOUT 300
   DEPENDS bulwark_simulated_group bulwark::cluster bulwark::node nlohmann_json::nlohmann_json
   SOURCES growing_machines.cpp growing_simulation_test.cpp growing_world.cpp)
 target_include_directories(growing_simulation_test PRIVATE
-  "${PROJECT_SOURCE_DIR}/apps/cluster" "${PROJECT_SOURCE_DIR}/apps/node")
+  "${PROJECT_SOURCE_DIR}/apps/platform")

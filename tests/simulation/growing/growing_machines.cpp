@@ -2,7 +2,7 @@
 // What a machine of a growing world does by itself: joining, and the turns of its steward and its greeter.
 #include <algorithm>
 
-#include "growing/register_machine.hpp"
+#include "enrollment/register_machine.hpp"
 #include "growing_world.hpp"
 
 namespace bulwark::test {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "growing/register_machine.hpp"
+#include "enrollment/register_machine.hpp"
 
 namespace bulwark::test {
 

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "bulwark/supervision/core/register_keeper.hpp"
-#include "growing/own_register.hpp"
+#include "enrollment/own_register.hpp"
 #include "simulated_cluster.hpp"
 
 namespace bulwark::test {

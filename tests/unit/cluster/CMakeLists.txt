@@ -8,7 +8,7 @@ bulwark_test(cluster_unit_test LABELS fast
     child_process_test.cpp directory_test.cpp format_test.cpp health_test.cpp line_queue_test.cpp member_plan_test.cpp
     members_view_test.cpp metrics_view_test.cpp output_relay_test.cpp own_command_test.cpp plain_text_test.cpp rebuild_plan_test.cpp
     kept_port_test.cpp)
-target_include_directories(cluster_unit_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/cluster")
+target_include_directories(cluster_unit_test PRIVATE "${PROJECT_SOURCE_DIR}/apps/platform")
 
 add_executable(fake_bulwark fake_bulwark.cpp fake_node.cpp)
 target_link_libraries(fake_bulwark PRIVATE bulwark::command_line)

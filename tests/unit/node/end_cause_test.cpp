@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: of all the failures with which a node ends, the one is blamed that the others go back to. Method: the
 // events of trees that fail, a table of what is not mended by trying again.
-#include "end_cause.hpp"
+#include "node/end_cause.hpp"
 
 #include <gtest/gtest.h>
 

@@ -12,7 +12,7 @@
 
 #include "bulwark/kv/core/batch.hpp"
 #include "bulwark/kv/core/machine.hpp"
-#include "growing/register_machine.hpp"
+#include "enrollment/register_machine.hpp"
 
 namespace bulwark::node {
 namespace {

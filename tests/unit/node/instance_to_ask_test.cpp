@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: a question to a service goes to somebody who can answer it now, and to this node if that can.
 // Method: the names of a group, as nodes see them in this life and the next.
-#include "instance_to_ask.hpp"
+#include "node/instance_to_ask.hpp"
 
 #include <gtest/gtest.h>
 

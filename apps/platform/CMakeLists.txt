@@ -1,0 +1,227 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# The framework that every application links. cmake/layer_check.cmake defines which folder may use which.
+find_package(Boost 1.81 REQUIRED)  # Asio and Beast, headers only
+find_package(CAF REQUIRED COMPONENTS core io)
+find_package(CLI11 2.1 REQUIRED)
+find_package(nlohmann_json 3.11 REQUIRED)
+find_package(OpenSSL 3.0 REQUIRED)
+find_package(spdlog REQUIRED)
+find_package(tomlplusplus REQUIRED)
+
+# The program and the tests link this to include the private headers, as "folder/name.hpp".
+add_library(bulwark_platform_internals INTERFACE)
+target_include_directories(bulwark_platform_internals INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}")
+target_link_libraries(bulwark_platform_internals INTERFACE Boost::headers CLI11::CLI11 nlohmann_json::nlohmann_json)
+set(internals $<BUILD_INTERFACE:bulwark_platform_internals>)
+
+bulwark_library(os COLD
+  DEPENDS bulwark::actors_core $<BUILD_INTERFACE:Boost::headers>
+  PRIVATE_DEPENDS ${internals} Threads::Threads
+  HEADERS
+    os/include/bulwark/cluster/checked_output.hpp
+    os/include/bulwark/cluster/child_process.hpp
+    os/include/bulwark/cluster/directory.hpp
+    os/include/bulwark/cluster/directory_lock.hpp
+    os/include/bulwark/cluster/failure.hpp
+    os/include/bulwark/cluster/ignored_signal.hpp
+    os/include/bulwark/cluster/launcher_link.hpp
+    os/include/bulwark/cluster/line_queue.hpp
+    os/include/bulwark/cluster/log_file.hpp
+    os/include/bulwark/cluster/output_relay.hpp
+    os/include/bulwark/cluster/own_command.hpp
+    os/include/bulwark/cluster/plain_text.hpp
+    os/include/bulwark/cluster/port_locker.hpp
+    os/include/bulwark/cluster/program_name.hpp
+    os/include/bulwark/cluster/table.hpp
+    os/include/bulwark/cluster/unique_fd.hpp
+  SOURCES
+    os/checked_output.cpp
+    os/child_process.cpp
+    os/directory.cpp
+    os/directory_lock.cpp
+    os/launcher_link.cpp
+    os/line_queue.cpp
+    os/log_file.cpp
+    os/output_relay.cpp
+    os/own_command.cpp
+    os/plain_text.cpp
+    os/port_locker.cpp
+    os/program_name.cpp
+    os/table.cpp
+    os/terminal.cpp
+    os/whole_file.cpp)
+
+bulwark_library(net
+  DEPENDS bulwark::os
+  PRIVATE_DEPENDS ${internals} bulwark::certificates OpenSSL::SSL OpenSSL::Crypto Threads::Threads
+  HEADERS
+    net/include/bulwark/cluster/host_header.hpp
+  SOURCES
+    net/client_stream.cpp
+    net/host_header.cpp
+    net/http_exchange.cpp
+    net/secure_line.cpp
+    net/slow_port.cpp)
+
+# The client side of administration: the launcher and the commands.
+bulwark_library(cluster COLD
+  UNITY_GROUPS "^cli/"
+  DEPENDS bulwark::net
+  PRIVATE_DEPENDS
+    ${internals} bulwark::certificates bulwark::consensus_store bulwark::supervision_core OpenSSL::SSL OpenSSL::Crypto Threads::Threads
+  HEADERS
+    admin/include/bulwark/cluster/cluster_config.hpp
+    admin/include/bulwark/cluster/cluster_view.hpp
+    admin/include/bulwark/cluster/control_client.hpp
+    admin/include/bulwark/cluster/control_server.hpp
+    admin/include/bulwark/cluster/control_socket.hpp
+    admin/include/bulwark/cluster/events_view.hpp
+    admin/include/bulwark/cluster/health.hpp
+    admin/include/bulwark/cluster/log_view.hpp
+    admin/include/bulwark/cluster/member_plan.hpp
+    admin/include/bulwark/cluster/members_view.hpp
+    admin/include/bulwark/cluster/metrics_view.hpp
+    admin/include/bulwark/cluster/rebuild_plan.hpp
+    admin/include/bulwark/cluster/tree_view.hpp
+    launcher/include/bulwark/cluster/launcher.hpp
+    launcher/include/bulwark/cluster/ports.hpp
+    cli/include/bulwark/cluster/commands.hpp
+    cli/include/bulwark/command_line.hpp
+  SOURCES
+    admin/advice.cpp
+    admin/cluster_config.cpp
+    admin/cluster_contact.cpp
+    admin/cluster_view.cpp
+    admin/control_client.cpp
+    admin/control_server.cpp
+    admin/events_view.cpp
+    admin/health.cpp
+    admin/log_view.cpp
+    admin/member_plan.cpp
+    admin/members_view.cpp
+    admin/metrics_view.cpp
+    admin/node_disks.cpp
+    admin/node_file.cpp
+    admin/rebuild_plan.cpp
+    admin/state_transfer.cpp
+    admin/tree_view.cpp
+    launcher/certificate_renewal.cpp
+    launcher/launcher.cpp
+    launcher/leader_watch.cpp
+    launcher/node_end.cpp
+    launcher/node_keeper.cpp
+    launcher/ports.cpp
+    cli/ask_command.cpp
+    cli/certificate_command.cpp
+    cli/client_tls_command.cpp
+    cli/command_line.cpp
+    cli/commands.cpp
+    cli/detached.cpp
+    cli/events_command.cpp
+    cli/growing_commands.cpp
+    cli/growing_line.cpp
+    cli/hash_command.cpp
+    cli/help_text.cpp
+    cli/jobs_command.cpp
+    cli/leader_command.cpp
+    cli/logs_command.cpp
+    cli/lone_node.cpp
+    cli/member_command.cpp
+    cli/page_command.cpp
+    cli/part_command.cpp
+    cli/rebuild_command.cpp
+    cli/reminders_command.cpp
+    cli/remove_command.cpp
+    cli/rolling_restart_command.cpp
+    cli/snapshot_command.cpp
+    cli/states_command.cpp
+    cli/top_command.cpp
+    cli/unclaimed_states.cpp
+    cli/up_command.cpp
+    cli/up_line.cpp
+    cli/up_reporter.cpp)
+bulwark_library(command_line DEPENDS bulwark::cluster)
+
+# The components of a node. apps/bulwark assembles them.
+bulwark_library(platform COLD
+  UNITY_GROUPS "^node/"
+  DEPENDS bulwark::certificates bulwark::consensus bulwark::supervision
+  PRIVATE_DEPENDS ${internals} bulwark::cluster CAF::io spdlog::spdlog tomlplusplus::tomlplusplus
+  PCH <caf/all.hpp>
+  HEADERS
+    node/include/bulwark/node/application.hpp
+    node/include/bulwark/node/application_log.hpp
+    node/include/bulwark/node/application_metrics.hpp
+    node/include/bulwark/node/event_ring.hpp
+    node/include/bulwark/node/node_status.hpp
+    node/include/bulwark/node/options.hpp
+  SOURCES
+    node/application.cpp
+    node/application_metrics.cpp
+    node/architecture.cpp
+    node/control.cpp
+    node/control_socket.cpp
+    node/end_cause.cpp
+    node/enrolling_options.cpp
+    node/event_ring.cpp
+    node/events_json.cpp
+    node/group_json.cpp
+    node/logging.cpp
+    node/members_json.cpp
+    node/option_files.cpp
+    node/options.cpp
+    node/process_end.cpp
+    node/resource_watch.cpp
+    node/status_json.cpp
+    enrollment/admin_door.cpp
+    enrollment/admin_requests.cpp
+    enrollment/client_tls.cpp
+    enrollment/enrol.cpp
+    enrollment/greeter.cpp
+    enrollment/join.cpp
+    enrollment/own_register.cpp
+    enrollment/register_machine.cpp
+    enrollment/steward.cpp
+    dashboard/glance.cpp
+    dashboard/look.cpp
+    dashboard/lookout.cpp
+    dashboard/monitor_port.cpp
+    dashboard/page_routes.cpp
+    dashboard/page_tokens.cpp)
+
+bulwark_library(parts
+  DEPENDS bulwark::durable
+  PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::platform OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
+  PCH <caf/all.hpp>
+  HEADERS
+    frontends/include/bulwark/parts/front_options.hpp
+    frontends/include/bulwark/parts/http_front.hpp
+    frontends/include/bulwark/parts/http_routes.hpp
+    frontends/include/bulwark/parts/line_front.hpp
+    parts/include/bulwark/parts/durable_jobs.hpp
+    parts/include/bulwark/parts/service.hpp
+  SOURCES
+    frontends/front_server.cpp
+    frontends/given_answers.cpp
+    frontends/http_front.cpp
+    frontends/http_header.cpp
+    frontends/http_offers.cpp
+    frontends/http_routes.cpp
+    frontends/json_text.cpp
+    frontends/line_front.cpp
+    frontends/unknown_fields.cpp
+    parts/job_desk.cpp
+    parts/reminder_admin.cpp)
+
+set(web_folder "${CMAKE_CURRENT_SOURCE_DIR}/dashboard/web/src")
+set(embedded "${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp")
+file(GLOB web_files CONFIGURE_DEPENDS "${web_folder}/*")
+add_custom_command(OUTPUT "${embedded}"
+  COMMAND ${CMAKE_COMMAND} -D "FROM=${web_folder}" -D "TO=${embedded}" -P "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake"
+  DEPENDS ${web_files} "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake" VERBATIM)
+set_source_files_properties("${embedded}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+target_sources(bulwark_platform PRIVATE "${embedded}")
+
+foreach(target IN ITEMS bulwark_cluster bulwark_platform)
+  target_compile_definitions(${target} PRIVATE "BULWARK_VERSION=\"${PROJECT_VERSION}\"")
+endforeach()

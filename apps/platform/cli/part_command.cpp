@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "part_command.hpp"
+
+#include <cctype>
+#include <iostream>
+
+#include "bulwark/cluster/table.hpp"
+#include "common_line.hpp"
+
+namespace bulwark {
+
+int run_part_command(CLI::App& app, int argc, char** argv, cluster::common_options& common,
+                     const std::function<void()>& action) {
+  std::string format = "table";
+  app.require_subcommand(0, 1);
+  cluster::add_common_options(app, common, format);
+  app.get_option("--output")->check(CLI::IsMember({"table", "json"}));
+  const auto fail = [&](const cluster::failure& cause) {
+    cluster::show_failure(cause, format == "json", common.no_colour, common.directory);
+    return number(cause.code());
+  };
+  try {
+    app.parse(argc, argv);
+    common.json = format == "json";
+    action();
+    std::cout.flush();
+    return 0;
+  } catch (const CLI::Success& help) {
+    return app.exit(help);
+  } catch (const CLI::ParseError& problem) {
+    return fail(
+        {cluster::exit_code::usage, problem.what(), std::string{"see `bulwark "} + argv[0] + " --help`"});
+  } catch (const cluster::failure& cause) {
+    return fail(cause);
+  } catch (const std::exception& problem) {
+    return fail({cluster::exit_code::unhealthy, problem.what()});
+  }
+}
+
+nlohmann::ordered_json ask_part(const cluster::common_options& common, const std::string& service,
+                                const nlohmann::ordered_json& request) {
+  auto reply = nlohmann::ordered_json::parse(cluster::ask_service(common, service, request.dump(), {}));
+  if (reply.contains("error")) throw cluster::failure{cluster::exit_code::unhealthy, reply.at("error")};
+  return reply;
+}
+
+std::string text_of_cell(const nlohmann::ordered_json& value) {
+  return value.is_string() ? value.get<std::string>() : value.is_null() ? "-" : value.dump();
+}
+
+void print_rows(const nlohmann::ordered_json& rows, const std::vector<std::string>& fields) {
+  std::vector<cluster::table::column> columns;
+  for (auto title : fields) {
+    for (auto& letter : title) letter = static_cast<char>(std::toupper(letter));
+    columns.push_back({title});
+  }
+  cluster::table shown{columns};
+  for (const auto& row : rows) {
+    std::vector<cluster::table::cell> cells;
+    cells.reserve(fields.size());
+    for (const auto& one : fields) cells.push_back({text_of_cell(row.at(one))});
+    shown.add(std::move(cells));
+  }
+  std::cout << shown.render(false);
+}
+
+}  // namespace bulwark

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <iostream>
+#include <string>
+
+#include "bulwark/cluster/program_name.hpp"
+#include "bulwark/jobs_command.hpp"
+#include "admin/job_desk_name.hpp"
+#include "part_command.hpp"
+
+namespace bulwark {
+
+int run_reminders_command(int argc, char** argv) {
+  CLI::App app{"Works on the reminders that were dead-lettered because they crashed their nodes.",
+               cluster::program_name() + " reminders"};
+  app.fallthrough();
+  std::string action = "list", service, key, name;
+  const auto add_change = [&](const std::string& word, const std::string& help) {
+    auto* command = app.add_subcommand(word, help)->callback([&action, word] { action = word; });
+    command->add_option("SERVICE", service)->required();
+    command->add_option("KEY", key)->required();
+    command->add_option("NAME", name)->required();
+  };
+  app.add_subcommand("list", "List up to 1000 of each keyed service (default)");
+  add_change("retry", "Run a dead-lettered reminder now");
+  add_change("delete", "Delete a dead-lettered reminder");
+  cluster::common_options common;
+  return run_part_command(app, argc, argv, common, [&] {
+    const auto reply = ask_part(common, reminder_admin_name,
+                                {{"action", action}, {"service", service}, {"key", key}, {"name", name}});
+    if (common.json)
+      std::cout << reply.dump(-1, ' ', true) << '\n';
+    else if (action == "list")
+      print_rows(reply.at("reminders"), {"service", "key", "name", "since_ms"});
+    else
+      std::cout << reply.at("changed") << " changed\n";
+  });
+}
+
+}  // namespace bulwark

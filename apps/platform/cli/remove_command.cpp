@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
+#include <chrono>
+#include <iostream>
+
+#include "bulwark/cluster/commands.hpp"
+#include "bulwark/cluster/control_client.hpp"
+#include "admin/json_fields.hpp"
+#include "admin/cluster_contact.hpp"
+
+namespace bulwark::cluster {
+
+using nlohmann::ordered_json;
+using namespace std::chrono_literals;
+
+namespace {
+
+/// Longer than a node waits for its group.
+constexpr std::chrono::milliseconds removal_limit = 5s;
+
+}  // namespace
+
+exit_code run_remove(const common_options& common, const std::string& node) {
+  const auto directory = resolve_cluster(common);
+  const auto config = require_config(directory);
+  require_node(config, node);
+  const ordered_json request{{"do", "remove_member"}, {"node", node}};
+  for (const auto& one : config.nodes) {
+    const auto answer =
+        ask(to_node(directory, one.id, compact(request)), std::max(common.timeout, removal_limit));
+    if (!answer.ok()) continue;  // it may be said twice
+    const auto told = parse_object(answer.line);
+    if (!field<bool>(told, "ok").value_or(false))
+      throw failure(exit_code::unhealthy, refusal_in(told),
+                    "see `bulwark members`; `bulwark drain " + node + "` stops a node that is up");
+    if (common.json)
+      std::cout << compact({{"ok", true}, {"node", node}, {"done", "removed"}}) << std::endl;
+    else
+      std::cout << node << " removed" << std::endl;
+    return exit_code::ok;
+  }
+  throw nobody_answers(directory);
+}
+
+}  // namespace bulwark::cluster

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <filesystem>
+#include <iostream>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "bulwark/cluster/cluster_view.hpp"
+#include "bulwark/cluster/commands.hpp"
+#include "bulwark/cluster/control_client.hpp"
+#include "bulwark/consensus/core/named_machines.hpp"
+#include "bulwark/consensus/data_directory.hpp"
+#include "bulwark/consensus/file_log_store.hpp"
+#include "bulwark/consensus/saved_state.hpp"
+#include "bulwark/kv/core/machine.hpp"
+#include "admin/json_fields.hpp"
+#include "lone_node.hpp"
+#include "admin/cluster_contact.hpp"
+#include "admin/state_transfer.hpp"
+#include "admin/saved_state_files.hpp"
+
+namespace bulwark::cluster {
+
+using nlohmann::ordered_json;
+using namespace std::chrono_literals;
+
+namespace {
+
+/// Longer than a node gives itself. One that dies ends the wait at once.
+constexpr auto save_limit = 61min;
+
+/// The group of the key-value service.
+constexpr consensus::group_id service_group{};
+
+/// An empty backup looks like any other.
+void require_state(const cluster_directory& directory, const std::string& node,
+                   std::chrono::milliseconds timeout) {
+  const auto status = parse_object(ask(to_node(directory, node, R"({"do":"status"})"), timeout).line);
+  if (has_read_its_log(status) && field<std::uint64_t>(status, "chosen") == 0U &&
+      field<std::string>(status, "role") != "leader")
+    throw failure(exit_code::unhealthy,
+                  node + " has no state to save: it has lost its data, or never had any",
+                  "name a node that still has its own");
+}
+
+}  // namespace
+
+saved_facts verify_saved(const std::string& file) {
+  const auto foreign = [&] {
+    return failure(exit_code::unhealthy, file + ": the state is whole, but none of the key-value service",
+                   "expected a file that `bulwark snapshot save` wrote, by this release or an older one");
+  };
+  try {
+    consensus::saved_state_reader saved{file};
+    // The states of an application stand beside the keys, and are kept as they are.
+    auto store = std::make_unique<kv::machine>();
+    const auto& keys = *store;
+    consensus::named_machines all{std::move(store), {}};
+    const auto restorer = all.begin_restore();
+    bool fits = true;
+    saved.read([&](std::string_view piece) { fits = fits && restorer->take(piece); });
+    if (!fits || !restorer->finish()) throw foreign();
+    return {saved.id(), keys.totals().keys};
+  } catch (const consensus::log_failure& problem) {
+    throw failure(exit_code::unhealthy, problem.what(), "expected a file that `bulwark snapshot save` wrote");
+  }
+}
+
+void begin_with(const std::string& file, const std::filesystem::path& directory, const std::string& cluster,
+                std::uint32_t node) try {
+  const consensus::node_id id{node};
+  const consensus::data_directory data{directory, {cluster, id}};
+  std::filesystem::remove_all(data.log_path());  // an earlier attempt's: this cluster never ran
+  consensus::file_log_store log{
+      {.directory = data.log_path(), .cluster = cluster, .node = id, .background = false}};
+  consensus::saved_state_reader saved{file};
+  const auto written = log.begin_snapshot(service_group, saved.id().at);
+  saved.read([&](std::string_view piece) { written->append(piece); });
+  written->seal();
+  log.finish_snapshot(service_group, *written, true);
+} catch (const consensus::log_failure& problem) {
+  throw failure(exit_code::unhealthy, problem.what());
+}
+
+void begin_with(const std::string& file, const cluster_directory& directory, const cluster_config& config) {
+  for (const auto& node : config.nodes)
+    begin_with(file, directory.node_data(node.id), config.cluster, node.number);
+}
+
+exit_code run_snapshot_save(const common_options& common, const std::string& file) {
+  const auto view = observe(resolve_cluster(common), common.timeout);
+  const auto leader = view.leader();
+  if (leader.empty())
+    throw failure(
+        view.any_answer() ? exit_code::no_quorum : exit_code::unreachable, "no node leads now",
+        "see `bulwark status`; `--from NODE` saves what one node has, if most others are lost for good");
+  return run_snapshot_save_from(common, file, leader);
+}
+
+exit_code run_snapshot_save_from(const common_options& common, const std::string& file,
+                                 const std::string& node) {
+  const auto directory = resolve_cluster(common);
+  require_node(require_config(directory), node);
+  // `up --detach` stops a cluster that has lost too much, just when this is needed.
+  std::optional<lone_node> started;
+  const bool is_near = is_here(directory, node);
+  if (is_near && !directory_lock::is_held(directory) && !listener_in(directory.node_data(node)))
+    started.emplace(cluster_directory{directory.root()}, node);
+  require_state(directory, node, common.timeout);
+  const ordered_json request{{"do", "save_state"}, {"file", std::filesystem::absolute(file).string()}};
+  const auto answer = is_near ? ask(to_node(directory, node, compact(request)), save_limit)
+                              : fetch_state(*directory.contact(), node, file, save_limit);
+  const auto told = parse_object(answer.line);
+  if (!answer.ok() || !field<bool>(told, "ok").value_or(false))
+    throw failure(exit_code::unhealthy,
+                  field<std::string>(told, "error").value_or(node + " does not answer: " + answer.error));
+  const auto at = field<std::uint64_t>(told, "slot").value_or(0);
+  const auto size = field<std::uint64_t>(told, "bytes").value_or(0);
+  if (common.json)
+    std::cout << pretty({{"ok", true}, {"node", node}, {"slot", at}, {"bytes", size}, {"file", file}});
+  else
+    std::cout << node << " saved its state of slot " << at << ", " << size << " bytes, to " << file
+              << (started ? "; it ran alone, so the last writes before a crash may be missing" : "")
+              << std::endl;
+  return exit_code::ok;
+}
+
+exit_code run_snapshot_verify(const common_options& common, const std::string& file) {
+  const auto found = verify_saved(file);
+  if (common.json)
+    std::cout << pretty(
+        {{"ok", true}, {"slot", number(found.id.at)}, {"bytes", found.id.total}, {"keys", found.keys}});
+  else
+    std::cout << file << " is whole: the state of slot " << number(found.id.at) << ", " << found.id.total
+              << " bytes, " << found.keys << " keys" << std::endl;
+  return exit_code::ok;
+}
+
+}  // namespace bulwark::cluster

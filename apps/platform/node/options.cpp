@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/node/options.hpp"
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <charconv>
+#include <string>
+#include <vector>
+
+#include "bulwark/actors/link.hpp"
+#include "enrolling_options.hpp"
+#include "option_files.hpp"
+#include "admin/node_file.hpp"
+
+namespace bulwark::node {
+
+namespace {
+
+constexpr int usage = 2;
+
+std::uint32_t parse_number(const std::string& text, std::uint64_t most, const std::string& what) {
+  std::uint32_t number = 0;
+  const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (code != std::errc{} || end != text.data() + text.size() || number > most)
+    throw std::invalid_argument{"\"" + text + "\" is no " + what};
+  return number;
+}
+
+std::map<std::uint32_t, endpoint> parse_peers(const std::string& text) {
+  std::map<std::uint32_t, endpoint> peers;
+  for (const auto& one : items_of_list(text)) {
+    const auto sign = one.find('=');
+    if (sign == std::string::npos)
+      throw std::invalid_argument{"\"" + one +
+                                  "\" is no peer; expected number=host:port, as in 2=127.0.0.1:7002"};
+    const auto id = parse_number(one.substr(0, sign), 0xffffffff, "number of a peer; expected 1 or more");
+    if (!peers.emplace(id, parse_endpoint(one.substr(sign + 1))).second)
+      throw std::invalid_argument{"peer " + std::to_string(id) + " is named twice"};
+  }
+  return peers;
+}
+
+std::vector<std::uint32_t> parse_voters(const std::string& text) {
+  std::vector<std::uint32_t> voters;
+  for (const auto& one : items_of_list(text))
+    voters.push_back(parse_number(one, 0xffffffff, "number of a node; expected 1 or more"));
+  std::sort(voters.begin(), voters.end());
+  voters.erase(std::unique(voters.begin(), voters.end()), voters.end());
+  return voters;
+}
+
+void add_own(CLI::App& to, const application_option& one) {
+  const auto name = "--" + one.name;
+  if (to.get_option_no_throw(name))
+    throw options_exit{
+        usage, "the application has an option " + name + ", which is there already; expected another name"};
+  // Without the value: that may be a secret.
+  const auto set = [name, &one](const std::string& value) {
+    try {
+      one.set(value);
+    } catch (const std::invalid_argument& problem) {
+      throw std::invalid_argument{name + ": " + problem.what()};
+    }
+  };
+  auto* added = one.is_flag ? to.add_flag_function(
+                                  name, [set](std::int64_t on) { set(on > 0 ? "true" : "false"); }, one.help)
+                            : to.add_option_function<std::string>(name, set, one.help)->type_name("VALUE");
+  added->default_str(one.shown_default)->group(application_group);
+}
+
+}  // namespace
+
+endpoint parse_endpoint(const std::string& text) {
+  const auto colon = text.rfind(':');
+  if (colon == std::string::npos || colon == 0)
+    throw std::invalid_argument{"\"" + text + "\" is no address; expected host:port, as in 127.0.0.1:7001"};
+  auto host = text.substr(0, colon);
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  const auto port = parse_number(text.substr(colon + 1), 65535, "port; expected 0 to 65535");
+  return {std::move(host), static_cast<std::uint16_t>(port)};
+}
+
+std::vector<std::string> node_options::doubts() const {
+  std::vector<std::string> all;
+  if (election_timeout > timeout && election_timeout != node_options{}.election_timeout)
+    all.push_back("--election-timeout-ms is " + std::to_string(election_timeout.count()) +
+                  ", and has no effect beyond --timeout-ms, which is " + std::to_string(timeout.count()) +
+                  ": raise that as well");
+  return all;
+}
+
+std::string node_options::validate() const {
+  using namespace std::chrono_literals;
+  std::error_code unreadable;
+  const bool is_enrolled = id == 0 && (!create.empty() || !join.empty() ||
+                                       std::filesystem::exists(cluster::node_file_in(data), unreadable));
+  if (unreadable)
+    return "cannot read " + data.string() + ": " + unreadable.message() +
+           "; run the node as the owner of that directory, or change the owner with chown -R";
+  if (id == 0 && !is_enrolled)
+    return (data.empty() ? "" : data.string() + " holds no node that \"create\" or \"join\" has made, and ") +
+           "--id is 0 or missing; expected the number of this node, 1 or more";
+  if (auto problem = problem_of_enrolling(*this, is_enrolled); !problem.empty()) return problem;
+  if (cluster.empty()) return "--cluster-id is empty; expected a name";
+  if (data.empty()) return "--data is missing; expected the directory for this node's data";
+  if (peers.contains(id))
+    return "--peers names node " + std::to_string(id) + ", which is this node; expected the others only";
+  for (const auto voter : voters)
+    if (voter != id && !peers.contains(voter))
+      return "--voters names node " + std::to_string(voter) + "; expected this node or one of --peers";
+  const auto votes = voters.empty() ? peers.size() + 1 : voters.size();
+  if (accept_quorum > votes)
+    return "--accept-quorum is " + std::to_string(accept_quorum) + "; expected at most " +
+           std::to_string(votes) + ", which is how many nodes vote, or 0 for a majority";
+  for (const auto& [peer, where] : peers) {
+    if (peer == 0) return "--peers names node 0; expected numbers of 1 or more";
+    if (where.port == 0)
+      return "--peers names port 0 for node " + std::to_string(peer) + "; expected the port it is reached at";
+  }
+  if (interval < 1ms || interval > 1min)
+    return "--interval-ms is " + std::to_string(interval.count()) + "; expected 1 to 60000";
+  if (timeout < 1ms || timeout > 10min)
+    return "--timeout-ms is " + std::to_string(timeout.count()) + "; expected 1 to 600000";
+  if (election_timeout < 1ms || election_timeout > 10min)
+    return "--election-timeout-ms is " + std::to_string(election_timeout.count()) + "; expected 1 to 600000";
+  if (lease < 0ms || lease > interval + timeout)
+    return "--lease-ms is " + std::to_string(lease.count()) + "; expected 0 (no leases) to " +
+           std::to_string((interval + timeout).count()) + ", which is T_interval + T_timeout";
+  if (drain < 0ms || drain > 10min)
+    return "--drain-ms is " + std::to_string(drain.count()) + "; expected 0 to 600000";
+  if (replace_after < 0s || replace_after > 24h)
+    return "--replace-after-s is " + std::to_string(replace_after.count()) + "; expected 0 (never) to 86400";
+  if (sessions < 1 || sessions > 256)
+    return "--sessions is " + std::to_string(sessions) + "; expected 1 to 256";
+  if (tls.any() && !tls.complete())
+    return "TLS needs a certificate, its key and the authority's certificate; expected all three of "
+           "--tls-cert, --tls-key and --tls-ca, or none";
+  if (!insecure && !is_enrolled && !tls.any() && !is_loopback(listen.host))
+    return "--listen is " + to_string(listen) +
+           ", which other machines can reach; expected an address of this machine only (127.0.0.1), or "
+           "certificates (--tls-cert, --tls-key, --tls-ca), or --insecure to do without protection";
+  if (resp_certificate.empty() != resp_key.empty())
+    return "TLS for clients needs a certificate and its key; expected both --resp-cert and --resp-key, or "
+           "none";
+  if (!insecure && resp_certificate.empty() && !is_loopback(resp.host) && !may_have_client_tls(*this))
+    return "--resp is " + to_string(resp) +
+           ", which other machines can reach, and clients are served without TLS; expected an address of "
+           "this machine only (127.0.0.1), or --resp-cert and --resp-key, or --insecure to do without "
+           "protection; `create` also takes --client-tls";
+  return {};
+}
+
+node_options parse_options(int argc, char** argv, const std::string& program) {
+  return parse_options(argc, argv, program, {});
+}
+
+node_options parse_options(int argc, char** argv, const std::string& program,
+                           const std::vector<application_option>& more) {
+  node_options options;
+  std::string resp = to_string(options.resp);
+  std::string listen = to_string(options.listen);
+  std::string peers;
+  std::string voters;
+  std::string config;
+  std::string format = "text";
+  std::string detector = to_string(options.detector);
+  std::int64_t interval = options.interval.count();
+  std::int64_t timeout = options.timeout.count();
+  std::int64_t election_timeout = options.election_timeout.count();
+  std::int64_t lease = options.lease.count();
+  std::int64_t drain = options.drain.count();
+  std::int64_t replace_after = options.replace_after.count();
+  std::uint32_t priority = options.priority;  // a byte would be shown as the character that it stands for
+
+  CLI::App app{"Runs one node in the foreground.", program + " node"};
+  app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast)->always_capture_default();
+  app.add_option("--id", options.id, "number of this node, 1 or more");
+  app.add_option("--resp", resp, "where clients are served (RESP); port 0 picks a free one");
+  app.add_option("--listen", listen, "where peers are listened for; port 0 picks a free one");
+  app.add_option("--peers", peers, "the other nodes, as 2=host:port,3=host:port");
+  app.add_option("--voters", voters,
+                 "who votes until the members are changed, as 1,2,3; the others follow; empty: all");
+  app.add_option(
+      "--accept-quorum", options.accept_quorum,
+      "so many of the N who vote make a write, and N + 1 - so many elect a leader; the same at all "
+      "nodes; 0: a majority");
+  app.add_option("--priority", priority, "of the nodes that could lead, the highest goes first; up to 255")
+      ->check(CLI::Range(0, 255));
+  app.add_option("--data", options.data, "directory for the node's data");
+  app.add_option("--config", config, "TOML file with these options; the command line wins");
+  app.add_option("--cluster-id", options.cluster, "name of the cluster; nodes of others are refused");
+  app.add_option("--interval-ms", interval, "T_interval: time between heartbeats");
+  app.add_option("--timeout-ms", timeout, "T_timeout: a peer silent for T_interval + T_timeout is gone");
+  app.add_option("--election-timeout-ms", election_timeout,
+                 "a leader silent for T_interval + this is replaced; no longer than T_timeout, and no "
+                 "shorter than a lease");
+  app.add_option(
+      "--lease-ms", lease,
+      "leases of the leader, by which it reads without asking the others, if clocks can be trusted; "
+      "0: none");
+  app.add_option(
+         "--detector", detector,
+         "who counts as suspect: fixed, by T_timeout alone, or phi, by how regularly a peer was heard so far")
+      ->check(CLI::IsMember({"fixed", "phi"}));
+  app.add_option("--replace-after-s", replace_after,
+                 "a voter down for so long is replaced by a node without a vote, if one is up; 0: never");
+  app.add_option("--drain-ms", drain, "how long requests in flight may take after SIGTERM");
+  app.add_option("--sessions", options.sessions, "session workers for client connections");
+  app.add_option("--tls-cert", options.tls.certificate,
+                 "certificate of this node (PEM), which names it n1.CLUSTER; peers talk by TLS then");
+  app.add_option("--tls-key", options.tls.key, "its private key (PEM)");
+  app.add_option("--tls-ca", options.tls.authority, "certificates of those who may sign for nodes (PEM)");
+  app.add_option("--resp-cert", options.resp_certificate,
+                 "certificate for clients (PEM), who talk by TLS then; read anew when it changes");
+  app.add_option("--resp-key", options.resp_key, "its private key (PEM)");
+  app.add_flag("--insecure", options.insecure, "allow addresses that other machines can reach, without TLS");
+  app.add_option("--log-level", options.log_level, "least level to log")
+      ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}));
+  app.add_option("--log-format", format, "form of the log")->check(CLI::IsMember({"text", "json"}));
+  add_enrolling_options(app, argc > 0 ? argv[0] : "", options);
+  for (const auto& one : more) add_own(app, one);
+
+  const std::string command = argc > 0 ? argv[0] : "";
+  const std::vector<std::string> typed{argv + 1, argv + argc};
+  auto arguments = arguments_with_files(app, command, typed);
+  try {
+    std::reverse(arguments.begin(), arguments.end());  // CLI11 takes them from the back
+    app.parse(std::move(arguments));
+    options.resp = parse_endpoint(resp);
+    options.listen = parse_endpoint(listen);
+    options.peers = parse_peers(peers);
+    options.voters = parse_voters(voters);
+    options.detector = parse_detector_kind(detector).value_or(options.detector);
+  } catch (const CLI::CallForHelp&) {
+    throw options_exit{0, app.help()};
+  } catch (const CLI::ParseError& problem) {
+    throw options_exit{usage, problem.what()};
+  } catch (const std::invalid_argument& problem) {
+    throw options_exit{usage, problem.what()};
+  }
+  if (options.data.empty() && (!options.create.empty() || !options.token.empty()))
+    options.data = default_node_data();
+  if (command == "create" || command == "join")
+    options.options_to_save = options_as_toml(app, typed, options.data);
+  options.is_resp_given = app.count("--resp") > 0;
+  options.priority = static_cast<std::uint8_t>(priority);
+  options.interval = std::chrono::milliseconds{interval};
+  options.timeout = std::chrono::milliseconds{timeout};
+  options.election_timeout = std::chrono::milliseconds{election_timeout};
+  options.lease = std::chrono::milliseconds{lease};
+  options.drain = std::chrono::milliseconds{drain};
+  options.replace_after = std::chrono::seconds{replace_after};
+  options.format = format == "json" ? log_format::json_lines : log_format::text;
+  if (const auto problem = options.validate(); !problem.empty()) throw options_exit{usage, problem};
+  return options;
+}
+
+}  // namespace bulwark::node

@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Durable jobs and keyed services, which are clients of replicated<T>.
+bulwark_library(durable
+  DEPENDS bulwark::consensus
+  PCH <caf/all.hpp>
+  HEADERS
+    include/bulwark/consensus/ask_once.hpp
+    include/bulwark/consensus/job_kind.hpp
+    include/bulwark/consensus/job_queue.hpp
+    include/bulwark/consensus/key_control.hpp
+    include/bulwark/consensus/keyed_actor.hpp
+    include/bulwark/consensus/keyed_service.hpp
+    include/bulwark/consensus/node_in_memory.hpp
+    include/bulwark/consensus/node_ties.hpp
+    include/bulwark/consensus/replicated_jobs.hpp
+    include/bulwark/consensus/replicated_keys.hpp
+  SOURCES
+    node_in_memory.cpp
+    lease/holder_actor.cpp
+    lease/holder_identity.cpp
+    lease/large_states.cpp
+    jobs/job_kind_names.cpp
+    jobs/job_queue.cpp
+    jobs/job_runner.cpp
+    jobs/job_status.cpp
+    jobs/job_workers.cpp
+    jobs/missing_worker_watch.cpp
+    keyed/ask_once.cpp
+    keyed/key_deadlocks.cpp
+    keyed/key_host.cpp
+    keyed/key_residents.cpp
+    keyed/key_status.cpp
+    keyed/key_turns.cpp
+    keyed/keyed_service.cpp
+    keyed/lease_watchdog.cpp
+    keyed/request_lookups.cpp
+    keyed/state_versions.cpp)
+target_include_directories(bulwark_durable PRIVATE ..)

@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# The state machines of jobs, keys and leases. They are part of bulwark::consensus_core, where programs of release 0.2.0 expect them.
+target_sources(bulwark_consensus_core
+  PUBLIC FILE_SET HEADERS BASE_DIRS include FILES
+    include/bulwark/consensus/core/crash_policy.hpp
+    include/bulwark/consensus/core/expiring_table.hpp
+    include/bulwark/consensus/core/holder_ids.hpp
+    include/bulwark/consensus/core/job_board.hpp
+    include/bulwark/consensus/core/job_messages.hpp
+    include/bulwark/consensus/core/key_messages.hpp
+    include/bulwark/consensus/core/key_table.hpp
+    include/bulwark/consensus/core/large_map.hpp
+    include/bulwark/consensus/core/roll_call.hpp
+    include/bulwark/consensus/core/schema_store.hpp
+  PRIVATE
+    src/job_board.cpp
+    src/job_board_queries.cpp
+    src/key_table.cpp
+    src/key_table_reminders.cpp
+    src/roll_call.cpp)

@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Begins and ends the turns of keyed actors.
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/core/random.hpp"
+#include "bulwark/actors/core/stable_hash.hpp"
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/consensus/core/crash_policy.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
+#include "lease/holder_actor.hpp"
+#include "key_residents.hpp"
+
+namespace bulwark::consensus::keys {
+
+namespace {
+
+constexpr duration schema_problem_shown = std::chrono::minutes{5};
+constexpr backoff_options reminder_backoff{.initial = std::chrono::seconds{5},
+                                           .max = std::chrono::minutes{10}};
+constexpr std::size_t answers_max = 16;
+constexpr std::int64_t answers_kept_ms = 86'400'000;
+
+void set_alarm(std::vector<alarm>& all, const alarm& one) {
+  std::erase_if(all, [&](const alarm& known) { return known.name == one.name; });
+  if (one.due_ms != 0) all.insert(std::ranges::upper_bound(all, one.due_ms, {}, &alarm::due_ms), one);
+}
+
+/// Remembers an answer as version 1 of the table does. The alarm without a name is the host's: then it
+/// forgets the answers.
+void remember(kept_key& into, given_answer one, std::int64_t now_ms) {
+  if (into.answers.size() == answers_max) into.answers.erase(into.answers.begin());
+  into.answers.push_back(std::move(one));
+  set_alarm(into.alarms, {{}, now_ms + answers_kept_ms});
+  while (into.answers.size() > 1 && into.size() > kept_bytes_max) into.answers.erase(into.answers.begin());
+}
+
+std::uint64_t message_type_of(const once::named_call& call) {
+  return stable_hash_of(message_type_names(call.content)) | 1;
+}
+
+void require_size(const char* subject, std::size_t bytes) {
+  if (bytes > kept_bytes_max)
+    throw std::length_error{subject + (" takes " + std::to_string(bytes)) + " bytes; expected at most " +
+                            std::to_string(kept_bytes_max)};
+}
+
+}  // namespace
+
+bool key_residents::prepare_reminder(resident& activation, visit& next) {
+  activation.expects_reminder = false;
+  // After a crash the table blames the key's first reminder, so it must know that the one before has ended.
+  if (activation.reminder_saved_by > exchanges_settled_) return false;
+  const auto& alarms = activation.kept->alarms;
+  if (alarms.empty() || alarms.front().due_ms > time_of_day_ms(host_.home_system())) return false;
+  const auto& due = alarms.front();
+  if (due.name.empty()) {
+    save(activation,
+         {activation.kept->state, {alarms.begin() + 1, alarms.end()}, {}, activation.kept->default_version});
+    return false;
+  }
+  if (is_version_2_ && crash_policy::is_suspect(due.crashes)) {
+    if (*activation.key != isolated_key_) return false;
+    const auto text = "the reminder \"" + due.name + "\" of the key \"" + isolated_key_ +
+                      "\" of the keyed service " + kind_.name + " was running in " +
+                      std::to_string(due.crashes) + " node failures, and now runs as the only suspect";
+    complain(text, text);
+  }
+  next.what.content = caf::make_message(reminder{due.name});
+  return true;
+}
+
+bool key_residents::answer_directly(resident& activation, visit& next) {
+  auto& system = host_.home_system();
+  if (host_.clock().now() > next.until) {
+    next.fail(caf::make_error(service_error::expired));
+    return true;
+  }
+  if (next.what.content.match_elements<key_control::revive_reminder>()) {
+    auto stored = *activation.kept;
+    set_alarm(stored.alarms,
+              {next.what.content.get_as<key_control::revive_reminder>(0).name, time_of_day_ms(system)});
+    conclude(activation, std::move(next), {}, std::move(stored));
+    return true;
+  }
+  const auto* named = next.named_call();
+  if (!named) return false;
+  const auto& record = *next.request->record;
+  const auto& old_answers = activation.kept->answers;
+  const auto old = std::ranges::find(old_answers, named->request, &given_answer::request);
+  caf::message answer;
+  if (old != old_answers.end())
+    answer = replay_answer(system, old->answer);
+  else if (record.message_type == 0 && !are_requests_full_)
+    return false;
+  else if (record.message_type == 0)
+    answer = caf::make_message(
+        caf::make_error(service_error::overloaded,
+                        "the keyed service " + kind_.name + " has no room for more idempotency keys"));
+  else if (record.message_type == message_type_of(*named))
+    answer = replay_answer(system, record.answer);
+  else
+    answer = caf::make_message(caf::make_error(
+        caf::sec::invalid_argument, "this idempotency key was already used for another message than " +
+                                        message_type_names(named->content)));
+  conclude(activation, std::move(next), std::move(answer), *activation.kept);
+  return true;
+}
+
+void key_residents::start_actor(resident& activation) {
+  const auto& key = *activation.key;
+  auto state = versions_.for_actor(*activation.kept);
+  activation.actor = kind_.spawn(
+      host_.home_system(), {key, activation.token, std::move(state), permit_, watchdog_, host_.address()});
+  activation.actor->attach_functor(
+      [host = host_.address(), key, id = activation.actor.id()](const caf::error& reason) {
+        if (const auto alive = caf::actor_cast<caf::actor>(host))
+          caf::anon_send(alive, key_ended{key, id, reason});
+      });
+  ++awake_;
+}
+
+bool key_residents::begin_turn(resident& activation, visit next) {
+  if (next.is_reminder && !prepare_reminder(activation, next)) return false;
+  if (!next.is_reminder && answer_directly(activation, next)) return false;
+  activation.turn = std::make_unique<visit>(std::move(next));
+  try {
+    if (!activation.actor) start_actor(activation);
+  } catch (const schema_error& problem) {
+    fail_turn(activation, note_schema_problem(problem));
+    return false;
+  }
+  // The answer goes back to the actor, which alone may look at its state.
+  const auto catcher = make_relay(host_.home_system(), [actor = activation.actor](letter got) {
+    if (got.id.is_response()) caf::anon_send(actor, turn_over{std::move(got.content)});
+  });
+  auto& turn = *activation.turn;
+  const auto id = caf::make_message_id(1);
+  auto context = std::make_shared<errand>(errand{instant::max(), host_.address(), turn.above});
+  if (turn.above) context->deadline = turn.above->deadline;
+  context->keyed_turn =
+      std::make_shared<const key_control::turn_id>(key_control::turn_id{kind_.name, turn.key, turn.number});
+  turn.note = {catcher.address(), id, std::move(context)};
+  const auto* named = turn.named_call();
+  post_letter(activation.actor, {caf::actor_cast<caf::strong_actor_ptr>(catcher), id,
+                                 named ? named->content : turn.what.content});
+  line_up(activation, &busy_);
+  return true;
+}
+
+void key_residents::take(turn_report& report) {
+  auto* activation = find(report.key);
+  if (!activation || !activation->turn || activation->is_stopping) return;
+  caf::error failure;  // An empty error means success, also as an answer.
+  if (activation->turn->is_reminder && report.answer.match_elements<caf::error>())
+    failure = report.answer.get_as<caf::error>(0);
+  try {
+    if (!failure) commit_turn(*activation, report);
+  } catch (const schema_error& problem) {
+    failure = note_schema_problem(problem);
+  } catch (const std::length_error& problem) {
+    // The outcome is "refused". "Not done" would invite automatic retries of a handler that has already run.
+    failure = caf::make_error(caf::sec::invalid_argument,
+                              std::string{"its state was not saved: "} + problem.what());
+  }
+  if (!failure) return advance(*activation);
+  fail_turn(*activation, std::move(failure));
+  stop(*activation);  // As after an exception, the next turn starts from the saved state.
+}
+
+kept_key key_residents::state_after(const resident& activation, turn_report& report) const {
+  auto stored = *activation.kept;
+  if (activation.turn->is_reminder) stored.alarms.erase(stored.alarms.begin());
+  if (report.is_erased)
+    std::erase_if(stored.alarms, [](const alarm& pending) { return !pending.name.empty(); });
+  if (report.is_erased && !versions_.keeps_old_default()) {
+    stored.state = std::move(report.state);
+    stored.default_version = 0;
+  } else {
+    versions_.store(std::move(report.state), stored);
+  }
+  for (const auto& changed : report.alarms) set_alarm(stored.alarms, changed);
+  return stored;
+}
+
+void key_residents::commit_turn(resident& activation, turn_report& report) {
+  auto& system = host_.home_system();
+  auto stored = state_after(activation, report);
+  const bool has_changed = stored != *activation.kept;
+  if (has_changed && report.answer.match_elements<caf::error>())
+    report.answer = caf::make_message(bulwark::detail::after_a_change(report.answer.get_as<caf::error>(0)));
+  const auto* named = activation.turn->named_call();
+  std::optional<packed> remembered;
+  if (named) remembered = once::pack_answer(report.answer);
+  if (remembered) {
+    report.answer = caf::make_message(once::kept_answer{*remembered});
+    if (!is_version_2_) remember(stored, {named->request, *remembered}, time_of_day_ms(system));
+  } else if (named && has_changed) {
+    remembered = pack_other_answer(system, report.answer);
+  }
+  if (remembered) require_size("the answer to remember", remembered->size());
+  if (stored.size() > activation.kept->size()) {
+    require_size("it", stored.size());
+    if (is_full_) throw std::length_error{"the keys of " + kind_.name + " take all their room"};
+  }
+
+  const auto turn = std::move(activation.turn);
+  if (auto& delays = reminder_delays_[shard_of(report.key)]; !delays.empty()) {
+    if (turn->is_reminder) delays.erase({report.key, activation.kept->alarms.front().name});
+    for (const auto& replaced : report.alarms) delays.erase({report.key, replaced.name});
+  }
+  if (turn->is_reminder) activation.reminder_saved_by = not_sent_yet;
+  if (remembered) {
+    activation.handled_bytes += report.key.size() + named->request.size() + remembered->size();
+    turn->request->record = {message_type_of(*named), *std::move(remembered)};
+    activation.handled.push_back({report.key, named->request, *turn->request->record});
+  }
+  if (turn->is_reminder || !activation.handled.empty()) save(activation, stored);
+  conclude(activation, std::move(*turn), std::move(report.answer), std::move(stored));
+}
+
+caf::error key_residents::note_schema_problem(const schema_error& problem) {
+  status_.schema_problem = problem.what();
+  schema_problem_until_ = host_.clock().now() + schema_problem_shown;
+  return caf::make_error(caf::sec::unexpected_message, status_.schema_problem);
+}
+
+void key_residents::fail_turn(resident& one, caf::error why) {
+  const auto turn = std::move(one.turn);
+  if (!turn) return;
+  if (turn->is_reminder) return retry_reminder(one, why);
+  // Without the key: that is a user's, and there may be a million.
+  complain("keyed " + kind_.name,
+           "an actor of the keyed service " + kind_.name + " failed: " + error_sentence(why));
+  turn->answer(caf::make_message(std::move(why)));
+}
+
+void key_residents::retry_reminder(resident& activation, const caf::error& cause) {
+  const auto& key = *activation.key;
+  auto stored = *activation.kept;
+  const auto name = stored.alarms.front().name;
+  auto& delays = reminder_delays_[shard_of(key)].try_emplace({key, name}, reminder_backoff).first->second;
+  random_stream jitter{std::hash<std::string>{}(key) + delays.attempts()};
+  const auto delay_ms = whole_ms(delays.next(jitter.next01()));
+  complain("reminder of " + kind_.name, "the reminder \"" + name + "\" of the keyed service " + kind_.name +
+                                            " failed and is retried in " + std::to_string(delay_ms) +
+                                            " ms: " + error_sentence(cause));
+  set_alarm(stored.alarms, {name, time_of_day_ms(host_.home_system()) + delay_ms});
+  activation.reminder_saved_by = not_sent_yet;
+  save(activation, std::move(stored));
+}
+
+}  // namespace bulwark::consensus::keys

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/keyed_service.hpp"
+
+#include <algorithm>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
+#include "lease/holder_actor.hpp"
+#include "key_residents.hpp"
+#include "lease_watchdog.hpp"
+
+namespace bulwark {
+
+namespace {
+
+bool declare_key_messages() {
+  // These three carry the application's messages.
+  detail::add_message_schema<consensus::keys::key_call>();
+  detail::add_message_schema<consensus::keys::key_answer>();
+  detail::add_message_schema<consensus::once::named_call>();
+  return detail::declare_block<consensus::keys::bulwark_messages>("bulwark's keyed services") &&
+         detail::declare_block<consensus::key_control::bulwark_messages>("bulwark's key hosts");
+}
+
+[[maybe_unused]] const bool knows_key_messages = declare_key_messages();
+
+std::string stable_name_of(const std::string& name, const keyed_options& options) {
+  if (!options.stable_name.empty()) return options.stable_name;
+  return options.former_names.empty() ? name : options.former_names.front();
+}
+
+}  // namespace
+
+std::string keyed_options::validate() const {
+  const auto is_time = [](duration one) {
+    return one > duration::zero() && one <= std::chrono::hours{24 * 365};
+  };
+  if (!is_time(idle) || !is_time(turn_limit) || !is_time(patience))
+    return "idle, turn_limit or patience is out of range; expected above zero, and at most a year";
+  if (!is_time(request_retention))
+    return "request_retention is out of range; expected above zero, and at most a year";
+  if (bytes_max == 0 || request_bytes_max == 0)
+    return "bytes_max or request_bytes_max is 0; expected 1 or more";
+  if (waiting_max == 0 || waiting_for_key_max == 0) return "no message may wait; expected room for 1 or more";
+  return {};
+}
+
+keyed_actor_base::keyed_actor_base(caf::actor_config& config, key_start given)
+    : service_actor{config}, given_{std::move(given)} {}
+
+keyed_actor_base::~keyed_actor_base() = default;
+
+void keyed_actor_base::remind(std::string name, duration after) {
+  if (name.empty()) throw std::invalid_argument{"a reminder has no name"};
+  const auto after_ms = consensus::whole_ms(std::max(after, duration{1}));
+  alarms_.push_back({std::move(name), consensus::time_of_day_ms(home_system()) + after_ms});
+}
+
+void keyed_actor_base::forget_reminder(std::string name) {
+  if (!name.empty()) alarms_.push_back({std::move(name), 0});
+}
+
+void keyed_actor_base::erase() {
+  reset_state();
+  alarms_.clear();
+  is_erased_ = true;
+}
+
+bool keyed_actor_base::takes(caf::mailbox_element& element) {
+  const auto& content = std::as_const(element).content();
+  if (content.match_elements<consensus::keys::turn_over>()) {
+    if (const auto host = caf::actor_cast<caf::actor>(given_.host))
+      caf::anon_send(host, consensus::keys::turn_report{
+                               key(), content.get_as<consensus::keys::turn_over>(0).answer, state_to_save(),
+                               std::exchange(alarms_, {}), std::exchange(is_erased_, false)});
+    return true;
+  }
+  return !is_exit(content) && !may_work();
+}
+
+bool keyed_actor_base::may_work() {
+  if (!is_late_ && given_.permit->may_act(clock().now())) return true;
+  quit(caf::make_error(service_error::fenced, std::string{"its node has lost the group"}));
+  return false;
+}
+
+caf::resumable::resume_result keyed_actor_base::resume(actor_host host, std::size_t throughput) {
+  const auto& watchdog = given_.watchdog;
+  const bool is_watched = watchdog && watchdog->enter(clock().now());
+  is_late_ = watchdog && !is_watched;
+  const auto result = service_actor::resume(host, throughput);
+  if (is_watched) watchdog->leave();
+  return result;
+}
+
+namespace consensus {
+
+child key_host_child(node_ties ties, keyed_kind kind, host_finder host_on) {
+  if (const auto problem = kind.options.validate(); !problem.empty())
+    throw std::invalid_argument{"the keyed service " + kind.name + ": " + problem};
+  kind.name = stable_name_of(kind.name, kind.options);
+  child host;
+  host.spec.id = "host";
+  host.start = [ties = std::move(ties), kind = std::move(kind), host_on = std::move(host_on)](
+                   caf::actor_system& system, const caf::actor&) {
+    return keys::spawn_key_host(system, ties, kind, host_on);
+  };
+  return host;
+}
+
+application_part keyed_part(const std::string& name, std::function<keyed_kind(const services&)> kind,
+                            const keyed_options& options) {
+  const auto stable_name = stable_name_of(name, options);
+  const auto local_name = keyed_ref::host_name(stable_name);
+  std::set<std::string> aliases{options.former_names.begin(), options.former_names.end()};
+  aliases.insert(name);
+  aliases.erase(stable_name);
+  const auto prepare = [local_name, aliases](const services& names) {
+    const auto host = names.local(local_name);
+    for (const auto& alias : aliases) {
+      if (names.own_state(keys::state_name(alias)))
+        throw std::invalid_argument{"two keyed services use the name \"" + alias + "\"; expected one"};
+      bind(names.local(keyed_ref::host_name(alias)), host);
+    }
+  };
+  const auto children = [name, stable_name, local_name, kind = std::move(kind)](const services& names) {
+    const auto name_on = [local_name](std::uint32_t node) { return local_name + '/' + std::to_string(node); };
+    // A reference would hold messages for a node that is gone, and they could not go to the next host then.
+    const auto host_on = [names, name_on](std::uint32_t node) -> caf::expected<caf::actor> {
+      const auto its = name_on(node);
+      return names.is_served(its) ? names.whereis(its) : caf::make_error(service_error::not_handled);
+    };
+    auto host = key_host_child(ties_of(names, keys::state_name(stable_name)), kind(names), host_on);
+    host.ref = names.local(local_name);
+    return std::vector{
+        patient_supervisor("keyed-" + name, {published(names, name_on(names.node()), std::move(host))})};
+  };
+  return {.states = {replicate<keys::replicated_table>(keys::state_name(stable_name))},
+          .prepare = prepare,
+          .children = children};
+}
+
+}  // namespace consensus
+
+}  // namespace bulwark
