@@ -85,10 +85,12 @@ bulwark_library(actors
     include/bulwark/actors/packed.hpp
     include/bulwark/actors/part_metrics.hpp
     include/bulwark/actors/peer_book.hpp
+    include/bulwark/actors/peer_directory.hpp
     include/bulwark/actors/proxy_actor.hpp
     include/bulwark/actors/relay.hpp
     include/bulwark/actors/remote_gate.hpp
     include/bulwark/actors/reply_promise.hpp
+    include/bulwark/actors/request_context.hpp
     include/bulwark/actors/request_outcome.hpp
     include/bulwark/actors/router.hpp
     include/bulwark/actors/router_messages.hpp
@@ -104,11 +106,11 @@ bulwark_library(actors
     include/bulwark/actors/watched_handler.hpp
   SOURCES
     asking/declared_messages.cpp
-    asking/errand.cpp
     asking/json_value.cpp
     asking/known_schemas.cpp
     asking/later.cpp
     asking/message_schemas.cpp
+    asking/request_context.cpp
     asking/request_outcome.cpp
     diagnostics/complaints.cpp
     diagnostics/error_names.cpp
@@ -119,8 +121,8 @@ bulwark_library(actors
     links/door.cpp
     links/hello_check.cpp
     links/link.cpp
+    links/link_failure_log.cpp
     links/link_traffic.cpp
-    links/link_troubles.cpp
     links/packet_frames.cpp
     links/packet_lane.cpp
     links/tcp/shared_output.cpp
@@ -135,9 +137,9 @@ bulwark_library(actors
     links/tls/tls_handshakes.cpp
     links/tls/tls_session.cpp
     links/tls/tls_stream.cpp
-    refs/answer_way.cpp
     refs/relay.cpp
     refs/remote_gate.cpp
+    refs/reply_route.cpp
     refs/service_fence.cpp
     refs/stable_ref.cpp
     routing/router.cpp

@@ -23,7 +23,7 @@ bulwark_library(consensus_store
     log/checked_text.cpp
     log/crc32c.cpp
     log/data_directory.cpp
-    log/disk_book.cpp
+    log/disk_identity_store.cpp
     log/file_layer.cpp
     log/file_log_store.cpp
     log/history_file.cpp
@@ -32,7 +32,7 @@ bulwark_library(consensus_store
     log/memory_log_store.cpp
     log/overwritten_file.cpp
     log/record_codec.cpp
-    log/sector_prints.cpp
+    log/sector_checksums.cpp
     log/segment_cleaning.cpp
     log/segment_format.cpp
     log/segment_preparer.cpp
@@ -85,7 +85,7 @@ bulwark_library(consensus
     groups/group_host.cpp
     log/disk_watch.cpp
     log/log_store_actor.cpp
-    log/snapshots/snapshot_desk.cpp
+    log/snapshots/snapshot_manager.cpp
     log/snapshots/snapshot_writer_actor.cpp
     membership/group_machine.cpp
     membership/group_speaker.cpp
@@ -102,8 +102,8 @@ bulwark_library(consensus
     node/node_branches.cpp
     node/own_status.cpp
     node/own_watch.cpp
+    replica/apply_queue.cpp
     replica/disk_notes.cpp
-    replica/machine_line.cpp
     replica/machine_work.cpp
     replica/messages.cpp
     replica/packet_inbox.cpp
@@ -112,7 +112,6 @@ bulwark_library(consensus
     replica/snapshot_work.cpp
     replica/state_askers.cpp
     replica/vote_warning.cpp
-    replicated/forms_speaker.cpp
     replicated/replicated.cpp
     replicated/replicated_agreement.cpp
     replicated/replicated_forms.cpp
@@ -121,6 +120,7 @@ bulwark_library(consensus
     replicated/replicated_payloads.cpp
     replicated/replicated_recovery_store.cpp
     replicated/replicated_snapshot.cpp
+    replicated/schema_negotiator.cpp
   PCH <caf/all.hpp>)
 
 add_subdirectory(durable)

@@ -9,11 +9,11 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/link.hpp"
-#include "bulwark/actors/peer_book.hpp"
+#include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "hello_check.hpp"
 #include "link_messages.hpp"
-#include "link_troubles.hpp"
+#include "link_failure_log.hpp"
 #include "links/tcp/tcp_dialler.hpp"
 #include "links/tcp/tcp_stream.hpp"
 #include "links/tls/tls_stream.hpp"
@@ -302,7 +302,7 @@ class connector final : public system_actor {
   connector_options options_;
   random_stream random_;
   std::map<std::uint32_t, route> routes_;
-  link_troubles troubles_;
+  link_failure_log troubles_;
   tcp_dialler dialler_;
 };
 

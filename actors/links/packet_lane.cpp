@@ -14,9 +14,9 @@ namespace bulwark {
 namespace {
 
 /// Hands a link the packets of its other end, as CAF would. Keeps neither alive.
-class packet_taker final : public frame_taker {
+class packet_interceptor final : public frame_interceptor {
  public:
-  packet_taker(const caf::actor& link, const caf::actor& remote)
+  packet_interceptor(const caf::actor& link, const caf::actor& remote)
       : link_{link.address()},
         remote_{remote.address()},
         frames_{link->home_system(), remote.id(), link.id()} {}
@@ -48,7 +48,7 @@ void tell_lane(const caf::actor& link, const caf::actor& remote, std::uint64_t s
   if (const auto connection = connection_to(remote.node(), basp_of(link->home_system())))
     if (const auto ways = ways_of(*connection)) {
       found.lane = std::make_shared<const packet_lane>(ways->output, link, remote);
-      ways->taker = std::make_shared<const packet_taker>(link, remote);
+      ways->taker = std::make_shared<const packet_interceptor>(link, remote);
     }
   caf::anon_send(link, std::move(found));
 }

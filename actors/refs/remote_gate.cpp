@@ -11,7 +11,7 @@
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/limited_id.hpp"
 #include "bulwark/actors/core/pending_table.hpp"
-#include "bulwark/actors/errand.hpp"
+#include "bulwark/actors/request_context.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router_messages.hpp"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "answer_way.hpp"
+#include "reply_route.hpp"
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/proxy_actor.hpp"

@@ -9,7 +9,7 @@
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
-#include "refs/answer_way.hpp"
+#include "refs/reply_route.hpp"
 #include "refs/locked_pass.hpp"
 #include "router_hub.hpp"
 

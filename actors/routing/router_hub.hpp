@@ -14,7 +14,7 @@
 #include "bulwark/actors/core/routing_table.hpp"
 #include "bulwark/actors/core/vain_attempts.hpp"
 #include "bulwark/actors/core/waiting_line.hpp"
-#include "bulwark/actors/errand.hpp"
+#include "bulwark/actors/request_context.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/router.hpp"
 #include "runtime/elements.hpp"
@@ -61,7 +61,7 @@ struct pending_answer {
   caf::message kept{};               ///< at least once: to be sent again
   vain_attempts vain{};              ///< those before, likewise
   std::shared_ptr<fan_out> group{};  ///< of what goes to all: it is not sent again
-  errand_note note{};                ///< what its asker has noted, under the number that it has here
+  request_context_registration note{};                ///< what its asker has noted, under the number that it has here
 };
 
 /// A message without a worker: a new one, or one whose worker ended (`number` is that of its pending answer).

@@ -12,12 +12,12 @@ bulwark_library(kv
     include/bulwark/kv/lua_engine.hpp
     include/bulwark/kv/traffic_meter.hpp
   SOURCES
-    lua/lua_box.cpp
     lua/lua_engine.cpp
     lua/lua_libraries.cpp
     lua/lua_msgpack.cpp
     lua/lua_patterns.cpp
     lua/lua_replies.cpp
+    lua/lua_sandbox.cpp
     lua/lua_struct.cpp
     lua/lua_work_meter.cpp
     src/cluster_subscribers.cpp

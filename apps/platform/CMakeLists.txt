@@ -60,8 +60,8 @@ bulwark_library(net
     net/client_stream.cpp
     net/host_header.cpp
     net/http_exchange.cpp
-    net/secure_line.cpp
-    net/slow_port.cpp)
+    net/slow_port.cpp
+    net/tls_connection.cpp)
 
 # The client side of administration: the launcher and the commands.
 bulwark_library(cluster COLD
@@ -125,8 +125,8 @@ bulwark_library(cluster COLD
     cli/jobs_command.cpp
     cli/leader_command.cpp
     cli/logs_command.cpp
-    cli/lone_node.cpp
     cli/member_command.cpp
+    cli/offline_node.cpp
     cli/page_command.cpp
     cli/part_command.cpp
     cli/rebuild_command.cpp
@@ -162,7 +162,7 @@ bulwark_library(platform COLD
     node/control.cpp
     node/control_socket.cpp
     node/end_cause.cpp
-    node/enrolling_options.cpp
+    node/enrollment_options.cpp
     node/event_ring.cpp
     node/events_json.cpp
     node/group_json.cpp
@@ -173,21 +173,21 @@ bulwark_library(platform COLD
     node/process_end.cpp
     node/resource_watch.cpp
     node/status_json.cpp
-    enrollment/admin_door.cpp
+    enrollment/admin_listener.cpp
     enrollment/admin_requests.cpp
     enrollment/client_tls.cpp
     enrollment/enrol.cpp
-    enrollment/greeter.cpp
     enrollment/join.cpp
-    enrollment/own_register.cpp
-    enrollment/register_machine.cpp
-    enrollment/steward.cpp
-    dashboard/glance.cpp
-    dashboard/look.cpp
-    dashboard/lookout.cpp
+    enrollment/local_registry.cpp
+    enrollment/membership_reconciler.cpp
+    enrollment/peer_discovery.cpp
+    enrollment/registry_machine.cpp
+    dashboard/cluster_report.cpp
     dashboard/monitor_port.cpp
+    dashboard/node_report.cpp
     dashboard/page_routes.cpp
-    dashboard/page_tokens.cpp)
+    dashboard/page_tokens.cpp
+    dashboard/status_collector.cpp)
 
 bulwark_library(parts
   DEPENDS bulwark::durable
@@ -202,15 +202,15 @@ bulwark_library(parts
     parts/include/bulwark/parts/service.hpp
   SOURCES
     frontends/front_server.cpp
-    frontends/given_answers.cpp
     frontends/http_front.cpp
     frontends/http_header.cpp
     frontends/http_offers.cpp
     frontends/http_routes.cpp
     frontends/json_text.cpp
     frontends/line_front.cpp
+    frontends/stored_responses.cpp
     frontends/unknown_fields.cpp
-    parts/job_desk.cpp
+    parts/job_admin.cpp
     parts/reminder_admin.cpp)
 
 set(web_folder "${CMAKE_CURRENT_SOURCE_DIR}/dashboard/web/src")

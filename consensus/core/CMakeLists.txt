@@ -19,6 +19,7 @@ bulwark_library(consensus_core
     include/bulwark/consensus/core/snapshot.hpp
     include/bulwark/consensus/core/snapshot_stream.hpp
     include/bulwark/consensus/core/state_machine.hpp
+    include/bulwark/consensus/core/state_machine_decorator.hpp
     include/bulwark/consensus/core/state_pieces.hpp
     include/bulwark/consensus/core/wire.hpp
   SOURCES
@@ -33,7 +34,6 @@ bulwark_library(consensus_core
     src/identity_check.cpp
     src/leader.cpp
     src/leases.cpp
-    src/machine_beside.cpp
     src/named_machines.cpp
     src/named_snapshot.cpp
     src/options.cpp
@@ -55,6 +55,7 @@ bulwark_library(consensus_core
     src/snapshots.cpp
     src/staleness.cpp
     src/state_machine.cpp
+    src/state_machine_decorator.cpp
     src/state_pieces.cpp
     src/transfer.cpp
     src/unclaimed_state.cpp)

@@ -10,15 +10,16 @@ bulwark_library(durable
     include/bulwark/consensus/key_control.hpp
     include/bulwark/consensus/keyed_actor.hpp
     include/bulwark/consensus/keyed_service.hpp
+    include/bulwark/consensus/node_context.hpp
     include/bulwark/consensus/node_in_memory.hpp
     include/bulwark/consensus/node_ties.hpp
     include/bulwark/consensus/replicated_jobs.hpp
     include/bulwark/consensus/replicated_keys.hpp
   SOURCES
     node_in_memory.cpp
-    lease/holder_actor.cpp
     lease/holder_identity.cpp
     lease/large_states.cpp
+    lease/lease_holder.cpp
     jobs/job_kind_names.cpp
     jobs/job_queue.cpp
     jobs/job_runner.cpp
@@ -26,9 +27,9 @@ bulwark_library(durable
     jobs/job_workers.cpp
     jobs/missing_worker_watch.cpp
     keyed/ask_once.cpp
+    keyed/key_activations.cpp
     keyed/key_deadlocks.cpp
     keyed/key_host.cpp
-    keyed/key_residents.cpp
     keyed/key_status.cpp
     keyed/key_turns.cpp
     keyed/keyed_service.cpp

@@ -18,7 +18,7 @@
 
 #include "bulwark/consensus/file_layer.hpp"
 #include "checked_text.hpp"
-#include "disk_book.hpp"
+#include "disk_identity_store.hpp"
 #include "errno_error.hpp"
 #include "log_files.hpp"
 
@@ -75,7 +75,7 @@ data_directory::data_directory(std::filesystem::path path, data_identity identit
     // Whoever finds an identity without the book of a log knows that there was a log: so the book comes
     // first.
     if (had_identity || !has_log(log_path()))
-      disk_book::begin(log_path(), had_identity ? earlier_log::expected : earlier_log::none);
+      disk_identity_store::begin(log_path(), had_identity ? earlier_log::expected : earlier_log::none);
     if (!had_identity) write_identity(identity);
     read_lost();
   } catch (const std::system_error& error) {
@@ -178,7 +178,7 @@ void data_directory::read_lost() {
   lost_ = found;
 }
 
-void data_directory::note_emptied() { disk_book::open(log_path())->note_standing(disk_standing::forgot); }
+void data_directory::note_emptied() { disk_identity_store::open(log_path())->note_standing(disk_standing::forgot); }
 
 void data_directory::note_lost(const lost_word& what) {
   const lost_word all{std::max(lost_.no_vote_up_to, what.no_vote_up_to),

@@ -10,7 +10,7 @@
 #include "bulwark/consensus/messages.hpp"
 #include "bytes_to_write.hpp"
 #include "disk_watch.hpp"
-#include "log/snapshots/snapshot_desk.hpp"
+#include "log/snapshots/snapshot_manager.hpp"
 #include "replica/actor_base.hpp"
 
 namespace bulwark::consensus {
@@ -265,7 +265,7 @@ class log_store_actor final : public actor_base {
   std::deque<waiting_recovery> recovering_;
   const std::shared_ptr<disk_watch> disk_ = std::make_shared<disk_watch>();
   bool refused_ = false;  ///< an append, since the last one that was taken
-  snapshot_desk snapshots_{*this, disk_, options_.retry, options_.detached};
+  snapshot_manager snapshots_{*this, disk_, options_.retry, options_.detached};
   std::vector<group_record> batch_;
   bool write_scheduled_ = false;
 };

@@ -83,8 +83,8 @@ class earlier_bytes {
   }
 
  private:
-  [[nodiscard]] sector_prints prints() const {
-    return sector_prints{contents_.size(), contents_.substr(room_)};
+  [[nodiscard]] sector_checksums prints() const {
+    return sector_checksums{contents_.size(), contents_.substr(room_)};
   }
 
   const std::string_view contents_;
@@ -150,7 +150,7 @@ std::optional<segment_header> decode_segment_header(std::string_view contents) {
 
 std::uint64_t prints_offset(std::uint64_t capacity) {
   if (capacity % block_bytes != 0) return 0;
-  return (capacity - capacity / sector_bytes * sector_prints::bytes_each) / block_bytes * block_bytes;
+  return (capacity - capacity / sector_bytes * sector_checksums::bytes_each) / block_bytes * block_bytes;
 }
 
 std::uint64_t zeros_end(const segment_header& header, std::uint64_t end) {
@@ -164,7 +164,7 @@ std::uint64_t batch_bytes(std::uint64_t payload_bytes) {
 }
 
 void seal_batch(std::string& out, std::uint64_t sequence, std::uint32_t salt, std::uint64_t offset,
-                sector_prints& prints) {
+                sector_checksums& prints) {
   const auto payload_bytes = out.size() - batch_header_bytes;
   BULWARK_INVARIANT(payload_bytes <= UINT32_MAX);
   out.resize(batch_bytes(payload_bytes), padding);

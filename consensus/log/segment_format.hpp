@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "sector_prints.hpp"
+#include "sector_checksums.hpp"
 
 /// The bytes of one segment of the write-ahead log.
 ///
@@ -26,7 +26,7 @@
 ///
 /// A `reused` segment is written over an earlier one. While it is the last, zeros follow its batches only to
 /// the end of the block (4 KiB) in which the next would begin. Then come old bytes, and in the last blocks
-/// the sector_prints of the earlier segment. Before another segment follows, all that becomes zeros.
+/// the sector_checksums of the earlier segment. Before another segment follows, all that becomes zeros.
 ///
 /// Torn or damaged? What a segment held before a batch is thus known: zeros, or the prints. A disk writes
 /// whole sectors, a batch header lies within one, and a finished batch ends in a byte that is not zero. Of
@@ -70,7 +70,7 @@ std::uint64_t batch_bytes(std::uint64_t payload_bytes);
 /// Makes a batch of `out`, which holds batch_header_bytes of anything and then the payload. It is to be
 /// written at `offset` of a segment with these `prints`, which take it in.
 void seal_batch(std::string& out, std::uint64_t sequence, std::uint32_t salt, std::uint64_t offset,
-                sector_prints& prints);
+                sector_checksums& prints);
 
 /// What scan_segment found.
 struct scan_result {

@@ -96,7 +96,7 @@ void segment_preparer::give_back(spare_file unused) {
   phase_ = phase::ready;
 }
 
-void segment_preparer::discard(const std::filesystem::path& segment, std::optional<sector_prints> prints) {
+void segment_preparer::discard(const std::filesystem::path& segment, std::optional<sector_checksums> prints) {
   const std::lock_guard lock{mutex_};
   if (spent_.size() >= spent_max || std::chrono::steady_clock::now() >= busy_until_)
     return files_.remove(segment);

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "bulwark/consensus/file_layer.hpp"
-#include "sector_prints.hpp"
+#include "sector_checksums.hpp"
 
 namespace bulwark::consensus {
 
@@ -22,7 +22,7 @@ namespace bulwark::consensus {
 struct spare_file {
   std::unique_ptr<file> handle;
   std::filesystem::path path;
-  std::optional<sector_prints> old{};  ///< of the segment that it was; none: it is full of zeros
+  std::optional<sector_checksums> old{};  ///< of the segment that it was; none: it is full of zeros
 };
 
 /// Throws std::system_error.
@@ -61,7 +61,7 @@ class segment_preparer {
 
   /// A segment is not needed any more. While the log is busy, it becomes a later one: to free its blocks and
   /// find others would hold up the appends. Otherwise it is removed. Throws std::system_error.
-  void discard(const std::filesystem::path& segment, std::optional<sector_prints> prints);
+  void discard(const std::filesystem::path& segment, std::optional<sector_checksums> prints);
 
  private:
   static constexpr std::size_t spent_max = 8;
@@ -71,7 +71,7 @@ class segment_preparer {
 
   struct spent_file {
     std::filesystem::path path;
-    std::optional<sector_prints> prints;
+    std::optional<sector_checksums> prints;
   };
 
   void run(const std::stop_token& stop);

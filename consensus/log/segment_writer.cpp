@@ -92,7 +92,7 @@ void segment_writer::place(spare_file& spare, segment_header header) {
   if (file_ && file_->tears_between_sectors() && header.number != segment_.number &&
       segment_.capacity == options_.segment_bytes && earlier_prints_.size() < earlier_prints_max)
     earlier_prints_.emplace(segment_.number, std::move(prints_));
-  prints_ = header.reused ? *std::move(spare.old) : sector_prints{header.capacity};
+  prints_ = header.reused ? *std::move(spare.old) : sector_checksums{header.capacity};
   prints_.write(front, 0);
   holds_old_bytes_ = header.reused;
   segment_ = header;

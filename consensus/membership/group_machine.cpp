@@ -52,7 +52,7 @@ std::unique_ptr<state_machine> no_service() { return std::make_unique<nothing>()
 bytes group_request(const group_command& what) { return std::string{group_mark} + bulwark::encode(what); }
 
 group_machine::group_machine(std::unique_ptr<state_machine> service, std::shared_ptr<member_board> board)
-    : machine_beside{std::move(service), group_mark, saved_mark}, board_{std::move(board)} {}
+    : state_machine_decorator{std::move(service), group_mark, saved_mark}, board_{std::move(board)} {}
 
 bytes group_machine::apply_own(std::string_view command) {
   group_changes changes;

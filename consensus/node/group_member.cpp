@@ -15,7 +15,7 @@
 #include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/supervision/messages.hpp"
-#include "log/disk_book.hpp"
+#include "log/disk_identity_store.hpp"
 #include "log/random_not_zero.hpp"
 #include "member_children.hpp"
 #include "node_assembly.hpp"
@@ -109,7 +109,7 @@ std::vector<child> replica_children(const caf::actor& log, const caf::actor& rep
   const file_log_options files{
       .directory = std::move(log_directory), .cluster = cluster, .node = settings.core.self};
   settings.log = log;
-  if (!settings.disk) settings.disk = disk_book::open(files.directory);
+  if (!settings.disk) settings.disk = disk_identity_store::open(files.directory);
   return {log_child(log, [files] { return std::make_unique<file_log_store>(files); }),
           replica_child(replica, std::move(settings))};
 }

@@ -19,7 +19,7 @@ constexpr auto refusal_lifetime = std::chrono::seconds{10};
 
 }  // namespace
 
-identity_guard::identity_guard(const node_identity& self, std::shared_ptr<disk_book> disk,
+identity_guard::identity_guard(const node_identity& self, std::shared_ptr<disk_identity_store> disk,
                                const std::filesystem::path& log_directory, std::string architecture)
     : name_{to_string(node_id{self.node})},
       architecture_{std::move(architecture)},

@@ -14,7 +14,7 @@
 #include "bulwark/actors/link_guard.hpp"
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/consensus/core/identity_check.hpp"
-#include "log/disk_book.hpp"
+#include "log/disk_identity_store.hpp"
 #include "log/history_file.hpp"
 
 namespace bulwark::consensus {
@@ -23,7 +23,7 @@ namespace bulwark::consensus {
 class identity_guard final : public link_guard {
  public:
   /// Throws log_failure.
-  identity_guard(const node_identity& self, std::shared_ptr<disk_book> disk,
+  identity_guard(const node_identity& self, std::shared_ptr<disk_identity_store> disk,
                  const std::filesystem::path& log_directory, std::string architecture);
   identity_guard(const identity_guard&) = delete;
   identity_guard& operator=(const identity_guard&) = delete;
@@ -49,7 +49,7 @@ class identity_guard final : public link_guard {
   const std::string name_;
   const std::string architecture_;
   const std::uint64_t start_;
-  const std::shared_ptr<disk_book> disk_;
+  const std::shared_ptr<disk_identity_store> disk_;
   history_file file_;
   std::atomic<std::uint64_t> revision_{0};
 

@@ -40,9 +40,9 @@ node_assembly::node_assembly(caf::actor_system& system, node_identity self,
                              std::shared_ptr<tls_endpoint> tls, const std::filesystem::path& log_directory,
                              std::string architecture)
     : system_{system},
-      book_{std::make_shared<peer_book>(list_of(system, peers, {}))},
+      book_{std::make_shared<peer_directory>(list_of(system, peers, {}))},
       dialling_{.self = std::move(self), .addresses = {}, .links = {}, .tls = std::move(tls), .book = book_} {
-  if (!log_directory.empty()) disk_ = disk_book::open(log_directory);
+  if (!log_directory.empty()) disk_ = disk_identity_store::open(log_directory);
   if (disk_)
     guard_ = std::make_shared<identity_guard>(dialling_.self, disk_, log_directory, std::move(architecture));
   dialling_.guard = guard_;

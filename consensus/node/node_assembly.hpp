@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "bulwark/actors/link.hpp"
-#include "bulwark/actors/peer_book.hpp"
+#include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
 #include "bulwark/supervision/supervisor.hpp"
 
@@ -56,15 +56,15 @@ class node_assembly {
   /// Stable references.
   [[nodiscard]] const caf::actor& log() const { return log_; }
   [[nodiscard]] std::map<std::uint32_t, caf::actor> links() const { return book_->latest()->links; }
-  [[nodiscard]] std::shared_ptr<const peer_book> book() const { return book_; }
+  [[nodiscard]] std::shared_ptr<const peer_directory> book() const { return book_; }
   /// May be null.
-  [[nodiscard]] const std::shared_ptr<disk_book>& disk() const { return disk_; }
+  [[nodiscard]] const std::shared_ptr<disk_identity_store>& disk() const { return disk_; }
 
  private:
   caf::actor_system& system_;
-  std::shared_ptr<disk_book> disk_;
+  std::shared_ptr<disk_identity_store> disk_;
   std::shared_ptr<identity_guard> guard_;
-  const std::shared_ptr<peer_book> book_;
+  const std::shared_ptr<peer_directory> book_;
   connector_options dialling_;
   const caf::actor links_ = make_ref("links");
   const caf::actor connector_ = make_ref("connector");

@@ -302,7 +302,7 @@ void node_branches::set_peers(const std::map<std::uint32_t, peer_address>& peers
   it.base.set_peers(peers, it.subscribers(), it.names->envoy());
 }
 
-std::shared_ptr<const peer_book> node_branches::peers() const { return impl_->base.book(); }
+std::shared_ptr<const peer_directory> node_branches::peers() const { return impl_->base.book(); }
 const services& node_branches::services() const { return *impl_->names; }
 const std::shared_ptr<member_board>& node_branches::board() const { return impl_->board; }
 const std::shared_ptr<own_status>& node_branches::status() const { return impl_->status; }

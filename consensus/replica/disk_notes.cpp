@@ -6,7 +6,7 @@
 
 namespace bulwark::consensus {
 
-std::optional<disk_noted> try_to_note(disk_book& book, node_id self, const note_disk& what) {
+std::optional<disk_noted> try_to_note(disk_identity_store& book, node_id self, const note_disk& what) {
   try {
     return disk_noted{what.node, book.note(what.node, what.disk)};
   } catch (const log_failure& failure) {
@@ -15,7 +15,7 @@ std::optional<disk_noted> try_to_note(disk_book& book, node_id self, const note_
   }
 }
 
-bool try_to_note_sound(disk_book& book, node_id self) {
+bool try_to_note_sound(disk_identity_store& book, node_id self) {
   try {
     book.note_standing(disk_standing::sound);
     return true;

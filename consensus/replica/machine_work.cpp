@@ -9,22 +9,22 @@
 namespace bulwark::consensus {
 namespace {
 
-machine_line::replies replies_to(const apply& what, state_machine& machine) {
-  machine_line::replies all;
+apply_queue::replies replies_to(const apply& what, state_machine& machine) {
+  apply_queue::replies all;
   all.reserve(what.what.commands.size());
   for (const auto& one : what.what.commands) all.push_back(machine.apply(one.payload));
   return all;
 }
 
-machine_line::replies replies_to(const query& what, const state_machine& machine) {
-  machine_line::replies all;
+apply_queue::replies replies_to(const query& what, const state_machine& machine) {
+  apply_queue::replies all;
   all.push_back(machine.query(what.payload));
   return all;
 }
 
 }  // namespace
 
-machine_work::machine_work(caf::event_based_actor& self, machine_line& line,
+machine_work::machine_work(caf::event_based_actor& self, apply_queue& line,
                            const replica_actor_options& options, callbacks then)
     : line_{line},
       options_{options},
@@ -36,7 +36,7 @@ template <class Effect>
 void machine_work::lend(Effect& what) {
   const auto lent = std::make_shared<const Effect>(std::move(what));
   line_.lend([lent, &machine = *machine_] { return replies_to(*lent, machine); },
-             [this, lent](machine_line::replies all) {
+             [this, lent](apply_queue::replies all) {
                finish(*lent, std::move(all));
                then_.came_back();
              });
@@ -62,12 +62,12 @@ void machine_work::catch_up() {
   if (const auto one = std::exchange(put_off_, std::nullopt)) finish(*one, replies_to(*one, *machine_));
 }
 
-void machine_work::finish(const apply& what, machine_line::replies all) {
+void machine_work::finish(const apply& what, apply_queue::replies all) {
   askers_.show(what.at, *machine_);
   if (what.wants_replies) then_.step(replied{what.number, std::move(all)});
 }
 
-void machine_work::finish(const query& what, machine_line::replies all) {
+void machine_work::finish(const query& what, apply_queue::replies all) {
   then_.step(replied{what.number, std::move(all)});
 }
 

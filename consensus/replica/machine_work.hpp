@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "bulwark/consensus/replica_actor.hpp"
-#include "machine_line.hpp"
+#include "apply_queue.hpp"
 #include "snapshot_work.hpp"
 #include "state_askers.hpp"
 
@@ -25,7 +25,7 @@ class machine_work {
     std::function<void(caf::error)> failed;  ///< see snapshot_work
   };
 
-  machine_work(caf::event_based_actor& self, machine_line& line, const replica_actor_options& options,
+  machine_work(caf::event_based_actor& self, apply_queue& line, const replica_actor_options& options,
                callbacks then);
 
   /// Before anything else.
@@ -67,10 +67,10 @@ class machine_work {
 
   template <class Effect>
   void lend(Effect& what);
-  void finish(const apply& what, machine_line::replies all);
-  void finish(const query& what, machine_line::replies all);
+  void finish(const apply& what, apply_queue::replies all);
+  void finish(const query& what, apply_queue::replies all);
 
-  machine_line& line_;
+  apply_queue& line_;
   const replica_actor_options& options_;
   const callbacks then_;
   std::unique_ptr<state_machine> machine_;

@@ -16,7 +16,7 @@
 #include "change_log.hpp"
 #include "disk_notes.hpp"
 #include "log/random_not_zero.hpp"
-#include "machine_line.hpp"
+#include "apply_queue.hpp"
 #include "machine_work.hpp"
 #include "open_requests.hpp"
 #include "packet_inbox.hpp"
@@ -341,7 +341,7 @@ class replica_actor final : public actor_base {
   bool turn_open_ = false;  ///< a turn_ended is on its way
   packet_inbox inbox_;
   packet_outbox outbox_;
-  machine_line line_{*this};
+  apply_queue line_{*this};
   machine_work machine_;
 
   persist_queue persists_;

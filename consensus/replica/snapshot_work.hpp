@@ -8,7 +8,7 @@
 
 #include "bulwark/consensus/core/snapshot_stream.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
-#include "machine_line.hpp"
+#include "apply_queue.hpp"
 
 namespace bulwark::consensus {
 
@@ -33,7 +33,7 @@ class snapshot_work {
     std::function<void(caf::error)> failed;  ///< the log is gone, or a snapshot is none: the replica must end
   };
 
-  snapshot_work(caf::event_based_actor& self, machine_line& line, const replica_actor_options& options,
+  snapshot_work(caf::event_based_actor& self, apply_queue& line, const replica_actor_options& options,
                 callbacks then)
       : self_{self}, line_{line}, options_{options}, then_{std::move(then)} {}
 
@@ -73,7 +73,7 @@ class snapshot_work {
   void ask_log(Question what, Then then);
 
   caf::event_based_actor& self_;
-  machine_line& line_;
+  apply_queue& line_;
   const replica_actor_options& options_;
   const callbacks then_;
   std::optional<saving> saving_;

@@ -11,7 +11,7 @@
 #include "bulwark/consensus/core/snapshot.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
-#include "machine_line.hpp"
+#include "apply_queue.hpp"
 
 namespace bulwark::consensus {
 
@@ -27,7 +27,7 @@ class state_askers {
  public:
   using promise = caf::typed_response_promise<replica_state>;
 
-  state_askers(caf::event_based_actor& self, machine_line& line, std::size_t piece_bytes)
+  state_askers(caf::event_based_actor& self, apply_queue& line, std::size_t piece_bytes)
       : self_{self}, line_{line}, piece_bytes_{piece_bytes} {}
 
   /// The promise gets an error at once if too many wait.
@@ -76,7 +76,7 @@ class state_askers {
   static constexpr std::size_t waiting_max = 16;
 
   caf::event_based_actor& self_;
-  machine_line& line_;
+  apply_queue& line_;
   const std::size_t piece_bytes_;
   std::multimap<slot, waiting> waiting_;
   std::deque<gathering> gathering_;

@@ -181,7 +181,7 @@ std::optional<forms_agreement> conclude(const std::vector<forms_answer>& answers
 
 // -- the board ---------------------------------------------------------------------------------------------
 
-void forms_board::show(standing now) {
+void schema_table::show(standing now) {
   {
     const std::lock_guard guard{mutex_};
     standing_ = std::move(now);
@@ -189,35 +189,35 @@ void forms_board::show(standing now) {
   tell_all({});
 }
 
-void forms_board::pass_on(forms_word word, std::uint64_t said_ms) {
+void schema_table::pass_on(forms_word word, std::uint64_t said_ms) {
   tell_all({.word = std::move(word), .said_ms = said_ms});
 }
 
-bool forms_board::is_here(std::uint64_t front) const {
+bool schema_table::is_here(std::uint64_t front) const {
   const std::lock_guard guard{mutex_};
   return fronts_.contains(front);
 }
 
-void forms_board::hand_over(std::uint64_t agreement, std::string state) {
+void schema_table::hand_over(std::uint64_t agreement, std::string state) {
   tell_all({.agreement = agreement, .state = std::make_shared<const std::string>(std::move(state))});
 }
 
-void forms_board::join(std::uint64_t front, listener tell) {
+void schema_table::join(std::uint64_t front, listener tell) {
   const std::lock_guard guard{mutex_};
   fronts_.insert_or_assign(front, std::move(tell));
 }
 
-void forms_board::leave(std::uint64_t front) {
+void schema_table::leave(std::uint64_t front) {
   const std::lock_guard guard{mutex_};
   fronts_.erase(front);
 }
 
-forms_board::standing forms_board::now() const {
+schema_table::standing schema_table::now() const {
   const std::lock_guard guard{mutex_};
   return standing_;
 }
 
-void forms_board::tell_all(const news& what) {
+void schema_table::tell_all(const news& what) {
   const std::lock_guard guard{mutex_};
   for (const auto& [front, tell] : fronts_) tell(what);
 }

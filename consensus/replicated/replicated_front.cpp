@@ -9,7 +9,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/messages.hpp"
-#include "forms_speaker.hpp"
+#include "schema_negotiator.hpp"
 #include "log/random_not_zero.hpp"
 #include "replicated_envelope.hpp"
 
@@ -78,7 +78,7 @@ replicated_front::when_replied without_form(replicated_front::when_answered then
 }  // namespace
 
 replicated_front::replicated_front(caf::actor_config& config, caf::actor replica, std::string state,
-                                   std::shared_ptr<forms_board> board)
+                                   std::shared_ptr<schema_table> board)
     : system_actor{config}, replica_{std::move(replica)}, state_{std::move(state)}, board_{std::move(board)} {
   seed_ = random_not_zero();
 }
@@ -89,7 +89,7 @@ void replicated_front::speak_of_forms(const state_forms& own, state_forms baseli
   baseline_ = std::move(baseline);
   if (!board_) return;
   agreed_until_ = clock().now() + first_agreement_time;
-  speaker_ = std::make_unique<forms_speaker>(*this, own);
+  speaker_ = std::make_unique<schema_negotiator>(*this, own);
 }
 
 bool replicated_front::takes(caf::mailbox_element& element) {

@@ -18,6 +18,8 @@ bulwark_library(supervision_core
     include/bulwark/supervision/core/membership_group.hpp
     include/bulwark/supervision/core/membership_types.hpp
     include/bulwark/supervision/core/node_condition.hpp
+    include/bulwark/supervision/core/node_register.hpp
+    include/bulwark/supervision/core/node_registry.hpp
     include/bulwark/supervision/core/observer_ring.hpp
     include/bulwark/supervision/core/placement.hpp
     include/bulwark/supervision/core/placement_runner.hpp
@@ -25,7 +27,9 @@ bulwark_library(supervision_core
     include/bulwark/supervision/core/plan_events.hpp
     include/bulwark/supervision/core/pool_plan.hpp
     include/bulwark/supervision/core/recovery_points.hpp
+    include/bulwark/supervision/core/register_keeper.hpp
     include/bulwark/supervision/core/registry.hpp
+    include/bulwark/supervision/core/registry_controller.hpp
     include/bulwark/supervision/core/registry_lease.hpp
     include/bulwark/supervision/core/registry_watch.hpp
     include/bulwark/supervision/core/restart_budget.hpp
@@ -39,8 +43,6 @@ bulwark_library(supervision_core
     include/bulwark/supervision/core/suspicion_codec.hpp
     include/bulwark/supervision/core/suspicion_health.hpp
     include/bulwark/supervision/core/vitals.hpp
-    include/bulwark/supervision/core/node_register.hpp
-    include/bulwark/supervision/core/register_keeper.hpp
     include/bulwark/supervision/core/voter_keeper.hpp
     include/bulwark/supervision/core/watch_list.hpp
   SOURCES
@@ -59,12 +61,12 @@ bulwark_library(supervision_core
     events/json_text.cpp
     events/storm_filter.cpp
     membership/membership.cpp
-    membership/node_register.cpp
-    membership/register_keeper.cpp
     membership/membership_codec.cpp
     membership/membership_group.cpp
     membership/membership_snapshot.cpp
     membership/membership_types.cpp
+    membership/node_registry.cpp
+    membership/registry_controller.cpp
     membership/voter_keeper.cpp
     naming/registry.cpp
     naming/registry_lease.cpp

@@ -13,7 +13,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
-#include "bulwark/actors/peer_book.hpp"
+#include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "peer_opinions.hpp"
 

@@ -122,7 +122,7 @@ void run_batch(std::string_view bytes) {
   const segment_header header{1, 2, 3, 10, 1 << 20, 99};
   auto contents = encode_segment_header(header);
   std::string batch(batch_header_bytes, '\0');
-  sector_prints prints{contents.size() + batch_bytes(bytes.size())};
+  sector_checksums prints{contents.size() + batch_bytes(bytes.size())};
   seal_batch(batch.append(bytes), header.first, header.salt, contents.size(), prints);
   contents.append(batch).append(bytes);
   std::size_t batches = 0;
@@ -138,7 +138,7 @@ std::vector<std::string> segments() {
   for (const auto& header :
        {segment_header{1, 2, 3, 10, 512, 99}, segment_header{1, 2, 3, 10, 8192, 99, true}}) {
     auto contents = encode_segment_header(header);
-    sector_prints prints{header.capacity};
+    sector_checksums prints{header.capacity};
     for (std::uint64_t sequence = 10; sequence < 12; ++sequence) {
       std::string batch(batch_header_bytes, '\0');
       batch += records()[1];

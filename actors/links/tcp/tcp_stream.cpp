@@ -97,7 +97,7 @@ class tcp_scribe final : public stream_scribe<tcp_stream> {
   }
 
   const std::shared_ptr<ways_past_caf> ways_ = std::make_shared<ways_past_caf>();
-  std::shared_ptr<const frame_taker> taking_;  ///< who wants the payload that is due
+  std::shared_ptr<const frame_interceptor> taking_;  ///< who wants the payload that is due
   bool is_payload_due_ = false;
   bool flush_due_ = false;
 };

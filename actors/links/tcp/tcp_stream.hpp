@@ -4,7 +4,7 @@
 #include <caf/io/all.hpp>
 #include <memory>
 
-#include "frame_taker.hpp"
+#include "frame_interceptor.hpp"
 #include "shared_output.hpp"
 #include "tcp_dial.hpp"
 #include "tcp_listener.hpp"
@@ -23,7 +23,7 @@ namespace bulwark {
 /// How frames leave and come by such a connection without CAF's actor for connections.
 struct ways_past_caf {
   std::shared_ptr<shared_output> output;
-  std::shared_ptr<const frame_taker> taker;  ///< to be set by who has one
+  std::shared_ptr<const frame_interceptor> taker;  ///< to be set by who has one
 };
 
 /// None if the connection is of another kind, or over. For the network's thread.

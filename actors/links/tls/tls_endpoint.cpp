@@ -18,7 +18,7 @@ std::shared_ptr<tls_endpoint> make_tls_endpoint(const tls_files& files, const st
   return std::make_shared<tls_endpoint>(std::move(credentials), cluster);
 }
 
-void set_doorkeeper(tls_endpoint& of, tls_doorkeeper keeper) {
+void set_doorkeeper(tls_endpoint& of, tls_peer_authorizer keeper) {
   of.handshakes().set_doorkeeper(std::move(keeper));
 }
 

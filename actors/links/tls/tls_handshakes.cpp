@@ -93,7 +93,7 @@ struct tls_handshakes::state {
 
   std::mutex admitting;  ///< held while `admitted` is called or changed; never inside `mutex`
   taker admitted;
-  std::atomic<std::shared_ptr<const tls_doorkeeper>> doorkeeper;
+  std::atomic<std::shared_ptr<const tls_peer_authorizer>> doorkeeper;
 
   std::list<handshake> under_way;  ///< the oldest first
   std::vector<pollfd> waits;       ///< the bell, the listener, and those under way, in their order
@@ -301,8 +301,8 @@ void tls_handshakes::listen(tcp_listener listener, taker admitted) {
   state_->ring();
 }
 
-void tls_handshakes::set_doorkeeper(tls_doorkeeper keeper) {
-  state_->doorkeeper.store(std::make_shared<const tls_doorkeeper>(std::move(keeper)));
+void tls_handshakes::set_doorkeeper(tls_peer_authorizer keeper) {
+  state_->doorkeeper.store(std::make_shared<const tls_peer_authorizer>(std::move(keeper)));
 }
 
 void tls_handshakes::close() {

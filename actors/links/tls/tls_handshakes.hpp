@@ -52,7 +52,7 @@ class tls_handshakes {
   void listen(tcp_listener listener, taker admitted);
   /// Accepts no more. The callback may run once more while this is called, not after.
   void close();
-  void set_doorkeeper(tls_doorkeeper keeper);
+  void set_doorkeeper(tls_peer_authorizer keeper);
 
  private:
   struct state;

@@ -61,7 +61,7 @@ std::string trace_file;
 const metric_counter tries{"parts_tries_total", "Tries of jobs that began here."};
 const metric_histogram amounts{"parts_amounts", "What was added to keys.", {0, 1, 10}};
 
-later<std::uint64_t> double_it(const doubling& what, const job_try& at) {
+later<std::uint64_t> double_it(const doubling& what, const job_attempt& at) {
   tries.add();
   if (is_faulty && at.number == 1 && what.number % 100 == 7) throw std::runtime_error{"the first try fails"};
   if (is_faulty && at.number == 1 && what.number % 10'000 == 13) std::this_thread::sleep_for(4s);

@@ -12,7 +12,7 @@
 #include "node/architecture.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/actors/peer_book.hpp"
+#include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/actors/tls.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
@@ -24,9 +24,9 @@
 #include "bulwark/supervision/supervisor.hpp"
 #include "node/control.hpp"
 #include "enrollment/client_tls.hpp"
-#include "enrollment/growing_parts.hpp"
-#include "enrollment/register_machine.hpp"
-#include "dashboard/lookout.hpp"
+#include "enrollment/enrollment_context.hpp"
+#include "enrollment/registry_machine.hpp"
+#include "dashboard/status_collector.hpp"
 #include "node/process_end.hpp"
 #include "serving_addresses.hpp"
 #include "net/slow_port.hpp"
@@ -80,14 +80,14 @@ struct node_tree::impl {
     made.core = replica_core();
     made.log = parts.data->log_path();
     made.machine = [this] {
-      return with_register(
+      return with_registry(
           clients.make_machine(obstacle_to_extending(branches.board()), rules_of_members(branches.board())),
-          [own = parts.own](const enrolment::node_register& known) {
+          [own = parts.own](const enrolment::node_registry& known) {
             if (own) own->apply(known);
           });
     };
     if (parts.own) {
-      made.roles.emplace_back(register_role);
+      made.roles.emplace_back(registry_role);
       made.announced = to_string(told.address);
       made.has_chosen_voters = [this] { return has_chosen_voters(); };
     }
@@ -202,9 +202,9 @@ struct node_tree::impl {
     });
   }
 
-  child lookout_branch(const std::weak_ptr<impl>& weak) {
+  child collector_branch(const std::weak_ptr<impl>& weak) {
     return member_child("lookout", lookout, [this, weak](caf::actor_system& sys, const caf::actor&) {
-      return spawn_lookout(sys, {.node = control_settings(weak),
+      return spawn_status_collector(sys, {.node = control_settings(weak),
                                  .control = control,
                                  .peers = branches.peers(),
                                  .host = own_host(),
@@ -231,21 +231,21 @@ struct node_tree::impl {
   }
 
   /// Opens the port for administration, which keeps this until the process ends.
-  std::vector<child> growing_branches(const std::shared_ptr<impl>& self) const {
+  std::vector<child> enrollment_branches(const std::shared_ptr<impl>& self) const {
     const auto& told = *parts.options;
-    const growing_parts shared{parts.own, &branches, parts.facts,
+    const enrollment_context shared{parts.own, &branches, parts.facts,
                                [self](bool restarts) { self->end(restarts); }, clients};
     set_doorkeeper(*parts.tls, [own = parts.own](std::uint32_t node, const std::string& key) {
       return cluster::objection_to(own->file()->known, node, key);
     });
-    parts.facts->admin = to_string(cluster::door_of({0, to_string(told.address)}));
+    parts.facts->admin = to_string(cluster::admin_address_of({0, to_string(told.address)}));
     open_slow_port({told.listen.host, static_cast<std::uint16_t>(told.listen.port + cluster::admin_above)},
                    [shared](cluster::unique_fd socket) { serve_admin(shared, std::move(socket)); });
     return {member_child(
                 "steward", {},
-                [shared](caf::actor_system& sys, const caf::actor&) { return spawn_steward(sys, shared); }),
+                [shared](caf::actor_system& sys, const caf::actor&) { return spawn_reconciler(sys, shared); }),
             member_child("greeter", {}, [shared](caf::actor_system& sys, const caf::actor&) {
-              return spawn_greeter(sys, shared);
+              return spawn_peer_discovery(sys, shared);
             })};
   }
 
@@ -293,14 +293,14 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
   auto root = member_tree("root", restart_strategy::one_for_one, node.branches.children(),
                           consensus::told_to(node.branches.status(), node.parts.sink));
   root.children.push_back(node.control_branch(impl_));
-  root.children.push_back(node.lookout_branch(impl_));
+  root.children.push_back(node.collector_branch(impl_));
   if (const auto& told = *node.parts.options; told.monitor) {
     const auto chosen =
         open_monitor_port({*told.monitor, told.data, node.parts.facts->id, node.own_host(), node.lookout,
                            node.branches.peers(), told.insecure, told.monitor_allowed_hosts});
     node.parts.facts->monitor = to_string(endpoint{told.monitor->host, chosen});
   }
-  if (node.parts.own) std::ranges::move(node.growing_branches(impl_), std::back_inserter(root.children));
+  if (node.parts.own) std::ranges::move(node.enrollment_branches(impl_), std::back_inserter(root.children));
   root.children.push_back(node.clients_branch());
   if (const auto& app = *node.parts.app; app.children)
     root.children.push_back(supervisor_child(

@@ -16,7 +16,7 @@
 
 namespace bulwark::node {
 
-class own_register;
+class local_registry;
 
 struct node_parts {
   const node_options* options = nullptr;            ///< outlives the tree
@@ -28,7 +28,7 @@ struct node_parts {
   caf::actor parent;                         ///< gets child_ready once everything serves
   std::shared_ptr<tls_endpoint> tls;         ///< null: peers talk without TLS
   std::function<void()> drain;               ///< ends the node as SIGTERM does
-  std::shared_ptr<own_register> own;         ///< null unless other machines may join it
+  std::shared_ptr<local_registry> own;         ///< null unless other machines may join it
 };
 
 /// The supervision tree of one node:
@@ -37,7 +37,7 @@ struct node_parts {
 /// ├─ links, heartbeats, consensus, ...   see consensus::node_branches
 /// ├─ control                             the control socket
 /// ├─ lookout                             looks at the cluster for the page
-/// ├─ steward, greeter                    if other machines may join it, see growing_parts.hpp
+/// ├─ membership_reconciler, greeter                    if other machines may join it, see enrollment_context.hpp
 /// ├─ clients (rest_for_one)              sessions (one_for_one): session1, ...; front
 /// └─ app                                 the children of the application, if it has any
 /// ```

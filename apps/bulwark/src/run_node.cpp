@@ -31,7 +31,7 @@
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/supervision/storm_sink.hpp"
 #include "enrollment/enrol.hpp"
-#include "enrollment/own_register.hpp"
+#include "enrollment/local_registry.hpp"
 #include "node/logging.hpp"
 #include "node_tree.hpp"
 #include "node/process_end.hpp"
@@ -116,7 +116,7 @@ std::uint64_t draw_incarnation() {
 class node_run {
  public:
   node_run(const node::node_options& options, const application& app, const consensus::data_directory& data,
-           std::shared_ptr<tls_endpoint> tls, std::shared_ptr<node::own_register> own,
+           std::shared_ptr<tls_endpoint> tls, std::shared_ptr<node::local_registry> own,
            caf::actor_system& system, const sigset_t& signals, bool is_restart)
       : options_{options}, app_{app}, signals_{signals}, facts_{std::make_shared<node::node_facts>()} {
     facts_->id = "n" + std::to_string(options.id);
@@ -314,7 +314,7 @@ int run(node::node_options options, const application& app) {
                     app,
                     *data,
                     tls,
-                    file ? std::make_shared<node::own_register>(options, *file) : nullptr,
+                    file ? std::make_shared<node::local_registry>(options, *file) : nullptr,
                     system,
                     signals,
                     is_restart}

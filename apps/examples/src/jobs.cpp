@@ -28,7 +28,7 @@ using namespace bulwark;
 using namespace std::chrono_literals;
 
 /// "flaky" fails on its first try, "poison" always; "hang" hangs once.
-std::string work(const office::task& what, const job_try& at) {
+std::string work(const office::task& what, const job_attempt& at) {
   if (what.kind == "poison" || (what.kind == "flaky" && at.number == 1))
     throw std::runtime_error{"cannot digest " + at.id};
   std::this_thread::sleep_for(what.kind == "hang" && at.number == 1 ? 20s : 5ms);

@@ -15,7 +15,7 @@ struct parcel {
 }  // namespace post
 BULWARK_MESSAGES(post, 1100, parcel)
 
-inline std::string ship(const post::parcel& what, const job_try& at) {
+inline std::string ship(const post::parcel& what, const job_attempt& at) {
   if (at.number == 1) throw std::runtime_error{"the van is away"};
   return what.order + " is on its way";
 }

@@ -2,6 +2,7 @@
 bulwark_library(kv_core
   DEPENDS bulwark::consensus_core
   HEADERS
+    include/bulwark/kv/core/auth_throttle.hpp
     include/bulwark/kv/core/batch.hpp
     include/bulwark/kv/core/commands.hpp
     include/bulwark/kv/core/conversation.hpp
@@ -16,6 +17,7 @@ bulwark_library(kv_core
     include/bulwark/kv/core/record.hpp
     include/bulwark/kv/core/reply.hpp
     include/bulwark/kv/core/request_parser.hpp
+    include/bulwark/kv/core/script_cache.hpp
     include/bulwark/kv/core/script_engine.hpp
     include/bulwark/kv/core/script_shelf.hpp
     include/bulwark/kv/core/server_view.hpp
@@ -30,11 +32,11 @@ bulwark_library(kv_core
     src/commands/common_subsequence.cpp
     src/commands/config.cpp
     src/commands/dumping.cpp
+    src/commands/eviction.cpp
     src/commands/execution.cpp
     src/commands/expiry.cpp
     src/commands/functions.cpp
     src/commands/keys.cpp
-    src/commands/make_room.cpp
     src/commands/numbers.cpp
     src/commands/run_script.cpp
     src/commands/scripts.cpp
@@ -51,15 +53,15 @@ bulwark_library(kv_core
     src/inbox.cpp
     src/inline_words.cpp
     src/lengthy.cpp
+    src/local/auth_throttle.cpp
     src/local/channels.cpp
     src/local/client_commands.cpp
     src/local/command_annotations.cpp
     src/local/connection_commands.cpp
     src/local/descriptions.cpp
-    src/local/door_log.cpp
-    src/local/finding_the_way.cpp
     src/local/monitor.cpp
     src/local/server_commands.cpp
+    src/local/topology_commands.cpp
     src/machine.cpp
     src/reply.cpp
     src/request_parser.cpp
@@ -73,7 +75,7 @@ bulwark_library(kv_core
     src/state/record.cpp
     src/state/saved_keyspace.cpp
     src/state/saved_machine.cpp
-    src/state/script_shelf.cpp
+    src/state/script_cache.cpp
     src/state/settings.cpp
     src/state/user.cpp
     src/subscriber_counts.cpp

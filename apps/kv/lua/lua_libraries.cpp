@@ -5,7 +5,7 @@
 #include <cmath>
 #include <cstring>
 
-#include "lua_box.hpp"
+#include "lua_sandbox.hpp"
 #include "lua_msgpack.hpp"
 #include "lua_patterns.hpp"
 #include "lua_struct.hpp"

@@ -6,7 +6,7 @@
 #include <bit>
 #include <cmath>
 
-#include "lua_box.hpp"
+#include "lua_sandbox.hpp"
 
 namespace bulwark::kv::lua {
 

@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <locale>
 
-#include "lua_box.hpp"
+#include "lua_sandbox.hpp"
 #include "lua_work_meter.hpp"
 
 namespace bulwark::kv::lua {

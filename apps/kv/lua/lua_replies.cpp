@@ -6,7 +6,7 @@
 #include <cmath>
 #include <limits>
 
-#include "lua_box.hpp"
+#include "lua_sandbox.hpp"
 
 namespace bulwark::kv::lua {
 

@@ -9,7 +9,7 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/core/stable_hash.hpp"
-#include "lua_box.hpp"
+#include "lua_sandbox.hpp"
 #include "lua_layout.hpp"
 
 namespace bulwark::kv::lua {

@@ -317,7 +317,7 @@ std::optional<duration> service::shared::login_turn(const client_record& client)
 }
 
 /// Without the name: people type their password there by mistake.
-void service::shared::note_denial(denied_try what) {
+void service::shared::note_denial(denied_attempt what) {
   if (what.what.of == denial::cause::password) {
     const auto host = host_in(what.client.address);
     complain("login " + host, "clients: a login from " + host + " has failed");
@@ -326,7 +326,7 @@ void service::shared::note_denial(denied_try what) {
   door_.note(std::move(what), std::chrono::steady_clock::now());
 }
 
-std::vector<denied_try> service::shared::denials() const {
+std::vector<denied_attempt> service::shared::denials() const {
   const std::lock_guard lock{mutex_};
   return door_.denials(std::chrono::steady_clock::now());
 }

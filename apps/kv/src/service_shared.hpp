@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "bulwark/kv/core/door_log.hpp"
+#include "bulwark/kv/core/auth_throttle.hpp"
 #include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/front.hpp"
 #include "channel.hpp"
@@ -69,8 +69,8 @@ struct service::shared final : server_view {
   [[nodiscard]] std::string hash_of_password(std::string_view password) const override;
   [[nodiscard]] std::string secret_digits(std::size_t count) const override;
   [[nodiscard]] std::optional<duration> login_turn(const client_record& client) override;
-  void note_denial(denied_try what) override;
-  [[nodiscard]] std::vector<denied_try> denials() const override;
+  void note_denial(denied_attempt what) override;
+  [[nodiscard]] std::vector<denied_attempt> denials() const override;
   void forget_denials() override;
   void note_needless_password() override;
 
@@ -124,7 +124,7 @@ struct service::shared final : server_view {
   std::weak_ptr<tcp_server> server_;
   std::atomic<std::uint64_t> accepted_{0}, refused_{0}, commands_{0}, commands_at_reset_{0}, sampled_{0};
   std::atomic<std::uint64_t> settings_revision_{0};
-  door_log door_;
+  auth_throttle door_;
   std::atomic<bool> has_told_of_password_{false};
   mutable std::mutex totals_mutex_;
   machine_totals totals_, totals_at_reset_;

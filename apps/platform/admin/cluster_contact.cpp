@@ -73,7 +73,7 @@ cluster_contact::cluster_contact(std::filesystem::path directory, node_file own,
 cluster_contact::cluster_contact(const std::string& door, join_token token)
     : token_{std::move(token)}, own_{.doors = {door}} {}
 
-secure_line cluster_contact::dial() {
+tls_connection cluster_contact::dial() {
   std::unique_lock guard{mutex_};
   const auto own = own_;
   std::vector<peer_address> doors;
@@ -83,10 +83,10 @@ secure_line cluster_contact::dial() {
     if (std::ranges::count(doors, one) == 0) doors.push_back(one);
   };
   for (const auto& one : own.doors) add(parse_address(one));
-  for (const auto& [number, one] : own.known.nodes) add(door_of(one.at));
+  for (const auto& [number, one] : own.known.nodes) add(admin_address_of(one.at));
   std::string first_problem;
   for (const auto& door : doors) try {
-      auto line = token_ ? secure_line::dial(door, {}, token_->authority, dial_limit)
+      auto line = token_ ? tls_connection::dial(door, {}, token_->authority, dial_limit)
                          : dial_node(door, own, directory_, 0, dial_limit);
       guard.lock();
       answered_ = door;
@@ -133,12 +133,12 @@ nlohmann::json cluster_contact::require(const std::string& node, const nlohmann:
                 refusal_in(told), field<std::string>(told, "advice").value_or(""));
 }
 
-enrolment::node_register cluster_contact::refresh() {
+enrolment::node_registry cluster_contact::refresh() {
   const auto told = require({}, {{"do", "nodes"}}, std::chrono::seconds{1});
   const std::lock_guard guard{mutex_};
   const auto before = own_.known;
   own_.cluster = told.at("cluster");
-  own_.known.take_in(told.at("known").get<enrolment::node_register>());
+  own_.known.take_in(told.at("known").get<enrolment::node_registry>());
   if (own_.id == 0 && !token_ && own_.known != before) try {
       auto saved = load_node_file(directory_).value_or(own_);
       saved.known = own_.known;

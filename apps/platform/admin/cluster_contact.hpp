@@ -32,7 +32,7 @@ class cluster_contact {
                          std::chrono::milliseconds limit = std::chrono::seconds{15});
 
   /// The nodes as the cluster tells them now. Errors: as above.
-  enrolment::node_register refresh();
+  enrolment::node_registry refresh();
   /// As it told them at the first call, or else when it was last heard.
   [[nodiscard]] cluster_config config();
 
@@ -43,7 +43,7 @@ class cluster_contact {
 
  private:
   /// Throws std::runtime_error.
-  secure_line dial();
+  tls_connection dial();
 
   const std::filesystem::path directory_;
   const std::optional<cluster_config> launched_;

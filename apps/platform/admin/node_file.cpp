@@ -12,13 +12,13 @@
 namespace bulwark::enrolment {
 
 /// A setting that is off is left out, so that the state has the same bytes as in older releases.
-void to_json(nlohmann::json& out, const node_register& known) {
+void to_json(nlohmann::json& out, const node_registry& known) {
   out = {{"revision", known.revision}, {"highest", known.highest},         {"voters", known.voters},
          {"nodes", known.nodes},       {"invitations", known.invitations}, {"persons", known.persons}};
   if (known.has_client_tls) out["client_tls"] = known.client_hosts;
 }
 
-void from_json(const nlohmann::json& in, node_register& known) {
+void from_json(const nlohmann::json& in, node_registry& known) {
   known = {};
   known.revision = in.value("revision", known.revision);
   known.highest = in.value("highest", known.highest);
@@ -61,13 +61,13 @@ std::uint32_t number_of(const std::string& name) {
   return good ? number : 0;
 }
 
-peer_address door_of(const enrolment::contact& node) {
+peer_address admin_address_of(const enrolment::contact& node) {
   auto at = parse_address(node.address);
   at.port += admin_above;
   return at;
 }
 
-std::string objection_to(const enrolment::node_register& known, std::uint32_t node, const std::string& key) {
+std::string objection_to(const enrolment::node_registry& known, std::uint32_t node, const std::string& key) {
   const auto found = known.nodes.find(node);
   if (found == known.nodes.end())
     return name_of_node(node) + (known.is_retired(node) ? " was retired" : " is not known here yet");
@@ -76,9 +76,9 @@ std::string objection_to(const enrolment::node_register& known, std::uint32_t no
              : "this is not the key of " + name_of_node(node);
 }
 
-secure_line dial_node(const peer_address& door, const node_file& own, const std::filesystem::path& directory,
+tls_connection dial_node(const peer_address& door, const node_file& own, const std::filesystem::path& directory,
                       std::uint32_t node, std::chrono::milliseconds limit) {
-  auto line = secure_line::dial(door, own.files_in(directory), {}, limit);
+  auto line = tls_connection::dial(door, own.files_in(directory), {}, limit);
   const auto peer = line.peer();
   for (const auto& name : peer.names) {
     const auto is = node_named(name, own.cluster);

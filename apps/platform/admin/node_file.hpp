@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "bulwark/supervision/core/node_register.hpp"
-#include "net/secure_line.hpp"
+#include "bulwark/supervision/core/node_registry.hpp"
+#include "net/tls_connection.hpp"
 
 namespace bulwark::enrolment {
 
@@ -21,8 +21,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(invitation, ends_ms, uses, may, 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(command, what, number, token, terms, key, at, now_ms,
                                                 is_forced)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(verdict, why, node)
-void to_json(nlohmann::json& out, const node_register& known);
-void from_json(const nlohmann::json& in, node_register& known);
+void to_json(nlohmann::json& out, const node_registry& known);
+void from_json(const nlohmann::json& in, node_registry& known);
 
 }  // namespace bulwark::enrolment
 
@@ -41,7 +41,7 @@ struct node_file {
   std::uint32_t id = 0;                           ///< 0: a person
   std::string certificate{}, key{}, authority{};  ///< files, from that directory on
   std::vector<std::string> doors{};  ///< ports for administration to be tried before those in `known`
-  enrolment::node_register known{};
+  enrolment::node_registry known{};
   std::vector<std::uint32_t> first_voters{};  ///< not empty if `create` or `join` has made it
   std::string listen{};                       ///< as it was told last; empty: by its address
   bool is_address_given = false;
@@ -66,14 +66,14 @@ void save_node_file(const std::filesystem::path& directory, const node_file& wha
 /// The number in "n2"; 0 if it is no such name.
 [[nodiscard]] std::uint32_t number_of(const std::string& name);
 /// Its port for administration. Throws std::invalid_argument.
-[[nodiscard]] peer_address door_of(const enrolment::contact& node);
+[[nodiscard]] peer_address admin_address_of(const enrolment::contact& node);
 
 /// Why `known` does not take the holder of this key for that node; empty if it does.
-[[nodiscard]] std::string objection_to(const enrolment::node_register& known, std::uint32_t node,
+[[nodiscard]] std::string objection_to(const enrolment::node_registry& known, std::uint32_t node,
                                        const std::string& key);
 
-/// Dials a node of that cluster: this one, or any if it is 0. Errors: as secure_line::dial().
-[[nodiscard]] secure_line dial_node(const peer_address& door, const node_file& own,
+/// Dials a node of that cluster: this one, or any if it is 0. Errors: as tls_connection::dial().
+[[nodiscard]] tls_connection dial_node(const peer_address& door, const node_file& own,
                                     const std::filesystem::path& directory, std::uint32_t node,
                                     std::chrono::milliseconds limit);
 

@@ -15,7 +15,7 @@ std::string read_piece(const std::filesystem::path& file, std::uint64_t offset) 
   std::ifstream in{file, std::ios::binary};
   if (!in.seekg(static_cast<std::streamoff>(offset)))
     throw std::runtime_error{"cannot read " + file.string()};
-  std::string piece(secure_line::bytes_max / 4, '\0');
+  std::string piece(tls_connection::bytes_max / 4, '\0');
   piece.resize(static_cast<std::size_t>(in.read(piece.data(), std::ssize(piece)).gcount()));
   return boost::algorithm::hex(piece);
 }

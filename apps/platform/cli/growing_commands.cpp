@@ -79,7 +79,7 @@ exit_code run_login(const common_options& common, const std::string& door, const
   make_own_key(draft / own.certificate, draft / own.key);
   nlohmann::json told;
   try {
-    auto line = secure_line::dial(address, {draft / own.certificate, draft / own.key, {}}, shown.authority,
+    auto line = tls_connection::dial(address, {draft / own.certificate, draft / own.key, {}}, shown.authority,
                                   std::chrono::seconds{5});
     line.send(compact({{"ask", {{"do", "login"}}}, {"token", shown.secret}}), std::chrono::seconds{5});
     told = parse_object(line.receive(std::chrono::seconds{15}));
@@ -91,7 +91,7 @@ exit_code run_login(const common_options& common, const std::string& door, const
     throw failure(told.contains("no_quorum") ? exit_code::no_quorum : exit_code::unhealthy, refusal_in(told));
   }
   own.cluster = told.at("cluster");
-  own.known = told.at("known").get<enrolment::node_register>();
+  own.known = told.at("known").get<enrolment::node_registry>();
   write_whole(draft / own.authority, told.at("authority").get<std::string>());
   save_node_file(draft, own);
   auto name = own.cluster;

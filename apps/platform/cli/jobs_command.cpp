@@ -10,7 +10,7 @@
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/program_name.hpp"
-#include "admin/job_desk_name.hpp"
+#include "admin/job_admin_service_name.hpp"
 #include "part_command.hpp"
 
 namespace bulwark {
@@ -81,7 +81,7 @@ desk_json request_from_node(const std::string& operation, const jobs_line& line)
                            {"states", line.states},
                            {"after", line.after},
                            {"count", line.count}};
-  return ask_part(line.common, job_desk_name, question);
+  return ask_part(line.common, job_admin_service_name, question);
 }
 
 desk_json change_all_of_kind(jobs_line line) {

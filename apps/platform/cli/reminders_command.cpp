@@ -4,7 +4,7 @@
 
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/jobs_command.hpp"
-#include "admin/job_desk_name.hpp"
+#include "admin/job_admin_service_name.hpp"
 #include "part_command.hpp"
 
 namespace bulwark {

@@ -14,7 +14,7 @@
 #include "bulwark/consensus/saved_state.hpp"
 #include "bulwark/kv/core/machine.hpp"
 #include "admin/json_fields.hpp"
-#include "lone_node.hpp"
+#include "offline_node.hpp"
 #include "admin/cluster_contact.hpp"
 #include "admin/state_transfer.hpp"
 #include "admin/saved_state_files.hpp"
@@ -102,7 +102,7 @@ exit_code run_snapshot_save_from(const common_options& common, const std::string
   const auto directory = resolve_cluster(common);
   require_node(require_config(directory), node);
   // `up --detach` stops a cluster that has lost too much, just when this is needed.
-  std::optional<lone_node> started;
+  std::optional<offline_node> started;
   const bool is_near = is_here(directory, node);
   if (is_near && !directory_lock::is_held(directory) && !listener_in(directory.node_data(node)))
     started.emplace(cluster_directory{directory.root()}, node);

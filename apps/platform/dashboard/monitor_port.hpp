@@ -17,7 +17,7 @@ struct monitor_options {
   std::string node;
   std::string host;    ///< as other nodes know this one
   caf::actor lookout;  ///< stable reference
-  std::shared_ptr<const peer_book> peers;
+  std::shared_ptr<const peer_directory> peers;
   bool is_insecure = false;     ///< tokens are taken from other machines, too
   std::string allowed_hosts{};  ///< See node_options.
 };

@@ -8,7 +8,7 @@
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/error_names.hpp"
-#include "bulwark/actors/peer_book.hpp"
+#include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/cluster/host_header.hpp"
 #include "bulwark/cluster/program_name.hpp"

@@ -31,7 +31,7 @@ using nlohmann::json;
 constexpr std::int64_t clocks_apart_max_s = 1800;
 constexpr std::size_t outgoing_states_max = 3;
 
-json answer_to(const growing_parts& parts, const std::optional<enrolment::verdict>& made) {
+json answer_to(const enrollment_context& parts, const std::optional<enrolment::verdict>& made) {
   if (!made) return without_quorum();
   const auto node = cluster::name_of_node(made->node);
   switch (made->why) {
@@ -54,19 +54,19 @@ json answer_to(const growing_parts& parts, const std::optional<enrolment::verdic
 }
 
 /// A cluster that has just begun takes a moment to found its register.
-std::optional<enrolment::verdict> tell_register(const growing_parts& parts, const command& what) {
+std::optional<enrolment::verdict> submit_to_registry(const enrollment_context& parts, const command& what) {
   for (int left = 20;; --left, std::this_thread::sleep_for(std::chrono::milliseconds{100})) {
     const auto made = parts.own->tell(parts.branches->replica(), {{"command", what}});
     if (!made || made->why != refusal::not_founded || left == 0) return made;
   }
 }
 
-std::filesystem::path key_of_authority(const growing_parts& parts) {
+std::filesystem::path key_of_authority(const enrollment_context& parts) {
   return parts.own->options().tls.authority.parent_path() / "ca.key";
 }
 
 /// Why a node cannot be at that address.
-std::string objection_to_newcomer(const growing_parts& parts, const json& what,
+std::string objection_to_newcomer(const enrollment_context& parts, const json& what,
                                   const enrolment::contact& at) {
   if (const auto own = processor_architecture(); what.value("architecture", own) != own)
     return "the cluster runs on " + own +
@@ -86,13 +86,13 @@ std::string objection_to_newcomer(const growing_parts& parts, const json& what,
     return "other machines cannot reach " + at.address + ": give --address as they see it";
   if (!std::filesystem::exists(key_of_authority(parts)))
     return parts.facts->id + " has no ca.key beside its ca.crt, and so can let no node in";
-  const auto obstacle = cluster::obstacle_to(address, std::chrono::seconds{3});
+  const auto obstacle = cluster::connection_error_for(address, std::chrono::seconds{3});
   return obstacle.empty() ? ""
                           : parts.facts->id + " cannot reach " + at.address + " (" + obstacle +
                                 "): open the port, or give --address as others see it";
 }
 
-json invite(const growing_parts& parts, const json& what) {
+json invite(const enrollment_context& parts, const json& what) {
   const auto& options = parts.own->options();
   const std::string name = what.at("person");
   const auto is_plain = [](char one) { return one > ' ' || one < 0; };
@@ -109,7 +109,7 @@ json invite(const growing_parts& parts, const json& what) {
                                                                   : right::read,
                                     name, what.at("replaces")};
   auto told =
-      answer_to(parts, tell_register(parts, {.what = command::kind::invite,
+      answer_to(parts, submit_to_registry(parts, {.what = command::kind::invite,
                                              .token = what.at("token").get<std::string>().substr(0, 32),
                                              .terms = terms,
                                              .now_ms = now_ms}));
@@ -119,14 +119,14 @@ json invite(const growing_parts& parts, const json& what) {
 }
 
 /// A node that has just joined counts in a moment.
-json retire(const growing_parts& parts, const command& what) {
+json retire(const enrollment_context& parts, const command& what) {
   const auto is_joining = [](const auto& one) { return one.second.is == enrolment::standing::joining; };
   for (int left = 20; left > 0 && std::ranges::any_of(parts.own->applied().nodes, is_joining); --left)
     std::this_thread::sleep_for(std::chrono::milliseconds{50});
-  return answer_to(parts, tell_register(parts, what));
+  return answer_to(parts, submit_to_registry(parts, what));
 }
 
-json end_or_restart(const growing_parts& parts, bool restarts) {
+json end_or_restart(const enrollment_context& parts, bool restarts) {
   if (restarts && !parts.own->options().is_supervised)
     return failure("nothing would start " + parts.facts->id +
                    " again; if something does, start it with --supervised");
@@ -135,7 +135,7 @@ json end_or_restart(const growing_parts& parts, bool restarts) {
 }
 
 /// Each that is asked for has a file of its own. Of those that nobody has fetched whole, the oldest go.
-json keep_state(const growing_parts& parts, const std::filesystem::path& folder) {
+json keep_state(const enrollment_context& parts, const std::filesystem::path& folder) {
   std::filesystem::create_directories(folder);
   std::set<std::filesystem::path> left{std::filesystem::directory_iterator{folder}, {}};
   for (; left.size() >= outgoing_states_max; left.erase(left.begin())) std::filesystem::remove(*left.begin());
@@ -157,7 +157,7 @@ json read_state(const std::filesystem::path& folder, const json& what) {
   return {{"ok", true}, {"piece", piece}};
 }
 
-json on_state(const growing_parts& parts, const std::string& verb, const json& what) {
+json on_state(const enrollment_context& parts, const std::string& verb, const json& what) {
   const auto& options = parts.own->options();
   const auto outgoing = std::filesystem::absolute(options.data / "outgoing");
   if (verb == "keep_state") return keep_state(parts, outgoing);
@@ -176,7 +176,7 @@ json on_state(const growing_parts& parts, const std::string& verb, const json& w
   return {{"ok", true}, {"is_supervised", options.is_supervised}, {"incarnation", parts.facts->incarnation}};
 }
 
-json set_client_tls(const growing_parts& parts, bool is_on, const std::string& hosts) {
+json set_client_tls(const enrollment_context& parts, bool is_on, const std::string& hosts) {
   const auto is_plain = [](unsigned char letter) {
     return std::isalnum(letter) != 0 ||
            std::string_view{",.-_:*"}.find(static_cast<char>(letter)) != std::string_view::npos;
@@ -192,10 +192,10 @@ json set_client_tls(const growing_parts& parts, bool is_on, const std::string& h
     return failure("this takes an upgrade of all nodes: " + obstacle);
   return answer_to(
       parts,
-      tell_register(parts, {.what = command::kind::set_client_tls, .number = is_on ? 1U : 0U, .key = hosts}));
+      submit_to_registry(parts, {.what = command::kind::set_client_tls, .number = is_on ? 1U : 0U, .key = hosts}));
 }
 
-json describe_client_tls(const growing_parts& parts) {
+json describe_client_tls(const enrollment_context& parts) {
   const auto& options = parts.own->options();
   const auto file = parts.own->file();
   const auto listener = parts.clients.listener();
@@ -218,11 +218,11 @@ json without_quorum() {
   return told;
 }
 
-bool catch_up(const growing_parts& parts) {
+bool catch_up(const enrollment_context& parts) {
   return parts.own->tell(parts.branches->replica(), json::object()).has_value();
 }
 
-json admit(const growing_parts& parts, const json& what, const std::string& secret, const std::string& key) {
+json admit(const enrollment_context& parts, const json& what, const std::string& secret, const std::string& key) {
   if (!catch_up(parts)) return without_quorum();
   command wanted{
       .what = command::kind::admit, .token = fingerprint_of(secret), .key = key, .now_ms = unix_ms()};
@@ -241,7 +241,7 @@ json admit(const growing_parts& parts, const json& what, const std::string& secr
     if (const auto problem = objection_to_newcomer(parts, what, wanted.at); !problem.empty())
       return failure(problem);
   }
-  const auto made = tell_register(parts, wanted);
+  const auto made = submit_to_registry(parts, wanted);
   auto told = answer_to(parts, made);
   if (!made || made->why != refusal::none) return told;
   known = parts.own->file()->known;
@@ -261,9 +261,9 @@ json admit(const growing_parts& parts, const json& what, const std::string& secr
   return told;
 }
 
-json answer_admin(const growing_parts& parts, const json& what) {
+json answer_admin(const enrollment_context& parts, const json& what) {
   const std::string verb = what.at("do");
-  if (verb == "greet") parts.own->hear(what.at("known").get<enrolment::node_register>());
+  if (verb == "greet") parts.own->hear(what.at("known").get<enrolment::node_registry>());
   if (verb == "greet" || verb == "nodes")
     return {{"ok", true}, {"cluster", parts.facts->cluster}, {"known", parts.own->file()->known}};
   if (verb == "logs") {
@@ -277,7 +277,7 @@ json answer_admin(const growing_parts& parts, const json& what) {
   if (verb == "invite") return invite(parts, what);
   if (verb == "revoke")
     return answer_to(
-        parts, tell_register(parts, {.what = command::kind::revoke, .terms = {.name = what.at("person")}}));
+        parts, submit_to_registry(parts, {.what = command::kind::revoke, .terms = {.name = what.at("person")}}));
   if (verb == "retire")
     return retire(parts,
                   {.what = command::kind::leave, .number = what.at("node"), .is_forced = what.at("force")});
@@ -285,7 +285,7 @@ json answer_admin(const growing_parts& parts, const json& what) {
     if (what.at("count") != 0 && parts.own->options().accept_quorum != 0)
       return failure("a cluster with an accept quorum of its own does not choose its voters");
     return answer_to(parts,
-                     tell_register(parts, {.what = command::kind::set_voters, .number = what.at("count")}));
+                     submit_to_registry(parts, {.what = command::kind::set_voters, .number = what.at("count")}));
   }
   if (verb == "drain" || verb == "restart") return end_or_restart(parts, verb == "restart");
   return verb.ends_with("_state") ? on_state(parts, verb, what) : json{};

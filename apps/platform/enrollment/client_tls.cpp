@@ -63,7 +63,7 @@ void client_tls::issue_if_needed(const tls_files& files) try {
                            std::string{"the certificate for clients cannot be issued: "} + problem.what()});
 }
 
-kv::listener_options client_tls::listener_for(const enrolment::node_register& known, instant now) {
+kv::listener_options client_tls::listener_for(const enrolment::node_registry& known, instant now) {
   if (!known.has_client_tls || !options_.resp_certificate.empty()) {
     process_warnings().clear("client-certificate");
     return configured_listener();

@@ -7,7 +7,7 @@
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/kv/front.hpp"
 #include "bulwark/node/options.hpp"
-#include "bulwark/supervision/core/node_register.hpp"
+#include "bulwark/supervision/core/node_registry.hpp"
 
 namespace bulwark::node {
 
@@ -19,7 +19,7 @@ class client_tls {
   explicit client_tls(const node_options& options) : options_{options} {}
 
   /// Falls back to loopback, with a warning, if other machines cannot be served by TLS.
-  [[nodiscard]] kv::listener_options listener_for(const enrolment::node_register& known, instant now);
+  [[nodiscard]] kv::listener_options listener_for(const enrolment::node_registry& known, instant now);
 
  private:
   [[nodiscard]] kv::listener_options configured_listener() const;

@@ -208,7 +208,7 @@ void complete(node_options& options, cluster::node_file& file) {
 void require_gone(const node_options& options, const cluster::node_file& file,
                   const enrolment::contact& from) {
   try {
-    static_cast<void>(cluster::dial_node(cluster::door_of(from), file, options.data, file.id,
+    static_cast<void>(cluster::dial_node(cluster::admin_address_of(from), file, options.data, file.id,
                                          std::chrono::milliseconds{300}));
   } catch (const std::runtime_error&) {
     return;

@@ -16,7 +16,7 @@ namespace {
 void become_member(const node_options& options, const nlohmann::json& told, const std::string& address) {
   cluster::node_file file{.cluster = told.at("cluster"),
                           .id = told.at("id"),
-                          .known = told.at("known").get<enrolment::node_register>()};
+                          .known = told.at("known").get<enrolment::node_registry>()};
   const auto files = certificate_files("tls", file.id);
   file.certificate = files.certificate, file.key = files.key, file.authority = files.authority;
   for (const auto& one : told.at("voters"))
@@ -35,7 +35,7 @@ void become_member(const node_options& options, const nlohmann::json& told, cons
 
 void join_at(const peer_address& door, const node_options& options, const tls_files& own,
              const cluster::join_token& token) {
-  auto line = cluster::secure_line::dial(door, own, token.authority, std::chrono::seconds{2});
+  auto line = cluster::tls_connection::dial(door, own, token.authority, std::chrono::seconds{2});
   auto address = options.address;
   if (address.host.empty()) address.host = line.own_host();
   if (address.port == 0) address.port = options.listen.port != 0 ? options.listen.port : default_link_port;

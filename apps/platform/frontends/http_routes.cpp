@@ -11,7 +11,7 @@
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/consensus/job_queue.hpp"
-#include "given_answers.hpp"
+#include "stored_responses.hpp"
 #include "json_text.hpp"
 
 namespace bulwark {

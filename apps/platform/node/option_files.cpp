@@ -11,7 +11,7 @@
 #include <sstream>
 
 #include "bulwark/node/options.hpp"
-#include "enrolling_options.hpp"
+#include "enrollment_options.hpp"
 #include "process_end.hpp"
 #include "admin/node_file.hpp"
 

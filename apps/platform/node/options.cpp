@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "bulwark/actors/link.hpp"
-#include "enrolling_options.hpp"
+#include "enrollment_options.hpp"
 #include "option_files.hpp"
 #include "admin/node_file.hpp"
 
@@ -100,7 +100,7 @@ std::string node_options::validate() const {
   if (id == 0 && !is_enrolled)
     return (data.empty() ? "" : data.string() + " holds no node that \"create\" or \"join\" has made, and ") +
            "--id is 0 or missing; expected the number of this node, 1 or more";
-  if (auto problem = problem_of_enrolling(*this, is_enrolled); !problem.empty()) return problem;
+  if (auto problem = validate_enrollment_options(*this, is_enrolled); !problem.empty()) return problem;
   if (cluster.empty()) return "--cluster-id is empty; expected a name";
   if (data.empty()) return "--data is missing; expected the directory for this node's data";
   if (peers.contains(id))
@@ -217,7 +217,7 @@ node_options parse_options(int argc, char** argv, const std::string& program,
   app.add_option("--log-level", options.log_level, "least level to log")
       ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}));
   app.add_option("--log-format", format, "form of the log")->check(CLI::IsMember({"text", "json"}));
-  add_enrolling_options(app, argc > 0 ? argv[0] : "", options);
+  add_enrollment_options(app, argc > 0 ? argv[0] : "", options);
   for (const auto& one : more) add_own(app, one);
 
   const std::string command = argc > 0 ? argv[0] : "";

@@ -10,7 +10,7 @@
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/jobs_command.hpp"
 #include "bulwark/parts/service.hpp"
-#include "admin/job_desk_name.hpp"
+#include "admin/job_admin_service_name.hpp"
 #include "frontends/json_text.hpp"
 
 namespace bulwark {

@@ -7,14 +7,16 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/holder_ids.hpp
     include/bulwark/consensus/core/job_board.hpp
     include/bulwark/consensus/core/job_messages.hpp
+    include/bulwark/consensus/core/job_table.hpp
     include/bulwark/consensus/core/key_messages.hpp
     include/bulwark/consensus/core/key_table.hpp
     include/bulwark/consensus/core/large_map.hpp
+    include/bulwark/consensus/core/lease_table.hpp
     include/bulwark/consensus/core/roll_call.hpp
     include/bulwark/consensus/core/schema_store.hpp
   PRIVATE
-    src/job_board.cpp
-    src/job_board_queries.cpp
+    src/job_table.cpp
+    src/job_table_queries.cpp
     src/key_table.cpp
     src/key_table_reminders.cpp
-    src/roll_call.cpp)
+    src/lease_table.cpp)

@@ -7,7 +7,7 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "lease/holder_actor.hpp"
+#include "lease/lease_holder.hpp"
 #include "job_runner.hpp"
 
 namespace bulwark {

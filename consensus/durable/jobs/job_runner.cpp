@@ -13,7 +13,7 @@
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/replicated_error.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "lease/holder_actor.hpp"
+#include "lease/lease_holder.hpp"
 #include "job_status.hpp"
 #include "missing_worker_watch.hpp"
 
@@ -41,10 +41,10 @@ std::set<std::string> kinds_with_workers(const std::vector<crew>& crews) {
   return kinds;
 }
 
-class job_runner final : public holder_actor {
+class job_runner final : public lease_holder {
  public:
-  job_runner(caf::actor_config& config, node_ties given, std::vector<crew> crews, job_storage_options storage)
-      : holder_actor{config, std::move(given)}, storage_{storage}, free_{std::move(crews)} {}
+  job_runner(caf::actor_config& config, node_context given, std::vector<crew> crews, job_storage_options storage)
+      : lease_holder{config, std::move(given)}, storage_{storage}, free_{std::move(crews)} {}
 
   const char* name() const override { return "bulwark.job_runner"; }
 
@@ -58,7 +58,7 @@ class job_runner final : public holder_actor {
     missing_worker_watch::clear();
     publish_job_status({}, 0);
     free_.clear();
-    holder_actor::on_exit();
+    lease_holder::on_exit();
   }
 
  private:
@@ -196,17 +196,17 @@ class job_runner final : public holder_actor {
     its.workers.pop_back();
     const auto& attempt = running_.emplace(one.token, running_attempt{one.id}).first->second;
     cancel_checks_.push_back({clock().now() + cancel_check_period, one.token});
-    const job_try at{std::move(one.id), one.tries, one.token, attempt.stop.get_token()};
+    const job_attempt at{std::move(one.id), one.tries, one.token, attempt.stop.get_token()};
     ask<try_result>(worker, its.options.time_limit + worker_slack, try_order{std::move(one.input), at})
         .start(this, [this, &its, worker, at](caf::expected<try_result> got) {
           // One that did not answer may be restarting, and gets its next job last.
           its.workers.insert(got ? its.workers.end() : its.workers.begin(), worker);
-          note(at, its, got ? std::move(*got) : try_result{try_end::failed, {}, error_sentence(got.error())});
+          note(at, its, got ? std::move(*got) : try_result{attempt_outcome::failed, {}, error_sentence(got.error())});
         });
   }
 
-  static void log_failure(const job_try& attempt, const crew& workers, const try_result& result) {
-    const bool is_last = result.how == try_end::failed_for_good || attempt.number >= workers.options.tries;
+  static void log_failure(const job_attempt& attempt, const crew& workers, const try_result& result) {
+    const bool is_last = result.how == attempt_outcome::failed_for_good || attempt.number >= workers.options.tries;
     const std::string failure = is_last ? "failed its last attempt" : "failed and will be retried";
     complain("job " + workers.kind + ' ' + failure,
              "the job \"" + attempt.id + "\" of kind " + workers.kind + ' ' + failure + " (attempt " +
@@ -214,16 +214,16 @@ class job_runner final : public holder_actor {
                  "): " + result.problem);
   }
 
-  void note(const job_try& at, const crew& workers, try_result result) {
+  void note(const job_attempt& at, const crew& workers, try_result result) {
     auto stop = running_.extract(at.token).mapped().stop;
     if (at.token == suspect_token_) suspect_token_ = 0;
     speak_soon();
     // An attempt that obeyed the shutdown is returned with the last exchange, and does not count.
-    if (stops_for_ && result.how == try_end::failed) return;
+    if (stops_for_ && result.how == attempt_outcome::failed) return;
     result.problem.resize(std::min(result.problem.size(), problem_bytes_max));
     const auto& options = workers.options;
     auto wait = options.keep;
-    if (result.how != try_end::succeeded) {
+    if (result.how != attempt_outcome::succeeded) {
       if (!stop.stop_requested()) log_failure(at, workers, result);
       stop.request_stop();  // After a timeout, its function may still be running.
       backoff delays{options.delays};
@@ -251,7 +251,7 @@ class job_runner final : public holder_actor {
 
 }  // namespace
 
-caf::actor spawn_job_runner(caf::actor_system& system, node_ties ties, std::vector<crew> crews,
+caf::actor spawn_job_runner(caf::actor_system& system, node_context ties, std::vector<crew> crews,
                             job_storage_options storage) {
   return system.spawn<job_runner>(std::move(ties), std::move(crews), storage);
 }

@@ -20,10 +20,10 @@ struct job_news {};
 /// To a worker, which answers with a try_result.
 struct try_order {
   packed input;
-  job_try at;
+  job_attempt at;
 };
 struct try_result {
-  try_end how = try_end::succeeded;
+  attempt_outcome how = attempt_outcome::succeeded;
   packed output{};
   std::string problem{};
 };
@@ -36,7 +36,7 @@ struct crew {
 };
 
 /// Fetches as many jobs as workers are free, and reports what comes of them.
-[[nodiscard]] caf::actor spawn_job_runner(caf::actor_system& system, node_ties ties, std::vector<crew> crews,
+[[nodiscard]] caf::actor spawn_job_runner(caf::actor_system& system, node_context ties, std::vector<crew> crews,
                                           job_storage_options storage);
 
 }  // namespace bulwark::consensus::jobs

@@ -9,7 +9,7 @@
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/job_kind.hpp"
 #include "bulwark/supervision/actor_child.hpp"
-#include "lease/holder_actor.hpp"
+#include "lease/lease_holder.hpp"
 #include "job_runner.hpp"
 
 namespace bulwark {
@@ -27,12 +27,12 @@ namespace consensus {
 
 namespace {
 
-using jobs::try_end;
+using jobs::attempt_outcome;
 using jobs::try_result;
 
 try_result result_of(packed output) {
-  if (output.size() <= jobs::value_bytes_max) return {try_end::succeeded, std::move(output)};
-  return {try_end::failed_for_good,
+  if (output.size() <= jobs::value_bytes_max) return {attempt_outcome::succeeded, std::move(output)};
+  return {attempt_outcome::failed_for_good,
           {},
           "its result takes " + std::to_string(output.size()) + " bytes; expected at most " +
               std::to_string(jobs::value_bytes_max)};
@@ -45,7 +45,7 @@ caf::behavior doing_jobs(service_actor* self, const std::shared_ptr<const job_ki
     // Workers may block, so that is no event for the log. The metrics and the time limit are not affected.
     self->handler_watch().report_to(discard.address());
     const auto failed = [](const caf::error& why) {
-      return try_result{try_end::failed, {}, error_sentence(why)};
+      return try_result{attempt_outcome::failed, {}, error_sentence(why)};
     };
     try {
       return kind->work(order.input, order.at)
@@ -53,7 +53,7 @@ caf::behavior doing_jobs(service_actor* self, const std::shared_ptr<const job_ki
           .then(result_of)
           .otherwise(failed);
     } catch (const job_refused& refusal) {
-      return try_result{try_end::failed_for_good, {}, refusal.what()};
+      return try_result{attempt_outcome::failed_for_good, {}, refusal.what()};
     } catch (...) {
       if (kind->options.crashes_worker) throw;
       return failed(error_of_exception(std::current_exception()));
@@ -63,7 +63,7 @@ caf::behavior doing_jobs(service_actor* self, const std::shared_ptr<const job_ki
 
 }  // namespace
 
-child jobs_child(const node_ties& ties, const std::vector<job_kind>& kinds, caf::actor runner,
+child jobs_child(const node_context& ties, const std::vector<job_kind>& kinds, caf::actor runner,
                  job_storage_options storage) {
   if (storage.bytes_max == 0) throw std::invalid_argument{"bytes_max of the jobs is 0; expected 1 or more"};
   std::vector<child> children;
@@ -102,7 +102,7 @@ child jobs_child(const services& names, const std::vector<job_kind>& kinds, job_
   return jobs_child(ties_of(names, jobs::state_name), kinds, names.local(jobs::runner_name), storage);
 }
 
-replicated_state jobs_state() { return replicate<jobs::replicated_board>(jobs::state_name); }
+replicated_state jobs_state() { return replicate<jobs::replicated_job_table>(jobs::state_name); }
 
 }  // namespace consensus
 

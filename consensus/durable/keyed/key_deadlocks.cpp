@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "key_residents.hpp"
+#include "key_activations.hpp"
 
 namespace bulwark::consensus::keys {
 namespace {
@@ -25,7 +25,7 @@ caf::error call_cycle_error(const std::vector<key_control::turn_id>& path) {
 
 }  // namespace
 
-void key_residents::probe_blocked_requests() {
+void key_activations::probe_blocked_requests() {
   const auto now = host_.clock().now();
   auto probes_left = probes_per_step_max;
   for (auto* activation : busy_) {
@@ -40,7 +40,7 @@ void key_residents::probe_blocked_requests() {
   }
 }
 
-void key_residents::pass_to_caller(const visit& request, key_control::deadlock_probe probe) {
+void key_activations::pass_to_caller(const visit& request, key_control::deadlock_probe probe) {
   const auto& caller = request.caller;
   if (caller.number == 0 || (request.above && host_.clock().now() >= request.above->deadline)) return;
   const auto host =
@@ -49,7 +49,7 @@ void key_residents::pass_to_caller(const visit& request, key_control::deadlock_p
   if (host) caf::anon_send(keyed_ref{host}[caller.key], std::move(probe));
 }
 
-void key_residents::follow(resident& activation, const key_control::deadlock_probe& probe) {
+void key_activations::follow(resident& activation, const key_control::deadlock_probe& probe) {
   const auto& path = probe.path;
   if (path.empty() || !activation.turn || activation.turn->number != path.back().number) return;
   if (path.front().number == path.back().number) {

@@ -11,8 +11,8 @@
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "bulwark/supervision/keyed_letter.hpp"
-#include "lease/holder_actor.hpp"
-#include "key_residents.hpp"
+#include "lease/lease_holder.hpp"
+#include "key_activations.hpp"
 #include "lease_watchdog.hpp"
 
 namespace bulwark::consensus::keys {
@@ -33,10 +33,10 @@ caf::message unwrap(key_answer answer) {
   return caf::make_message(std::move(kept));
 }
 
-class key_host final : public holder_actor {
+class key_host final : public lease_holder {
  public:
-  key_host(caf::actor_config& config, node_ties given, keyed_kind kind, host_finder host_on)
-      : holder_actor{config, std::move(given)}, options_{kind.options}, host_on_{std::move(host_on)} {
+  key_host(caf::actor_config& config, node_context given, keyed_kind kind, host_finder host_on)
+      : lease_holder{config, std::move(given)}, options_{kind.options}, host_on_{std::move(host_on)} {
     if (options_.kills_process && !has_virtual_time(home_system()))
       watchdog_ = std::make_shared<lease_watchdog>();
     residents_.emplace(
@@ -61,7 +61,7 @@ class key_host final : public holder_actor {
     for (const auto& one : std::exchange(forwarded_, {}))
       one.refuse(caf::make_error(caf::sec::request_receiver_down));
     host_on_ = nullptr;
-    holder_actor::on_exit();
+    lease_holder::on_exit();
   }
 
  private:
@@ -77,7 +77,7 @@ class key_host final : public holder_actor {
                .is_forwarded = true,
                .caller = got.caller});
     } else {
-      return holder_actor::takes(element);
+      return lease_holder::takes(element);
     }
     return true;
   }
@@ -247,7 +247,7 @@ class key_host final : public holder_actor {
   host_finder host_on_;
   const permit_ptr permit_ = std::make_shared<run_permit>(0);
   std::shared_ptr<lease_watchdog> watchdog_;  ///< may be null
-  std::optional<key_residents> residents_;
+  std::optional<key_activations> residents_;
   std::vector<grant> grants_ = std::vector<grant>(shard_count);
   std::uint64_t version_ = 0;
   const std::shared_ptr<const void> waiting_ = std::make_shared<bool>();  ///< each visit has a copy
@@ -265,7 +265,7 @@ class key_host final : public holder_actor {
 
 }  // namespace
 
-caf::actor spawn_key_host(caf::actor_system& system, node_ties ties, keyed_kind kind, host_finder host_on) {
+caf::actor spawn_key_host(caf::actor_system& system, node_context ties, keyed_kind kind, host_finder host_on) {
   return system.spawn<key_host>(std::move(ties), std::move(kind), std::move(host_on));
 }
 

@@ -12,8 +12,8 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "lease/holder_actor.hpp"
-#include "key_residents.hpp"
+#include "lease/lease_holder.hpp"
+#include "key_activations.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -51,7 +51,7 @@ void require_size(const char* subject, std::size_t bytes) {
 
 }  // namespace
 
-bool key_residents::prepare_reminder(resident& activation, visit& next) {
+bool key_activations::prepare_reminder(resident& activation, visit& next) {
   activation.expects_reminder = false;
   // After a crash the table blames the key's first reminder, so it must know that the one before has ended.
   if (activation.reminder_saved_by > exchanges_settled_) return false;
@@ -74,7 +74,7 @@ bool key_residents::prepare_reminder(resident& activation, visit& next) {
   return true;
 }
 
-bool key_residents::answer_directly(resident& activation, visit& next) {
+bool key_activations::answer_directly(resident& activation, visit& next) {
   auto& system = host_.home_system();
   if (host_.clock().now() > next.until) {
     next.fail(caf::make_error(service_error::expired));
@@ -111,7 +111,7 @@ bool key_residents::answer_directly(resident& activation, visit& next) {
   return true;
 }
 
-void key_residents::start_actor(resident& activation) {
+void key_activations::start_actor(resident& activation) {
   const auto& key = *activation.key;
   auto state = versions_.for_actor(*activation.kept);
   activation.actor = kind_.spawn(
@@ -124,7 +124,7 @@ void key_residents::start_actor(resident& activation) {
   ++awake_;
 }
 
-bool key_residents::begin_turn(resident& activation, visit next) {
+bool key_activations::begin_turn(resident& activation, visit next) {
   if (next.is_reminder && !prepare_reminder(activation, next)) return false;
   if (!next.is_reminder && answer_directly(activation, next)) return false;
   activation.turn = std::make_unique<visit>(std::move(next));
@@ -140,7 +140,7 @@ bool key_residents::begin_turn(resident& activation, visit next) {
   });
   auto& turn = *activation.turn;
   const auto id = caf::make_message_id(1);
-  auto context = std::make_shared<errand>(errand{instant::max(), host_.address(), turn.above});
+  auto context = std::make_shared<request_context>(request_context{instant::max(), host_.address(), turn.above});
   if (turn.above) context->deadline = turn.above->deadline;
   context->keyed_turn =
       std::make_shared<const key_control::turn_id>(key_control::turn_id{kind_.name, turn.key, turn.number});
@@ -152,7 +152,7 @@ bool key_residents::begin_turn(resident& activation, visit next) {
   return true;
 }
 
-void key_residents::take(turn_report& report) {
+void key_activations::take(turn_report& report) {
   auto* activation = find(report.key);
   if (!activation || !activation->turn || activation->is_stopping) return;
   caf::error failure;  // An empty error means success, also as an answer.
@@ -172,7 +172,7 @@ void key_residents::take(turn_report& report) {
   stop(*activation);  // As after an exception, the next turn starts from the saved state.
 }
 
-kept_key key_residents::state_after(const resident& activation, turn_report& report) const {
+kept_key key_activations::state_after(const resident& activation, turn_report& report) const {
   auto stored = *activation.kept;
   if (activation.turn->is_reminder) stored.alarms.erase(stored.alarms.begin());
   if (report.is_erased)
@@ -187,7 +187,7 @@ kept_key key_residents::state_after(const resident& activation, turn_report& rep
   return stored;
 }
 
-void key_residents::commit_turn(resident& activation, turn_report& report) {
+void key_activations::commit_turn(resident& activation, turn_report& report) {
   auto& system = host_.home_system();
   auto stored = state_after(activation, report);
   const bool has_changed = stored != *activation.kept;
@@ -223,13 +223,13 @@ void key_residents::commit_turn(resident& activation, turn_report& report) {
   conclude(activation, std::move(*turn), std::move(report.answer), std::move(stored));
 }
 
-caf::error key_residents::note_schema_problem(const schema_error& problem) {
+caf::error key_activations::note_schema_problem(const schema_error& problem) {
   status_.schema_problem = problem.what();
   schema_problem_until_ = host_.clock().now() + schema_problem_shown;
   return caf::make_error(caf::sec::unexpected_message, status_.schema_problem);
 }
 
-void key_residents::fail_turn(resident& one, caf::error why) {
+void key_activations::fail_turn(resident& one, caf::error why) {
   const auto turn = std::move(one.turn);
   if (!turn) return;
   if (turn->is_reminder) return retry_reminder(one, why);
@@ -239,7 +239,7 @@ void key_residents::fail_turn(resident& one, caf::error why) {
   turn->answer(caf::make_message(std::move(why)));
 }
 
-void key_residents::retry_reminder(resident& activation, const caf::error& cause) {
+void key_activations::retry_reminder(resident& activation, const caf::error& cause) {
   const auto& key = *activation.key;
   auto stored = *activation.kept;
   const auto name = stored.alarms.front().name;

@@ -9,8 +9,8 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "lease/holder_actor.hpp"
-#include "key_residents.hpp"
+#include "lease/lease_holder.hpp"
+#include "key_activations.hpp"
 #include "lease_watchdog.hpp"
 
 namespace bulwark {
@@ -99,7 +99,7 @@ caf::resumable::resume_result keyed_actor_base::resume(actor_host host, std::siz
 
 namespace consensus {
 
-child key_host_child(node_ties ties, keyed_kind kind, host_finder host_on) {
+child key_host_child(node_context ties, keyed_kind kind, host_finder host_on) {
   if (const auto problem = kind.options.validate(); !problem.empty())
     throw std::invalid_argument{"the keyed service " + kind.name + ": " + problem};
   kind.name = stable_name_of(kind.name, kind.options);

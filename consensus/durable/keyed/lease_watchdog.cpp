@@ -6,7 +6,7 @@
 #include <system_error>
 
 #include "bulwark/actors/core/invariant.hpp"
-#include "bulwark/consensus/core/roll_call.hpp"
+#include "bulwark/consensus/core/lease_table.hpp"
 
 namespace bulwark::consensus {
 

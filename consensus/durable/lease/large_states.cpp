@@ -15,11 +15,11 @@ std::unique_ptr<state_restorer> keys::replicated_table::begin_restore(const form
   return detail::restore_large_state(kept, *schema.parts.front());
 }
 
-std::unique_ptr<state_cursor> jobs::replicated_board::begin_save(const form_part& schema) {
+std::unique_ptr<state_cursor> jobs::replicated_job_table::begin_save(const form_part& schema) {
   return detail::save_large_state(kept, *schema.parts.front());
 }
 
-std::unique_ptr<state_restorer> jobs::replicated_board::begin_restore(const form_part& schema) {
+std::unique_ptr<state_restorer> jobs::replicated_job_table::begin_restore(const form_part& schema) {
   return detail::restore_large_state(kept, *schema.parts.front());
 }
 

@@ -44,9 +44,9 @@ class remembering : public recoverable_actor<Book> {
 
 /// A cluster of one, with a book.
 template <class Book>
-class lone_node {
+class offline_node {
  public:
-  explicit lone_node(const std::filesystem::path& directory)
+  explicit offline_node(const std::filesystem::path& directory)
       : points_{make_recovery({.store = make_file_recovery_store(directory / "points", "book")})},
         node_{system_, options(directory)},
         book_{node_.services().whereis("book").value()} {}
@@ -102,7 +102,7 @@ class earlier_release : public testing::Test {
 };
 
 TEST_F(earlier_release, has_written_what_the_same_program_reads) {
-  lone_node<first::book> node{directory};
+  offline_node<first::book> node{directory};
   EXPECT_EQ(node.ask<first::order>(node.book(), first::show{"o7"}).pieces, 7U);
   EXPECT_EQ(node.ask<first::order>(node.book(), first::show{"last"}).pieces, 99U);
   const session_key again{"customer", 1};
@@ -112,7 +112,7 @@ TEST_F(earlier_release, has_written_what_the_same_program_reads) {
 }
 
 TEST_F(earlier_release, has_written_what_a_program_with_more_fields_reads) {
-  lone_node<second::book> node{directory};
+  offline_node<second::book> node{directory};
   const auto seventh = node.ask<second::order>(node.book(), second::show{"o7"});
   EXPECT_EQ(seventh.pieces, 7U);
   EXPECT_EQ(seventh.note, "none");
@@ -124,7 +124,7 @@ TEST_F(earlier_release, has_written_what_a_program_with_more_fields_reads) {
 TEST(earlier_data, DISABLED_is_written) {
   const char* where = std::getenv("BULWARK_WRITES_TO");
   ASSERT_NE(where, nullptr);
-  lone_node<first::book> node{where};
+  offline_node<first::book> node{where};
   for (std::uint32_t number = 0; number < 300; ++number)
     node.ask<first::order>(node.book(), first::place{"o" + std::to_string(number), number});
   node.ask<first::order>(node.book(), session_key{"customer", 1}, first::place{"last", 99});

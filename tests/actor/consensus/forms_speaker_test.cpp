@@ -26,8 +26,8 @@ class forms_speakers : public testing::Test {
   }
 
   /// One of the members 1 to 3, or one more life of it.
-  std::shared_ptr<forms_board> start(std::uint32_t node) {
-    auto board = std::make_shared<forms_board>();
+  std::shared_ptr<schema_table> start(std::uint32_t node) {
+    auto board = std::make_shared<schema_table>();
     machines_.push_back(std::make_unique<replicated_machine<first::book>>(board));
     const auto replica =
         world.system().spawn([this](service_actor* self, std::uint32_t as) { return log(self, as); }, node);

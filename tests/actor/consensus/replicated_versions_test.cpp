@@ -98,9 +98,9 @@ TEST(versions, a_command_that_is_not_written_as_agreed_changes_nothing_anywhere)
 }
 
 TEST(versions, an_old_program_takes_no_state_that_it_cannot_read_and_waits_for_another) {
-  const auto board = std::make_shared<forms_board>();
+  const auto board = std::make_shared<schema_table>();
   std::string handed;
-  board->join(5, [&handed](const forms_board::news& what) {
+  board->join(5, [&handed](const schema_table::news& what) {
     if (what.state) handed = *what.state;
   });
   new_machine giver{board};

@@ -31,7 +31,7 @@ namespace {
 constexpr char for_taker = 'T', for_broker = 'B';
 
 /// Who got which payload. Takes the frames whose header begins with `for_taker`.
-class arrivals final : public frame_taker {
+class arrivals final : public frame_interceptor {
  public:
   bool wants(std::string_view header, std::string_view) const override { return header[0] == for_taker; }
   bool take(std::string_view payload, detail::host_of_caf*) const override {

@@ -11,7 +11,7 @@
 #include "bulwark/parts/service.hpp"
 #include "bulwark/testkit/matchers.hpp"
 #include "bulwark/testkit/started.hpp"
-#include "frontends/given_answers.hpp"
+#include "frontends/stored_responses.hpp"
 #include "post_office.hpp"
 
 namespace bulwark::test {
@@ -27,7 +27,7 @@ caf::behavior stamping(service_actor* self, std::uint32_t* stamped) {
   });
 }
 
-std::string carry(const parcel& what, const job_try& at) {
+std::string carry(const parcel& what, const job_attempt& at) {
   if (at.number <= what.failures) throw std::runtime_error{"dropped"};
   return "at " + what.to;
 }
@@ -84,8 +84,8 @@ TEST_F(application_test, a_plain_service_works_once_for_an_idempotency_key) {
   EXPECT_EQ(within(4s, post(slow, "other")), R"(200 "a3")");
 }
 
-TEST(given_answers, forgets_the_oldest_beyond_its_bounds) {
-  fronts::given_answers all;
+TEST(stored_responses, forgets_the_oldest_beyond_its_bounds) {
+  fronts::stored_responses all;
   for (std::size_t at = 0; at <= all.count_max; ++at) all.apply(fronts::begin_once{std::to_string(at), 1});
   EXPECT_EQ(all.apply(fronts::begin_once{"1", 2}).attempt, 1u);
   EXPECT_EQ(all.apply(fronts::begin_once{"0", 2}).attempt, 2u);

@@ -3,7 +3,7 @@
 // Method: routes that count their calls, with the real table, in virtual time.
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/parts/http_front.hpp"
-#include "frontends/given_answers.hpp"
+#include "frontends/stored_responses.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test::idempotency {
@@ -11,7 +11,7 @@ namespace bulwark::test::idempotency {
 using namespace std::chrono_literals;
 using testing::StartsWith;
 
-class http_idempotency_test : public virtual_nodes<fronts::given_answers> {
+class http_idempotency_test : public virtual_nodes<fronts::stored_responses> {
  protected:
   http_route counting(const std::string& path, bool uses_session = false) {
     auto work = wait_for(0s).then([this]() -> later<json_value> {
@@ -64,7 +64,7 @@ TEST_F(http_idempotency_test, an_unknown_outcome_is_only_run_again_under_a_sessi
 }
 
 TEST(http_idempotency, answers_outlast_the_sessions_and_an_open_request_is_then_not_run_again) {
-  fronts::given_answers table;
+  fronts::stored_responses table;
   const auto begin = [&](const std::string& id, std::uint64_t attempt) {
     return table.apply(fronts::begin_once{id, attempt, id, 1, true, 1000, 1u << 30}, {});
   };

@@ -24,7 +24,7 @@ caf::behavior at_the_counter(service_actor* self, bool) {
   });
 }
 
-class http_routes_test : public virtual_nodes<consensus::jobs::replicated_board> {
+class http_routes_test : public virtual_nodes<consensus::jobs::replicated_job_table> {
  protected:
   ~http_routes_test() override { kill_now(counter); }
 

@@ -19,10 +19,10 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 namespace jobs = consensus::jobs;
 
-class jobs_test : public virtual_nodes<jobs::replicated_board> {
+class jobs_test : public virtual_nodes<jobs::replicated_job_table> {
  protected:
   void start_node(std::uint32_t node) {
-    const auto deliver = [this, node](const parcel& what, const job_try& at) {
+    const auto deliver = [this, node](const parcel& what, const job_attempt& at) {
       began.push_back(at.id + '@' + std::to_string(node));
       stop_tokens.push_back(at.stop);
       if (what.to == "nowhere") throw job_refused{"no such address"};
@@ -174,7 +174,7 @@ TEST_F(jobs_test, a_recurring_job_keeps_an_anchor_that_is_in_the_past) {
 }
 
 TEST_F(jobs_test, a_listing_is_not_empty_while_jobs_match) {
-  const auto crowded = std::make_shared<jobs::replicated_board>();
+  const auto crowded = std::make_shared<jobs::replicated_job_table>();
   for (int id = 0; id < 66'000; ++id) crowded->apply(jobs::submit{std::to_string(id), "parcel"});
   crowded->apply(jobs::submit{"last", "sweep"});
   const job_queue large{consensus::spawn_unreplicated(world.system(), crowded)};

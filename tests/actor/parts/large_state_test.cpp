@@ -10,7 +10,7 @@
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
-#include "frontends/given_answers.hpp"
+#include "frontends/stored_responses.hpp"
 #include "replicated/replicated_envelope.hpp"
 
 namespace bulwark::consensus::large_states {
@@ -48,13 +48,13 @@ void change(member<keys::replicated_table>& target) {
                                  .handled = {{"k", target.any_name(), {1}}}});
 }
 
-void change(member<jobs::replicated_board>& target) {
+void change(member<jobs::replicated_job_table>& target) {
   target.apply(0, jobs::submit{target.any_name(), "mail", pack(target.any_name()), 0, 1});
   for (const auto action : {jobs::order::retry, jobs::order::cancel})
     target.apply(2, jobs::steer{action, target.any_name()});
 }
 
-void change(member<fronts::given_answers>& target) {
+void change(member<fronts::stored_responses>& target) {
   const auto begun = target.any_name(), ended = target.any_name();
   target.apply(0, fronts::begin_once{begun, 1, begun, 1, false, 300, 1u << 20, target.now_ms()});
   target.apply(1, fronts::end_once{ended, {1, target.random.below(2) == 0 ? 0u : 200u, "answer"}, ended});
@@ -91,8 +91,8 @@ void check_snapshots() {
 }
 
 TEST(large_state, keys_are_saved_as_of_one_moment) { check_snapshots<keys::replicated_table>(); }
-TEST(large_state, jobs_are_saved_as_of_one_moment) { check_snapshots<jobs::replicated_board>(); }
-TEST(large_state, http_answers_are_saved_as_of_one_moment) { check_snapshots<fronts::given_answers>(); }
+TEST(large_state, jobs_are_saved_as_of_one_moment) { check_snapshots<jobs::replicated_job_table>(); }
+TEST(large_state, http_answers_are_saved_as_of_one_moment) { check_snapshots<fronts::stored_responses>(); }
 
 TEST(large_state, a_node_that_missed_the_agreement_must_send_its_command_again_in_full) {
   member<keys::replicated_table> target;

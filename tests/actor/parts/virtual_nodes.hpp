@@ -8,7 +8,7 @@
 #include <set>
 
 #include "bulwark/actors/relay.hpp"
-#include "bulwark/consensus/node_ties.hpp"
+#include "bulwark/consensus/node_context.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "bulwark/testkit/matchers.hpp"
 #include "bulwark/testkit/started.hpp"
@@ -25,7 +25,7 @@ class virtual_nodes : public testing::Test {
     world.drain();
   }
 
-  consensus::node_ties ties(std::uint32_t node) {
+  consensus::node_context ties(std::uint32_t node) {
     const auto cable = make_relay(world.system(), [this, node](letter what) {
       if (replies_lost.contains(node))
         what.sender =

@@ -62,7 +62,7 @@ caf::behavior count_up(keyed_actor<counter>* self, const services& names) {
       });
 }
 
-void run_task(const task& job, const job_try& attempt) {
+void run_task(const task& job, const job_attempt& attempt) {
   const auto trace = [&] {
     std::ofstream{home + "/trace", std::ios::app} << attempt.id << ' ' << attempt.token << '\n';
   };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What a machine of a growing world does by itself: joining, and the turns of its steward and its greeter.
+// What a machine of a growing world does by itself: joining, and the turns of its membership_reconciler and its greeter.
 #include <algorithm>
 
-#include "enrollment/register_machine.hpp"
+#include "enrollment/registry_machine.hpp"
 #include "growing_world.hpp"
 
 namespace bulwark::test {
@@ -11,18 +11,18 @@ using namespace std::chrono_literals;
 using consensus::change_kind;
 using consensus::node_id;
 using enrolment::command;
-using enrolment::keeper_step;
+using enrolment::controller_step;
 using enrolment::refusal;
 
 namespace {
 
-std::string name_of(const keeper_step& step) {
+std::string name_of(const controller_step& step) {
   switch (step.what) {
-    case keeper_step::kind::take_in: return "take in";
-    case keeper_step::kind::assign: return "assign";
-    case keeper_step::kind::hand_over: return "hand over";
-    case keeper_step::kind::take_out: return "take out";
-    case keeper_step::kind::tell: break;
+    case controller_step::kind::take_in: return "take in";
+    case controller_step::kind::assign: return "assign";
+    case controller_step::kind::hand_over: return "hand over";
+    case controller_step::kind::take_out: return "take out";
+    case controller_step::kind::tell: break;
   }
   return step.told.what == command::kind::release  ? "release"
          : step.told.what == command::kind::forget ? "forget"
@@ -36,7 +36,7 @@ void growing_world::start(machine& one) {
   auto& at = one.saved->known.nodes.at(one.number()).at;
   const bool has_moved = at.address != one.address;
   if (has_moved) at = {at.version + 1, one.address, one.zone};
-  one.own = std::make_shared<node::own_register>(options_, *one.saved);
+  one.own = std::make_shared<node::local_registry>(options_, *one.saved);
   one.keeper.rest();
   one.busy_until = one.greets_at = one.heard_at = {};
   group_.restart(one.which());
@@ -103,7 +103,7 @@ void growing_world::speak(machine& one) {
 }
 
 void growing_world::lead(machine& one) {
-  using health = enrolment::register_keeper::health;
+  using health = enrolment::registry_controller::health;
   if (group_.now() >= one.heard_at) {
     one.heard_at = group_.now() + (sometimes(20) ? group_.draw(1s) : 0s);
     for (const auto& other : machines_)
@@ -116,7 +116,7 @@ void growing_world::lead(machine& one) {
     take(one, *step);
 }
 
-void growing_world::take(machine& leader, const keeper_step& step) {
+void growing_world::take(machine& leader, const controller_step& step) {
   leader.busy_until = group_.now() + group_.draw(200ms);
   consensus::change_members change{.node = node_id{step.node}, .address = {}};
   auto concerned = step.node;
@@ -124,13 +124,13 @@ void growing_world::take(machine& leader, const keeper_step& step) {
     change.voters.push_back(node_id{voter});
     if (!group_.group_of(leader.which()).is_voter(node_id{voter}) || concerned == 0) concerned = voter;
   }
-  if (step.what == keeper_step::kind::tell) {
+  if (step.what == controller_step::kind::tell) {
     tell(leader, {{"command", step.told}});
-  } else if (step.what == keeper_step::kind::hand_over) {
+  } else if (step.what == controller_step::kind::hand_over) {
     group_.transfer_leadership(leader.which(), step.node - 1);
   } else {
-    change.kind = step.what == keeper_step::kind::take_in  ? change_kind::add
-                  : step.what == keeper_step::kind::assign ? change_kind::assign
+    change.kind = step.what == controller_step::kind::take_in  ? change_kind::add
+                  : step.what == controller_step::kind::assign ? change_kind::assign
                                                            : change_kind::remove;
     group_.change_group(leader.which(), change);
   }

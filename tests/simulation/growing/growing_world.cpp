@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "enrollment/register_machine.hpp"
+#include "enrollment/registry_machine.hpp"
 
 namespace bulwark::test {
 
@@ -22,7 +22,7 @@ growing_world::growing_world(std::uint64_t seed, bool trace)
     : dice_{random_stream::at(seed ^ 0x67726f77)},
       group_{seed, trace,
              [this](std::size_t which, std::unique_ptr<consensus::state_machine> service) {
-               return with_register(which, std::move(service));
+               return with_registry(which, std::move(service));
              },
              growth_ties{numbers_max, [this](std::size_t which) {
                            std::vector<consensus::node_id> voters;
@@ -31,10 +31,10 @@ growing_world::growing_world(std::uint64_t seed, bool trace)
                            return voters;
                          }}} {}
 
-std::unique_ptr<consensus::state_machine> growing_world::with_register(
+std::unique_ptr<consensus::state_machine> growing_world::with_registry(
     std::size_t which, std::unique_ptr<consensus::state_machine> service) {
   const auto own = numbered(number(group_.id_of(which)))->own;
-  return node::with_register(std::move(service), [this, own](const enrolment::node_register& known) {
+  return node::with_registry(std::move(service), [this, own](const enrolment::node_registry& known) {
     group_.found().expect(known.revision != log_.revision || known == log_, "two registers of one revision");
     if (known.revision > log_.revision) {
       log_ = known;

@@ -10,8 +10,8 @@
 #include <set>
 #include <string>
 
-#include "bulwark/supervision/core/register_keeper.hpp"
-#include "enrollment/own_register.hpp"
+#include "bulwark/supervision/core/registry_controller.hpp"
+#include "enrollment/local_registry.hpp"
 #include "simulated_cluster.hpp"
 
 namespace bulwark::test {
@@ -36,9 +36,9 @@ class growing_world {
     std::string address;
     std::string zone;
     std::optional<cluster::node_file> saved{};  ///< none: it has not heard of a number
-    std::shared_ptr<node::own_register> own{};  ///< while its node runs
-    enrolment::register_keeper keeper{std::chrono::seconds{1}};
-    std::map<std::uint32_t, enrolment::register_keeper::health> heard_of{};
+    std::shared_ptr<node::local_registry> own{};  ///< while its node runs
+    enrolment::registry_controller keeper{std::chrono::seconds{1}};
+    std::map<std::uint32_t, enrolment::registry_controller::health> heard_of{};
     instant heard_at{};
     instant busy_until{};  ///< with a step, or with asking to join
     instant greets_at{};
@@ -58,11 +58,11 @@ class growing_world {
   void ask_to_join(machine& one);
   void speak(machine& one);
   void lead(machine& one);
-  void take(machine& leader, const enrolment::keeper_step& step);
+  void take(machine& leader, const enrolment::controller_step& step);
   void greet_the_missed(machine& one);
   void greet(machine& one, machine& other);
   void follow_links();
-  /// As own_register::tell(); `then` is not called if the group does not answer.
+  /// As local_registry::tell(); `then` is not called if the group does not answer.
   void tell(machine& at, nlohmann::json what, verdict_taker then = {});
   [[nodiscard]] bool reaches(const machine& one, const machine& other) const;
   [[nodiscard]] bool is_linked(const machine& one, const machine& other) const;
@@ -70,7 +70,7 @@ class growing_world {
   [[nodiscard]] machine* running_at(const std::string& address);
 
   // What people and faults do: growing_world.cpp.
-  std::unique_ptr<consensus::state_machine> with_register(std::size_t which,
+  std::unique_ptr<consensus::state_machine> with_registry(std::size_t which,
                                                           std::unique_ptr<consensus::state_machine> service);
   void found();
   void turn();
@@ -89,7 +89,7 @@ class growing_world {
   random_stream dice_;
   simulated_cluster group_;
   std::deque<machine> machines_;
-  enrolment::node_register log_;  ///< the latest that any replica has applied
+  enrolment::node_registry log_;  ///< the latest that any replica has applied
   std::map<std::string, std::uint64_t> seen_;
   std::uint64_t addresses_ = 0;
   std::uint64_t told_ = 0;

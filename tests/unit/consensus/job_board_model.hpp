@@ -14,7 +14,7 @@
 
 namespace bulwark::consensus::jobs {
 
-/// The reference model of job_board. It has no index, and scans a plain list for every decision.
+/// The reference model of job_table. It has no index, and scans a plain list for every decision.
 struct board_model {
   static std::size_t weight(const job& entry) {
     return 512 + entry.id.size() + entry.input.size() + entry.output.size() + entry.problem.size();
@@ -88,7 +88,7 @@ struct board_model {
 
   void finish_attempt(job& entry, const report& result, std::int64_t now_ms) {
     entry.due_ms = now_ms + result.for_ms;
-    if (result.how == try_end::succeeded) {
+    if (result.how == attempt_outcome::succeeded) {
       ++kinds[entry.kind].done;
       entry.output = result.output;
       entry.state = job_state::done;
@@ -97,12 +97,12 @@ struct board_model {
       entry.problem = result.problem;
       entry.state = job_state::put_aside;
     }
-    if (result.how == try_end::failed && entry.tries < entry.tries_max) {
+    if (result.how == attempt_outcome::failed && entry.tries < entry.tries_max) {
       ++kinds[entry.kind].retries;
       entry.state = job_state::waiting;
       return;
     }
-    if (is_version_2 && result.how != try_end::succeeded) ++kinds[entry.kind].final_failures;
+    if (is_version_2 && result.how != attempt_outcome::succeeded) ++kinds[entry.kind].final_failures;
     if (entry.every_ms > 0 && entry.crashes < 5) {
       entry.due_ms = entry.first_ms + (is_version_2 ? 0 : entry.every_ms);
       while (entry.due_ms <= now_ms) entry.due_ms += entry.every_ms;
@@ -162,7 +162,7 @@ struct board_model {
         entry->due_ms = command.now_ms + 2000;
         continue;
       }
-      report result{.how = try_end::failed,
+      report result{.how = attempt_outcome::failed,
                     .problem = "n" + std::to_string(lost.node) + " fell silent while it ran this"};
       const bool may_be_innocent = is_version_2 && running.size() > 1 && entry->crashes < 2;
       if (may_be_innocent && entry->tries_max > 1 && entry->tries >= entry->tries_max)
@@ -170,7 +170,7 @@ struct board_model {
       if (is_version_2) ++entry->crashes;
       result.for_ms = std::vector{0, 0, 2000, 4000, 8000, 16'000}.at(entry->crashes);
       if (entry->crashes == 5) {
-        result.how = try_end::failed_for_good;
+        result.how = attempt_outcome::failed_for_good;
         result.problem = "it crashed its node 5 times in a row";
       }
       finish_attempt(*entry, result, command.now_ms);

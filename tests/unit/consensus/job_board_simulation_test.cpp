@@ -6,7 +6,7 @@
 
 #include <set>
 
-#include "bulwark/consensus/core/job_board.hpp"
+#include "bulwark/consensus/core/job_table.hpp"
 #include "job_board_model.hpp"
 #include "tier.hpp"
 
@@ -106,7 +106,7 @@ class board_simulation {
     std::erase_if(command.silent, [&](const holder& suspect) { return suspect.id == command.runner.id; });
     for (auto count = is_crashy_ ? below(8) / 7 : below(3); count > 0 && !attempts_.empty(); --count) {
       const auto attempt = simulated::pick_recent(attempts_, random_);
-      command.reports.push_back({attempt.id, attempt.token, static_cast<try_end>(below(5) / 2),
+      command.reports.push_back({attempt.id, attempt.token, static_cast<attempt_outcome>(below(5) / 2),
                                  any_value("output"), any_value().bytes, below(40)});
     }
     sent_.push_back(command);
@@ -132,7 +132,7 @@ class board_simulation {
   }
 
   void restore() {
-    job_board restored{model_.bytes_max};
+    job_table restored{model_.bytes_max};
     restored.kept = board_.kept;
     board_ = std::move(restored);
   }
@@ -206,7 +206,7 @@ class board_simulation {
   const bool is_crashy_;
   int steps_ = 0;
   simulated::snapshot_check<decltype(records::jobs)> snapshot_;
-  job_board board_{model_.bytes_max};
+  job_table board_{model_.bytes_max};
   simulated::random_holders runners_{random_};
   std::vector<exchange> sent_;
   std::vector<job> attempts_;
@@ -229,7 +229,7 @@ TEST(job_board_simulation, agrees_with_its_reference_model) {
 
 TEST(job_board_limits, values_at_a_limit_are_accepted_and_larger_ones_are_not) {
   constexpr std::int64_t latest = 1'000'000'000'000'000;
-  const auto admit = [](const submit& command) { return job_board{}.apply(command).how; };
+  const auto admit = [](const submit& command) { return job_table{}.apply(command).how; };
   EXPECT_EQ(
       admit({std::string(255, 'j'), "mail", {{}, std::string(value_bytes_max, 'v')}, 0, latest, latest}),
       admission::taken);
@@ -237,12 +237,12 @@ TEST(job_board_limits, values_at_a_limit_are_accepted_and_larger_ones_are_not) {
   EXPECT_EQ(admit({"j", "mail", {"s", std::string(value_bytes_max, 'v')}}), admission::invalid);
   EXPECT_EQ(admit({.id = "j", .due_ms = latest + 1}), admission::invalid);
   EXPECT_EQ(admit({.id = "j", .every_ms = -1}), admission::invalid);
-  EXPECT_EQ(job_board{513}.apply(submit{"j"}).how, admission::taken);
-  EXPECT_EQ(job_board{512}.apply(submit{"j"}).how, admission::full);
+  EXPECT_EQ(job_table{513}.apply(submit{"j"}).how, admission::taken);
+  EXPECT_EQ(job_table{512}.apply(submit{"j"}).how, admission::full);
 }
 
 TEST(job_board_updates, an_anchor_moves_only_if_the_new_time_is_off_the_schedule) {
-  job_board board;
+  job_table board;
   const auto due_after_defining = [&](std::int64_t at_ms) {
     board.apply(submit{.id = "j", .due_ms = at_ms, .every_ms = 10, .update = job_update::move_anchor});
     return board.kept.jobs.at("j").due_ms;
@@ -253,7 +253,7 @@ TEST(job_board_updates, an_anchor_moves_only_if_the_new_time_is_off_the_schedule
 }
 
 TEST(job_board_limits, an_update_of_a_recurring_job_needs_room_only_for_its_growth) {
-  job_board board{513 + 20};
+  job_table board{513 + 20};
   const auto define = [&](std::size_t size) {
     return board
         .apply(submit{.id = "j",
@@ -269,7 +269,7 @@ TEST(job_board_limits, an_update_of_a_recurring_job_needs_room_only_for_its_grow
 
 TEST(job_board_limits, a_finished_job_keeps_its_message_unless_that_is_large) {
   const auto kept_bytes = [](std::size_t size) {
-    job_board board;
+    job_table board;
     board.apply(submit{"j", "mail", {"s", std::string(size, 'v')}});
     const auto token = board.apply(exchange{.runner = {1, 1, 1}, .wants = {{"mail", 1}}, .bytes_max = 9999})
                            .jobs.at(0)
@@ -282,7 +282,7 @@ TEST(job_board_limits, a_finished_job_keeps_its_message_unless_that_is_large) {
 }
 
 TEST(job_board_limits, a_reply_ends_when_it_has_two_mebibytes) {
-  job_board board;
+  job_table board;
   for (int id = 0; id < 10; ++id)
     board.apply(submit{std::to_string(id), "mail", {{}, std::string(batch_bytes_max / 8 - 513, 'v')}});
   EXPECT_EQ(board.answer(list{}).next, "7");
@@ -290,7 +290,7 @@ TEST(job_board_limits, a_reply_ends_when_it_has_two_mebibytes) {
 }
 
 TEST(job_board_limits, the_work_of_one_call_is_bounded) {
-  job_board board;
+  job_table board;
   for (int id = 100'001; id <= 166'000; ++id) board.apply(submit{std::to_string(id), "mail", {}, 0, 1});
   EXPECT_EQ(board.answer(list{.kind = "other"}).next, "165536");
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: a job is done once and never forgotten before that, whatever is repeated, late or lost.
 // Method: single rules by example; random histories beside a board that is restored at each step.
-#include "bulwark/consensus/core/job_board.hpp"
+#include "bulwark/consensus/core/job_table.hpp"
 
 #include <gmock/gmock.h>
 
@@ -23,7 +23,7 @@ std::vector<std::string> ids_of(const std::vector<job>& all) {
   return ids;
 }
 
-report ended(const job& one, try_end how, std::int64_t for_ms = 1000) {
+report ended(const job& one, attempt_outcome how, std::int64_t for_ms = 1000) {
   return {one.id, one.token, how, {}, "", for_ms};
 }
 
@@ -43,7 +43,7 @@ class job_board_test : public testing::Test {
   kind_counts mail() { return board.answer(count{}).kinds["mail"]; }
   job job_of(const std::string& id) { return board.answer(find{id}).jobs.at(0); }
 
-  job_board board;
+  job_table board;
   std::int64_t now = 0;
   std::uint32_t running_max = 0;
   holder a{1, 1}, b{2, 2};
@@ -54,7 +54,7 @@ TEST_F(job_board_test, an_id_is_one_job_until_that_is_forgotten) {
   EXPECT_EQ(add("j"), admission::known);
   EXPECT_EQ(board.apply(submit{"j", "other"}).how, admission::of_another_kind);
   EXPECT_EQ(add(""), admission::invalid);
-  fetch(a, 0, {ended(fetch(a, 9).at(0), try_end::succeeded)});
+  fetch(a, 0, {ended(fetch(a, 9).at(0), attempt_outcome::succeeded)});
   now = 999;
   fetch(a, 0);
   EXPECT_EQ(add("j"), admission::known);
@@ -87,7 +87,7 @@ TEST_F(job_board_test, a_late_worker_cannot_overwrite_a_newer_one) {
   EXPECT_GT(newer.token, old.token);
   EXPECT_TRUE(board.apply(exchange{{a.id, a.node, a.turn + 1}}).is_dismissed);
   holder again{3, 1};
-  fetch(again, 0, {ended(old, try_end::succeeded)});
+  fetch(again, 0, {ended(old, attempt_outcome::succeeded)});
   EXPECT_EQ(job_of("j").state, job_state::running);
   EXPECT_EQ(mail().so_far.late, 1u);
 }
@@ -102,9 +102,9 @@ TEST_F(job_board_test, a_runner_that_has_spoken_since_is_not_dismissed) {
 
 TEST_F(job_board_test, it_waits_between_tries_is_put_aside_after_the_last_and_runs_again_on_request) {
   add("j");
-  EXPECT_THAT(fetch(a, 1, {ended(fetch(a, 1).at(0), try_end::failed, 50)}), IsEmpty());
+  EXPECT_THAT(fetch(a, 1, {ended(fetch(a, 1).at(0), attempt_outcome::failed, 50)}), IsEmpty());
   now = 50;
-  fetch(a, 0, {ended(fetch(a, 1).at(0), try_end::failed, 0)});
+  fetch(a, 0, {ended(fetch(a, 1).at(0), attempt_outcome::failed, 0)});
   EXPECT_EQ(mail().put_aside, 1u);
   EXPECT_EQ(board.apply(steer{order::retry_all, "mail", now}), 1u);
   EXPECT_EQ(fetch(a, 1).at(0).tries, 1u);
@@ -140,17 +140,17 @@ TEST_F(job_board_test, one_that_recurs_keeps_its_beat_and_leaves_out_what_it_mis
   now = 10;
   const auto first = fetch(a, 1).at(0);
   now = 350;
-  EXPECT_THAT(fetch(a, 1, {ended(first, try_end::failed_for_good)}), IsEmpty());
+  EXPECT_THAT(fetch(a, 1, {ended(first, attempt_outcome::failed_for_good)}), IsEmpty());
   EXPECT_EQ(job_of("j").due_ms, 410);
   EXPECT_EQ(board.apply(steer{order::cancel, "j"}), 1u);
   EXPECT_THAT(board.answer(list{}).jobs, IsEmpty());
 }
 
 TEST_F(job_board_test, only_jobs_that_are_done_make_room) {
-  board = job_board{2 * (job_board::overhead_bytes + 1)};
+  board = job_table{2 * (job_table::overhead_bytes + 1)};
   add("1"), add("2");
   EXPECT_EQ(add("3"), admission::full);
-  fetch(a, 0, {ended(fetch(a, 1).at(0), try_end::succeeded)});
+  fetch(a, 0, {ended(fetch(a, 1).at(0), attempt_outcome::succeeded)});
   EXPECT_EQ(add("3"), admission::taken);
   const auto page = board.answer(list{.count_max = 1});
   EXPECT_THAT(ids_of(page.jobs), ElementsAre("2"));
@@ -162,7 +162,7 @@ TEST(job_board_histories, count_each_job_once_and_are_the_same_after_a_restore) 
   for (std::uint64_t seed = 0; seed < test::sized(25u, 100u); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     random_stream random{seed};
-    job_board board;
+    job_table board;
     std::vector<holder> runners{{1, 1}, {2, 2}, {3, 3}};
     std::vector<exchange> sent;
     std::vector<job> ever_given;
@@ -178,13 +178,13 @@ TEST(job_board_histories, count_each_job_once_and_are_the_same_after_a_restore) 
       for (int left = 4; left > 0 && !ever_given.empty(); --left) {
         const auto& one =
             ever_given[ever_given.size() - 1 - random.below(std::min<std::size_t>(ever_given.size(), 9))];
-        what.reports.push_back(random.below(3) ? ended(one, try_end::succeeded, 1'000'000)
-                                               : ended(one, try_end::failed, 20));
+        what.reports.push_back(random.below(3) ? ended(one, attempt_outcome::succeeded, 1'000'000)
+                                               : ended(one, attempt_outcome::failed, 20));
       }
       if (random.below(9) == 0) what.silent = board.answer(look{}).busy;
       sent.push_back(what);
       for (const auto& one : {what, sent[random.below(sent.size())]}) {
-        job_board restored;
+        job_table restored;
         restored.kept = board.kept;
         const auto given = board.apply(one);
         ASSERT_EQ(ids_of(restored.apply(one).jobs), ids_of(given.jobs));

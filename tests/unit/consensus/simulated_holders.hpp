@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "bulwark/actors/core/random.hpp"
-#include "bulwark/consensus/core/roll_call.hpp"
+#include "bulwark/consensus/core/lease_table.hpp"
 
 /// What the simulations of the job board and of the key table share.
 namespace bulwark::consensus::simulated {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "bulwark/kv/core/conversation.hpp"
-#include "bulwark/kv/core/door_log.hpp"
+#include "bulwark/kv/core/auth_throttle.hpp"
 #include "bulwark/kv/core/machine.hpp"
 
 namespace bulwark::kv {
@@ -47,8 +47,8 @@ class store_rig final : public server_view {
   [[nodiscard]] std::string hash_of_password(std::string_view password) const override;
   [[nodiscard]] std::string secret_digits(std::size_t count) const override;
   [[nodiscard]] std::optional<duration> login_turn(const client_record& client) override;
-  void note_denial(denied_try what) override { door_.note(std::move(what), now.steady); }
-  [[nodiscard]] std::vector<denied_try> denials() const override { return door_.denials(now.steady); }
+  void note_denial(denied_attempt what) override { door_.note(std::move(what), now.steady); }
+  [[nodiscard]] std::vector<denied_attempt> denials() const override { return door_.denials(now.steady); }
 
   clock_reading now{instant{} + std::chrono::hours{1}, 1'800'000'000'000};
   conversation_limits limits;
@@ -61,7 +61,7 @@ class store_rig final : public server_view {
  private:
   std::uint64_t lives_ = 0;
   std::unique_ptr<machine> leader_, follower_;
-  door_log door_;
+  auth_throttle door_;
   std::vector<client_record> clients_;
 };
 

@@ -207,8 +207,8 @@ TEST_F(user_rules, failed_logins_are_slowed_for_their_host_alone_and_forgiven_af
   EXPECT_EQ(wait_of("192.0.2.1:1", "wrong") + wait_of("192.0.2.1:2", "wrong"), 0);
 }
 
-TEST(door_log, lets_only_so_many_logins_of_one_host_wait) {
-  door_log door;
+TEST(auth_throttle, lets_only_so_many_logins_of_one_host_wait) {
+  auth_throttle door;
   const client_record guesser{.address = "192.0.2.1:1"};
   for (int i = 0; i < 3; ++i) door.note({{denial::cause::password}, "ann", guesser}, {});
   int waiting = 0;

@@ -12,7 +12,7 @@
 
 #include "bulwark/kv/core/batch.hpp"
 #include "bulwark/kv/core/machine.hpp"
-#include "enrollment/register_machine.hpp"
+#include "enrollment/registry_machine.hpp"
 
 namespace bulwark::node {
 namespace {
@@ -200,7 +200,7 @@ class unusual_service final : public consensus::state_machine {
 };
 
 TEST(group_machine, the_service_is_heard_through_all_that_a_node_has_beside_it) {
-  group_machine all{with_register(std::make_unique<unusual_service>(), [](const auto&) {}), nullptr};
+  group_machine all{with_registry(std::make_unique<unusual_service>(), [](const auto&) {}), nullptr};
   consensus::bytes command = "lunch";
   all.stamp(command);
   EXPECT_EQ(command, "lunch at noon");

@@ -9,7 +9,7 @@
 #include <set>
 
 #include "bulwark/actors/core/random.hpp"
-#include "bulwark/supervision/core/register_keeper.hpp"
+#include "bulwark/supervision/core/registry_controller.hpp"
 #include "tier.hpp"
 
 namespace bulwark::enrolment {
@@ -17,7 +17,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using order = command::kind;
-using health = register_keeper::health;
+using health = registry_controller::health;
 
 class growing_world {
  public:
@@ -45,7 +45,7 @@ class growing_world {
   struct machine {
     std::string key;
     std::uint32_t number = 0;  ///< 0: it has not heard of one
-    node_register copy{};
+    node_registry copy{};
     bool runs = true;
     bool is_gone = false;  ///< for good
   };
@@ -117,11 +117,11 @@ class growing_world {
     const auto step = keeper_.next(log_, group_, leader_, now_);
     if (!step || sometimes(4)) return;
     switch (step->what) {
-      case keeper_step::kind::take_in: return group_.learners.push_back(step->node);
-      case keeper_step::kind::take_out: return void(std::erase(group_.learners, step->node));
-      case keeper_step::kind::tell: return void(tell(step->told));
-      case keeper_step::kind::hand_over: return elect(step->node);
-      case keeper_step::kind::assign: return assign(step->voters);
+      case controller_step::kind::take_in: return group_.learners.push_back(step->node);
+      case controller_step::kind::take_out: return void(std::erase(group_.learners, step->node));
+      case controller_step::kind::tell: return void(tell(step->told));
+      case controller_step::kind::hand_over: return elect(step->node);
+      case controller_step::kind::assign: return assign(step->voters);
     }
   }
 
@@ -157,9 +157,9 @@ class growing_world {
   }
 
   random_stream dice_;
-  node_register log_;
+  node_registry log_;
   voter_keeper::situation group_{{}, {1}, {}};
-  register_keeper keeper_{1s};
+  registry_controller keeper_{1s};
   std::uint32_t leader_ = 1;
   std::vector<machine> machines_;
   std::set<std::uint32_t> given_{1};
@@ -167,7 +167,7 @@ class growing_world {
   bool is_calm_ = false;
 };
 
-TEST(node_register, in_random_worlds_each_node_is_in_or_out_in_the_end) {
+TEST(node_registry, in_random_worlds_each_node_is_in_or_out_in_the_end) {
   const auto seeds = test::sized(15u, 100u);
   std::uint32_t retired = 0;
   for (std::uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) {
@@ -179,8 +179,8 @@ TEST(node_register, in_random_worlds_each_node_is_in_or_out_in_the_end) {
   EXPECT_GT(retired, 2 * seeds);
 }
 
-TEST(node_register, a_token_ends_by_its_time_and_its_uses_and_a_key_keeps_its_number) {
-  node_register all;
+TEST(node_registry, a_token_ends_by_its_time_and_its_uses_and_a_key_keeps_its_number) {
+  node_registry all;
   EXPECT_EQ(all.apply({.what = order::invite}).why, refusal::not_founded);
   all.found({.nodes = {{4, {{1, "a"}}}}});
   all.apply({.what = order::invite, .token = "t", .terms = {.ends_ms = 10, .uses = 2}});

@@ -39,7 +39,7 @@ using answer_awaited =
 [[nodiscard]] caf::expected<duration> time_for_step(const asking& around, duration limit);
 
 /// Of the request that the actor sends next, and for which it waits so long.
-[[nodiscard]] errand_note note_next_request(const asking& around, duration limit);
+[[nodiscard]] request_context_registration note_next_request(const asking& around, duration limit);
 
 /// On behalf of whoever has sent the message that the actor is at.
 [[nodiscard]] asking for_present_request(service_actor* self);
@@ -52,7 +52,7 @@ later<Answer> ask_with(caf::expected<caf::actor> whom, duration limit, const caf
     auto left = time_for_step(around, limit);
     if (!left) return take(std::move(left.error()));
     const auto open =
-        std::make_shared<std::pair<taker, errand_note>>(std::move(take), note_next_request(around, *left));
+        std::make_shared<std::pair<taker, request_context_registration>>(std::move(take), note_next_request(around, *left));
     const auto fail = [open](caf::error& why) {
       if (why == caf::sec::request_timeout) open->second.give_up();
       open->first(std::move(why));

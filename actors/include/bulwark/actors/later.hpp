@@ -13,7 +13,7 @@
 
 #include "bulwark/actors/core/backoff.hpp"
 #include "bulwark/actors/core/time.hpp"
-#include "bulwark/actors/errand.hpp"
+#include "bulwark/actors/request_context.hpp"
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/actors/service_actor.hpp"
 
@@ -26,7 +26,7 @@ struct done {};
 struct asking {
   service_actor* self = nullptr;
   instant deadline = instant::max();
-  errand_ptr above{};  ///< once that is over nothing more is asked; may be null
+  request_context_ptr above{};  ///< once that is over nothing more is asked; may be null
 };
 
 struct retry_options {
@@ -90,10 +90,11 @@ auto go_on_with(Function& function, T&& value) {
 void wait_then(service_actor* self, duration length, std::function<void()> then);
 
 /// Gets null if a try went well.
-using try_taker = std::function<void(const caf::error*)>;
+using attempt_callback = std::function<void(const caf::error*)>;
+using try_taker = attempt_callback;  ///< Release 0.2.0 used this name.
 /// Runs `one_try` until it goes well; else `give_up` gets why.
 void try_until_done(const asking& around, const retry_options& options,
-                    std::function<void(try_taker)> one_try, std::function<void(caf::error)> give_up);
+                    std::function<void(attempt_callback)> one_try, std::function<void(caf::error)> give_up);
 
 }  // namespace detail
 
@@ -148,7 +149,7 @@ class [[nodiscard]] later {
   /// Starts it anew, after growing delays, as long as it was certainly not done; see outcome_of().
   later retry(const retry_options& options = {}) const {
     auto whole = [once = *this, options](const asking& around, const taker& take) {
-      const auto one_try = [once, around, take](const detail::try_taker& told) {
+      const auto one_try = [once, around, take](const detail::attempt_callback& told) {
         once.start(around, [told, take](caf::expected<T> got) {
           told(got ? nullptr : &got.error());
           if (got) take(std::move(got));

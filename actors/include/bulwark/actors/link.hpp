@@ -36,7 +36,7 @@
 namespace bulwark {
 
 class link_guard;
-class peer_book;
+class peer_directory;
 class tls_endpoint;
 
 /// Channels of a link. Each has its own credit, so that heartbeats get through beside bulk.
@@ -103,7 +103,7 @@ struct connector_options {
   backoff_options delays{.initial = std::chrono::milliseconds{20}, .max = std::chrono::seconds{1}};
   duration connect_timeout = std::chrono::milliseconds{500};  ///< to open a TCP connection
   std::shared_ptr<tls_endpoint> tls{};                        ///< see tls.hpp; null: connections are plain
-  std::shared_ptr<const peer_book> book{};  ///< if set, takes the place of `addresses` and `links`
+  std::shared_ptr<const peer_directory> book{};  ///< if set, takes the place of `addresses` and `links`
   std::shared_ptr<link_guard> guard{};      ///< links_branch() gives it to every link.
 };
 

@@ -1,48 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <atomic>
-#include <caf/actor.hpp>
-#include <caf/allowed_unsafe_message_type.hpp>
-#include <cstdint>
-#include <map>
-#include <memory>
-#include <utility>
-
-#include "bulwark/actors/core/peer_address.hpp"
-#include "bulwark/actors/last_heard.hpp"
-
-namespace bulwark {
-
-struct peer_list {
-  std::map<std::uint32_t, peer_address> addresses{};
-  std::map<std::uint32_t, caf::actor> links{};  ///< stable references
-  hearings heard{};
-};
-
-/// The peers of a node whose cluster may grow, shrink and move. Thread-safe, with one writer.
-class peer_book {
- public:
-  explicit peer_book(peer_list first) { set(std::move(first)); }
-
-  /// The same pointer as long as nothing has changed.
-  [[nodiscard]] std::shared_ptr<const peer_list> latest() const { return latest_.load(); }
-  void set(peer_list next) { latest_.store(std::make_shared<const peer_list>(std::move(next))); }
-
-  /// Null if it is no peer.
-  [[nodiscard]] caf::actor link_to(std::uint32_t peer) const {
-    const auto now = latest();
-    const auto found = now->links.find(peer);
-    return found == now->links.end() ? caf::actor{} : found->second;
-  }
-
- private:
-  std::atomic<std::shared_ptr<const peer_list>> latest_;
-};
-
-/// To a connector: its book has changed.
-struct peers_changed {};
-
-}  // namespace bulwark
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::peers_changed)
+// Programs of release 0.2.0 include the header under this name.
+#include "bulwark/actors/peer_directory.hpp"

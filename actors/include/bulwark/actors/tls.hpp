@@ -23,10 +23,11 @@ class tls_endpoint;
 
 /// Why the node of this number, with this key (see certificate_holder), is not let in; empty if it is. Must
 /// be quick.
-using tls_doorkeeper = std::function<std::string(std::uint32_t node, const std::string& key)>;
+using tls_peer_authorizer = std::function<std::string(std::uint32_t node, const std::string& key)>;
+using tls_doorkeeper = tls_peer_authorizer;  ///< Release 0.2.0 used this name.
 
 /// It is asked of each peer whose certificate holds, from now on, and again each second while the
 /// connection lasts: once it objects, nothing more is read there.
-void set_doorkeeper(tls_endpoint& of, tls_doorkeeper keeper);
+void set_doorkeeper(tls_endpoint& of, tls_peer_authorizer keeper);
 
 }  // namespace bulwark

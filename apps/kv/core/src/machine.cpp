@@ -8,7 +8,7 @@
 #include "bulwark/kv/core/batch.hpp"
 #include "bulwark/kv/core/prefetch.hpp"
 #include "commands/execution.hpp"
-#include "commands/make_room.hpp"
+#include "commands/eviction.hpp"
 #include "lengthy.hpp"
 #include "state/dumps.hpp"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "bulwark/consensus/core/machine_beside.hpp"
+#include "bulwark/consensus/core/state_machine_decorator.hpp"
 #include "bulwark/consensus/member_board.hpp"
 #include "bulwark/supervision/core/membership_group.hpp"
 
@@ -34,7 +34,7 @@ namespace bulwark::consensus {
 /// Saved: that of the service as long as nobody joined; then with the membership in front, see
 ///        core/saved_header.hpp
 /// Owner: one replica_actor or a test; not thread-safe, only the board is
-class group_machine final : public machine_beside {
+class group_machine final : public state_machine_decorator {
  public:
   /// `service` must not be saved as something that begins with 0xfe.
   group_machine(std::unique_ptr<state_machine> service, std::shared_ptr<member_board> board);

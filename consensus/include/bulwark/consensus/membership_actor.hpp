@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "bulwark/actors/core/time.hpp"
-#include "bulwark/actors/peer_book.hpp"
+#include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/consensus/member_board.hpp"
 #include "bulwark/supervision/core/failure_detector.hpp"
 
@@ -30,7 +30,7 @@ struct membership_options {
   std::map<std::uint32_t, caf::actor> links;  ///< to all peers
   duration interval{};                        ///< T_interval
   duration timeout{};                         ///< T_timeout
-  std::shared_ptr<const peer_book> book{};    ///< if set, takes the place of `links`
+  std::shared_ptr<const peer_directory> book{};    ///< if set, takes the place of `links`
 
   /// Null if it is no peer.
   [[nodiscard]] caf::actor link_to(std::uint32_t peer) const {

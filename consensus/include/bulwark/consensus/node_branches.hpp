@@ -91,7 +91,7 @@ class node_branches {
   /// a time.
   void set_peers(const std::map<std::uint32_t, peer_address>& peers) const;
 
-  [[nodiscard]] std::shared_ptr<const peer_book> peers() const;
+  [[nodiscard]] std::shared_ptr<const peer_directory> peers() const;
   [[nodiscard]] const bulwark::services& services() const;
   [[nodiscard]] const std::shared_ptr<member_board>& board() const;
   [[nodiscard]] const std::shared_ptr<own_status>& status() const;

@@ -34,7 +34,7 @@ struct replicated_state {
 /// A T as such a state. It is called as replicated<T> says.
 template <replicable T>
 [[nodiscard]] replicated_state replicate(std::string name) {
-  const auto board = std::make_shared<forms_board>();
+  const auto board = std::make_shared<schema_table>();
   return {.name = name,
           .machine = [board] { return std::make_unique<replicated_machine<T>>(board); },
           .front = [name, board](caf::actor_system& system, const caf::actor& replica) -> caf::actor {

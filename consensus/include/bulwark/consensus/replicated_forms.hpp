@@ -110,7 +110,7 @@ using forms_word =
 // -- within a process --------------------------------------------------------------------------------------
 
 /// Between the machine of a replicated state and the actor in front of it. Thread-safe.
-class forms_board {
+class schema_table {
  public:
   struct standing {
     state_forms agreed;
@@ -146,5 +146,6 @@ class forms_board {
   standing standing_;
   std::map<std::uint64_t, listener> fronts_;
 };
+using forms_board = schema_table;  ///< Release 0.2.0 used this name.
 
 }  // namespace bulwark::consensus

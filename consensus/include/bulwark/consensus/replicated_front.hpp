@@ -32,7 +32,8 @@ struct written_message {
   bool (*shorten)(std::string_view body, const form_part& as, std::string& shorter) = nullptr;
 };
 
-class forms_speaker;
+class schema_negotiator;
+using forms_speaker = schema_negotiator;  ///< Release 0.2.0 used this name.
 
 /// What stands before a replica and speaks the messages of a T; see replicated<T>.
 class replicated_front : public system_actor {
@@ -47,7 +48,7 @@ class replicated_front : public system_actor {
   /// `state`: name of the T among named_machines; empty if the replica's machine is that of the T alone.
   /// `board`: the one of that machine; null if this actor takes no part in what members agree on.
   replicated_front(caf::actor_config& config, caf::actor replica, std::string state = {},
-                   std::shared_ptr<forms_board> board = {});
+                   std::shared_ptr<schema_table> board = {});
   ~replicated_front() override;
   const char* name() const override { return "bulwark.replicated"; }
   /// Whoever still waits is told that nobody can tell.
@@ -68,7 +69,7 @@ class replicated_front : public system_actor {
   bool takes(caf::mailbox_element& element) override;
 
  private:
-  friend class forms_speaker;
+  friend class schema_negotiator;
 
   struct open_request {
     std::uint8_t how;  ///< a request_kind
@@ -94,9 +95,9 @@ class replicated_front : public system_actor {
 
   caf::actor replica_;
   const std::string state_;
-  const std::shared_ptr<forms_board> board_;
+  const std::shared_ptr<schema_table> board_;
   state_forms baseline_;  ///< None unless this is a library_state.
-  std::unique_ptr<forms_speaker> speaker_;
+  std::unique_ptr<schema_negotiator> speaker_;
   std::unordered_map<std::uint64_t, open_request> open_;
   std::set<std::uint64_t> held_;  ///< of the open ones, those that the replica does not have
   bool looks_again_ = false;      ///< a message to do so is on its way

@@ -165,7 +165,7 @@ state_forms baseline_of() {
 class replicated_machine_base : public state_machine {
  public:
   /// `board`: shared with the actor in front; null if there is none that speaks of forms.
-  explicit replicated_machine_base(std::shared_ptr<forms_board> board = {}, state_forms baseline = {})
+  explicit replicated_machine_base(std::shared_ptr<schema_table> board = {}, state_forms baseline = {})
       : board_{std::move(board)}, baseline_{std::move(baseline)} {}
 
   bytes apply(const bytes& command) final;
@@ -229,7 +229,7 @@ class replicated_machine_base : public state_machine {
   void set_aside(std::string_view saved);
   void show() const;
 
-  const std::shared_ptr<forms_board> board_;
+  const std::shared_ptr<schema_table> board_;
   const state_forms baseline_;
   std::string conflict_;  ///< With the last schema that was recorded.
   /// If set, the fields that these forms lack began with the defaults of this program, which no schema has
@@ -257,7 +257,7 @@ template <replicable T>
 class replicated_machine final : public replicated_machine_base {
  public:
   replicated_machine() : replicated_machine{nullptr} {}
-  explicit replicated_machine(std::shared_ptr<forms_board> board)
+  explicit replicated_machine(std::shared_ptr<schema_table> board)
       : replicated_machine_base{std::move(board), detail::baseline_of<T>()} {}
 
   /// For tests: the state as it is.

@@ -20,7 +20,7 @@
 
 namespace bulwark {
 
-class peer_book;
+class peer_directory;
 
 struct heartbeat_options {
   std::uint32_t self = 0;                     ///< number of this node
@@ -57,7 +57,7 @@ struct heartbeat_options {
   /// None of these functions ever waits. The network's thread may then run the monitor, and wakes no other
   /// for a heartbeat; see prompt_actor.
   bool prompt = false;
-  std::shared_ptr<const peer_book> book{};  ///< if set, `links` and `heard` follow it
+  std::shared_ptr<const peer_directory> book{};  ///< if set, `links` and `heard` follow it
 };
 
 /// Spawns the actor that sends a heartbeat to each peer that it watches every T_interval, and judges by the

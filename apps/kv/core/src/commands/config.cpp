@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "bulwark/kv/core/door_log.hpp"
+#include "bulwark/kv/core/auth_throttle.hpp"
 #include "execution.hpp"
-#include "make_room.hpp"
+#include "eviction.hpp"
 #include "rows.hpp"
 #include "src/local/local_call.hpp"
 
@@ -52,7 +52,7 @@ std::string take_setting(store_settings& into, const std::string& name, std::str
     into.memory_bytes_max = bytes.value_or(0);
     return bytes ? "" : "argument must be a memory value";
   }
-  if (name == "acllog-max-len") return take_count(into.denials_shown, value, door_log::denials_max);
+  if (name == "acllog-max-len") return take_count(into.denials_shown, value, auth_throttle::denials_max);
   if (name != "maxmemory-policy") return take_count(into.slow_script_ms, value, 86'400'000);
   const auto policy = eviction_named(value);
   into.policy = policy.value_or(eviction::none);

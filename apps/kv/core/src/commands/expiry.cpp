@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "make_room.hpp"
+#include "eviction.hpp"
 #include "rows.hpp"
 #include "time_to_live.hpp"
 

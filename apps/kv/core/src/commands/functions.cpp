@@ -16,7 +16,7 @@ bool is_library_name(std::string_view name) {
 
 /// What is wrong with it; empty if nothing.
 std::string read_library(execution& run, std::string_view code, bool replaces, std::string& name,
-                         script_shelf::library& into) {
+                         script_cache::library& into) {
   script_heading heading;
   if (auto fault = read_heading(code, true, heading); !fault.empty()) return fault;
   name = heading.name;
@@ -45,12 +45,12 @@ void function_load(execution& run, arguments_view arguments, reply_builder& repl
     if (!equal_ignoring_case(option, "replace"))
       return reply.error("ERR Unknown option given: " + quotable(option));
   std::string name;
-  script_shelf::library made;
+  script_cache::library made;
   if (const auto fault = read_library(run, arguments.back(), arguments.size() > 1, name, made);
       !fault.empty())
     return reply.error(fault);
   if (!run.changes->scripts.put_library(name, std::move(made)))
-    return reply.error("ERR libraries take at most " + std::to_string(script_shelf::bytes_max) +
+    return reply.error("ERR libraries take at most " + std::to_string(script_cache::bytes_max) +
                        " bytes together");
   reply.bulk(name);
 }

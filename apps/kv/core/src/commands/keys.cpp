@@ -4,7 +4,7 @@
 #include <charconv>
 #include <vector>
 
-#include "make_room.hpp"
+#include "eviction.hpp"
 #include "rows.hpp"
 
 namespace bulwark::kv {

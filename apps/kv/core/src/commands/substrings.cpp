@@ -2,7 +2,7 @@
 // Parts of strings.
 #include <algorithm>
 
-#include "make_room.hpp"
+#include "eviction.hpp"
 #include "rows.hpp"
 
 namespace bulwark::kv {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "execution.hpp"
-#include "make_room.hpp"
+#include "eviction.hpp"
 #include "rows.hpp"
 #include "src/session_words.hpp"
 #include "src/transaction_needs.hpp"

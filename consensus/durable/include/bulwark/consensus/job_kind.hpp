@@ -15,7 +15,7 @@
 #include "bulwark/actors/handlers.hpp"
 #include "bulwark/actors/json_value.hpp"
 #include "bulwark/actors/packed.hpp"
-#include "bulwark/consensus/node_ties.hpp"
+#include "bulwark/consensus/node_context.hpp"
 #include "bulwark/consensus/replicated.hpp"
 
 namespace bulwark {
@@ -37,7 +37,7 @@ struct job_options {
 };
 
 /// What a worker may know of the try that it is at.
-struct job_try {
+struct job_attempt {
   std::string id;
   std::uint32_t number = 0;  ///< from 1
   /// Higher for each try of any job. Goes along with what it changes elsewhere, for who refuses lower ones.
@@ -46,6 +46,7 @@ struct job_try {
   /// A worker that stops early must throw or return an error. A std::stop_callback must not block.
   std::stop_token stop{};
 };
+using job_try = job_attempt;  ///< Release 0.2.0 used this name.
 
 /// Thrown by a worker: no further try would help, so the job is put aside at once.
 struct job_refused : std::runtime_error {
@@ -56,7 +57,7 @@ struct job_refused : std::runtime_error {
 struct job_kind {
   std::string name;
   job_options options;
-  std::function<later<packed>(const packed& input, const job_try& at)> work;
+  std::function<later<packed>(const packed& input, const job_attempt& at)> work;
   /// For people; both may throw.
   json_value (*input_as_json)(const packed&) = nullptr;
   json_value (*output_as_json)(const packed&) = nullptr;
@@ -93,15 +94,15 @@ std::string job_kind_name() {
 
 }  // namespace detail
 
-/// `work(job)` or `work(job, job_try)` does a Job and returns its `answer`: at once, when it may block; or as
+/// `work(job)` or `work(job, job_attempt)` does a Job and returns its `answer`: at once, when it may block; or as
 /// a later<>, such as `ask(actor, limit, job)`. An exception or an error is a try that failed. It is called
 /// by several workers at the same time.
 template <class Job, class Work>
 [[nodiscard]] job_kind worker_for(Work work, const job_options& options = {}) {
   using result = answer_to<Job>;
-  auto run = [work = std::move(work)](const packed& input, const job_try& at) {
+  auto run = [work = std::move(work)](const packed& input, const job_attempt& at) {
     const auto call = [&] {
-      if constexpr (std::is_invocable_v<const Work&, const Job&, const job_try&>)
+      if constexpr (std::is_invocable_v<const Work&, const Job&, const job_attempt&>)
         return detail::call_for_later(work, unpack<Job>(input, unknown_fields::ignore), at);
       else
         return detail::call_for_later(work, unpack<Job>(input, unknown_fields::ignore));
@@ -120,7 +121,7 @@ namespace consensus {
 
 /// The supervisor "jobs" of a node: its workers, and the runner that fetches jobs for them. `runner` is the
 /// stable reference that it is to have, or null. Throws std::invalid_argument if the kinds cannot work.
-[[nodiscard]] child jobs_child(const node_ties& ties, const std::vector<job_kind>& kinds,
+[[nodiscard]] child jobs_child(const node_context& ties, const std::vector<job_kind>& kinds,
                                caf::actor runner = {}, job_storage_options storage = {});
 
 /// The same for a node of a cluster, whose states include jobs_state().

@@ -13,7 +13,7 @@
 
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/consensus/keyed_actor.hpp"
-#include "bulwark/consensus/node_ties.hpp"
+#include "bulwark/consensus/node_context.hpp"
 
 namespace bulwark {
 
@@ -54,7 +54,7 @@ struct keyed_kind {
 using host_finder = std::function<caf::expected<caf::actor>(std::uint32_t node)>;
 
 /// The host of a node, which a keyed_ref speaks to. Throws std::invalid_argument if the options cannot work.
-[[nodiscard]] child key_host_child(node_ties ties, keyed_kind kind, host_finder host_on);
+[[nodiscard]] child key_host_child(node_context ties, keyed_kind kind, host_finder host_on);
 
 /// The replicated state, and on each node the supervisor "keyed-NAME" with such a host.
 [[nodiscard]] application_part keyed_part(const std::string& name,

@@ -3,8 +3,8 @@
 
 #include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/packed.hpp"
-#include "bulwark/consensus/core/job_board.hpp"
-#include "bulwark/consensus/node_ties.hpp"
+#include "bulwark/consensus/core/job_table.hpp"
+#include "bulwark/consensus/node_context.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 
 namespace bulwark::consensus::jobs {
@@ -17,7 +17,7 @@ BULWARK_FIELDS(kind_counts)
 BULWARK_FIELDS(records)
 
 /// The board as a replicated state.
-struct replicated_board : job_board {
+struct replicated_job_table : job_table {
   using commands = message_list<submit, exchange, steer>;
   using queries = message_list<look, find, list, count>;
   static constexpr std::string_view baseline_forms =
@@ -28,7 +28,8 @@ struct replicated_board : job_board {
   std::unique_ptr<state_cursor> begin_save(const form_part& schema);
   std::unique_ptr<state_restorer> begin_restore(const form_part& schema);
 };
-BULWARK_OBJECT(replicated_board, BULWARK_FIELD(kept))
+using replicated_board = replicated_job_table;  ///< Release 0.2.0 used this name.
+BULWARK_OBJECT(replicated_job_table, BULWARK_FIELD(kept))
 
 /// Of that state in the log.
 inline constexpr const char* state_name = "bulwark.jobs";

@@ -9,7 +9,7 @@
 #include "bulwark/consensus/ask_once.hpp"
 #include "bulwark/consensus/core/key_table.hpp"
 #include "bulwark/consensus/key_control.hpp"
-#include "bulwark/consensus/node_ties.hpp"
+#include "bulwark/consensus/node_context.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 
 namespace bulwark::consensus::keys {

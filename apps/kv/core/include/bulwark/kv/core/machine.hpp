@@ -13,7 +13,7 @@
 #include "bulwark/kv/core/inbox.hpp"
 #include "bulwark/kv/core/keyspace.hpp"
 #include "bulwark/kv/core/log_clock.hpp"
-#include "bulwark/kv/core/script_shelf.hpp"
+#include "bulwark/kv/core/script_cache.hpp"
 #include "bulwark/kv/core/settings.hpp"
 
 namespace bulwark::kv {
@@ -39,7 +39,7 @@ struct store_state {
   consensus::session_table sessions;
   log_clock clock;
   std::shared_ptr<const store_settings> settings = std::make_shared<const store_settings>();
-  script_shelf scripts;
+  script_cache scripts;
   std::uint64_t messages = 0;  ///< that were ever published
 };
 

@@ -1,55 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <cstdint>
-#include <deque>
-#include <functional>
-#include <map>
-#include <string>
-#include <string_view>
-#include <vector>
-
-#include "bulwark/actors/core/wire.hpp"
-#include "bulwark/kv/core/script_engine.hpp"
-
-namespace bulwark::kv {
-
-/// Scripts by their digests, and libraries of functions: a part of the replicated state. Not thread-safe.
-class script_shelf {
- public:
-  /// Of scripts, of which the oldest go then; and again of libraries, of which no more are taken.
-  static constexpr std::size_t bytes_max = 16u << 20;
-
-  struct library {
-    std::string code;
-    std::vector<function_entry> functions;
-  };
-  using libraries_by_name = std::map<std::string, library, std::less<>>;
-
-  /// Null if there is none. Valid until the next change.
-  [[nodiscard]] const std::string* script(std::string_view digest) const;
-  void add_script(const std::string& digest, std::string_view code);
-  void forget_scripts();
-  [[nodiscard]] std::size_t scripts() const { return scripts_.size(); }
-
-  [[nodiscard]] const libraries_by_name& libraries() const { return libraries_; }
-  /// Both null if there is none.
-  [[nodiscard]] std::pair<const libraries_by_name::value_type*, const function_entry*> function(
-      std::string_view name) const;
-  /// In place of one with that name. False if there is no room.
-  [[nodiscard]] bool put_library(const std::string& name, library what);
-  bool forget_library(std::string_view name);
-  void forget_libraries() { libraries_.clear(); }
-
-  void save(std::string& out) const;
-  /// @pre it is empty
-  [[nodiscard]] bool read(wire_reader& in);
-
- private:
-  std::map<std::string, std::string, std::less<>> scripts_;
-  std::deque<std::string> in_order_;  ///< digests, the oldest first
-  std::size_t script_bytes_ = 0;
-  libraries_by_name libraries_;
-};
-
-}  // namespace bulwark::kv
+// Programs of release 0.2.0 include the header under this name.
+#include "bulwark/kv/core/script_cache.hpp"

@@ -58,7 +58,7 @@ struct client_record {
 };
 
 /// Something that a client was not let do, once or more often.
-struct denied_try {
+struct denied_attempt {
   denial what{};
   std::string user{};
   client_record client{};
@@ -66,6 +66,7 @@ struct denied_try {
   std::uint64_t count = 1;
   duration age{};
 };
+using denied_try = denied_attempt;  ///< Release 0.2.0 used this name.
 
 /// What the node's replica says of itself.
 struct replica_view {
@@ -172,9 +173,9 @@ class server_view {
   [[nodiscard]] virtual std::optional<duration> login_turn(const client_record& /*client*/) {
     return duration{};
   }
-  virtual void note_denial(denied_try /*what*/) {}
+  virtual void note_denial(denied_attempt /*what*/) {}
   /// The latest first.
-  [[nodiscard]] virtual std::vector<denied_try> denials() const { return {}; }
+  [[nodiscard]] virtual std::vector<denied_attempt> denials() const { return {}; }
   virtual void forget_denials() {}
   /// A client has shown a password for a user that has none.
   virtual void note_needless_password() {}

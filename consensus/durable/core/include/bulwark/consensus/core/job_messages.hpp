@@ -10,10 +10,10 @@
 
 #include "bulwark/actors/core/packed_value.hpp"
 #include "bulwark/consensus/core/large_map.hpp"
-#include "bulwark/consensus/core/roll_call.hpp"
+#include "bulwark/consensus/core/lease_table.hpp"
 #include "bulwark/consensus/core/schema_store.hpp"
 
-/// What a job_board holds, is told and answers. All of it stands in logs and snapshots: fields and
+/// What a job_table holds, is told and answers. All of it stands in logs and snapshots: fields and
 /// enumerators are only ever appended. Times are milliseconds since 1970 by the clock of who sent the
 /// message. The fields of version 2 are dropped until all members know them.
 namespace bulwark::consensus::jobs {
@@ -98,12 +98,13 @@ struct want {
   std::vector<std::string> former_kinds{};
 };
 
-enum class try_end : std::uint8_t { succeeded, failed, failed_for_good };
+enum class attempt_outcome : std::uint8_t { succeeded, failed, failed_for_good };
+using try_end = attempt_outcome;  ///< Release 0.2.0 used this name.
 
 struct report {
   std::string id{};
   std::uint64_t token = 0;
-  try_end how = try_end::succeeded;
+  attempt_outcome how = attempt_outcome::succeeded;
   packed output{};
   std::string problem{};
   std::int64_t for_ms = 0;  ///< how long it is remembered, or waits for its next try
@@ -232,7 +233,7 @@ struct count {
 struct records {
   large_map<std::string, job> jobs{};  ///< by id, which the job itself does not repeat here
   std::map<std::string, history> kinds{};
-  roll_call roll{};
+  lease_table roll{};
   std::uint64_t numbers = 0;  ///< the last one of a job or a token
 
   // Version 2

@@ -11,7 +11,7 @@
 
 #include "bulwark/actors/core/packed_value.hpp"
 #include "bulwark/consensus/core/expiring_table.hpp"
-#include "bulwark/consensus/core/roll_call.hpp"
+#include "bulwark/consensus/core/lease_table.hpp"
 #include "bulwark/consensus/core/schema_store.hpp"
 
 /// What is replicated of a keyed service. All of it stands in logs and snapshots: fields are only ever
@@ -206,7 +206,7 @@ struct default_history {
 /// What is saved of a table.
 struct records {
   std::vector<shard> shards = std::vector<shard>(shard_count);
-  roll_call roll{};
+  lease_table roll{};
   std::set<std::uint64_t> draining{};  ///< hosts
   std::uint64_t version = 1;           ///< grows whenever a grant changes
 

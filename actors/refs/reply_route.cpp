@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "reply_route.hpp"
+
+#include <caf/all.hpp>
+#include <utility>
+
+#include "bulwark/actors/compat.hpp"
+#include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/core/limited_id.hpp"
+#include "bulwark/actors/request_context.hpp"
+#include "runtime/elements.hpp"
+#include "runtime/message_types.hpp"
+#include "runtime/stand_in.hpp"
+#include "schema_conversion.hpp"
+
+namespace bulwark {
+
+namespace {
+
+class answer_way final : public stand_in {
+ public:
+  answer_way(caf::actor_config& config, caf::strong_actor_ptr asker, std::optional<delivery_id> name)
+      : stand_in{config, std::move(asker)}, delivery{std::move(name)} {}
+
+  using stand_in::enqueue;
+
+  void enqueue(caf::mailbox_element_ptr element, actor_host host) override {
+    const bool is_answer = element->mid.is_response();
+    if (const auto type = find_unregistered(home_system(), std::as_const(*element).content());
+        !type.empty()) {
+      auto problem = unregistered_error(type);
+      complain(type, "an answer to another node was not sent: " + error_text(problem));
+      if (!is_answer) return refuse(*element, std::move(problem));
+      element = new_element(std::move(element->sender), element->mid, caf::make_message(std::move(problem)));
+    }
+    if (is_answer && attaches_schemas) convert_answer(home_system(), element, attach_schemas);
+    original()->enqueue(std::move(element), host);
+    if (is_answer) has_answered(host);
+  }
+
+  const char* name() const override { return "bulwark.answer_way"; }
+
+  const std::optional<delivery_id> delivery;
+  request_context_registration note;
+  bool attaches_schemas = false;
+};
+
+}  // namespace
+
+void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name,
+                  bool attaches_schemas) {
+  if (!request.mid.is_request() || !request.sender) return;
+  const auto limit = limited_id::limit_in(request.mid.integer_value());
+  if (!name && !limit && request.sender->node() == system.node()) return;
+  const auto way = make_proxy<answer_way>(system, std::move(request.sender), std::move(name));
+  auto& its = proxy_behind<answer_way>(way);
+  its.attaches_schemas = attaches_schemas;
+  its.follow_original();
+  if (limit) {
+    const request_context from_afar{system.clock().now() + *limit, caf::actor_cast<caf::actor_addr>(its.original())};
+    its.note = {way.address(), request.mid, std::make_shared<const request_context>(from_afar)};
+  }
+  request.sender = caf::actor_cast<caf::strong_actor_ptr>(way);
+}
+
+std::optional<delivery_id> name_of_delivery(const caf::strong_actor_ptr& sender) {
+  const auto* way = sender ? dynamic_cast<const answer_way*>(sender->get()) : nullptr;
+  return way ? way->delivery : std::nullopt;
+}
+
+}  // namespace bulwark

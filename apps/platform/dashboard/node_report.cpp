@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "node_report.hpp"
+
+#include <algorithm>
+
+#include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/supervision/core/json_text.hpp"
+#include "admin/json_fields.hpp"
+
+namespace bulwark::node {
+
+namespace {
+
+using cluster::field;
+using nlohmann::json;
+
+std::int64_t ms_in(duration length) { return length / std::chrono::milliseconds{1}; }
+
+/// In a storm the newest, so that who looks never falls behind.
+json events_after(const event_ring& ring, std::uint64_t seen, std::size_t count, instant now) {
+  auto page = ring.read(seen, count);
+  if (page.events.size() == count) page = ring.read(std::nullopt, count);
+  auto list = json::array();
+  for (const auto& one : page.events) list.push_back(cluster::parse_object(to_json(one, now)));
+  const auto before = page.last - page.events.size();
+  return {{"last", page.last}, {"skipped", before - std::min(before, seen)}, {"list", std::move(list)}};
+}
+
+json samples_json(const kv::traffic_meter& traffic, std::uint64_t seen, instant now) {
+  auto list = json::array();
+  for (const auto& one : traffic.samples_after(seen)) {
+    std::vector waits(one.waits.counts.begin(), one.waits.counts.end());
+    while (!waits.empty() && waits.back() == 0) waits.pop_back();
+    list.push_back({{"number", one.number},
+                    {"ago_ms", ms_in(now - one.end)},
+                    {"ms", ms_in(one.length)},
+                    {"commands", one.commands},
+                    {"waits", waits}});
+  }
+  return list;
+}
+
+json routers_with_workers(const services& names) {
+  auto list = json::array();
+  for (const auto& [service, router] : names.routers()) {
+    auto workers = json::array();
+    for (const auto& one : worker_loads(router))
+      workers.push_back({{"name", is_stable_ref(one.worker) ? ref_stats(one.worker).name : ""},
+                         {"load", one.load},
+                         {"done", one.done},
+                         {"failed", one.failed},
+                         {"state", one.ejected    ? "ejected"
+                                   : one.draining ? "draining"
+                                                  : "up"}});
+    const auto counts = counts_of(router);
+    list.push_back({{"service", service},
+                    {"done", counts.done},
+                    {"failed", counts.failed},
+                    {"rejected", counts.rejected},
+                    {"waiting", counts.waiting},
+                    {"workers", std::move(workers)}});
+  }
+  return list;
+}
+
+}  // namespace
+
+json glance_json(const control_options& of, const json& asked) {
+  const auto life = std::to_string(of.facts->incarnation);  // too large for a number of JavaScript
+  auto seen = asked.value("seen", json{});
+  if (field<std::string>(seen, "life") != life) seen = nullptr;
+  const auto now = std::chrono::steady_clock::now();
+  return {{"life", life},
+          {"is_restart", of.facts->is_restart},
+          {"events", events_after(*of.events, field<std::uint64_t>(seen, "events").value_or(0),
+                                  field<std::uint64_t>(asked, "events_max").value_or(0), now)},
+          {"samples", samples_json(*of.traffic, field<std::uint64_t>(seen, "samples").value_or(0), now)},
+          {"routers", asked.contains("routers") ? routers_with_workers(*of.names) : json::array()}};
+}
+
+json spec_json(const child_spec& spec) {
+  using manner = shutdown_policy::manner;
+  json out{{"restart", to_string(spec.restart)},
+           {"delay_first_ms", ms_in(spec.delays.initial)},
+           {"delay_max_ms", ms_in(spec.delays.max)},
+           {"depends_on", spec.depends_on},
+           {"rules", spec.rules.size()},
+           {"carries_mail_over", spec.mail.carry_over}};
+  if (spec.shutdown.how != manner::infinity)
+    out["shutdown_ms"] = spec.shutdown.how == manner::timed ? ms_in(spec.shutdown.limit) : 0;
+  if (spec.start_timeout > duration::zero()) out["start_timeout_ms"] = ms_in(spec.start_timeout);
+  if (spec.progress_limit > duration::zero()) out["progress_limit_ms"] = ms_in(spec.progress_limit);
+  if (spec.own_limit)
+    out["limit"] = {{"restarts", spec.own_limit->intensity}, {"ms", ms_in(spec.own_limit->period)}};
+  return out;
+}
+
+}  // namespace bulwark::node

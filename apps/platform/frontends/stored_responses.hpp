@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <caf/actor.hpp>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "bulwark/actors/declared_messages.hpp"
+#include "bulwark/consensus/core/expiring_table.hpp"
+#include "bulwark/consensus/replicated_machine.hpp"
+#include "bulwark/parts/http_routes.hpp"
+
+namespace bulwark::fronts {
+
+enum class key_verdict : std::uint8_t {
+  none,       ///< The attempt and the status say what to do.
+  run_again,  ///< An earlier attempt has no answer, and its session makes another one safe.
+  other_route,
+  no_room,
+};
+
+/// A request with an idempotency key, and its answer; status 0 while there is none.
+struct given_answer {
+  std::uint64_t attempt = 0;  ///< drawn by whoever does it
+  std::uint32_t status = 0;
+  std::string body{};
+  std::uint64_t place = 0;  ///< in the order of their coming
+
+  // Version 2
+  std::uint64_t route = 0;
+  std::int64_t expires_ms = 0;
+  key_verdict verdict = key_verdict::none;
+  std::uint64_t table_bytes = 0;  ///< Is only set in a reply.
+
+  [[nodiscard]] std::size_t size() const noexcept { return body.size(); }
+};
+
+/// Answered with what there is for the key: this attempt, unless another came first.
+struct begin_once {
+  using answer = given_answer;
+  std::string key{};
+  std::uint64_t attempt = 0;
+
+  // Version 2. These fields are dropped until all members know them.
+  std::string id{};  ///< Unlike `key`, it is the same for all routes of a receiver.
+  std::uint64_t route = 0;
+  bool uses_session = false;
+  std::int64_t retention_ms = 0;
+  std::uint64_t bytes_max = 0;
+  std::int64_t now_ms = 0;
+};
+
+/// With status 0 nothing was done, and the key is free again.
+struct end_once {
+  using answer = bool;
+  std::string key{};
+  given_answer with{};
+  std::string id{};  ///< Version 2
+};
+
+BULWARK_FIELDS(consensus::expiring_table<given_answer>)
+
+/// The replicated state by which a request is done at most once. Version 1 forgets the oldest keys beyond its
+/// bounds. Version 2 remembers them by time.
+struct stored_responses {
+  using commands = consensus::message_list<begin_once, end_once>;
+  using queries = consensus::message_list<>;
+  static constexpr const char* state_name = "bulwark.http";
+  static constexpr std::string_view baseline_forms = "(((s8)(84s8)(s(84s8))1)()([<s(84s8)>][<8s>]8))";
+  static constexpr std::size_t count_max = 65'536;
+  static constexpr std::size_t bytes_max = 64u << 20;
+  static constexpr std::size_t body_bytes_max = 256u << 10;
+
+  given_answer apply(const begin_once& what, const consensus::apply_context& context = {});
+  /// False if that attempt is not at work.
+  bool apply(const end_once& what);
+
+  std::unique_ptr<consensus::state_cursor> begin_save(const form_part& schema);
+  std::unique_ptr<consensus::state_restorer> begin_restore(const form_part& schema);
+
+  consensus::large_map<std::string, given_answer> by_key{};
+  consensus::large_map<std::uint64_t, std::string> by_place{};
+  std::uint64_t bytes = 0;  ///< of all bodies
+
+  // Version 2
+  consensus::expiring_table<given_answer> by_id{};
+  std::uint64_t sessions_begun = 0;
+  std::int64_t version_1_expires_ms = 0;
+};
+BULWARK_FIELDS(stored_responses)
+
+/// Starts `work` unless `state` knows the key; then the answer is that of the first time.
+[[nodiscard]] later<http_answer> answer_once(const caf::actor& state, begin_once request,
+                                             const later<http_answer>& work);
+
+}  // namespace bulwark::fronts
+
+BULWARK_MESSAGES_UNREGISTERED(bulwark::fronts, 180, given_answer, begin_once, end_once)

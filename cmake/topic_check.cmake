@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# The part of layer_check.cmake that orders the folders within apps/ and consensus/. An include path does not show which folder a header is
+# in, so headers are looked up in the tree.
+
+# Sets `result` to the position of the longest of `folders` that contains the file, or to -1.
+function(position_of file folders result)
+  set(position -1)
+  while(position EQUAL -1 AND file MATCHES "^(.*)/")
+    set(file "${CMAKE_MATCH_1}")
+    list(FIND folders "${file}" position)
+  endwhile()
+  set(${result} ${position} PARENT_SCOPE)
+endfunction()
+
+# check_topics(<top folder> ROOTS <folder>... ORDER <folder>... [SHARED <header>...]): a file may include from its own folder and from those
+# before it. Private includes are relative to one of the ROOTS. Every folder may include the SHARED headers.
+function(check_topics top)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "ROOTS;ORDER;SHARED")
+  file(GLOB_RECURSE files RELATIVE "${ROOT}/${top}" "${ROOT}/${top}/*.hpp" "${ROOT}/${top}/*.cpp")
+  list(FILTER files EXCLUDE REGEX "node_modules/")
+  list(JOIN arg_ROOTS "|" roots)
+  foreach(file IN LISTS files)
+    position_of("${file}" "${arg_ORDER}" position)
+    set("position_${file}" ${position})
+    if(file MATCHES "(^|/)include/(.*)" OR file MATCHES "^(${roots})/(.*)")
+      set("position_${CMAKE_MATCH_2}" ${position})
+    endif()
+  endforeach()
+  foreach(file IN LISTS files)
+    if("${position_${file}}" EQUAL -1)
+      complain("${top}/${file}" "add it to cmake/layer_check.cmake" "its folder has no layer")
+      continue()
+    endif()
+    file(STRINGS "${ROOT}/${top}/${file}" lines REGEX "^[ \t]*#[ \t]*include")
+    foreach(line IN LISTS lines)
+      string(REGEX REPLACE "^[^\"<]*[\"<]([^\">]*).*" "\\1" header "${line}")
+      if(header MATCHES "\\.\\./")
+        complain("${top}/${file}" "${line}" "an include must not climb out of its folder")
+      elseif("${position_${header}}" GREATER "${position_${file}}" AND NOT header IN_LIST arg_SHARED)
+        list(GET arg_ORDER ${position_${header}} folder)
+        complain("${top}/${file}" "${line}" "${top}/${folder} is a higher layer")
+      endif()
+    endforeach()
+  endforeach()
+  set(broken ${broken} PARENT_SCOPE)
+endfunction()

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string_view>
+
+#include "bulwark/consensus/core/state_machine.hpp"
+
+namespace bulwark::consensus {
+
+/// The base of a machine that keeps a small state of its own beside a service, in one log. Commands and
+/// questions that begin with its mark are its own; the service gets all others as they are, and is asked
+/// whatever else a replica asks of its machine.
+///
+/// Saved: as saved_header.hpp says. A backup has the service alone, as another cluster has its own of the
+///        rest
+/// Owner: one replica_actor or a test; not thread-safe
+class state_machine_decorator : public state_machine {
+ public:
+  bytes apply(const bytes& command) final;
+  [[nodiscard]] bytes query(const bytes& question) const final;
+  void stamp(bytes& command) final { service_->stamp(command); }
+  [[nodiscard]] bool may_take_long(std::string_view payload) const final;
+  [[nodiscard]] bool understands() const final { return service_->understands(); }
+  [[nodiscard]] std::optional<bytes> save() const final;
+  [[nodiscard]] bool restore(std::string_view saved) final;
+  [[nodiscard]] std::unique_ptr<state_cursor> begin_save() final;
+  [[nodiscard]] std::unique_ptr<state_cursor> begin_backup() final { return service_->begin_backup(); }
+  [[nodiscard]] std::unique_ptr<state_cursor> begin_comparison() final;
+  [[nodiscard]] std::unique_ptr<state_restorer> begin_restore() final;
+
+ protected:
+  /// No payload of `service` may begin with `mark`, and no saved state of it with `saved_mark`.
+  state_machine_decorator(std::unique_ptr<state_machine> service, std::string_view mark, char saved_mark);
+
+ private:
+  /// Both get what stands behind the mark.
+  virtual bytes apply_own(std::string_view command) = 0;
+  [[nodiscard]] virtual bytes query_own(std::string_view question) const = 0;
+  /// None as long as there is nothing to save.
+  [[nodiscard]] virtual std::optional<bytes> save_own() const = 0;
+  /// Changes nothing, but returns what makes it that state; null if the bytes are none that save_own() gives.
+  [[nodiscard]] virtual std::function<void()> read_own(std::optional<std::string_view> saved) = 0;
+
+  [[nodiscard]] bytes header() const;
+
+  std::unique_ptr<state_machine> service_;
+  bytes mark_;
+  char saved_mark_;
+};
+using machine_beside = state_machine_decorator;  ///< Release 0.2.0 used this name.
+
+}  // namespace bulwark::consensus

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/core/state_machine_decorator.hpp"
+
+#include <utility>
+
+#include "bulwark/consensus/core/saved_header.hpp"
+
+namespace bulwark::consensus {
+
+state_machine_decorator::state_machine_decorator(std::unique_ptr<state_machine> service, std::string_view mark, char saved_mark)
+    : service_{std::move(service)}, mark_{mark}, saved_mark_{saved_mark} {}
+
+bytes state_machine_decorator::apply(const bytes& command) {
+  if (!command.starts_with(mark_)) return service_->apply(command);
+  return apply_own(std::string_view{command}.substr(mark_.size()));
+}
+
+bytes state_machine_decorator::query(const bytes& question) const {
+  if (!question.starts_with(mark_)) return service_->query(question);
+  return query_own(std::string_view{question}.substr(mark_.size()));
+}
+
+bool state_machine_decorator::may_take_long(std::string_view payload) const {
+  return !payload.starts_with(mark_) && service_->may_take_long(payload);
+}
+
+bytes state_machine_decorator::header() const {
+  const auto own = save_own();
+  return own ? saved_header(saved_mark_, *own) : bytes{};
+}
+
+std::optional<bytes> state_machine_decorator::save() const {
+  const auto rest = service_->save();
+  return rest ? std::optional{header() + *rest} : std::nullopt;
+}
+
+bool state_machine_decorator::restore(std::string_view saved) {
+  const auto parts = split_header(saved_mark_, saved);
+  if (!parts) return false;
+  const auto become = read_own(parts->own);
+  if (!become || !service_->restore(parts->rest)) return false;
+  become();
+  return true;
+}
+
+std::unique_ptr<state_cursor> state_machine_decorator::begin_save() {
+  return save_behind(header(), service_->begin_save());
+}
+
+std::unique_ptr<state_cursor> state_machine_decorator::begin_comparison() {
+  return save_behind(header(), service_->begin_comparison());
+}
+
+std::unique_ptr<state_restorer> state_machine_decorator::begin_restore() {
+  const auto become = std::make_shared<std::function<void()>>();
+  const auto read = [this, become](std::optional<std::string_view> saved) {
+    *become = read_own(saved);
+    return *become != nullptr;
+  };
+  return restore_behind(saved_mark_, service_->begin_restore(), read, [become] { (*become)(); });
+}
+
+}  // namespace bulwark::consensus

@@ -1,0 +1,344 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/core/job_table.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "bulwark/consensus/core/crash_policy.hpp"
+
+namespace bulwark::consensus::jobs {
+
+namespace {
+
+/// Bound the time of one call.
+constexpr std::size_t moved_max = 4096;
+/// A node may take this much longer to exit than its lease lasts.
+constexpr std::int64_t exit_margin_ms = 2000;
+/// Beyond the year 30 000: sums of two cannot overflow.
+constexpr std::int64_t time_ms_max = 1'000'000'000'000'000;
+
+bool is_time(std::int64_t ms) { return ms >= 0 && ms <= time_ms_max; }
+
+auto place_of(const job& stored) {
+  std::int64_t rank = 0;
+  if (stored.state == job_state::ready) rank = -std::int64_t{stored.priority};
+  if (stored.state == job_state::put_aside) rank = -std::int64_t{stored.crashes};
+  return std::tuple{rank, stored.due_ms, stored.number};
+}
+
+/// Runs that were missed are skipped.
+std::int64_t next_run_after(const job& recurring, std::int64_t now_ms) {
+  if (now_ms < recurring.first_ms) return recurring.first_ms;
+  return recurring.first_ms + ((now_ms - recurring.first_ms) / recurring.every_ms + 1) * recurring.every_ms;
+}
+
+}  // namespace
+
+std::size_t job_table::weight_of(const std::string& id, const job& stored) {
+  return overhead_bytes + id.size() + stored.input.size() + stored.output.size() + stored.problem.size();
+}
+
+job job_table::with_id(const entry& stored) {
+  auto copy = stored.second;
+  copy.id = stored.first;
+  return copy;
+}
+
+const char* to_string(job_state state) noexcept {
+  switch (state) {
+    case job_state::waiting: return "waiting";
+    case job_state::ready: return "ready";
+    case job_state::running: return "running";
+    case job_state::done: return "done";
+    case job_state::put_aside: break;
+  }
+  return "put_aside";
+}
+
+// -- the index ----------------------------------------------------------------------------------------------
+
+job_table::queue& job_table::index::queue_of(const job& one) {
+  switch (one.state) {
+    case job_state::waiting:
+      if (crash_policy::is_suspect(one.crashes)) return kinds[one.kind].suspects;
+      return kinds[one.kind].waiting;
+    case job_state::ready: return kinds[one.kind].ready;
+    case job_state::running: return held[one.runner.id];
+    case job_state::done: return done;
+    case job_state::put_aside: break;
+  }
+  return kinds[one.kind].put_aside;
+}
+
+void job_table::index::add(entry& one) {
+  queue_of(one.second).emplace(place_of(one.second), &one);
+  bytes += weight_of(one.first, one.second);
+  if (one.second.state == job_state::done) done_bytes += weight_of(one.first, one.second);
+  if (one.second.state == job_state::running) ++kinds[one.second.kind].running;
+}
+
+void job_table::index::remove(entry& one) {
+  auto& from = queue_of(one.second);
+  from.erase(place_of(one.second));
+  bytes -= weight_of(one.first, one.second);
+  if (one.second.state == job_state::done) done_bytes -= weight_of(one.first, one.second);
+  if (one.second.state != job_state::running) return;
+  --kinds[one.second.kind].running;
+  if (from.empty()) held.erase(one.second.runner.id);
+}
+
+job_table::index& job_table::indexed() const {
+  if (!index_) {
+    index_ = index{};
+    for (const auto& one : kept.jobs) index_->add(const_cast<entry&>(one));
+  }
+  return *index_;
+}
+
+template <class Change>
+void job_table::change(entry& one, Change how) {
+  kept.jobs.before_change(one.first);
+  indexed().remove(one);
+  how(one.second);
+  indexed().add(one);
+}
+
+void job_table::forget(entry& one) {
+  kept.jobs.before_change(one.first);
+  indexed().remove(one);
+  kept.jobs.erase(kept.jobs.find(one.first));
+}
+
+// -- commands -----------------------------------------------------------------------------------------------
+
+submitted job_table::apply(const submit& what) {
+  if (what.id.empty() || what.id.size() > id_bytes_max || what.input.size() > value_bytes_max ||
+      !is_time(what.due_ms) || !is_time(what.every_ms))
+    return {admission::invalid};
+  kept.schemas.add(what.schemas);
+  if (const auto known = kept.jobs.find(what.id); known != kept.jobs.end())
+    return {known->second.kind == what.kind ? update_recurring(*known, what) : admission::of_another_kind};
+  job made{.kind = what.kind,
+           .state = what.due_ms > what.now_ms ? job_state::waiting : job_state::ready,
+           .input = what.input,
+           .priority = what.priority,
+           .due_ms = what.due_ms,
+           .every_ms = what.every_ms,
+           .first_ms = what.due_ms};
+  if (!make_room(weight_of(what.id, made), what.now_ms)) return {admission::full};
+  made.number = ++kept.numbers;
+  kept.kinds.try_emplace(what.kind);
+  kept.jobs.before_change(what.id);
+  indexed().add(*kept.jobs.emplace(what.id, std::move(made)).first);
+  return {admission::taken};
+}
+
+bool job_table::make_room(std::size_t bytes, std::int64_t now_ms) {
+  const auto& usage = indexed();
+  while (usage.bytes + bytes > limit()) {
+    if (usage.done.empty()) return false;
+    if (is_version_2() && !is_due(usage.done, now_ms)) kept.last_eviction_ms = now_ms;
+    forget(*usage.done.begin()->second);
+  }
+  return true;
+}
+
+admission job_table::update_recurring(entry& known, const submit& command) {
+  if (command.update == job_update::none || command.every_ms == 0 || known.second.every_ms == 0)
+    return admission::known;
+  const auto old_size = known.second.input.size();
+  if (command.input.size() > old_size && !make_room(command.input.size() - old_size, command.now_ms))
+    return admission::full;
+  change(known, [&](job& recurring) {
+    recurring.input = command.input;
+    recurring.priority = command.priority;
+    const bool has_new_period = recurring.every_ms != command.every_ms;
+    const bool has_new_anchor = command.update == job_update::move_anchor &&
+                                (command.due_ms - recurring.first_ms) % command.every_ms != 0;
+    if (!has_new_period && !has_new_anchor) return;
+    recurring.every_ms = command.every_ms;
+    if (command.update != job_update::keep_anchor) recurring.first_ms = command.due_ms;
+    // A run that is already due or being retried is finished first.
+    if (recurring.state == job_state::waiting && recurring.tries == 0 && recurring.due_ms > command.now_ms)
+      recurring.due_ms = next_run_after(recurring, command.now_ms);
+  });
+  return admission::known;
+}
+
+handout job_table::apply(const exchange& what) {
+  const auto how = kept.roll.admit(what.runner);
+  if (how == exchange_is::outdated) return {.is_dismissed = true};
+  if (how == exchange_is::fresh) execute(what);
+  handout given{.has_suspects = has_suspects(what.wants, what.now_ms)};
+  if (const auto held = indexed().held.find(what.runner.id); held != indexed().held.end())
+    for (const auto& [place, stored] : held->second)
+      if (stored->second.runner == what.runner) given.jobs.push_back(with_id(*stored));
+  given.schemas = schemas_of(given.jobs);
+  return given;
+}
+
+void job_table::execute(const exchange& command) {
+  const auto& queues = indexed();
+  const auto& runner = command.runner;
+  if (command.bytes_max > 0) kept.bytes_max = command.bytes_max;
+  kept.schemas.add(command.schemas);
+  // Nobody watches those that hold nothing, so the next one of their node takes them off the roll.
+  if (runner.turn == 1)
+    std::erase_if(kept.roll.holders, [&](const auto& other) {
+      return other.second.node == runner.node && other.first != runner.id &&
+             !queues.held.contains(other.first);
+    });
+  for (const auto& result : command.reports) take(result, command.now_ms);
+  for (const auto& lost : command.silent)
+    if (kept.roll.dismiss(lost)) evict(lost, command);
+  for (auto left = moved_max; left > 0 && is_due(queues.done, command.now_ms); --left)
+    forget(*queues.done.begin()->second);
+  std::size_t bytes = 0;
+  bool may_isolate = command.may_isolate;
+  for (const auto& wanted : command.wants) hand_out(wanted, command, bytes, may_isolate);
+  if (command.leaves && command.awaits_exit)
+    kept.exiting_runners.insert(runner.id);
+  else if (command.leaves && kept.roll.dismiss(runner))
+    give_back_all(runner.id, 0);
+  std::erase_if(kept.exiting_runners, [&](std::uint64_t id) { return !queues.held.contains(id); });
+}
+
+void job_table::take(const report& what, std::int64_t now_ms) {
+  const auto found = kept.jobs.find(what.id);
+  if (found == kept.jobs.end()) return;
+  if (found->second.state != job_state::running || found->second.token != what.token)
+    ++kept.kinds[found->second.kind].late;
+  else
+    change(*found, [&](job& one) {
+      one.crashes = 0;
+      end_try(one, what, now_ms);
+    });
+}
+
+void job_table::end_try(job& one, const report& how, std::int64_t now_ms) {
+  auto& so_far = kept.kinds[one.kind];
+  now_ms = std::clamp<std::int64_t>(now_ms, 0, time_ms_max);
+  one.due_ms = now_ms + std::clamp<std::int64_t>(how.for_ms, 0, time_ms_max);
+  if (how.how == attempt_outcome::succeeded) {
+    ++so_far.done;
+    one.state = job_state::done;
+    one.output = how.output;
+  } else {
+    one.problem = how.problem.substr(0, problem_bytes_max);
+    const bool is_last = how.how == attempt_outcome::failed_for_good || one.tries >= one.tries_max;
+    one.state = is_last ? job_state::put_aside : job_state::waiting;
+    if (!is_last) {
+      ++so_far.retries;
+      return;
+    }
+    if (is_version_2()) ++so_far.final_failures;
+  }
+  if (one.every_ms > 0 && one.crashes < crash_policy::dead_letter_after) {
+    one.state = job_state::waiting;
+    // In version 1, a manual run before the first scheduled run replaced that.
+    one.due_ms = next_run_after(one, is_version_2() ? now_ms : std::max(now_ms, one.first_ms));
+    one.tries = 0;
+  } else if (one.state == job_state::done &&
+             (!is_version_2() || one.input.bytes.size() > done_input_bytes_max)) {
+    std::string{}.swap(one.input.bytes);
+  }
+}
+
+void job_table::evict(const holder& lost, const exchange& command) {
+  if (kept.exiting_runners.contains(lost.id)) {
+    const bool has_restarted = lost.node == command.runner.node;
+    return give_back_all(lost.id, has_restarted ? 0 : command.now_ms + exit_margin_ms);
+  }
+  const auto& held = indexed().held;
+  const bool ran_alone = held.contains(lost.id) && held.at(lost.id).size() == 1;
+  while (held.contains(lost.id))
+    change(*held.at(lost.id).begin()->second,
+           [&](job& running) { count_crash(running, ran_alone, command.now_ms); });
+}
+
+void job_table::count_crash(job& lost, bool ran_alone, std::int64_t now_ms) {
+  report result{.how = attempt_outcome::failed,
+                .problem = 'n' + std::to_string(lost.runner.node) + " fell silent while it ran this"};
+  if (is_version_2()) {
+    // Another job may be the cause, so this is not the last attempt of a job that may be repeated at all.
+    if (!ran_alone && !crash_policy::is_suspect(lost.crashes) && lost.tries_max > 1)
+      lost.tries = std::min(lost.tries, lost.tries_max - 1);
+    result.for_ms = crash_policy::delay_ms(++lost.crashes);
+  }
+  if (lost.crashes >= crash_policy::dead_letter_after) {
+    result.how = attempt_outcome::failed_for_good;
+    result.problem = "it crashed its node " + std::to_string(lost.crashes) + " times in a row";
+  }
+  end_try(lost, result, now_ms);
+}
+
+void job_table::give_back_all(std::uint64_t runner, std::int64_t not_before_ms) {
+  const auto& held = indexed().held;
+  while (held.contains(runner))
+    change(*held.at(runner).begin()->second, [&](job& running) {
+      --running.tries;
+      running.state = job_state::ready;
+      if (not_before_ms != 0) running.due_ms = not_before_ms;
+      if (not_before_ms != 0 || crash_policy::is_suspect(running.crashes)) running.state = job_state::waiting;
+    });
+}
+
+void job_table::start_attempt(entry& next, const want& wanted, const holder& runner) {
+  change(next, [&](job& started) {
+    started.state = job_state::running;
+    ++started.tries;
+    started.tries_max = wanted.tries_max;
+    started.token = ++kept.numbers;
+    started.runner = runner;
+  });
+}
+
+void job_table::hand_out(const want& wanted, const exchange& to, std::size_t& bytes, bool& may_isolate) {
+  auto room = room_for(wanted);
+  for (auto* queues : queues_for(wanted)) {
+    if (room == 0) return;
+    for (auto left = moved_max; left > 0 && is_due(queues->waiting, to.now_ms); --left)
+      change(*queues->waiting.begin()->second, [](job& due) { due.state = job_state::ready; });
+    if (may_isolate && is_due(queues->suspects, to.now_ms)) {
+      start_attempt(*queues->suspects.begin()->second, wanted, to.runner);
+      may_isolate = false;
+      --room;
+    }
+    for (; room > 0 && !queues->ready.empty() && bytes < batch_bytes_max; --room) {
+      auto& next = *queues->ready.begin()->second;
+      bytes += weight_of(next.first, next.second);
+      start_attempt(next, wanted, to.runner);
+    }
+  }
+}
+
+std::uint64_t job_table::apply(const steer& what) {
+  const auto make_ready = [&](job& one) {
+    one.state = job_state::ready;
+    one.due_ms = what.now_ms;
+    one.tries = 0;
+    one.crashes = 0;
+  };
+  if (what.what == order::pause || what.what == order::resume) {
+    const bool pauses = what.what == order::pause;
+    return std::exchange(kept.kinds[what.whom].is_paused, pauses) != pauses ? 1 : 0;
+  }
+  if (what.what == order::retry_all) {
+    auto& aside = indexed().kinds[what.whom].put_aside;
+    const auto all = aside.size();
+    while (!aside.empty()) change(*aside.begin()->second, make_ready);
+    return all;
+  }
+  const auto found = kept.jobs.find(what.whom);
+  if (found == kept.jobs.end()) return 0;
+  const auto state = found->second.state;
+  if (what.what == order::cancel)
+    forget(*found);
+  else if (state == job_state::waiting || state == job_state::put_aside)
+    change(*found, make_ready);
+  else
+    return 0;
+  return 1;
+}
+
+}  // namespace bulwark::consensus::jobs

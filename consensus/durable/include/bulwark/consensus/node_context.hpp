@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <atomic>
+#include <caf/actor.hpp>
+#include <cstdint>
+#include <functional>
+#include <memory>
+
+#include "bulwark/actors/declared_messages.hpp"
+#include "bulwark/consensus/core/lease_table.hpp"
+#include "bulwark/consensus/core/schema_store.hpp"
+#include "bulwark/supervision/services.hpp"
+
+namespace bulwark::consensus {
+
+BULWARK_FIELDS(holder)
+BULWARK_FIELDS(lease_table)
+BULWARK_FIELDS(schema_store)
+
+/// What the runner of jobs and the host of keys need of their node. A test in virtual time makes its own.
+struct node_context {
+  std::uint32_t node = 1;
+  caf::actor state{};  ///< answers for the replicated state
+  std::function<bool()> is_draining = [] { return false; };
+  /// See services::hold_drain().
+  std::function<std::shared_ptr<const void>()> hold_drain = [] { return nullptr; };
+  /// Is shared by all holders of a process, and is true while one of them runs a suspect. See
+  /// crash_policy.hpp.
+  std::shared_ptr<std::atomic<bool>> runs_suspect = std::make_shared<std::atomic<bool>>();
+  /// Finds this node's host of another keyed service, or returns null.
+  std::function<caf::actor(const std::string& service)> find_key_host = [](const std::string&) {
+    return caf::actor{};
+  };
+};
+using node_ties = node_context;  ///< Release 0.2.0 used this name.
+
+/// Throws std::invalid_argument if the node has no replicated state of this name.
+[[nodiscard]] node_context ties_of(const services& names, const std::string& state);
+
+}  // namespace bulwark::consensus
