@@ -83,14 +83,16 @@ request_context_registration detail::note_next_request(const asking& around, dur
   const auto last = around.self->new_request_id(caf::message_priority::normal);
   const auto self = around.self->address();
   return {self, caf::message_id{last.integer_value() + 1},
-          std::make_shared<const request_context>(request_context{around.self->clock().now() + limit, self, around.above})};
+          std::make_shared<const request_context>(
+              request_context{around.self->clock().now() + limit, self, around.above})};
 }
 
 asking detail::for_present_request(service_actor* self) {
   const auto& request = *self->current_mailbox_element();
   auto above = errand_of(request.sender, request.mid);
   if (!above && request.sender && request.mid.is_request())
-    above = std::make_shared<const request_context>(request_context{.asker = caf::actor_cast<caf::actor_addr>(request.sender)});
+    above = std::make_shared<const request_context>(
+        request_context{.asker = caf::actor_cast<caf::actor_addr>(request.sender)});
   return {.self = self, .above = std::move(above)};
 }
 
@@ -103,7 +105,8 @@ void detail::wait_then(service_actor* self, duration length, std::function<void(
 }
 
 void detail::try_until_done(const asking& around, const retry_options& options,
-                            std::function<void(attempt_callback)> one_try, std::function<void(caf::error)> give_up) {
+                            std::function<void(attempt_callback)> one_try,
+                            std::function<void(caf::error)> give_up) {
   if (auto problem = options.delays.validate(); !problem.empty())
     return give_up(caf::make_error(caf::sec::invalid_argument, "retry: " + problem));
   const auto all = std::make_shared<tries>(around, options);

@@ -57,7 +57,8 @@ bool request_context::is_abandoned() const {
   return false;
 }
 
-request_context_registration::request_context_registration(caf::actor_addr sender, caf::message_id request, request_context_ptr what)
+request_context_registration::request_context_registration(caf::actor_addr sender, caf::message_id request,
+                                                           request_context_ptr what)
     : sender_{caf::actor_cast<caf::actor_control_block*>(sender)}, number_{errand_number(request)} {
   auto& its = drawer_of({sender_, number_});
   const std::lock_guard guard{its.mutex};
@@ -67,7 +68,8 @@ request_context_registration::request_context_registration(caf::actor_addr sende
 request_context_registration::request_context_registration(request_context_registration&& other) noexcept
     : sender_{std::exchange(other.sender_, nullptr)}, number_{other.number_} {}
 
-request_context_registration& request_context_registration::operator=(request_context_registration&& other) noexcept {
+request_context_registration& request_context_registration::operator=(
+    request_context_registration&& other) noexcept {
   std::swap(sender_, other.sender_);
   std::swap(number_, other.number_);
   return *this;

@@ -20,7 +20,7 @@ std::string length_text(duration span) {
 }  // namespace
 
 void link_failure_log::unreached(std::uint32_t peer, const peer_address& at, const std::string& why,
-                              instant now) {
+                                 instant now) {
   const auto since = outages_[peer].failed(why, now);
   if (!since) return;
   const auto repeated = *since < outage_log::pause_min ? std::string{} : ", for " + length_text(*since);

@@ -57,7 +57,8 @@ void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std:
   its.attaches_schemas = attaches_schemas;
   its.follow_original();
   if (limit) {
-    const request_context from_afar{system.clock().now() + *limit, caf::actor_cast<caf::actor_addr>(its.original())};
+    const request_context from_afar{system.clock().now() + *limit,
+                                    caf::actor_cast<caf::actor_addr>(its.original())};
     its.note = {way.address(), request.mid, std::make_shared<const request_context>(from_afar)};
   }
   request.sender = caf::actor_cast<caf::strong_actor_ptr>(way);

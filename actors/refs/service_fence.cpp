@@ -6,11 +6,11 @@
 #include <optional>
 #include <utility>
 
-#include "reply_route.hpp"
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/router_messages.hpp"
+#include "reply_route.hpp"
 #include "runtime/elements.hpp"
 #include "schema_conversion.hpp"
 

@@ -9,8 +9,8 @@
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
-#include "refs/reply_route.hpp"
 #include "refs/locked_pass.hpp"
+#include "refs/reply_route.hpp"
 #include "router_hub.hpp"
 
 namespace bulwark {

@@ -14,8 +14,8 @@
 #include "bulwark/actors/core/routing_table.hpp"
 #include "bulwark/actors/core/vain_attempts.hpp"
 #include "bulwark/actors/core/waiting_line.hpp"
-#include "bulwark/actors/request_context.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/request_context.hpp"
 #include "bulwark/actors/router.hpp"
 #include "runtime/elements.hpp"
 #include "worker_news.hpp"
@@ -58,10 +58,10 @@ struct pending_answer {
   instant deadline{};
   std::uint64_t attempts = 1;
   std::uint64_t key = 0;
-  caf::message kept{};               ///< at least once: to be sent again
-  vain_attempts vain{};              ///< those before, likewise
-  std::shared_ptr<fan_out> group{};  ///< of what goes to all: it is not sent again
-  request_context_registration note{};                ///< what its asker has noted, under the number that it has here
+  caf::message kept{};                  ///< at least once: to be sent again
+  vain_attempts vain{};                 ///< those before, likewise
+  std::shared_ptr<fan_out> group{};     ///< of what goes to all: it is not sent again
+  request_context_registration note{};  ///< what its asker has noted, under the number that it has here
 };
 
 /// A message without a worker: a new one, or one whose worker ended (`number` is that of its pending answer).

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "replica/actor_base.hpp"
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/codec.hpp"
 #include "bulwark/supervision/core/failure_detector.hpp"
+#include "replica/actor_base.hpp"
 
 namespace bulwark::consensus {
 namespace {

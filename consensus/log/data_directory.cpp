@@ -178,7 +178,9 @@ void data_directory::read_lost() {
   lost_ = found;
 }
 
-void data_directory::note_emptied() { disk_identity_store::open(log_path())->note_standing(disk_standing::forgot); }
+void data_directory::note_emptied() {
+  disk_identity_store::open(log_path())->note_standing(disk_standing::forgot);
+}
 
 void data_directory::note_lost(const lost_word& what) {
   const lost_word all{std::max(lost_.no_vote_up_to, what.no_vote_up_to),

@@ -55,7 +55,7 @@ void sector_checksums::clear(std::uint64_t begin, std::uint64_t end) {
 }
 
 std::uint64_t sector_checksums::matching(std::string_view contents, std::uint64_t begin,
-                                      std::uint64_t end) const {
+                                         std::uint64_t end) const {
   BULWARK_INVARIANT(end <= contents.size() && sectors_before(end) <= prints_.size());
   std::uint64_t found = 0;
   for (auto sector = sectors_before(begin); sector < sectors_before(end); ++sector)

@@ -69,7 +69,7 @@ class segment_writer {
   std::uint64_t next_ = 1;  ///< sequence number of the next batch
   bool unsure_ = false;     ///< more may stand behind its end, or its name may not be durable: see leave()
   sector_checksums prints_;
-  bool holds_old_bytes_ = false;                           ///< behind its end
+  bool holds_old_bytes_ = false;                              ///< behind its end
   std::map<std::uint64_t, sector_checksums> earlier_prints_;  ///< of some segments before it, by number
   std::optional<segment_preparer> preparer_;
 };

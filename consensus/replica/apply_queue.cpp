@@ -9,7 +9,7 @@
 namespace bulwark::consensus {
 
 struct offloaded_call {
-  std::mutex mutex;                              ///< held during the calls
+  std::mutex mutex;                             ///< held during the calls
   std::function<apply_queue::replies()> calls;  ///< none: given up
 };
 

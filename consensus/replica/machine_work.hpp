@@ -6,8 +6,8 @@
 #include <memory>
 #include <optional>
 
-#include "bulwark/consensus/replica_actor.hpp"
 #include "apply_queue.hpp"
+#include "bulwark/consensus/replica_actor.hpp"
 #include "snapshot_work.hpp"
 #include "state_askers.hpp"
 

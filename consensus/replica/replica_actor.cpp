@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actor_base.hpp"
+#include "apply_queue.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/group_exchange.hpp"
@@ -16,7 +17,6 @@
 #include "change_log.hpp"
 #include "disk_notes.hpp"
 #include "log/random_not_zero.hpp"
-#include "apply_queue.hpp"
 #include "machine_work.hpp"
 #include "open_requests.hpp"
 #include "packet_inbox.hpp"

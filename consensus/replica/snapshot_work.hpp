@@ -6,9 +6,9 @@
 #include <functional>
 #include <optional>
 
+#include "apply_queue.hpp"
 #include "bulwark/consensus/core/snapshot_stream.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
-#include "apply_queue.hpp"
 
 namespace bulwark::consensus {
 

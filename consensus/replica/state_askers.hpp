@@ -8,10 +8,10 @@
 #include <map>
 #include <memory>
 
+#include "apply_queue.hpp"
 #include "bulwark/consensus/core/snapshot.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
-#include "apply_queue.hpp"
 
 namespace bulwark::consensus {
 

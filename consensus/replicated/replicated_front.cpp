@@ -9,9 +9,9 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/messages.hpp"
-#include "schema_negotiator.hpp"
 #include "log/random_not_zero.hpp"
 #include "replicated_envelope.hpp"
+#include "schema_negotiator.hpp"
 
 namespace bulwark::consensus {
 namespace {

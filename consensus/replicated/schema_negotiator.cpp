@@ -181,7 +181,7 @@ void schema_negotiator::take(schema_table::news what) {
 
 /// Part by part, each once the one before is in the log.
 void schema_negotiator::give(std::uint64_t agreement, std::shared_ptr<const std::string> state,
-                         std::size_t offset) {
+                             std::size_t offset) {
   if (agreement != giving_ || offset >= state->size()) return;
   state_part part{agreement, offset, state->size(), state->substr(offset, part_bytes)};
   const auto next = offset + part.bytes.size();

@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "node/architecture.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/peer_directory.hpp"
@@ -22,16 +21,17 @@
 #include "bulwark/kv/front.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/supervision/supervisor.hpp"
-#include "node/control.hpp"
+#include "dashboard/monitor_port.hpp"
+#include "dashboard/status_collector.hpp"
 #include "enrollment/client_tls.hpp"
 #include "enrollment/enrollment_context.hpp"
 #include "enrollment/registry_machine.hpp"
-#include "dashboard/status_collector.hpp"
+#include "net/slow_port.hpp"
+#include "node/architecture.hpp"
+#include "node/control.hpp"
 #include "node/process_end.hpp"
 #include "serving_addresses.hpp"
-#include "net/slow_port.hpp"
 #include "store_upgrade.hpp"
-#include "dashboard/monitor_port.hpp"
 
 namespace bulwark::node {
 
@@ -204,14 +204,15 @@ struct node_tree::impl {
 
   child collector_branch(const std::weak_ptr<impl>& weak) {
     return member_child("lookout", lookout, [this, weak](caf::actor_system& sys, const caf::actor&) {
-      return spawn_status_collector(sys, {.node = control_settings(weak),
-                                 .control = control,
-                                 .peers = branches.peers(),
-                                 .host = own_host(),
-                                 .patience = std::clamp<duration>(parts.options->timeout, 300ms, 2s),
-                                 .stop = [this] { end(false); },
-                                 .offer_packet = std::bind_front(&kv::service::receive_from_peer, clients),
-                                 .on_link = std::bind_front(&kv::service::peer_link_changed, clients)});
+      return spawn_status_collector(
+          sys, {.node = control_settings(weak),
+                .control = control,
+                .peers = branches.peers(),
+                .host = own_host(),
+                .patience = std::clamp<duration>(parts.options->timeout, 300ms, 2s),
+                .stop = [this] { end(false); },
+                .offer_packet = std::bind_front(&kv::service::receive_from_peer, clients),
+                .on_link = std::bind_front(&kv::service::peer_link_changed, clients)});
     });
   }
 
@@ -234,16 +235,17 @@ struct node_tree::impl {
   std::vector<child> enrollment_branches(const std::shared_ptr<impl>& self) const {
     const auto& told = *parts.options;
     const enrollment_context shared{parts.own, &branches, parts.facts,
-                               [self](bool restarts) { self->end(restarts); }, clients};
+                                    [self](bool restarts) { self->end(restarts); }, clients};
     set_doorkeeper(*parts.tls, [own = parts.own](std::uint32_t node, const std::string& key) {
       return cluster::objection_to(own->file()->known, node, key);
     });
     parts.facts->admin = to_string(cluster::admin_address_of({0, to_string(told.address)}));
     open_slow_port({told.listen.host, static_cast<std::uint16_t>(told.listen.port + cluster::admin_above)},
                    [shared](cluster::unique_fd socket) { serve_admin(shared, std::move(socket)); });
-    return {member_child(
-                "steward", {},
-                [shared](caf::actor_system& sys, const caf::actor&) { return spawn_reconciler(sys, shared); }),
+    return {member_child("steward", {},
+                         [shared](caf::actor_system& sys, const caf::actor&) {
+                           return spawn_reconciler(sys, shared);
+                         }),
             member_child("greeter", {}, [shared](caf::actor_system& sys, const caf::actor&) {
               return spawn_peer_discovery(sys, shared);
             })};

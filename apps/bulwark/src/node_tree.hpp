@@ -28,7 +28,7 @@ struct node_parts {
   caf::actor parent;                         ///< gets child_ready once everything serves
   std::shared_ptr<tls_endpoint> tls;         ///< null: peers talk without TLS
   std::function<void()> drain;               ///< ends the node as SIGTERM does
-  std::shared_ptr<local_registry> own;         ///< null unless other machines may join it
+  std::shared_ptr<local_registry> own;       ///< null unless other machines may join it
 };
 
 /// The supervision tree of one node:
@@ -37,8 +37,8 @@ struct node_parts {
 /// ├─ links, heartbeats, consensus, ...   see consensus::node_branches
 /// ├─ control                             the control socket
 /// ├─ lookout                             looks at the cluster for the page
-/// ├─ membership_reconciler, greeter                    if other machines may join it, see enrollment_context.hpp
-/// ├─ clients (rest_for_one)              sessions (one_for_one): session1, ...; front
+/// ├─ membership_reconciler, greeter                    if other machines may join it, see
+/// enrollment_context.hpp ├─ clients (rest_for_one)              sessions (one_for_one): session1, ...; front
 /// └─ app                                 the children of the application, if it has any
 /// ```
 class node_tree {

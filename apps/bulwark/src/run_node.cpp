@@ -14,7 +14,6 @@
 #include <set>
 #include <string>
 
-#include "node/architecture.hpp"
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/node_config.hpp"
@@ -32,11 +31,12 @@
 #include "bulwark/supervision/storm_sink.hpp"
 #include "enrollment/enrol.hpp"
 #include "enrollment/local_registry.hpp"
+#include "node/architecture.hpp"
 #include "node/logging.hpp"
-#include "node_tree.hpp"
 #include "node/process_end.hpp"
 #include "node/resource_watch.hpp"
 #include "node/service_manager.hpp"
+#include "node_tree.hpp"
 
 namespace bulwark {
 

@@ -10,9 +10,9 @@
 
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/random.hpp"
-#include "lua_sandbox.hpp"
 #include "lua_libraries.hpp"
 #include "lua_replies.hpp"
+#include "lua_sandbox.hpp"
 #include "lua_work_meter.hpp"
 #include "src/digests.hpp"
 

@@ -5,9 +5,9 @@
 #include <cmath>
 #include <cstring>
 
-#include "lua_sandbox.hpp"
 #include "lua_msgpack.hpp"
 #include "lua_patterns.hpp"
+#include "lua_sandbox.hpp"
 #include "lua_struct.hpp"
 
 extern "C" int luaopen_cjson(lua_State* state);

@@ -9,8 +9,8 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/core/stable_hash.hpp"
-#include "lua_sandbox.hpp"
 #include "lua_layout.hpp"
+#include "lua_sandbox.hpp"
 
 namespace bulwark::kv::lua {
 

@@ -8,10 +8,10 @@
 #include <cstdlib>
 #include <thread>
 
+#include "advice.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "json_fields.hpp"
-#include "advice.hpp"
 
 namespace bulwark::cluster {
 

@@ -7,10 +7,10 @@
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/supervision/core/vitals.hpp"
-#include "json_fields.hpp"
-#include "warnings_in.hpp"
 #include "cluster_contact.hpp"
+#include "json_fields.hpp"
 #include "view_json.hpp"
+#include "warnings_in.hpp"
 
 namespace bulwark::cluster {
 

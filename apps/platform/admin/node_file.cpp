@@ -76,8 +76,9 @@ std::string objection_to(const enrolment::node_registry& known, std::uint32_t no
              : "this is not the key of " + name_of_node(node);
 }
 
-tls_connection dial_node(const peer_address& door, const node_file& own, const std::filesystem::path& directory,
-                      std::uint32_t node, std::chrono::milliseconds limit) {
+tls_connection dial_node(const peer_address& door, const node_file& own,
+                         const std::filesystem::path& directory, std::uint32_t node,
+                         std::chrono::milliseconds limit) {
   auto line = tls_connection::dial(door, own.files_in(directory), {}, limit);
   const auto peer = line.peer();
   for (const auto& name : peer.names) {

@@ -74,8 +74,8 @@ void save_node_file(const std::filesystem::path& directory, const node_file& wha
 
 /// Dials a node of that cluster: this one, or any if it is 0. Errors: as tls_connection::dial().
 [[nodiscard]] tls_connection dial_node(const peer_address& door, const node_file& own,
-                                    const std::filesystem::path& directory, std::uint32_t node,
-                                    std::chrono::milliseconds limit);
+                                       const std::filesystem::path& directory, std::uint32_t node,
+                                       std::chrono::milliseconds limit);
 
 /// "bw1.AUTHORITY.SECRET": the fingerprint of the authority's key, by which the cluster is known, and what
 /// lets in.

@@ -5,9 +5,9 @@
 #include <fstream>
 #include <iostream>
 
-#include "saved_state_files.hpp"
 #include "json_fields.hpp"
 #include "os/whole_file.hpp"
+#include "saved_state_files.hpp"
 
 namespace bulwark::cluster {
 

@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/plain_text.hpp"
-#include "admin/json_fields.hpp"
-#include "admin/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 

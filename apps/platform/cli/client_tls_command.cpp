@@ -2,10 +2,10 @@
 #include <iostream>
 #include <thread>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/own_command.hpp"
-#include "admin/json_fields.hpp"
-#include "admin/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 namespace {

@@ -10,6 +10,9 @@
 #include <iostream>
 #include <thread>
 
+#include "admin/advice.hpp"
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/directory_lock.hpp"
@@ -22,9 +25,6 @@
 #include "bulwark/cluster/rebuild_plan.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/cluster/tree_view.hpp"
-#include "admin/json_fields.hpp"
-#include "admin/cluster_contact.hpp"
-#include "admin/advice.hpp"
 
 namespace bulwark::cluster {
 

@@ -5,14 +5,14 @@
 #include <iostream>
 #include <thread>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/member_plan.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/cluster/table.hpp"
-#include "admin/json_fields.hpp"
 #include "os/whole_file.hpp"
-#include "admin/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 
@@ -80,7 +80,7 @@ exit_code run_login(const common_options& common, const std::string& door, const
   nlohmann::json told;
   try {
     auto line = tls_connection::dial(address, {draft / own.certificate, draft / own.key, {}}, shown.authority,
-                                  std::chrono::seconds{5});
+                                     std::chrono::seconds{5});
     line.send(compact({{"ask", {{"do", "login"}}}, {"token", shown.secret}}), std::chrono::seconds{5});
     told = parse_object(line.receive(std::chrono::seconds{15}));
   } catch (const std::runtime_error& problem) {

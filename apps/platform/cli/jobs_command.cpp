@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "admin/job_admin_service_name.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/program_name.hpp"
-#include "admin/job_admin_service_name.hpp"
 #include "part_command.hpp"
 
 namespace bulwark {

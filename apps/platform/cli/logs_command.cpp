@@ -8,14 +8,14 @@
 #include <thread>
 #include <utility>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/log_file.hpp"
 #include "bulwark/cluster/log_view.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
-#include "admin/json_fields.hpp"
-#include "admin/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 

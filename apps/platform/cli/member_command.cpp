@@ -8,15 +8,15 @@
 #include <thread>
 #include <utility>
 
+#include "admin/advice.hpp"
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/member_plan.hpp"
 #include "bulwark/cluster/table.hpp"
-#include "admin/json_fields.hpp"
 #include "member_change.hpp"
-#include "admin/cluster_contact.hpp"
-#include "admin/advice.hpp"
 
 namespace bulwark::cluster {
 

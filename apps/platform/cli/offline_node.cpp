@@ -9,13 +9,13 @@
 #include <csignal>
 #include <thread>
 
+#include "admin/json_fields.hpp"
+#include "admin/node_disks.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/launcher.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/cluster/ports.hpp"
-#include "admin/json_fields.hpp"
-#include "admin/node_disks.hpp"
 #include "launcher/node_end.hpp"
 
 namespace bulwark::cluster {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <iostream>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/actors/certificates.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/table.hpp"
-#include "admin/json_fields.hpp"
-#include "admin/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 

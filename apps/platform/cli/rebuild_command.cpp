@@ -10,6 +10,8 @@
 #include <system_error>
 #include <thread>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
@@ -17,9 +19,7 @@
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/file_layer.hpp"
 #include "bulwark/consensus/log_inspector.hpp"
-#include "admin/json_fields.hpp"
 #include "member_change.hpp"
-#include "admin/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 

@@ -2,9 +2,9 @@
 #include <iostream>
 #include <string>
 
+#include "admin/job_admin_service_name.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/jobs_command.hpp"
-#include "admin/job_admin_service_name.hpp"
 #include "part_command.hpp"
 
 namespace bulwark {

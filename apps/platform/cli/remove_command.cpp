@@ -3,10 +3,10 @@
 #include <chrono>
 #include <iostream>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
-#include "admin/json_fields.hpp"
-#include "admin/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 

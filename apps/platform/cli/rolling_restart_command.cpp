@@ -6,12 +6,12 @@
 #include <string>
 #include <thread>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/rebuild_plan.hpp"
-#include "admin/json_fields.hpp"
-#include "admin/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 

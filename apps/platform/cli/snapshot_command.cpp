@@ -5,6 +5,10 @@
 #include <optional>
 #include <utility>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
+#include "admin/saved_state_files.hpp"
+#include "admin/state_transfer.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
@@ -13,11 +17,7 @@
 #include "bulwark/consensus/file_log_store.hpp"
 #include "bulwark/consensus/saved_state.hpp"
 #include "bulwark/kv/core/machine.hpp"
-#include "admin/json_fields.hpp"
 #include "offline_node.hpp"
-#include "admin/cluster_contact.hpp"
-#include "admin/state_transfer.hpp"
-#include "admin/saved_state_files.hpp"
 
 namespace bulwark::cluster {
 

@@ -3,8 +3,8 @@
 
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/jobs_command.hpp"
-#include "unclaimed_states.hpp"
 #include "part_command.hpp"
+#include "unclaimed_states.hpp"
 
 namespace bulwark {
 

@@ -8,13 +8,13 @@
 #include <map>
 #include <sstream>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/events_view.hpp"
 #include "bulwark/cluster/health.hpp"
 #include "bulwark/cluster/table.hpp"
-#include "admin/json_fields.hpp"
 #include "os/terminal.hpp"
-#include "admin/cluster_contact.hpp"
 
 namespace bulwark::cluster {
 

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/warnings_in.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/table.hpp"
-#include "admin/warnings_in.hpp"
-#include "admin/cluster_contact.hpp"
 #include "unclaimed_states.hpp"
 
 namespace bulwark::cluster {

@@ -16,6 +16,11 @@
 #include <utility>
 #include <vector>
 
+#include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
+#include "admin/node_disks.hpp"
+#include "admin/saved_state_files.hpp"
+#include "admin/state_transfer.hpp"
 #include "bulwark/actors/certificates.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/directory_lock.hpp"
@@ -26,12 +31,7 @@
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/ports.hpp"
 #include "bulwark/cluster/table.hpp"
-#include "admin/json_fields.hpp"
 #include "detached.hpp"
-#include "admin/node_disks.hpp"
-#include "admin/cluster_contact.hpp"
-#include "admin/state_transfer.hpp"
-#include "admin/saved_state_files.hpp"
 #include "up_reporter.hpp"
 
 namespace bulwark::cluster {

@@ -3,10 +3,10 @@
 
 #include <utility>
 
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/own_command.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/table.hpp"
-#include "admin/json_fields.hpp"
 
 namespace bulwark::cluster {
 

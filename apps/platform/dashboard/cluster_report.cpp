@@ -3,14 +3,14 @@
 
 #include <algorithm>
 
+#include "admin/json_fields.hpp"
+#include "admin/node_file.hpp"
+#include "admin/view_json.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/cluster/health.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/cluster/rebuild_plan.hpp"
 #include "bulwark/kv/traffic_meter.hpp"
-#include "admin/json_fields.hpp"
-#include "admin/node_file.hpp"
-#include "admin/view_json.hpp"
 
 namespace bulwark::node {
 

@@ -3,11 +3,11 @@
 
 #include <fstream>
 
+#include "admin/json_fields.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/metrics_view.hpp"
-#include "admin/json_fields.hpp"
-#include "page_routes.hpp"
 #include "net/slow_port.hpp"
+#include "page_routes.hpp"
 
 namespace bulwark::node {
 

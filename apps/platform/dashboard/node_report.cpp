@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "admin/json_fields.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/supervision/core/json_text.hpp"
-#include "admin/json_fields.hpp"
 
 namespace bulwark::node {
 

@@ -5,6 +5,7 @@
 #include <caf/all.hpp>
 #include <set>
 
+#include "admin/json_fields.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/error_names.hpp"
@@ -12,11 +13,10 @@
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/cluster/host_header.hpp"
 #include "bulwark/cluster/program_name.hpp"
-#include "admin/json_fields.hpp"
+#include "node/group_json.hpp"
 #include "node/json_parcel.hpp"
 #include "page_files.hpp"
 #include "page_tokens.hpp"
-#include "node/group_json.hpp"
 
 namespace bulwark::node {
 

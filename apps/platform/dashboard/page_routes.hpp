@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include "net/http_exchange.hpp"
 #include "monitor_port.hpp"
+#include "net/http_exchange.hpp"
 
 namespace bulwark::node {
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "page_tokens.hpp"
 
+#include "admin/json_fields.hpp"
 #include "bulwark/actors/certificates.hpp"
 #include "bulwark/actors/unix_time.hpp"
-#include "admin/json_fields.hpp"
 #include "os/whole_file.hpp"
 
 namespace bulwark::node {

@@ -5,6 +5,9 @@
 #include <map>
 #include <set>
 
+#include "admin/job_admin_service_name.hpp"
+#include "admin/json_fields.hpp"
+#include "admin/node_file.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/peer_directory.hpp"
@@ -12,13 +15,10 @@
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/supervision/supervisor.hpp"
-#include "admin/job_admin_service_name.hpp"
-#include "admin/json_fields.hpp"
-#include "node_report.hpp"
-#include "node/json_parcel.hpp"
 #include "cluster_report.hpp"
-#include "admin/node_file.hpp"
 #include "node/group_json.hpp"
+#include "node/json_parcel.hpp"
+#include "node_report.hpp"
 
 namespace bulwark::node {
 namespace {

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <map>
 
+#include "admin/json_fields.hpp"
 #include "admin_requests.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/unix_time.hpp"
 #include "bulwark/cluster/control_client.hpp"
-#include "admin/json_fields.hpp"
 #include "node/group_json.hpp"
 
 namespace bulwark::node {
@@ -98,9 +98,9 @@ json pass_on(const enrollment_context& parts, std::uint32_t node, json envelope,
   envelope.erase("token");
   bool is_absent = true;
   try {
-    auto line =
-        cluster::dial_node(cluster::admin_address_of(file->known.nodes.at(node).at), *file, parts.own->options().data,
-                           node, std::min(limit + std::chrono::milliseconds{500}, stranger_limit));
+    auto line = cluster::dial_node(cluster::admin_address_of(file->known.nodes.at(node).at), *file,
+                                   parts.own->options().data, node,
+                                   std::min(limit + std::chrono::milliseconds{500}, stranger_limit));
     is_absent = false;
     line.send(cluster::compact(envelope), limit);
     return cluster::parse_object(line.receive(limit + std::chrono::milliseconds{500}));
@@ -120,7 +120,8 @@ void log_change(const caller& who, const json& what) {
   spdlog::info("admin: {} asks for {}{}", who.name, what.value("do", ""), words);
 }
 
-json answer_envelope(const enrollment_context& parts, const cluster::tls_connection& line, const json& envelope) {
+json answer_envelope(const enrollment_context& parts, const cluster::tls_connection& line,
+                     const json& envelope) {
   auto what = envelope.value("ask", json::object());
   const auto verb = what.value("do", "");
   if (verb == "join" || verb == "login") {

@@ -7,16 +7,16 @@
 #include <set>
 #include <thread>
 
+#include "admin/saved_state_files.hpp"
+#include "admin/state_transfer.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/unix_time.hpp"
-#include "admin/saved_state_files.hpp"
-#include "os/whole_file.hpp"
 #include "enrol.hpp"
-#include "admin/state_transfer.hpp"
 #include "node/architecture.hpp"
 #include "node/group_json.hpp"
 #include "node/logging.hpp"
+#include "os/whole_file.hpp"
 #include "src/store_upgrade.hpp"
 
 namespace bulwark::node {
@@ -110,9 +110,9 @@ json invite(const enrollment_context& parts, const json& what) {
                                     name, what.at("replaces")};
   auto told =
       answer_to(parts, submit_to_registry(parts, {.what = command::kind::invite,
-                                             .token = what.at("token").get<std::string>().substr(0, 32),
-                                             .terms = terms,
-                                             .now_ms = now_ms}));
+                                                  .token = what.at("token").get<std::string>().substr(0, 32),
+                                                  .terms = terms,
+                                                  .now_ms = now_ms}));
   told["authority"] = read_holder(options.tls.authority).key;
   told["door"] = parts.facts->admin;
   return told;
@@ -191,8 +191,8 @@ json set_client_tls(const enrollment_context& parts, bool is_on, const std::stri
   if (const auto obstacle = member_without(third_rules_role, *group); !obstacle.empty())
     return failure("this takes an upgrade of all nodes: " + obstacle);
   return answer_to(
-      parts,
-      submit_to_registry(parts, {.what = command::kind::set_client_tls, .number = is_on ? 1U : 0U, .key = hosts}));
+      parts, submit_to_registry(
+                 parts, {.what = command::kind::set_client_tls, .number = is_on ? 1U : 0U, .key = hosts}));
 }
 
 json describe_client_tls(const enrollment_context& parts) {
@@ -222,7 +222,8 @@ bool catch_up(const enrollment_context& parts) {
   return parts.own->tell(parts.branches->replica(), json::object()).has_value();
 }
 
-json admit(const enrollment_context& parts, const json& what, const std::string& secret, const std::string& key) {
+json admit(const enrollment_context& parts, const json& what, const std::string& secret,
+           const std::string& key) {
   if (!catch_up(parts)) return without_quorum();
   command wanted{
       .what = command::kind::admit, .token = fingerprint_of(secret), .key = key, .now_ms = unix_ms()};
@@ -276,16 +277,16 @@ json answer_admin(const enrollment_context& parts, const json& what) {
   if (verb == "set_client_tls") return set_client_tls(parts, what.at("enabled"), what.at("names"));
   if (verb == "invite") return invite(parts, what);
   if (verb == "revoke")
-    return answer_to(
-        parts, submit_to_registry(parts, {.what = command::kind::revoke, .terms = {.name = what.at("person")}}));
+    return answer_to(parts, submit_to_registry(parts, {.what = command::kind::revoke,
+                                                       .terms = {.name = what.at("person")}}));
   if (verb == "retire")
     return retire(parts,
                   {.what = command::kind::leave, .number = what.at("node"), .is_forced = what.at("force")});
   if (verb == "voters") {
     if (what.at("count") != 0 && parts.own->options().accept_quorum != 0)
       return failure("a cluster with an accept quorum of its own does not choose its voters");
-    return answer_to(parts,
-                     submit_to_registry(parts, {.what = command::kind::set_voters, .number = what.at("count")}));
+    return answer_to(
+        parts, submit_to_registry(parts, {.what = command::kind::set_voters, .number = what.at("count")}));
   }
   if (verb == "drain" || verb == "restart") return end_or_restart(parts, verb == "restart");
   return verb.ends_with("_state") ? on_state(parts, verb, what) : json{};

@@ -13,16 +13,16 @@
 #include <cstdio>
 #include <span>
 
+#include "admin/saved_state_files.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/unix_time.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/data_directory.hpp"
-#include "admin/saved_state_files.hpp"
-#include "os/whole_file.hpp"
 #include "node/option_files.hpp"
 #include "node/process_end.hpp"
 #include "node/service_manager.hpp"
+#include "os/whole_file.hpp"
 
 namespace bulwark::node {
 

@@ -5,8 +5,8 @@
 #include <functional>
 #include <optional>
 
-#include "bulwark/node/options.hpp"
 #include "admin/node_file.hpp"
+#include "bulwark/node/options.hpp"
 
 namespace bulwark::node {
 

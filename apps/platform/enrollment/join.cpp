@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <cstdio>
 
+#include "admin/json_fields.hpp"
 #include "bulwark/actors/listening.hpp"
 #include "bulwark/actors/unix_time.hpp"
-#include "admin/json_fields.hpp"
-#include "os/whole_file.hpp"
 #include "enrol.hpp"
 #include "node/architecture.hpp"
+#include "os/whole_file.hpp"
 
 namespace bulwark::node {
 

@@ -96,7 +96,8 @@ void local_registry::on_news(std::function<void()> wake) {
   wake_ = std::move(wake);
 }
 
-std::optional<enrolment::verdict> local_registry::tell(const caf::actor& replica, const nlohmann::json& what) {
+std::optional<enrolment::verdict> local_registry::tell(const caf::actor& replica,
+                                                       const nlohmann::json& what) {
   const auto kind = what.empty() ? consensus::request_kind::read : consensus::request_kind::write;
   std::string reply;
   caf::scoped_actor self{replica->home_system()};

@@ -8,8 +8,8 @@
 #include <mutex>
 #include <optional>
 
-#include "bulwark/node/options.hpp"
 #include "admin/node_file.hpp"
+#include "bulwark/node/options.hpp"
 
 namespace bulwark::node {
 

@@ -3,10 +3,10 @@
 #include <set>
 #include <thread>
 
+#include "admin/json_fields.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
-#include "admin/json_fields.hpp"
 #include "enrollment_context.hpp"
 
 namespace bulwark::node {
@@ -32,7 +32,8 @@ void greet(local_registry& own, const peer_address& door, std::uint32_t node) tr
 /// Has a thread of its own. It waits ever longer while the same nodes are missed.
 class greeter final : public system_actor {
  public:
-  greeter(caf::actor_config& config, enrollment_context parts) : system_actor{config}, parts_{std::move(parts)} {}
+  greeter(caf::actor_config& config, enrollment_context parts)
+      : system_actor{config}, parts_{std::move(parts)} {}
 
   const char* name() const override { return "bulwark.greeter"; }
 
@@ -57,7 +58,8 @@ class greeter final : public system_actor {
     std::vector<std::jthread> all;
     for (const auto node : missed)
       if (file->known.nodes.contains(node))
-        all.emplace_back(greet, std::ref(*parts_.own), cluster::admin_address_of(file->known.nodes.at(node).at), node);
+        all.emplace_back(greet, std::ref(*parts_.own),
+                         cluster::admin_address_of(file->known.nodes.at(node).at), node);
     for (const auto& named : parts_.own->options().join)
       for (const auto& door : cluster::each_address_of(named))
         all.emplace_back(greet, std::ref(*parts_.own), door, 0);

@@ -4,8 +4,8 @@
 #include <functional>
 #include <memory>
 
-#include "bulwark/consensus/core/state_machine.hpp"
 #include "admin/node_file.hpp"
+#include "bulwark/consensus/core/state_machine.hpp"
 
 namespace bulwark::node {
 

@@ -11,8 +11,8 @@
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/consensus/job_queue.hpp"
-#include "stored_responses.hpp"
 #include "json_text.hpp"
+#include "stored_responses.hpp"
 
 namespace bulwark {
 

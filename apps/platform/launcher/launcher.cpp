@@ -11,15 +11,15 @@
 #include <set>
 #include <utility>
 
+#include "admin/json_fields.hpp"
+#include "admin/node_file.hpp"
 #include "bulwark/actors/certificates.hpp"
 #include "bulwark/cluster/control_server.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/ignored_signal.hpp"
 #include "bulwark/cluster/log_file.hpp"
-#include "admin/json_fields.hpp"
 #include "leader_watch.hpp"
 #include "node_keeper.hpp"
-#include "admin/node_file.hpp"
 
 namespace bulwark::cluster {
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "bulwark/cluster/control_socket.hpp"
 #include "admin/json_fields.hpp"
 #include "admin/warnings_in.hpp"
+#include "bulwark/cluster/control_socket.hpp"
 
 namespace bulwark::cluster {
 

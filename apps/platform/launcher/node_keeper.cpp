@@ -11,11 +11,11 @@
 #include <utility>
 #include <variant>
 
+#include "admin/node_disks.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/cluster/log_file.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/ports.hpp"
-#include "admin/node_disks.hpp"
 #include "incarnation.hpp"
 #include "node_end.hpp"
 

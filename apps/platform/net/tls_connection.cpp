@@ -88,8 +88,8 @@ struct tls_connection::impl {
   boost::asio::ssl::stream<ip_tcp::socket> stream{io, context};
 };
 
-tls_connection tls_connection::dial(const peer_address& to, const tls_files& own, const std::string& authority_key,
-                              std::chrono::milliseconds limit) {
+tls_connection tls_connection::dial(const peer_address& to, const tls_files& own,
+                                    const std::string& authority_key, std::chrono::milliseconds limit) {
   tls_connection made{std::make_shared<impl>(own)};
   auto& it = *made.impl_;
   connect_within(it.io, it.stream.next_layer(), to, limit);
@@ -105,7 +105,8 @@ tls_connection tls_connection::dial(const peer_address& to, const tls_files& own
   return made;
 }
 
-tls_connection tls_connection::accept(unique_fd socket, const tls_files& own, std::chrono::milliseconds limit) {
+tls_connection tls_connection::accept(unique_fd socket, const tls_files& own,
+                                      std::chrono::milliseconds limit) {
   tls_connection made{std::make_shared<impl>(own)};
   auto& it = *made.impl_;
   it.stream.next_layer().assign(ip_tcp::v6(), socket.get());
@@ -126,8 +127,12 @@ bool tls_connection::is_vouched_for() const {
   return ::SSL_get0_peer_certificate(session) != nullptr && ::SSL_get_verify_result(session) == X509_V_OK;
 }
 
-std::string tls_connection::own_host() const { return host_text(impl_->stream.next_layer().local_endpoint()); }
-std::string tls_connection::peer_host() const { return host_text(impl_->stream.next_layer().remote_endpoint()); }
+std::string tls_connection::own_host() const {
+  return host_text(impl_->stream.next_layer().local_endpoint());
+}
+std::string tls_connection::peer_host() const {
+  return host_text(impl_->stream.next_layer().remote_endpoint());
+}
 
 void tls_connection::send(const std::string& line, std::chrono::milliseconds limit) {
   auto& it = *impl_;

@@ -27,7 +27,7 @@ class tls_connection {
   /// Shows the certificate of `own`, if that has one. The other end must have one from the authority of `own`
   /// or, if that has none, from the one whose key is `authority_key`; else it throws wrong_peer.
   static tls_connection dial(const peer_address& to, const tls_files& own, const std::string& authority_key,
-                          std::chrono::milliseconds limit);
+                             std::chrono::milliseconds limit);
   /// Takes anybody.
   static tls_connection accept(unique_fd socket, const tls_files& own, std::chrono::milliseconds limit);
 

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "admin/node_file.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/stable_ref.hpp"
@@ -24,14 +25,13 @@
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/supervision/tree.hpp"
 #include "control_socket.hpp"
+#include "dashboard/page_tokens.hpp"
 #include "events_json.hpp"
 #include "group_json.hpp"
 #include "instance_to_ask.hpp"
 #include "json_parcel.hpp"
 #include "members_json.hpp"
-#include "admin/node_file.hpp"
 #include "status_json.hpp"
-#include "dashboard/page_tokens.hpp"
 
 namespace bulwark::node {
 

@@ -8,9 +8,9 @@
 #include <thread>
 #include <utility>
 
+#include "admin/json_fields.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/cluster/control_server.hpp"
-#include "admin/json_fields.hpp"
 #include "group_json.hpp"
 
 namespace bulwark::node {

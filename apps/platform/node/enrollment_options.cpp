@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
+#include "admin/node_file.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/cluster/directory.hpp"
 #include "bulwark/cluster/program_name.hpp"
-#include "admin/node_file.hpp"
 #include "option_files.hpp"
 
 namespace bulwark::node {

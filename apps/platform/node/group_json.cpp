@@ -3,8 +3,8 @@
 
 #include <map>
 
-#include "bulwark/consensus/core/configuration.hpp"
 #include "admin/node_file.hpp"
+#include "bulwark/consensus/core/configuration.hpp"
 
 namespace bulwark::node {
 

@@ -10,10 +10,10 @@
 #include <optional>
 #include <sstream>
 
+#include "admin/node_file.hpp"
 #include "bulwark/node/options.hpp"
 #include "enrollment_options.hpp"
 #include "process_end.hpp"
-#include "admin/node_file.hpp"
 
 namespace bulwark::node {
 namespace {

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "admin/node_file.hpp"
 #include "bulwark/actors/link.hpp"
 #include "enrollment_options.hpp"
 #include "option_files.hpp"
-#include "admin/node_file.hpp"
 
 namespace bulwark::node {
 

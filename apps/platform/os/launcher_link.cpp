@@ -10,8 +10,8 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "bulwark/cluster/unique_fd.hpp"
 #include "admin/json_fields.hpp"
+#include "bulwark/cluster/unique_fd.hpp"
 
 namespace bulwark::cluster {
 

@@ -3,12 +3,12 @@
 #include <numeric>
 #include <utility>
 
+#include "admin/job_admin_service_name.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/consensus/job_queue.hpp"
 #include "bulwark/jobs_command.hpp"
 #include "bulwark/parts/durable_jobs.hpp"
 #include "bulwark/parts/service.hpp"
-#include "admin/job_admin_service_name.hpp"
 #include "frontends/json_text.hpp"
 
 namespace bulwark {

@@ -5,12 +5,12 @@
 #include <string>
 #include <utility>
 
+#include "admin/job_admin_service_name.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/handlers.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/jobs_command.hpp"
 #include "bulwark/parts/service.hpp"
-#include "admin/job_admin_service_name.hpp"
 #include "frontends/json_text.hpp"
 
 namespace bulwark {

@@ -7,7 +7,8 @@
 
 namespace bulwark::consensus {
 
-state_machine_decorator::state_machine_decorator(std::unique_ptr<state_machine> service, std::string_view mark, char saved_mark)
+state_machine_decorator::state_machine_decorator(std::unique_ptr<state_machine> service,
+                                                 std::string_view mark, char saved_mark)
     : service_{std::move(service)}, mark_{mark}, saved_mark_{saved_mark} {}
 
 bytes state_machine_decorator::apply(const bytes& command) {

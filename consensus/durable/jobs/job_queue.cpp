@@ -7,8 +7,8 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "lease/lease_holder.hpp"
 #include "job_runner.hpp"
+#include "lease/lease_holder.hpp"
 
 namespace bulwark {
 

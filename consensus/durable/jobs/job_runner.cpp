@@ -13,8 +13,8 @@
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/replicated_error.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "lease/lease_holder.hpp"
 #include "job_status.hpp"
+#include "lease/lease_holder.hpp"
 #include "missing_worker_watch.hpp"
 
 namespace bulwark::consensus::jobs {
@@ -43,7 +43,8 @@ std::set<std::string> kinds_with_workers(const std::vector<crew>& crews) {
 
 class job_runner final : public lease_holder {
  public:
-  job_runner(caf::actor_config& config, node_context given, std::vector<crew> crews, job_storage_options storage)
+  job_runner(caf::actor_config& config, node_context given, std::vector<crew> crews,
+             job_storage_options storage)
       : lease_holder{config, std::move(given)}, storage_{storage}, free_{std::move(crews)} {}
 
   const char* name() const override { return "bulwark.job_runner"; }
@@ -201,12 +202,14 @@ class job_runner final : public lease_holder {
         .start(this, [this, &its, worker, at](caf::expected<try_result> got) {
           // One that did not answer may be restarting, and gets its next job last.
           its.workers.insert(got ? its.workers.end() : its.workers.begin(), worker);
-          note(at, its, got ? std::move(*got) : try_result{attempt_outcome::failed, {}, error_sentence(got.error())});
+          note(at, its,
+               got ? std::move(*got) : try_result{attempt_outcome::failed, {}, error_sentence(got.error())});
         });
   }
 
   static void log_failure(const job_attempt& attempt, const crew& workers, const try_result& result) {
-    const bool is_last = result.how == attempt_outcome::failed_for_good || attempt.number >= workers.options.tries;
+    const bool is_last =
+        result.how == attempt_outcome::failed_for_good || attempt.number >= workers.options.tries;
     const std::string failure = is_last ? "failed its last attempt" : "failed and will be retried";
     complain("job " + workers.kind + ' ' + failure,
              "the job \"" + attempt.id + "\" of kind " + workers.kind + ' ' + failure + " (attempt " +

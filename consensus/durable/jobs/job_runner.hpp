@@ -36,8 +36,8 @@ struct crew {
 };
 
 /// Fetches as many jobs as workers are free, and reports what comes of them.
-[[nodiscard]] caf::actor spawn_job_runner(caf::actor_system& system, node_context ties, std::vector<crew> crews,
-                                          job_storage_options storage);
+[[nodiscard]] caf::actor spawn_job_runner(caf::actor_system& system, node_context ties,
+                                          std::vector<crew> crews, job_storage_options storage);
 
 }  // namespace bulwark::consensus::jobs
 

@@ -9,8 +9,8 @@
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/job_kind.hpp"
 #include "bulwark/supervision/actor_child.hpp"
-#include "lease/lease_holder.hpp"
 #include "job_runner.hpp"
+#include "lease/lease_holder.hpp"
 
 namespace bulwark {
 

@@ -40,8 +40,8 @@ const once::named_call* visit::named_call() const {
 }
 
 key_activations::key_activations(service_actor& host, keyed_kind kind, permit_ptr permit,
-                             std::shared_ptr<lease_watchdog> watchdog, std::function<void(visit)> turn_away,
-                             host_lookup find_host)
+                                 std::shared_ptr<lease_watchdog> watchdog,
+                                 std::function<void(visit)> turn_away, host_lookup find_host)
     : host_{host},
       kind_{std::move(kind)},
       permit_{std::move(permit)},

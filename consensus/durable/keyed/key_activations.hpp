@@ -14,8 +14,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "bulwark/actors/request_context.hpp"
 #include "bulwark/actors/relay.hpp"
+#include "bulwark/actors/request_context.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "key_status.hpp"
@@ -51,8 +51,8 @@ struct visit {
   bool is_forwarded = false;
   bool is_reminder = false;
   std::shared_ptr<const void> counted{};  ///< among those that wait on this node
-  request_context_ptr above{};                     ///< of whoever asked; may be null
-  request_context_registration note{};                     ///< of that, during its turn
+  request_context_ptr above{};            ///< of whoever asked; may be null
+  request_context_registration note{};    ///< of that, during its turn
   key_control::turn_id caller{};          ///< The keyed handler that waits for the answer, if any.
   std::uint64_t number = 0;               ///< Identifies it and its turn, once it has reached the key's host.
   instant next_probe{};
@@ -82,8 +82,8 @@ class key_activations {
 
   /// `turn_away` gets what waited for a key of a shard that is given up.
   key_activations(service_actor& host, keyed_kind kind, permit_ptr permit,
-                std::shared_ptr<lease_watchdog> watchdog, std::function<void(visit)> turn_away,
-                host_lookup find_host);
+                  std::shared_ptr<lease_watchdog> watchdog, std::function<void(visit)> turn_away,
+                  host_lookup find_host);
 
   /// @pre its shard is this host's under that token, and is not being given up
   void admit(visit one, std::uint64_t token);

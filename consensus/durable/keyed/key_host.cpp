@@ -11,8 +11,8 @@
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "bulwark/supervision/keyed_letter.hpp"
-#include "lease/lease_holder.hpp"
 #include "key_activations.hpp"
+#include "lease/lease_holder.hpp"
 #include "lease_watchdog.hpp"
 
 namespace bulwark::consensus::keys {
@@ -265,7 +265,8 @@ class key_host final : public lease_holder {
 
 }  // namespace
 
-caf::actor spawn_key_host(caf::actor_system& system, node_context ties, keyed_kind kind, host_finder host_on) {
+caf::actor spawn_key_host(caf::actor_system& system, node_context ties, keyed_kind kind,
+                          host_finder host_on) {
   return system.spawn<key_host>(std::move(ties), std::move(kind), std::move(host_on));
 }
 

@@ -12,8 +12,8 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "lease/lease_holder.hpp"
 #include "key_activations.hpp"
+#include "lease/lease_holder.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -140,7 +140,8 @@ bool key_activations::begin_turn(resident& activation, visit next) {
   });
   auto& turn = *activation.turn;
   const auto id = caf::make_message_id(1);
-  auto context = std::make_shared<request_context>(request_context{instant::max(), host_.address(), turn.above});
+  auto context =
+      std::make_shared<request_context>(request_context{instant::max(), host_.address(), turn.above});
   if (turn.above) context->deadline = turn.above->deadline;
   context->keyed_turn =
       std::make_shared<const key_control::turn_id>(key_control::turn_id{kind_.name, turn.key, turn.number});

@@ -9,8 +9,8 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "lease/lease_holder.hpp"
 #include "key_activations.hpp"
+#include "lease/lease_holder.hpp"
 #include "lease_watchdog.hpp"
 
 namespace bulwark {

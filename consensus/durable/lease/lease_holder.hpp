@@ -16,8 +16,8 @@
 
 namespace bulwark::consensus {
 
-/// What the runner of jobs and the host of keys build on: their place on a lease_table, one exchange at a time,
-/// and an end that lets others take over at once.
+/// What the runner of jobs and the host of keys build on: their place on a lease_table, one exchange at a
+/// time, and an end that lets others take over at once.
 class lease_holder : public system_actor {
  public:
   /// A message of its own, so that all that is in its mailbox goes into one exchange.

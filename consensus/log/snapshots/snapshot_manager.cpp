@@ -80,7 +80,7 @@ caf::result<log_snapshot_saved> snapshot_manager::finish(const log_finish_snapsh
 }
 
 void snapshot_manager::take(const kind& of, const std::shared_ptr<snapshot_writer>& to, bool sealed,
-                         caf::typed_response_promise<log_snapshot_saved> promise) {
+                            caf::typed_response_promise<log_snapshot_saved> promise) {
   const auto open = writing_.find(of);
   // Another incarnation of the replica may have come meanwhile.
   const bool current = open != writing_.end() && open->second.to == to;

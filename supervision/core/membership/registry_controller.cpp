@@ -25,8 +25,8 @@ bool registry_controller::has_been(std::uint32_t node, health how, duration leng
 }
 
 std::optional<controller_step> registry_controller::next(const node_registry& known,
-                                                 const voter_keeper::situation& group, std::uint32_t leader,
-                                                 instant now) {
+                                                         const voter_keeper::situation& group,
+                                                         std::uint32_t leader, instant now) {
   std::erase_if(seen_, [&](const auto& one) { return !known.nodes.contains(one.first); });
   for (const auto& [node, one] : known.nodes) {
     const auto is = node == leader               ? health::up
@@ -52,7 +52,7 @@ std::optional<controller_step> registry_controller::next(const node_registry& kn
 }
 
 std::optional<controller_step> registry_controller::see_to(std::uint32_t node, const node_registry& known,
-                                                   const voter_keeper::situation& group) const {
+                                                           const voter_keeper::situation& group) const {
   const auto& one = known.nodes.at(node);
   const bool learns = has_node(group.learners, node);
   const bool votes = has_node(group.voters, node);
@@ -60,7 +60,8 @@ std::optional<controller_step> registry_controller::see_to(std::uint32_t node, c
     if (votes) return std::nullopt;
     if (one.is == standing::leaving) return telling(command::kind::release, node);
     if (!has_been(node, health::down, {})) return std::nullopt;
-    return learns ? controller_step{controller_step::kind::take_out, node} : telling(command::kind::forget, node);
+    return learns ? controller_step{controller_step::kind::take_out, node}
+                  : telling(command::kind::forget, node);
   }
   // Of a cluster's first nodes, people may have left some outside on purpose.
   if (!learns && !votes && (known.voters != 0 || !one.key.empty()))
@@ -77,8 +78,8 @@ std::optional<controller_step> registry_controller::see_to(std::uint32_t node, c
 }
 
 std::vector<std::uint32_t> registry_controller::choose(const node_registry& known,
-                                                   const voter_keeper::situation& group,
-                                                   std::uint32_t leader) const {
+                                                       const voter_keeper::situation& group,
+                                                       std::uint32_t leader) const {
   std::vector<std::uint32_t> able;
   std::size_t staying = 0, staying_voters = 0, settling = 0;
   for (const auto& [node, one] : known.nodes) {

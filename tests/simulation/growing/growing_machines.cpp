@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What a machine of a growing world does by itself: joining, and the turns of its membership_reconciler and its greeter.
+// What a machine of a growing world does by itself: joining, and the turns of its membership_reconciler and
+// its greeter.
 #include <algorithm>
 
 #include "enrollment/registry_machine.hpp"
@@ -131,7 +132,7 @@ void growing_world::take(machine& leader, const controller_step& step) {
   } else {
     change.kind = step.what == controller_step::kind::take_in  ? change_kind::add
                   : step.what == controller_step::kind::assign ? change_kind::assign
-                                                           : change_kind::remove;
+                                                               : change_kind::remove;
     group_.change_group(leader.which(), change);
   }
   passes(name_of(step), numbered(concerned));

@@ -35,7 +35,7 @@ class growing_world {
     std::string key;
     std::string address;
     std::string zone;
-    std::optional<cluster::node_file> saved{};  ///< none: it has not heard of a number
+    std::optional<cluster::node_file> saved{};    ///< none: it has not heard of a number
     std::shared_ptr<node::local_registry> own{};  ///< while its node runs
     enrolment::registry_controller keeper{std::chrono::seconds{1}};
     std::map<std::uint32_t, enrolment::registry_controller::health> heard_of{};

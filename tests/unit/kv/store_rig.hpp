@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "bulwark/kv/core/conversation.hpp"
 #include "bulwark/kv/core/auth_throttle.hpp"
+#include "bulwark/kv/core/conversation.hpp"
 #include "bulwark/kv/core/machine.hpp"
 
 namespace bulwark::kv {

@@ -51,8 +51,8 @@ later<Answer> ask_with(caf::expected<caf::actor> whom, duration limit, const caf
   return later<Answer>{[to = *whom, limit, what](const asking& around, taker take) {
     auto left = time_for_step(around, limit);
     if (!left) return take(std::move(left.error()));
-    const auto open =
-        std::make_shared<std::pair<taker, request_context_registration>>(std::move(take), note_next_request(around, *left));
+    const auto open = std::make_shared<std::pair<taker, request_context_registration>>(
+        std::move(take), note_next_request(around, *left));
     const auto fail = [open](caf::error& why) {
       if (why == caf::sec::request_timeout) open->second.give_up();
       open->first(std::move(why));

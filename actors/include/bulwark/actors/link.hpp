@@ -104,7 +104,7 @@ struct connector_options {
   duration connect_timeout = std::chrono::milliseconds{500};  ///< to open a TCP connection
   std::shared_ptr<tls_endpoint> tls{};                        ///< see tls.hpp; null: connections are plain
   std::shared_ptr<const peer_directory> book{};  ///< if set, takes the place of `addresses` and `links`
-  std::shared_ptr<link_guard> guard{};      ///< links_branch() gives it to every link.
+  std::shared_ptr<link_guard> guard{};           ///< links_branch() gives it to every link.
 };
 
 /// Spawns the actor that dials on behalf of the links, and that answers those who dial this node: it hands a

@@ -27,7 +27,8 @@ using errand = request_context;  ///< Release 0.2.0 used this name.
 using request_context_ptr = std::shared_ptr<const request_context>;
 using errand_ptr = request_context_ptr;  ///< Release 0.2.0 used this name.
 
-/// While it lives, errand_of() finds the request_context of one request. Kept by whoever sends that in its own name.
+/// While it lives, errand_of() finds the request_context of one request. Kept by whoever sends that in its
+/// own name.
 class request_context_registration {
  public:
   request_context_registration() = default;

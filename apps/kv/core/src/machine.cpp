@@ -7,8 +7,8 @@
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/kv/core/batch.hpp"
 #include "bulwark/kv/core/prefetch.hpp"
-#include "commands/execution.hpp"
 #include "commands/eviction.hpp"
+#include "commands/execution.hpp"
 #include "lengthy.hpp"
 #include "state/dumps.hpp"
 

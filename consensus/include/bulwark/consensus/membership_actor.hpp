@@ -26,11 +26,11 @@ struct membership_options {
   std::vector<std::string> roles;  ///< what it serves
   std::function<member_phase()> phase;
   std::shared_ptr<member_board> board;
-  caf::actor replica;                         ///< its machine is a group_machine that shows on the board
-  std::map<std::uint32_t, caf::actor> links;  ///< to all peers
-  duration interval{};                        ///< T_interval
-  duration timeout{};                         ///< T_timeout
-  std::shared_ptr<const peer_directory> book{};    ///< if set, takes the place of `links`
+  caf::actor replica;                            ///< its machine is a group_machine that shows on the board
+  std::map<std::uint32_t, caf::actor> links;     ///< to all peers
+  duration interval{};                           ///< T_interval
+  duration timeout{};                            ///< T_timeout
+  std::shared_ptr<const peer_directory> book{};  ///< if set, takes the place of `links`
 
   /// Null if it is no peer.
   [[nodiscard]] caf::actor link_to(std::uint32_t peer) const {

@@ -42,7 +42,8 @@ struct replica_actor_options {
       1u << 20;  ///< a packet is sent once it is that large; one message may make it larger
   std::size_t save_piece_bytes =
       256u << 10;  ///< of its state, saved in one turn: other messages wait for so much at most
-  std::shared_ptr<disk_identity_store> disk{};  ///< of the log; null: it never forgets, as far as the replica knows
+  std::shared_ptr<disk_identity_store>
+      disk{};  ///< of the log; null: it never forgets, as far as the replica knows
   std::shared_ptr<const peer_directory> book{};  ///< has the links to peers that came later; may be null
   /// A busy leader gathers for four times as long what it asks of a member whose votes come too late to
   /// count; so long a request may wait if another member fails. 0: never.

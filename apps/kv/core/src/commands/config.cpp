@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "bulwark/kv/core/auth_throttle.hpp"
-#include "execution.hpp"
 #include "eviction.hpp"
+#include "execution.hpp"
 #include "rows.hpp"
 #include "src/local/local_call.hpp"
 

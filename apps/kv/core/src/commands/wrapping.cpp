@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "execution.hpp"
 #include "eviction.hpp"
+#include "execution.hpp"
 #include "rows.hpp"
 #include "src/session_words.hpp"
 #include "src/transaction_needs.hpp"

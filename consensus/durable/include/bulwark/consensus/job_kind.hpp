@@ -94,9 +94,9 @@ std::string job_kind_name() {
 
 }  // namespace detail
 
-/// `work(job)` or `work(job, job_attempt)` does a Job and returns its `answer`: at once, when it may block; or as
-/// a later<>, such as `ask(actor, limit, job)`. An exception or an error is a try that failed. It is called
-/// by several workers at the same time.
+/// `work(job)` or `work(job, job_attempt)` does a Job and returns its `answer`: at once, when it may block;
+/// or as a later<>, such as `ask(actor, limit, job)`. An exception or an error is a try that failed. It is
+/// called by several workers at the same time.
 template <class Job, class Work>
 [[nodiscard]] job_kind worker_for(Work work, const job_options& options = {}) {
   using result = answer_to<Job>;

@@ -47,7 +47,7 @@ class registry_controller {
 
   /// Nodes that `group` does not name are down; the leader is up, whatever that says.
   std::optional<controller_step> next(const node_registry& known, const voter_keeper::situation& group,
-                                  std::uint32_t leader, instant now);
+                                      std::uint32_t leader, instant now);
   /// This node does not lead: whoever does counts for itself.
   void rest() { seen_.clear(); }
 
@@ -60,7 +60,7 @@ class registry_controller {
 
   [[nodiscard]] bool has_been(std::uint32_t node, health how, duration length) const;
   [[nodiscard]] std::optional<controller_step> see_to(std::uint32_t node, const node_registry& known,
-                                                  const voter_keeper::situation& group) const;
+                                                      const voter_keeper::situation& group) const;
   /// Ascending; empty if nothing can be chosen now.
   [[nodiscard]] std::vector<std::uint32_t> choose(const node_registry& known,
                                                   const voter_keeper::situation& group,
