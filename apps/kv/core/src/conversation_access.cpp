@@ -5,15 +5,15 @@
 #include "commands/execution.hpp"
 #include "explain.hpp"
 
-/// Who the client is, and what it may do. The machine decides; a node asks its own copy of the settings
-/// first, so that strangers write nothing into the log.
+/// This file authenticates and authorizes the client. The state machine decides, but a node checks its own
+/// copy of the settings first, so that unauthorized clients cannot write to the log.
 namespace bulwark::kv {
 
 namespace {
 
 constexpr std::string_view is_unprotected =
-    "DENIED Other machines are served only as a user with a password. Set one from this machine: CONFIG SET "
-    "requirepass, or ACL SETUSER";
+    "DENIED Remote clients must log in as a user with a password. Set a password from the node's own host "
+    "with CONFIG SET requirepass or ACL SETUSER";
 
 constexpr std::string_view lacks_database =
     "ERR this connection has asked for a database that does not exist, so nothing was done; only database 0 "
@@ -24,23 +24,25 @@ bool uses_database(const command_spec& spec) {
   return spec.kind != command_kind::local && spec.has(trait::on_keys);
 }
 
-/// A client whose user was deleted must not become the next of that name.
-void take_later(std::shared_ptr<const store_settings>& held, std::shared_ptr<const store_settings> told,
-                client_record& client) {
-  if (!told || told == held || (held && told->revision < held->revision)) return;
-  const auto* before = held && !client.user.empty() ? held->acting_as(client.user) : nullptr;
-  const auto* now = before ? told->acting_as(client.user) : nullptr;
-  if (now && now->since != before->since) client.user += " (deleted)";  // no user has a blank in its name
-  held = std::move(told);
+/// Adopts `received` unless it is older. A client whose user was deleted must not become a new user with the
+/// same name.
+void adopt_newer_settings(std::shared_ptr<const store_settings>& current,
+                          std::shared_ptr<const store_settings> received, client_record& client) {
+  if (!received || received == current || (current && received->revision < current->revision)) return;
+  const auto* before = current && !client.user.empty() ? current->acting_as(client.user) : nullptr;
+  const auto* after = before ? received->acting_as(client.user) : nullptr;
+  // No real user name contains a space.
+  if (after && after->since != before->since) client.user += " (deleted)";
+  current = std::move(received);
 }
 
 }  // namespace
 
 void conversation::follow_settings() {
   if (settings_ && !server_.may_have_settings_after(settings_->revision)) return;
-  static const auto at_first = std::make_shared<const store_settings>();
-  take_later(settings_, server_.settings(), client_);
-  if (!settings_) settings_ = at_first;
+  static const auto initial_settings = std::make_shared<const store_settings>();
+  adopt_newer_settings(settings_, server_.settings(), client_);
+  if (!settings_) settings_ = initial_settings;
 }
 
 /// Many clients only log that SELECT failed, for whatever reason, and would continue in database 0.
@@ -53,12 +55,12 @@ void conversation::note_selection(std::string_view database) {
 
 void conversation::take_settings(std::string_view saved) {
   wire_reader in{saved};
-  if (auto told = store_settings::read(in))
-    take_later(settings_, std::make_shared<const store_settings>(*std::move(told)), client_);
+  if (auto received = store_settings::read(in))
+    adopt_newer_settings(settings_, std::make_shared<const store_settings>(*std::move(received)), client_);
 }
 
-/// So that all which comes to this node behind the reply is judged by the new settings. Not for long, as the
-/// change is made all the same.
+/// Holds back the reply until this node has applied the new settings, so that they govern every command that
+/// arrives after the reply. The wait is bounded, because the change takes effect anyway.
 void conversation::hold_until_applied() {
   constexpr int turns_max = 500;
   const auto known = server_.settings();
@@ -68,7 +70,10 @@ void conversation::hold_until_applied() {
     output_ += std::exchange(held_, {});
     return;
   }
-  if (held_.empty()) held_ = output_.substr(last_reply_), output_.resize(last_reply_);
+  if (held_.empty()) {
+    held_ = output_.substr(last_reply_);
+    output_.resize(last_reply_);
+  }
   wait_ = std::chrono::milliseconds{2};
   awaiting_ = awaiting::turn;
 }
@@ -80,8 +85,8 @@ void conversation::count_error(std::string_view neutral) {
 }
 
 std::optional<denial> conversation::denial_of(const command_spec& spec, arguments_view words) const {
-  const auto* who = settings_->acting_as(client_.user);
-  return who ? who->objection_to(spec, words.subspan(spec.name_words())) : std::nullopt;
+  const auto* account = settings_->acting_as(client_.user);
+  return account ? account->objection_to(spec, words.subspan(spec.name_words())) : std::nullopt;
 }
 
 std::string conversation::objection_to(const command_spec& spec, arguments_view words) const {
@@ -92,9 +97,9 @@ std::string conversation::objection_to(const command_spec& spec, arguments_view 
   if (client_.lacks_database && uses_database(spec) && settings_->acting_as(client_.user))
     return std::string{lacks_database};
   if (spec.has(trait::for_anybody) || (settings_->revision == 0 && !client_.needs_password)) return {};
-  const auto* who = settings_->acting_as(client_.user);
-  if (!who) return std::string{lacks_login};
-  if (client_.needs_password && who->takes_any_password) return std::string{is_unprotected};
+  const auto* account = settings_->acting_as(client_.user);
+  if (!account) return std::string{lacks_login};
+  if (client_.needs_password && account->takes_any_password) return std::string{is_unprotected};
   const auto denied = denial_of(spec, words);
   return denied ? denied->text() : "";
 }
@@ -108,13 +113,18 @@ void conversation::note_if_denied(const command_spec* spec, arguments_view words
                          transaction_.open() ? "multi" : "toplevel"});
 }
 
-/// The command stays in the parser until that is decided.
+/// The command stays in the parser until the login is decided.
 conversation::need conversation::log_in(std::string_view name, std::string_view password) {
-  if (refusal_) return reply_refusal(), need::more;
+  if (refusal_) {
+    reply_refusal();
+    return need::more;
+  }
   if (login_step_ == login_step::none) {
     const auto wait = server_.login_turn(client_);
-    if (!wait)
-      return reply_error("BUSY Too many logins from this address have failed; nothing was done"), need::more;
+    if (!wait) {
+      reply_error("BUSY Too many logins from this address have failed; nothing was done");
+      return need::more;
+    }
     if (*wait > duration{}) {
       wait_ = wait;
       awaiting_ = awaiting::turn;
@@ -146,10 +156,10 @@ void conversation::login_answered(consensus::outcome result, std::string_view an
       render(answer, protocol::resp2, verdict)) {
     take_settings(answer);
     if (verdict == ":1\r\n") login_ = login_name_;
-    const auto* who = login_ ? settings_->acting_as(*login_) : nullptr;
-    if (who && who->takes_any_password) server_.note_needless_password();
+    const auto* account = login_ ? settings_->acting_as(*login_) : nullptr;
+    if (account && account->takes_any_password) server_.note_needless_password();
   } else if (login_name_ == default_user && settings_->acting_as({})) {
-    login_ = "";  // it is as good as before, whatever the group would say
+    login_ = "";  // The client gains no rights, so the cluster's answer does not matter.
   } else if (result != consensus::outcome::done) {
     login_step_ = login_step::none;
     if (parser_.parse() == request_parser::state::ready) parser_.pop();

@@ -6,12 +6,16 @@
 #include "local/local_call.hpp"
 #include "local/monitor.hpp"
 
-/// What a client hears without asking.
+/// This file delivers pushes: published messages, Sentinel events and MONITOR lines.
 namespace bulwark::kv {
 
 /// Asks the log where a subscription begins. The command stays in the parser until that is known.
 conversation::need conversation::begin_listening() {
-  if (refusal_) return status_asked_ = false, reply_refusal(), need::more;
+  if (refusal_) {
+    status_asked_ = false;
+    reply_refusal();
+    return need::more;
+  }
   inbox_.expect();
   asks_for_messages_ = true;
   begin_batch(consensus::request_kind::read, {}, true);
@@ -25,13 +29,17 @@ void conversation::messages_counted(consensus::outcome result, std::string_view 
   if (result == consensus::outcome::done) {
     std::size_t executed = 0;
     std::vector<std::int64_t> count;
-    // A leader of 0.1.0 executes nothing, and with it nothing was ever published.
-    const bool is_read = read_executed(answer, executed);
-    if (is_read && (executed == 0 || (read_integers(answer, count) && count.size() == 1))) {
+    // A leader of release 0.1.0 executes nothing here, and cannot have published any message.
+    const bool is_parsed = read_executed(answer, executed);
+    if (is_parsed && (executed == 0 || (read_integers(answer, count) && count.size() == 1))) {
       listens_behind_ = count.empty() ? 0 : static_cast<std::uint64_t>(count[0]);
       return;
     }
-    (is_read && answer.starts_with('-')) ? say(answer) : reply_error(explain(result));
+    if (is_parsed && answer.starts_with('-')) {
+      say(answer);
+    } else {
+      reply_error(explain(result));
+    }
   } else {
     refuse_the_rest(result);
     reply_error(explain(result));
@@ -55,21 +63,21 @@ void conversation::heard(published_messages messages) {
 }
 
 void conversation::say_messages() {
-  const bool is_judged = std::exchange(listens_by_, settings_->revision) == settings_->revision;
+  const bool is_authorized = std::exchange(listens_by_, settings_->revision) == settings_->revision;
   std::string neutral;
   reply_builder pushes{neutral};
-  if ((is_judged || !listens() || client_.may_listen(*settings_)) && inbox_.take(pushes))
+  if ((is_authorized || !listens() || client_.may_listen(*settings_)) && inbox_.take(pushes))
     say(neutral);
   else
     finished_ = true;
 }
 
 void conversation::leader_known(const replica_view& status) {
-  constexpr int looks_without_quorum_max = 10;
+  constexpr int checks_without_quorum_max = 10;
   if (client_.subscriptions() == 0 || finished_) return;
-  // Others may be publishing meanwhile: it is better off at another node.
+  // The majority may be publishing meanwhile, so the client should reconnect to another node.
   looks_without_quorum_ = status.quorum ? 0 : looks_without_quorum_ + 1;
-  if (looks_without_quorum_ > looks_without_quorum_max && listens()) finished_ = true;
+  if (looks_without_quorum_ > checks_without_quorum_max && listens()) finished_ = true;
   if (status.leader == 0 || finished_) return;
   const auto now = address_for(client_, server_, status);
   const auto before = std::exchange(master_, now).value_or(now);
@@ -79,13 +87,14 @@ void conversation::leader_known(const replica_view& status) {
   say(neutral);
 }
 
-/// `answers`: those of the batch from the next one on. If that is of PUBLISH, it is taken and rendered.
+/// `answers` holds the remaining replies of the batch. If the next one belongs to PUBLISH, it is consumed and
+/// rendered with the number of receivers.
 bool conversation::render_receptions(std::string_view& answers) {
   if (receptions_.back().first != batch_count_) return false;
   const auto count = receptions_.back().second;
   receptions_.pop_back();
-  std::string of_machine;
-  if (!answers.starts_with(':') || !render(answers, client_.spoken, of_machine)) return false;
+  std::string machine_reply;
+  if (!answers.starts_with(':') || !render(answers, client_.spoken, machine_reply)) return false;
   output_ += ':' + std::to_string(count) + "\r\n";
   return true;
 }
@@ -96,7 +105,10 @@ void conversation::show_to_monitors(const command_spec& spec, arguments_view wor
 }
 
 void conversation::say_shown() {
-  if (!client_.may_listen(*settings_)) return void(finished_ = true);
+  if (!client_.may_listen(*settings_)) {
+    finished_ = true;
+    return;
+  }
   const auto lines = server_.take_shown(client_.id);
   if (!lines.empty()) last_reply_ = output_.size();
   output_ += lines;

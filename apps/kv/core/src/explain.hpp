@@ -23,7 +23,7 @@ inline std::string_view explain(consensus::outcome result) {
 /// What the commands are told that a client had sent behind one with such an outcome: they were not executed.
 inline std::string_view explain_rest(consensus::outcome result) {
   if (result == consensus::outcome::unknown)
-    return "TRYAGAIN The outcome of a command before it is unknown; nothing was done";
+    return "TRYAGAIN The outcome of an earlier command is unknown; nothing was done";
   return explain(result);
 }
 

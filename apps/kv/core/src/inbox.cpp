@@ -9,14 +9,15 @@
 
 namespace bulwark::kv {
 
-void inbox::follow(const client_record& client, std::optional<std::uint64_t> behind, arguments_view changed) {
+void inbox::follow(const client_record& client, std::optional<std::uint64_t> start_after,
+                   arguments_view changed) {
   is_expecting_ = false;
-  if (since_.empty()) heard_ = behind.value_or(0);
+  if (since_.empty()) last_delivered_ = start_after.value_or(0);
   const auto follow_name = [&](kind type, std::string_view name) {
     if (!client.is_subscribed(type, name))
       since_.erase({type, std::string{name}});
-    else if (behind && !is_of_sentinel(name))
-      since_.try_emplace({type, std::string{name}}, *behind);
+    else if (start_after && !is_sentinel_channel(name))
+      since_.try_emplace({type, std::string{name}}, *start_after);
   };
   for (const auto type : subscription_kinds)
     for (const auto name : changed) follow_name(type, name);
@@ -31,7 +32,8 @@ void inbox::follow(const client_record& client, std::optional<std::uint64_t> beh
 void inbox::add(published_messages messages) {
   if (!is_open() || waiting_bytes_ > waiting_bytes_max) return;
   if (is_expecting_)
-    for (const auto& one : *messages) waiting_bytes_ += sizeof(one) + one.channel.size() + one.text.size();
+    for (const auto& message : *messages)
+      waiting_bytes_ += sizeof(message) + message.channel.size() + message.text.size();
   waiting_.push_back(std::move(messages));
 }
 
@@ -40,25 +42,32 @@ bool inbox::take(reply_builder& pushes) {
   if (is_expecting_) return true;
   waiting_bytes_ = 0;
   for (const auto& messages : std::exchange(waiting_, {}))
-    for (const auto& one : *messages) {
-      if (since_.empty() || one.number <= heard_) continue;
-      if (one.number != ++heard_ || !push(one, pushes)) return false;
+    for (const auto& message : *messages) {
+      if (since_.empty() || message.number <= last_delivered_) continue;
+      if (message.number != ++last_delivered_ || !push(message, pushes)) return false;
     }
   return true;
 }
 
-bool inbox::push(const published_message& one, reply_builder& pushes) const {
-  const auto own = since_.find({one.is_sharded ? kind::shard : kind::channel, one.channel});
-  if (own != since_.end() && own->second < one.number) {
-    pushes.push(3), pushes.bulk(one.is_sharded ? "smessage" : "message");
-    pushes.bulk(one.channel), pushes.bulk(one.text);
+bool inbox::push(const published_message& message, reply_builder& pushes) const {
+  const auto exact = since_.find({message.is_sharded ? kind::shard : kind::channel, message.channel});
+  if (exact != since_.end() && exact->second < message.number) {
+    pushes.push(3);
+    pushes.bulk(message.is_sharded ? "smessage" : "message");
+    pushes.bulk(message.channel);
+    pushes.bulk(message.text);
   }
-  for (auto at = since_.lower_bound({kind::pattern, {}});
-       !one.is_sharded && at != since_.end() && pushes.size() <= pushed_bytes_max; ++at) {
-    const auto& pattern = at->first.second;
-    if (at->second < one.number && matches(pattern, one.channel))
-      pushes.push(4), pushes.bulk("pmessage"), pushes.bulk(pattern), pushes.bulk(one.channel),
-          pushes.bulk(one.text);
+  for (auto subscription = since_.lower_bound({kind::pattern, {}});
+       !message.is_sharded && subscription != since_.end() && pushes.size() <= pushed_bytes_max;
+       ++subscription) {
+    const auto& pattern = subscription->first.second;
+    if (subscription->second < message.number && matches(pattern, message.channel)) {
+      pushes.push(4);
+      pushes.bulk("pmessage");
+      pushes.bulk(pattern);
+      pushes.bulk(message.channel);
+      pushes.bulk(message.text);
+    }
   }
   return pushes.size() <= pushed_bytes_max;
 }

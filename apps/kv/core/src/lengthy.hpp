@@ -5,7 +5,8 @@
 
 namespace bulwark::kv {
 
-/// Whether the batch has a script, or a command with trait::lengthy; also within a session or a transaction.
+/// Returns whether the batch contains a script or a command with trait::lengthy, including inside a session
+/// or a transaction.
 [[nodiscard]] bool is_lengthy_batch(std::string_view payload);
 
 }  // namespace bulwark::kv

@@ -30,9 +30,9 @@ void execute_numbered(execution& run, command_id id, arguments_view arguments, r
     return reply.error("ERR unknown command number " + std::to_string(static_cast<int>(id)));
   if (!arity_fits(*spec, arguments.size() + spec->name_words())) return reply.error(wrong_arity(*spec));
   if (spec->kind != command_kind::read && !run.changes) return reply.error("ERR a write came as a read");
-  run.tells_settings |= spec->has(trait::alone);
+  run.returns_settings |= spec->has(trait::alone);
   if (run.changes && run.header.is_extended) {
-    erase_ended(run, erased_by_command);
+    erase_expired(run, erased_by_command);
     if (spec->may_need_room()) make_room(run, bytes_in(arguments));
   }
   run.counts_subscribers = id == command_id::transaction;
@@ -58,7 +58,7 @@ consensus::bytes answer_batch(execution& run, batch_reader& batch, Execute execu
     ++executed;
   }
   wire_writer{answer}.put_at(0, executed);
-  if (run.tells_settings) run.state.settings->save(answer, run.acting_name);
+  if (run.returns_settings) run.state.settings->save(answer, run.acting_name);
   return answer;
 }
 
@@ -113,8 +113,8 @@ consensus::bytes machine::apply(const consensus::bytes& batch) {
     run.dice =
         random_stream{header.stamp.life ^ random_stream::at(header.stamp.salt) ^ state_.keys.revision()};
   }
-  run.now = run.reckoned = state_.clock.time;
-  if (header.is_extended) erase_ended(run, erased_by_batch);
+  run.now = run.estimated_now = state_.clock.time;
+  if (header.is_extended) erase_expired(run, erased_by_batch);
   bool is_first = true;
   auto answer = answer_batch(run, in, [&](command_id id, const auto& arguments, reply_builder& reply) {
     if (std::exchange(is_first, false) && !in.complete()) prefetch(state_.keys, arguments, in);
@@ -136,14 +136,14 @@ consensus::bytes machine::query(const consensus::bytes& batch) const {
   execution run{state_, nullptr, in.limits(), in.header(), around_.scripts.get()};
   run.on_denial = &around_.on_denial;
   run.around = &around_;
-  run.now = run.reckoned = state_.clock.time;
+  run.now = run.estimated_now = state_.clock.time;
   if (around_.now && (in.header().is_extended || state_.keys.ending() > 0)) {
     const auto now = around_.now();
-    run.reckoned = std::max(run.now, follower_.reckon(now));
+    run.estimated_now = std::max(run.now, follower_.reckon(now));
     run.asked = now.steady;
   }
   if (!dumps_) dumps_ = std::make_shared<dumps>();
-  run.fetched = dumps_.get();
+  run.open_dumps = dumps_.get();
   run.dice = random_stream{around_.life + ++questions_};
   auto answer = answer_batch(run, in, [&](command_id id, const auto& arguments, reply_builder& reply) {
     execute_numbered(run, id, arguments, reply);

@@ -159,7 +159,7 @@ request_parser::state request_parser::read_bulks() {
     if (is_oversized_) drop_what_was_read();
     if (buffer_.size() - cursor_ < bulk_ + 2) return state::incomplete;
     if (buffer_[cursor_ + bulk_] != '\r' || buffer_[cursor_ + bulk_ + 1] != '\n')
-      return fail("expected CRLF behind a bulk");
+      return fail("expected CRLF after a bulk string");
     if (!is_oversized_) ranges_.push_back({cursor_, bulk_});
     searched_ = cursor_ += bulk_ + 2;
     in_bulk_ = false;

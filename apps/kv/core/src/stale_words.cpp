@@ -20,7 +20,7 @@ std::optional<std::chrono::milliseconds> to_age(std::string_view text) {
 
 std::string fault_of_stale(std::span<const std::string_view> words) {
   if (!to_age(words[1]))
-    return "ERR the age that a stale read may have must be an integer of milliseconds from 0 to " +
+    return "ERR the maximum age of a stale read must be an integer of milliseconds from 0 to " +
            std::to_string(consensus::age_limit_max.count());
   const auto inner = words.subspan(2);
   const auto* spec = find_command(inner);

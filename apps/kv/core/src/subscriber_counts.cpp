@@ -24,11 +24,11 @@ std::string begin_packet(count_packet type, std::uint64_t number) {
 
 }  // namespace
 
-void subscriber_counts::set_count(counts& of_node, const topic& subject, std::uint32_t count) {
+void subscriber_counts::set_count(counts& node_counts, const topic& subject, std::uint32_t count) {
   auto& total = totals_[subject];
-  total = total - std::exchange(of_node[subject], count) + count;
+  total = total - std::exchange(node_counts[subject], count) + count;
   if (total == 0) totals_.erase(subject);
-  if (count == 0) of_node.erase(subject);
+  if (count == 0) node_counts.erase(subject);
 }
 
 void subscriber_counts::change(subscription_kind kind, std::string_view name, bool is_added) {
@@ -62,8 +62,8 @@ void subscriber_counts::link_changed(std::uint32_t peer, bool is_up) {
 void subscriber_counts::forget(std::uint32_t peer) {
   const auto stream = incoming_.extract(peer);
   if (!stream) return;
-  auto& of_peer = stream.mapped().of_peer;
-  while (!of_peer.empty()) set_count(of_peer, topic{of_peer.begin()->first}, 0);
+  auto& peer_counts = stream.mapped().peer_counts;
+  while (!peer_counts.empty()) set_count(peer_counts, topic{peer_counts.begin()->first}, 0);
 }
 
 void subscriber_counts::receive(std::uint32_t peer, std::string_view bytes, instant now) {
@@ -88,7 +88,7 @@ void subscriber_counts::receive(std::uint32_t peer, std::string_view bytes, inst
     const topic subject{in.take_enum(subscription_kind::pattern), in.take<std::string>()};
     const auto count = in.take<std::uint32_t>();
     if (!in.good()) return;
-    set_count(stream.of_peer, subject, count);
+    set_count(stream.peer_counts, subject, count);
   }
   replies_.push_back({peer, begin_packet(count_packet::accepted, number)});
 }

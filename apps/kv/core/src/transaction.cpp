@@ -12,7 +12,8 @@ constexpr std::size_t watched_overhead_bytes = 96;
 
 std::size_t bytes_of(std::string_view key) { return key.size() + watched_overhead_bytes; }
 
-constexpr std::string_view no_room = "BUSY Clients hold too much in buffers; the transaction cannot run";
+constexpr std::string_view no_room =
+    "BUSY The client buffers of this node are full; the transaction cannot run";
 
 }  // namespace
 
@@ -44,7 +45,7 @@ std::string transaction::watch(std::string_view key) {
   if (watched_.size() + unknown_.size() >= limits_.watched_keys_max)
     fault = "ERR too many keys are watched: at most " + std::to_string(limits_.watched_keys_max);
   else if (watched_bytes_ + bytes > limits_.watched_bytes_max)
-    fault = "ERR too long keys are watched: at most " + std::to_string(limits_.watched_bytes_max) +
+    fault = "ERR the watched keys are too long: at most " + std::to_string(limits_.watched_bytes_max) +
             " bytes together";
   else if (!take(bytes))
     fault = no_room;
@@ -76,7 +77,7 @@ std::string transaction::queue(std::span<const std::string_view> words) {
   for (const auto word : words) out.put_bytes(word);
   std::string fault;
   if (queued_.size() + watched_bytes_ > bytes_max_)
-    fault = "ERR too long a transaction: at most " + std::to_string(bytes_max_) + " bytes";
+    fault = "ERR the transaction is too long: at most " + std::to_string(bytes_max_) + " bytes";
   else if (!take(queued_.size() - before))
     fault = no_room;
   if (!fault.empty())

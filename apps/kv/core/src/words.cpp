@@ -8,39 +8,39 @@ namespace bulwark::kv {
 
 namespace {
 
-/// `at` stands behind the opening bracket, and is moved behind the closing one.
-bool is_in_brackets(std::string_view pattern, std::size_t& at, char one) {
+/// `at` must point past the opening bracket, and is moved past the closing bracket.
+bool is_in_brackets(std::string_view pattern, std::size_t& at, char character) {
   const bool is_negated = at < pattern.size() && pattern[at] == '^';
   bool is_in = false;
   for (at += is_negated ? 1 : 0; at < pattern.size() && pattern[at] != ']'; ++at) {
     if (pattern[at] == '\\' && at + 1 < pattern.size()) {
-      is_in |= pattern[++at] == one;
+      is_in |= pattern[++at] == character;
     } else if (at + 2 < pattern.size() && pattern[at + 1] == '-') {
       const auto [low, high] = std::minmax<unsigned char>(
           {static_cast<unsigned char>(pattern[at]), static_cast<unsigned char>(pattern[at + 2])});
-      is_in |= static_cast<unsigned char>(one) >= low && static_cast<unsigned char>(one) <= high;
+      is_in |= static_cast<unsigned char>(character) >= low && static_cast<unsigned char>(character) <= high;
       at += 2;
     } else {
-      is_in |= pattern[at] == one;
+      is_in |= pattern[at] == character;
     }
   }
   at += at < pattern.size() ? 1 : 0;
   return is_in != is_negated;
 }
 
-/// Moves `at` behind what stands for one character.
-bool takes_character(std::string_view pattern, std::size_t& at, char one) {
+/// Matches one pattern element against the character, and moves `at` past that element.
+bool matches_character(std::string_view pattern, std::size_t& at, char character) {
   const char sign = pattern[at++];
-  if (sign == '[') return is_in_brackets(pattern, at, one);
-  if (sign == '\\' && at < pattern.size()) return pattern[at++] == one;
-  return sign == '?' || sign == one;
+  if (sign == '[') return is_in_brackets(pattern, at, character);
+  if (sign == '\\' && at < pattern.size()) return pattern[at++] == character;
+  return sign == '?' || sign == character;
 }
 
 std::string with_case(std::string_view text, char from, char to) {
-  std::string made{text};
-  for (auto& one : made)
-    if (one >= from && one < from + 26) one = static_cast<char>(one - from + to);
-  return made;
+  std::string converted{text};
+  for (auto& character : converted)
+    if (character >= from && character < from + 26) character = static_cast<char>(character - from + to);
+  return converted;
 }
 
 }  // namespace
@@ -56,30 +56,30 @@ std::optional<std::int64_t> to_integer(std::string_view text) {
 }
 
 std::string lowered(std::string_view text) { return with_case(text, 'A', 'a'); }
-std::string raised(std::string_view text) { return with_case(text, 'a', 'A'); }
+std::string uppercased(std::string_view text) { return with_case(text, 'a', 'A'); }
 
 bool has_word(arguments_view words, std::string_view wanted) {
-  return std::ranges::any_of(words, [&](std::string_view one) { return equal_ignoring_case(one, wanted); });
+  return std::ranges::any_of(words, [&](std::string_view word) { return equal_ignoring_case(word, wanted); });
 }
 
 std::size_t bytes_in(arguments_view words) {
   std::size_t bytes = 0;
-  for (const auto one : words) bytes += one.size();
+  for (const auto word : words) bytes += word.size();
   return bytes;
 }
 
 bool matches(std::string_view pattern, std::string_view text) {
   constexpr auto none = std::string_view::npos;
-  std::size_t at = 0, behind_star = none, resumed = 0;
+  std::size_t at = 0, after_star = none, resumed = 0;
   for (std::size_t read = 0; read < text.size();) {
     if (at < pattern.size() && pattern[at] == '*') {
-      behind_star = ++at;
+      after_star = ++at;
       resumed = read;
       if (at == pattern.size()) return true;
-    } else if (at < pattern.size() && takes_character(pattern, at, text[read])) {
+    } else if (at < pattern.size() && matches_character(pattern, at, text[read])) {
       ++read;
-    } else if (behind_star != none) {
-      at = behind_star;
+    } else if (after_star != none) {
+      at = after_star;
       read = ++resumed;
     } else {
       return false;
@@ -88,10 +88,10 @@ bool matches(std::string_view pattern, std::string_view text) {
   return pattern.find_first_not_of('*', at) == none;
 }
 
-std::vector<std::string_view> split(std::string_view text, std::string_view at) {
+std::vector<std::string_view> split(std::string_view text, std::string_view separators) {
   std::vector<std::string_view> parts;
-  for (std::size_t from = 0; (from = text.find_first_not_of(at, from)) != std::string_view::npos;)
-    from += parts.emplace_back(text.substr(from, text.find_first_of(at, from) - from)).size();
+  for (std::size_t from = 0; (from = text.find_first_not_of(separators, from)) != std::string_view::npos;)
+    from += parts.emplace_back(text.substr(from, text.find_first_of(separators, from) - from)).size();
   return parts;
 }
 

@@ -10,26 +10,30 @@ namespace bulwark::kv {
 
 namespace {
 
-/// Of the table: some ten milliseconds of work.
+/// The largest table that LCS computes. It takes some ten milliseconds.
 constexpr std::size_t cells_max = 4u << 20;
 
-/// Bytes that follow each other in both.
+/// A run of bytes that are consecutive in both values.
 struct common_run {
   std::size_t first, second, size;
 };
 
-/// The last run first.
+/// Returns the runs in reverse order.
 std::vector<common_run> common_runs(std::string_view a, std::string_view b) {
   std::vector<std::uint16_t> longest((a.size() + 1) * (b.size() + 1));
-  const auto of = [&](std::size_t i, std::size_t j) -> auto& { return longest[i * (b.size() + 1) + j]; };
+  const auto cell = [&](std::size_t i, std::size_t j) -> auto& { return longest[i * (b.size() + 1) + j]; };
   for (std::size_t i = 1; i <= a.size(); ++i)
     for (std::size_t j = 1; j <= b.size(); ++j)
-      of(i, j) = a[i - 1] == b[j - 1] ? static_cast<std::uint16_t>(of(i - 1, j - 1) + 1)
-                                      : std::max(of(i - 1, j), of(i, j - 1));
+      cell(i, j) = a[i - 1] == b[j - 1] ? static_cast<std::uint16_t>(cell(i - 1, j - 1) + 1)
+                                        : std::max(cell(i - 1, j), cell(i, j - 1));
   std::vector<common_run> runs;
   for (auto i = a.size(), j = b.size(); i > 0 && j > 0;) {
     if (a[i - 1] != b[j - 1]) {
-      --(of(i - 1, j) > of(i, j - 1) ? i : j);
+      if (cell(i - 1, j) > cell(i, j - 1)) {
+        --i;
+      } else {
+        --j;
+      }
       continue;
     }
     if (runs.empty() || runs.back().first != i || runs.back().second != j) runs.push_back({i, j, 0});
@@ -39,14 +43,16 @@ std::vector<common_run> common_runs(std::string_view a, std::string_view b) {
 }
 
 void reply_runs(std::vector<common_run> runs, std::int64_t shortest, bool with_sizes, reply_builder& reply) {
-  std::erase_if(runs, [&](const common_run& one) { return std::cmp_less(one.size, shortest); });
+  std::erase_if(runs, [&](const common_run& match) { return std::cmp_less(match.size, shortest); });
   reply.array(runs.size());
-  for (const auto& one : runs) {
+  for (const auto& match : runs) {
     reply.array(with_sizes ? 3 : 2);
-    for (const auto from : {one.first, one.second})
-      reply.array(2), reply.integer(static_cast<std::int64_t>(from)),
-          reply.integer(static_cast<std::int64_t>(from + one.size - 1));
-    if (with_sizes) reply.integer(static_cast<std::int64_t>(one.size));
+    for (const auto from : {match.first, match.second}) {
+      reply.array(2);
+      reply.integer(static_cast<std::int64_t>(from));
+      reply.integer(static_cast<std::int64_t>(from + match.size - 1));
+    }
+    if (with_sizes) reply.integer(static_cast<std::int64_t>(match.size));
   }
 }
 
@@ -67,12 +73,16 @@ void lcs(execution& run, arguments_view arguments, reply_builder& reply) {
   run.walked += a.size() * b.size() / 16;
   const auto runs = common_runs(a, b);
   std::string common;
-  for (const auto& one : runs) common.insert(0, a.substr(one.first, one.size));
-  if (!has_word(options, "idx"))
-    return has_word(options, "len") ? reply.integer(std::ssize(common)) : reply.bulk(common);
+  for (const auto& match : runs) common.insert(0, a.substr(match.first, match.size));
+  if (!has_word(options, "idx")) {
+    if (has_word(options, "len")) return reply.integer(std::ssize(common));
+    return reply.bulk(common);
+  }
   reply.map(2);
-  reply.bulk("matches"), reply_runs(runs, *shortest, has_word(options, "withmatchlen"), reply);
-  reply.bulk("len"), reply.integer(std::ssize(common));
+  reply.bulk("matches");
+  reply_runs(runs, *shortest, has_word(options, "withmatchlen"), reply);
+  reply.bulk("len");
+  reply.integer(std::ssize(common));
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 
 namespace bulwark::kv {
 
-/// Whether CONFIG SET knows the name, in any case, and its value is no secret.
-[[nodiscard]] bool is_open_setting(std::string_view name);
+/// Returns whether CONFIG SET knows the name, ignoring case, and the value of that setting is not a secret.
+[[nodiscard]] bool is_public_setting(std::string_view name);
 
 }  // namespace bulwark::kv

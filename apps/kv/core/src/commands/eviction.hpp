@@ -3,21 +3,23 @@
 
 #include "execution.hpp"
 
-/// Keys that go without being asked to. All is deterministic. @pre run.changes
+/// These functions remove expired and evicted keys. They are deterministic.
+/// @pre run.changes
 namespace bulwark::kv {
 
-/// At most so many, those first that have ended first.
-void erase_ended(execution& run, std::size_t most);
+/// Erases at most `limit` expired keys, in the order of their deadlines.
+void erase_expired(execution& run, std::size_t limit);
 
-/// Until a new key with so many bytes fits: keys that have ended, then those that the policy names. Bounded,
-/// so it may take several calls after the bound was lowered.
+/// Erases keys until a new key of this size fits: first expired keys, then those that the eviction policy
+/// selects. The work is bounded, so several calls may be needed after the memory limit was lowered.
 void make_room(execution& run, std::uint64_t bytes);
 
-/// Counts the work of writing so many bytes that did not come as arguments against a script that asks for it.
-void count_bytes_made(execution& run, std::size_t bytes);
+/// Charges the calling script for writing bytes that were not passed as arguments.
+void charge_generated_bytes(execution& run, std::size_t bytes);
 
-/// The same for bytes that take more memory. False if they are many and memory is used up: a transaction or a
-/// script is admitted by the size of its words, and must not pass the bound by more than one value.
-[[nodiscard]] bool admits_bytes_made(execution& run, std::size_t bytes);
+/// Charges likewise for bytes that take additional memory. Returns false if they are many and memory is full.
+/// A transaction or script is admitted by the size of its arguments, and must not exceed the limit by more
+/// than one value.
+[[nodiscard]] bool admits_generated_bytes(execution& run, std::size_t bytes);
 
 }  // namespace bulwark::kv

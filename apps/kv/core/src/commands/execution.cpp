@@ -5,7 +5,7 @@ namespace bulwark::kv {
 
 const record* execution::look(std::string_view key) {
   const auto* found = state.keys.look(key);
-  if (!found || !found->has_ended(reckoned)) return found;
+  if (!found || !found->has_ended(estimated_now)) return found;
   if (!found->has_ended(now)) is_overdue = true;
   if (changes) expired += changes->keys.erase(key) ? 1 : 0;
   return nullptr;
@@ -13,12 +13,17 @@ const record* execution::look(std::string_view key) {
 
 const record* execution::read(std::string_view key) {
   const auto* found = look(key);
-  ++(found ? hits : misses);
+  if (found) {
+    ++hits;
+  } else {
+    ++misses;
+  }
   return found;
 }
 
 const keyspace& execution::all_keys() {
-  if (const auto* next = state.keys.next_to_end(now); next && next->has_ended(reckoned)) is_overdue = true;
+  if (const auto* next = state.keys.next_to_end(now); next && next->has_ended(estimated_now))
+    is_overdue = true;
   return state.keys;
 }
 
@@ -39,22 +44,22 @@ std::optional<denial> execution::denial_for(const user& acting, const command_sp
 std::string execution::objection_to(const command_spec& spec, arguments_view arguments) const {
   if (state.settings->revision == 0 || spec.id == command_id::tick || spec.id == command_id::authenticate)
     return {};
-  const auto* who = state.settings->acting_as(acting_name);
-  if (!who) return std::string{lacks_login};
-  const auto denied = denial_for(*who, spec, arguments);
+  const auto* account = state.settings->acting_as(acting_name);
+  if (!account) return std::string{lacks_login};
+  const auto denied = denial_for(*account, spec, arguments);
   return denied ? denied->text() : "";
 }
 
 void execution::execute(const command_spec& spec, arguments_view arguments, reply_builder& reply) {
-  if (const auto objection = objection_to(spec, arguments); !objection.empty()) return reply.error(objection);
+  if (const auto error = objection_to(spec, arguments); !error.empty()) return reply.error(error);
   if (spec.grows && memory_bound() != 0 && !has_room_for(bytes_in(arguments)))
     return reply.error(out_of_memory);
   spec.run(*this, arguments, reply);
 }
 
-void execution::change_settings(const std::function<void(store_settings&)>& how) const {
+void execution::change_settings(const std::function<void(store_settings&)>& change) const {
   auto next = std::make_shared<store_settings>(*state.settings);
-  how(*next);
+  change(*next);
   ++next->revision;
   changes->settings = std::move(next);
 }

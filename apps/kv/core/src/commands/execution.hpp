@@ -16,24 +16,27 @@ namespace bulwark::kv {
 inline constexpr std::string_view out_of_memory = "OOM command not allowed when used memory > 'maxmemory'.";
 inline constexpr std::string_view lacks_login = "NOAUTH Authentication required.";
 
-/// What the commands of one batch work on. They see keys through it only, so that none has ended.
+/// The context in which the commands of one batch run. They access keys only through it, so they never see an
+/// expired key.
 struct execution {
   const store_state& state;
-  store_state* const changes;  ///< the same; null in a query
+  store_state* const changes;  ///< It points to `state`, or is null in a query.
   const batch_limits& limits;
   const batch_header& header;
-  script_engine* const scripts;  ///< may be null
+  script_engine* const scripts;  ///< It may be null.
 
   std::string_view acting_name = header.user;
-  std::int64_t now = 0;       ///< of the log
-  std::int64_t reckoned = 0;  ///< what that would be if this were an entry of it
+  std::int64_t now = 0;            ///< The log time.
+  std::int64_t estimated_now = 0;  ///< The log time that this batch would have as a log entry.
   random_stream dice{0};
-  bool is_overdue = false;  ///< a query has met a key that ends between these two: its reply is worthless
-  bool tells_settings = false;
-  std::size_t walked = 0;  ///< keys, by commands that go through many
-  const std::function<void(std::string_view user, const denial&)>* on_denial = nullptr;  ///< may be empty
-  dumps* fetched = nullptr;                                                              ///< only in a query
-  instant asked{};                                                                       ///< when, for these
+  /// A query met a key that expires between `now` and `estimated_now`, so its reply must be discarded.
+  bool is_overdue = false;
+  bool returns_settings = false;
+  std::size_t walked = 0;  ///< The number of keys that commands have traversed.
+  /// The callback may be empty.
+  const std::function<void(std::string_view user, const denial&)>* on_denial = nullptr;
+  dumps* open_dumps = nullptr;  ///< It is set only in a query.
+  instant asked{};              ///< The time of the query, for `open_dumps`.
   std::vector<published_message> published{};
   std::uint64_t expired = 0, evicted = 0, hits = 0, misses = 0;
   const machine_surroundings* around = nullptr;
@@ -45,36 +48,42 @@ struct execution {
   [[nodiscard]] std::optional<denial> denial_for(const user& acting, const command_spec& spec,
                                                  arguments_view arguments) const;
 
-  /// Null if there is none. Valid until that key is changed.
+  /// Returns null if the key does not exist. The pointer is valid until that key is changed.
   const record* look(std::string_view key);
-  /// The same, counted for INFO.
+  /// Works like look(), and counts a hit or a miss for INFO.
   const record* read(std::string_view key);
-  /// For commands that concern all keys; these have to leave out what has ended.
+  /// Serves commands that concern all keys. The caller must skip expired keys.
   const keyspace& all_keys();
-  /// For changes of keys that were looked at, or are replaced whole. @pre changes
+  /// Use it only to change keys that were looked up, or to replace keys entirely.
+  /// @pre changes
   [[nodiscard]] keyspace& keys() const { return changes->keys; }
 
-  /// 0: none.
+  /// Returns the memory limit, or 0 if there is none.
   [[nodiscard]] std::uint64_t memory_bound() const;
   [[nodiscard]] bool has_room_for(std::uint64_t bytes) const;
 
-  /// Why the user may not; empty if it may.
+  /// Returns the error if the user may not run the command, and otherwise an empty string.
   [[nodiscard]] std::string objection_to(const command_spec& spec, arguments_view arguments) const;
-  /// If the user may and memory suffices. Writes exactly one reply. @pre the arity fits
+  /// Runs the command if it is permitted and memory suffices. Writes exactly one reply.
+  /// @pre The arity is valid.
   void execute(const command_spec& spec, arguments_view arguments, reply_builder& reply);
 
-  void change_settings(const std::function<void(store_settings&)>& how) const;
+  void change_settings(const std::function<void(store_settings&)>& change) const;
 
-  /// The error for a value that would be too long.
+  /// Returns the error for a value that would be too long.
   [[nodiscard]] std::string too_long() const;
-  /// True, and in place of what was written since `from` an error, if that is too much.
+  /// If the reply from offset `from` on is too long, replaces it with an error and returns true.
   bool refuses_reply(reply_builder& reply, std::size_t from, std::string_view advice) const;
 };
 
 inline std::string_view value_in(const record* found) { return found ? found->value() : std::string_view{}; }
 
 inline void reply_value(const record* found, reply_builder& reply) {
-  found != nullptr ? reply.bulk(found->value()) : reply.null();
+  if (found != nullptr) {
+    reply.bulk(found->value());
+  } else {
+    reply.null();
+  }
 }
 
 }  // namespace bulwark::kv

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// When keys end.
+// These commands set and read the expiry times of keys.
 #include <algorithm>
 #include <limits>
 
@@ -11,8 +11,8 @@ namespace bulwark::kv {
 
 namespace {
 
-/// A few milliseconds of work.
-constexpr std::size_t erased_by_tick = 4096;
+/// Erasing this many keys takes a few milliseconds.
+constexpr std::size_t erased_per_tick = 4096;
 
 constexpr time_unit in_seconds{1000, false}, in_ms{1, false}, at_seconds{1000, true}, at_ms{1, true};
 
@@ -25,28 +25,36 @@ struct expire_conditions {
   }
 };
 
-/// What is wrong with them; empty if nothing.
+/// Returns an error message, or an empty string on success.
 std::string read_conditions(arguments_view words, expire_conditions& into) {
   for (const auto word : words) {
     const auto name = lowered(word);
-    if (name != "nx" && name != "xx" && name != "gt" && name != "lt")
+    if (name == "nx") {
+      into.if_none = true;
+    } else if (name == "xx") {
+      into.if_any = true;
+    } else if (name == "gt") {
+      into.if_later = true;
+    } else if (name == "lt") {
+      into.if_earlier = true;
+    } else {
       return "ERR Unsupported option " + quotable(word);
-    (name == "nx"   ? into.if_none
-     : name == "xx" ? into.if_any
-     : name == "gt" ? into.if_later
-                    : into.if_earlier) = true;
+    }
   }
   if (into.if_none && (into.if_any || into.if_later || into.if_earlier))
     return "ERR NX and XX, GT or LT options at the same time are not compatible";
   return into.if_later && into.if_earlier ? "ERR GT and LT options at the same time are not compatible" : "";
 }
 
+constexpr const char* expire_command_name(time_unit unit) {
+  if (unit == in_seconds) return "expire";
+  if (unit == in_ms) return "pexpire";
+  return unit == at_ms ? "pexpireat" : "expireat";
+}
+
 template <time_unit Unit>
 void expire(execution& run, arguments_view arguments, reply_builder& reply) {
-  constexpr auto name = Unit == in_seconds ? "expire"
-                        : Unit == in_ms    ? "pexpire"
-                        : Unit == at_ms    ? "pexpireat"
-                                           : "expireat";
+  constexpr auto name = expire_command_name(Unit);
   expire_conditions conditions;
   if (const auto fault = read_conditions(arguments.subspan(2), conditions); !fault.empty())
     return reply.error(fault);
@@ -54,7 +62,7 @@ void expire(execution& run, arguments_view arguments, reply_builder& reply) {
   if (!deadline) return;
   const auto* found = run.look(arguments[0]);
   const bool is_set = found && conditions.allow(found->deadline(), *deadline);
-  if (is_set) end_at(run, arguments[0], *deadline);
+  if (is_set) expire_at(run, arguments[0], *deadline);
   reply.integer(is_set);
 }
 
@@ -63,26 +71,26 @@ void time_left(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto* found = run.read(arguments[0]);
   if (!found || found->deadline() == 0) return reply.integer(found ? -1 : -2);
   const auto ms =
-      Unit.is_since_1970 ? run.state.clock.to_wall(found->deadline()) : found->deadline() - run.reckoned;
+      Unit.is_since_1970 ? run.state.clock.to_wall(found->deadline()) : found->deadline() - run.estimated_now;
   reply.integer(ms / Unit.ms + (2 * (ms % Unit.ms) >= Unit.ms ? 1 : 0));
 }
 
 void persist(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto* found = run.look(arguments[0]);
-  const bool had_one = found && found->deadline() != 0;
-  if (had_one) run.keys().set_deadline(arguments[0], 0);
-  reply.integer(had_one);
+  const bool had_deadline = found && found->deadline() != 0;
+  if (had_deadline) run.keys().set_deadline(arguments[0], 0);
+  reply.integer(had_deadline);
 }
 
 void time_of_day(execution& run, arguments_view, reply_builder& reply) {
-  const auto ms = run.state.clock.to_wall(run.reckoned);
+  const auto ms = run.state.clock.to_wall(run.estimated_now);
   reply.array(2);
   reply.bulk(std::to_string(ms / 1000));
   reply.bulk(std::to_string(ms % 1000 * 1000));
 }
 
-void let_time_pass(execution& run, arguments_view, reply_builder& reply) {
-  erase_ended(run, erased_by_tick);
+void run_tick(execution& run, arguments_view, reply_builder& reply) {
+  erase_expired(run, erased_per_tick);
   reply.status("OK");
 }
 
@@ -99,15 +107,20 @@ std::optional<std::int64_t> read_deadline(const execution& run, std::string_view
                                           bool must_be_positive, std::string_view command,
                                           reply_builder& reply) {
   const auto number = to_integer(amount);
-  if (!number) return reply.error(not_an_integer), std::nullopt;
+  if (!number) {
+    reply.error(not_an_integer);
+    return std::nullopt;
+  }
   std::int64_t wall = 0;
   if ((must_be_positive && *number <= 0) || __builtin_mul_overflow(*number, unit.ms, &wall) ||
-      __builtin_add_overflow(wall, unit.is_since_1970 ? 0 : run.state.clock.to_wall(run.now), &wall))
-    return reply.error("ERR invalid expire time in '" + std::string{command} + "' command"), std::nullopt;
+      __builtin_add_overflow(wall, unit.is_since_1970 ? 0 : run.state.clock.to_wall(run.now), &wall)) {
+    reply.error("ERR invalid expire time in '" + std::string{command} + "' command");
+    return std::nullopt;
+  }
   return run.state.clock.from_wall(wall);
 }
 
-void end_at(execution& run, std::string_view key, std::int64_t deadline) {
+void expire_at(execution& run, std::string_view key, std::int64_t deadline) {
   if (deadline <= run.now)
     run.keys().erase(key);
   else
@@ -118,17 +131,17 @@ command_rows expiry_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-      {"tick",        id::tick, write, 2, 0, 0, 0, false, false, "Lets the time pass", extended | hidden, let_time_pass},
-      {"expire",      id{24}, write, -3, 1, 1, 1, false, false, "Lets a key end in so many seconds", extended | on_keys | fast | blind, expire<in_seconds>},
-      {"pexpire",     id{25}, write, -3, 1, 1, 1, false, false, "Lets a key end in so many milliseconds", extended | on_keys | fast | blind, expire<in_ms>},
-      {"expireat",    id{26}, write, -3, 1, 1, 1, false, false, "Lets a key end at a Unix time", extended | on_keys | fast | blind, expire<at_seconds>},
-      {"pexpireat",   id{27}, write, -3, 1, 1, 1, false, false, "Lets a key end at a Unix time in milliseconds", extended | on_keys | fast | blind, expire<at_ms>},
-      {"ttl",         id{28}, read,  2,  1, 1, 1, false, false, "Returns the seconds that a key has left", extended | on_keys | fast, time_left<in_seconds>},
-      {"pttl",        id{29}, read,  2,  1, 1, 1, false, false, "Returns the milliseconds that a key has left", extended | on_keys | fast, time_left<in_ms>},
-      {"expiretime",  id{30}, read,  2,  1, 1, 1, false, false, "Returns the Unix time at which a key ends", extended | on_keys | fast, time_left<at_seconds>},
-      {"pexpiretime", id{31}, read,  2,  1, 1, 1, false, false, "Returns that time in milliseconds", extended | on_keys | fast, time_left<at_ms>},
-      {"persist",     id{32}, write, 2,  1, 1, 1, false, false, "Lets a key stay", extended | on_keys | fast | blind, persist},
-      {"time",        id{33}, read,  1,  0, 0, 0, false, false, "Returns the time of day by which keys end", extended | fast, time_of_day},
+      {"tick",        id::tick, write, 2, 0, 0, 0, false, false, "Advances the log time", extended | hidden, run_tick},
+      {"expire",      id{24}, write, -3, 1, 1, 1, false, false, "Sets the time to live of a key in seconds", extended | on_keys | fast | blind, expire<in_seconds>},
+      {"pexpire",     id{25}, write, -3, 1, 1, 1, false, false, "Sets the time to live of a key in milliseconds", extended | on_keys | fast | blind, expire<in_ms>},
+      {"expireat",    id{26}, write, -3, 1, 1, 1, false, false, "Sets the expiry of a key to a Unix time", extended | on_keys | fast | blind, expire<at_seconds>},
+      {"pexpireat",   id{27}, write, -3, 1, 1, 1, false, false, "Sets the expiry of a key to a Unix time in milliseconds", extended | on_keys | fast | blind, expire<at_ms>},
+      {"ttl",         id{28}, read,  2,  1, 1, 1, false, false, "Returns the time to live of a key in seconds", extended | on_keys | fast, time_left<in_seconds>},
+      {"pttl",        id{29}, read,  2,  1, 1, 1, false, false, "Returns the time to live of a key in milliseconds", extended | on_keys | fast, time_left<in_ms>},
+      {"expiretime",  id{30}, read,  2,  1, 1, 1, false, false, "Returns the Unix time at which a key expires", extended | on_keys | fast, time_left<at_seconds>},
+      {"pexpiretime", id{31}, read,  2,  1, 1, 1, false, false, "Returns the Unix time in milliseconds at which a key expires", extended | on_keys | fast, time_left<at_ms>},
+      {"persist",     id{32}, write, 2,  1, 1, 1, false, false, "Removes the expiry of a key", extended | on_keys | fast | blind, persist},
+      {"time",        id{33}, read,  1,  0, 0, 0, false, false, "Returns the current time of the clock by which keys expire", extended | fast, time_of_day},
   });
   // clang-format on
   return rows;

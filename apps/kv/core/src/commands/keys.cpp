@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Keys, whatever they hold.
+// These commands work on keys of any type.
 #include <algorithm>
 #include <charconv>
 #include <vector>
@@ -11,7 +11,7 @@ namespace bulwark::kv {
 
 namespace {
 
-/// A page of a scan, whatever COUNT says.
+/// SCAN limits COUNT to this many keys.
 constexpr std::int64_t page_keys_max = 16'384;
 
 std::string_view type_of(const record* found) {
@@ -39,8 +39,8 @@ void revision(execution& run, arguments_view names, reply_builder& reply) {
 }
 
 void dbsize(execution& run, arguments_view, reply_builder& reply) {
-  const auto& all = run.all_keys();
-  reply.integer(static_cast<std::int64_t>(all.size() - all.ended(run.now)));
+  const auto& keys = run.all_keys();
+  reply.integer(static_cast<std::int64_t>(keys.size() - keys.ended(run.now)));
 }
 
 void type(execution& run, arguments_view arguments, reply_builder& reply) {
@@ -53,11 +53,15 @@ void rename_key(execution& run, arguments_view arguments, reply_builder& reply) 
   if (!found) return reply.error("ERR no such key");
   const bool moves = arguments[0] != arguments[1] && (Replaces || !run.look(arguments[1]));
   if (moves) {
-    count_bytes_made(run, found->value().size());
+    charge_generated_bytes(run, found->value().size());
     run.keys().put(arguments[1], found->value(), found->deadline());
     run.keys().erase(arguments[0]);
   }
-  Replaces ? reply.status("OK") : reply.integer(moves);
+  if (Replaces) {
+    reply.status("OK");
+  } else {
+    reply.integer(moves);
+  }
 }
 
 void copy_key(execution& run, arguments_view arguments, reply_builder& reply) {
@@ -73,7 +77,7 @@ void copy_key(execution& run, arguments_view arguments, reply_builder& reply) {
   if (arguments[0] == arguments[1]) return reply.error("ERR source and destination objects are the same");
   const auto* found = run.look(arguments[0]);
   const bool copies = found && (replaces || !run.look(arguments[1]));
-  if (copies && !admits_bytes_made(run, found->value().size())) return reply.error(out_of_memory);
+  if (copies && !admits_generated_bytes(run, found->value().size())) return reply.error(out_of_memory);
   if (copies) run.keys().put(arguments[1], found->value(), found->deadline());
   reply.integer(copies);
 }
@@ -87,26 +91,26 @@ void flush(execution& run, arguments_view arguments, reply_builder& reply) {
 void reply_names(execution& run, const std::vector<const record*>& found, std::size_t from,
                  reply_builder& reply) {
   reply.array(found.size());
-  for (const auto* one : found) {
-    reply.bulk(one->key());
+  for (const auto* item : found) {
+    reply.bulk(item->key());
     if (run.refuses_reply(reply, from, "use SCAN with a lower COUNT")) return;
   }
 }
 
-/// Counts what that may cost, for a script.
-bool is_named(execution& run, std::string_view pattern, const record& one) {
-  run.walked += pattern.size() * one.key().size() / 256;
-  return !one.has_ended(run.now) && matches(pattern, one.key());
+/// Also charges the calling script for the worst case of the match.
+bool is_matching_key(execution& run, std::string_view pattern, const record& item) {
+  run.walked += pattern.size() * item.key().size() / 256;
+  return !item.has_ended(run.now) && matches(pattern, item.key());
 }
 
 void list_keys(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto pattern = arguments[0];
-  const auto beginning = pattern.substr(0, pattern.find_first_of("*?[\\"));
+  const auto prefix = pattern.substr(0, pattern.find_first_of("*?[\\"));
   std::vector<const record*> found;
-  run.all_keys().each_from(beginning, [&](const record& one) {
+  run.all_keys().each_from(prefix, [&](const record& item) {
     ++run.walked;
-    if (is_named(run, pattern, one)) found.push_back(&one);
-    return one.key().starts_with(beginning);
+    if (is_matching_key(run, pattern, item)) found.push_back(&item);
+    return item.key().starts_with(prefix);
   });
   reply_names(run, found, reply.size(), reply);
 }
@@ -122,16 +126,17 @@ void scan(execution& run, arguments_view arguments, reply_builder& reply) {
   for (std::size_t at = 1; at < arguments.size(); at += 2) {
     const auto option = at + 1 < arguments.size() ? lowered(arguments[at]) : "";
     if (option != "match" && option != "type" && option != "count") return reply.error(syntax_error);
-    if (option != "count") (option == "match" ? pattern : wanted_type) = arguments[at + 1];
+    if (option == "match") pattern = arguments[at + 1];
+    if (option == "type") wanted_type = arguments[at + 1];
     if (option == "count" && !(count = to_integer(arguments[at + 1]))) return reply.error(not_an_integer);
     if (*count < 1) return reply.error(syntax_error);
   }
   std::vector<const record*> found;
   cursor = run.all_keys().scan(cursor, static_cast<std::size_t>(std::min(*count, page_keys_max)), found);
   run.walked += found.size();
-  std::erase_if(found, [&](const record* one) {
-    return !is_named(run, pattern, *one) ||
-           (!wanted_type.empty() && !equal_ignoring_case(wanted_type, type_of(one)));
+  std::erase_if(found, [&](const record* item) {
+    return !is_matching_key(run, pattern, *item) ||
+           (!wanted_type.empty() && !equal_ignoring_case(wanted_type, type_of(item)));
   });
   const auto from = reply.size();
   reply.array(2);
@@ -140,32 +145,39 @@ void scan(execution& run, arguments_view arguments, reply_builder& reply) {
 }
 
 void random_key(execution& run, arguments_view, reply_builder& reply) {
-  const auto& all = run.all_keys();
-  if (all.size() == all.ended(run.now)) return reply.null();
+  const auto& keys = run.all_keys();
+  if (keys.size() == keys.ended(run.now)) return reply.null();
   std::vector<const record*> found;
   for (auto cursor = run.dice() % keyspace::cursor_end; found.empty();) {
-    cursor = all.scan(cursor, 16, found);
+    cursor = keys.scan(cursor, 16, found);
     run.walked += found.size();
-    std::erase_if(found, [&](const record* one) { return one->has_ended(run.now); });
+    std::erase_if(found, [&](const record* item) { return item->has_ended(run.now); });
   }
   reply.bulk(found[run.dice.below(found.size())]->key());
 }
 
-/// What Redis would call it.
+/// Replies with the encoding that Redis would use for the value.
 void encoding(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto* found = run.read(arguments[0]);
   if (!found) return reply.null();
-  reply.bulk(to_integer(found->value()) ? "int" : found->value().size() <= 44 ? "embstr" : "raw");
+  if (to_integer(found->value())) return reply.bulk("int");
+  reply.bulk(found->value().size() <= 44 ? "embstr" : "raw");
 }
 
 void references(execution& run, arguments_view arguments, reply_builder& reply) {
-  run.read(arguments[0]) ? reply.integer(1) : reply.null();
+  if (run.read(arguments[0])) {
+    reply.integer(1);
+  } else {
+    reply.null();
+  }
 }
 
 void untracked(execution& run, arguments_view arguments, reply_builder& reply) {
-  run.read(arguments[0])
-      ? reply.error("ERR reads leave no trace: neither idle time nor access frequency is tracked")
-      : reply.null();
+  if (run.read(arguments[0])) {
+    reply.error("ERR reads leave no trace: neither idle time nor access frequency is tracked");
+  } else {
+    reply.null();
+  }
 }
 
 void memory_usage(execution& run, arguments_view arguments, reply_builder& reply) {
@@ -193,22 +205,22 @@ command_rows key_rows() {
       {"dbsize",    id::dbsize,   read,  1,  0, 0, 0,  false, false, "Counts the keys", on_keys | fast, dbsize},
       {"unlink",    id{44},       write, -2, 1, -1, 1, false, false, "The same as DEL", extended | on_keys | fast | blind, del},
       {"touch",     id{45},       read,  -2, 1, -1, 1, false, false, "The same as EXISTS", extended | on_keys | fast | blind, exists},
-      {"type",      id{46},       read,  2,  1, 1, 1,  false, false, "Tells what kind of value a key has", extended | on_keys | fast | blind, type},
-      {"rename",    id{47},       write, 3,  1, 2, 1,  false, false, "Gives a key another name", extended | on_keys, rename_key<true>},
-      {"renamenx",  id{48},       write, 3,  1, 2, 1,  false, false, "Gives a key a name that is free", extended | on_keys | fast, rename_key<false>},
+      {"type",      id{46},       read,  2,  1, 1, 1,  false, false, "Returns the type of the value of a key", extended | on_keys | fast | blind, type},
+      {"rename",    id{47},       write, 3,  1, 2, 1,  false, false, "Renames a key", extended | on_keys, rename_key<true>},
+      {"renamenx",  id{48},       write, 3,  1, 2, 1,  false, false, "Renames a key if the new name does not exist", extended | on_keys | fast, rename_key<false>},
       {"copy",      id{49},       write, -3, 1, 2, 1,  true,  false, "Copies a key", extended | on_keys, copy_key},
       {"flushdb",   id{50},       write, -1, 0, 0, 0,  false, false, "Deletes all keys", extended | on_keys | dangerous | lengthy, flush},
       {"flushall",  id{51},       write, -1, 0, 0, 0,  false, false, "Deletes all keys", extended | on_keys | dangerous | lengthy, flush},
       {"keys",      id{52},       read,  2,  0, 0, 0,  false, true,  "Returns all keys that match a pattern", extended | on_keys | dangerous | lengthy, list_keys},
       {"scan",      id{53},       read,  -2, 0, 0, 0,  false, true,  "Returns the keys page by page", extended | on_keys | lengthy, scan},
-      {"randomkey", id{54},       read,  1,  0, 0, 0,  false, true,  "Returns any key", extended | on_keys, random_key},
-      {"object",          other,  local, -2, 0, 0, 0,  false, false, "Looks at how a key is kept", container},
-      {"object|encoding", id{55}, read,  3,  2, 2, 1,  false, false, "Tells what Redis would call the form of a value", extended | on_keys | blind, encoding},
+      {"randomkey", id{54},       read,  1,  0, 0, 0,  false, true,  "Returns a random key", extended | on_keys, random_key},
+      {"object",          other,  local, -2, 0, 0, 0,  false, false, "Inspects how a key is stored", container},
+      {"object|encoding", id{55}, read,  3,  2, 2, 1,  false, false, "Returns the encoding that Redis would use for a value", extended | on_keys | blind, encoding},
       {"object|refcount", id{56}, read,  3,  2, 2, 1,  false, false, "Returns 1, as no value is shared", extended | on_keys | blind, references},
-      {"object|idletime", id{57}, read,  3,  2, 2, 1,  false, false, "Is not tracked", extended | on_keys | blind, untracked},
-      {"object|freq",     id{58}, read,  3,  2, 2, 1,  false, false, "Is not tracked", extended | on_keys | blind, untracked},
-      {"memory",          other,  local, -2, 0, 0, 0,  false, false, "Looks at memory", container},
-      {"memory|usage",    id{59}, read,  -3, 2, 2, 1,  false, false, "Returns the bytes that a key counts", extended | on_keys | blind, memory_usage},
+      {"object|idletime", id{57}, read,  3,  2, 2, 1,  false, false, "Returns an error, as idle time is not tracked", extended | on_keys | blind, untracked},
+      {"object|freq",     id{58}, read,  3,  2, 2, 1,  false, false, "Returns an error, as access frequency is not tracked", extended | on_keys | blind, untracked},
+      {"memory",          other,  local, -2, 0, 0, 0,  false, false, "Reports memory usage", container},
+      {"memory|usage",    id{59}, read,  -3, 2, 2, 1,  false, false, "Returns the memory usage of a key in bytes", extended | on_keys | blind, memory_usage},
   });
   // clang-format on
   return rows;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Strings that are numbers.
+// These commands treat strings as numbers.
 #include <charconv>
 #include <cmath>
 #include <limits>
@@ -37,7 +37,7 @@ void add_argument(execution& run, arguments_view arguments, reply_builder& reply
 
 constexpr std::size_t float_digits_max = 5 * std::size_t{1024};
 
-/// Of the precision that Redis has, or 0.1 and 0.2 would not make 0.3.
+/// Uses the same precision as Redis. Otherwise 0.1 plus 0.2 would not be 0.3.
 std::optional<long double> to_float(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
   long double number = 0;
@@ -64,7 +64,7 @@ void add_float(execution& run, arguments_view arguments, reply_builder& reply) {
   std::string_view text{
       digits.data(),
       std::to_chars(digits.data(), digits.data() + digits.size(), sum, std::chars_format::fixed, 17).ptr};
-  run.walked += text.size();  // each digit takes about as long as a key
+  run.walked += text.size();  // A digit takes about as long as traversing a key.
   text = text.substr(0, text.find_last_not_of('0') + 1);
   if (text.ends_with('.')) text.remove_suffix(1);
   if (text == "-0") text = "0";

@@ -6,9 +6,10 @@
 
 #include "bulwark/kv/core/commands.hpp"
 
-/// The table of commands, by topic. A command is its function, its row below that, and its line in
-/// docs/key-value.md. The columns: name, number, kind, arity, first key, last key, step, grows, returns
-/// values, summary, traits, and the function: of the machine, or of the client's node.
+/// The command table is split by topic. A command consists of its function, its row in the same file, and its
+/// line in docs/key-value.md. The columns are: name, number, kind, arity, first key, last key, step, grows,
+/// returns values, summary, traits, the function that the state machine runs, and the function that the
+/// client's node runs.
 namespace bulwark::kv {
 
 using command_rows = std::span<const command_spec>;
@@ -28,7 +29,7 @@ command_rows connection_rows();
 command_rows client_rows();
 command_rows server_rows();
 command_rows description_rows();
-command_rows way_rows();
+command_rows topology_rows();
 command_rows channel_rows();
 command_rows monitor_rows();
 command_rows dump_rows();
@@ -37,10 +38,10 @@ inline auto all_rows() {
   return std::array{string_rows(),   substring_rows(),  subsequence_rows(), number_rows(), expiry_rows(),
                     key_rows(),      script_rows(),     function_rows(),    user_rows(),   config_rows(),
                     wrapping_rows(), connection_rows(), client_rows(),      server_rows(), description_rows(),
-                    way_rows(),      channel_rows(),    monitor_rows(),     dump_rows()};
+                    topology_rows(), channel_rows(),    monitor_rows(),     dump_rows()};
 }
 
-/// For the rows.
+/// These short names keep the rows readable.
 namespace columns {
 using namespace trait;
 using id = command_id;

@@ -9,7 +9,7 @@ namespace bulwark::kv {
 
 namespace {
 
-/// As clients have it; here it is a part of what an entry means.
+/// This equals the limit for clients. Here it affects the result of a log entry, so it must not change.
 constexpr std::size_t script_key_bytes_max = 1u << 16;
 
 class store_host final : public script_host {
@@ -19,7 +19,10 @@ class store_host final : public script_host {
 
   std::size_t call(arguments_view words, reply_builder& reply) override {
     const auto* spec = command_for(words);
-    if (const auto fault = fault_of(spec, words); !fault.empty()) return reply.error(fault), 0;
+    if (const auto fault = fault_of(spec, words); !fault.empty()) {
+      reply.error(fault);
+      return 0;
+    }
     const auto walked = run_.walked;
     const auto revision = run_.state.keys.revision();
     spec->run(run_, words.subspan(spec->name_words()), reply);
@@ -46,8 +49,8 @@ class store_host final : public script_host {
   }
 
   [[nodiscard]] std::string deny(const command_spec& spec, arguments_view arguments) const {
-    const auto* who = run_.state.settings->acting_as(run_.acting_name);
-    const auto denied = who ? run_.denial_for(*who, spec, arguments) : std::nullopt;
+    const auto* account = run_.state.settings->acting_as(run_.acting_name);
+    const auto denied = account ? run_.denial_for(*account, spec, arguments) : std::nullopt;
     if (denied && run_.on_denial && *run_.on_denial)
       (*run_.on_denial)(run_.acting_name.empty() ? default_user : run_.acting_name, *denied);
     if (denied && denied->of == denial::cause::channel)
@@ -73,32 +76,33 @@ class store_host final : public script_host {
     for_each_key_argument(*spec, arguments,
                           [&](auto key) { keys_fit &= key.size() <= script_key_bytes_max; });
     if (!keys_fit) return "ERR key is too long: at most " + std::to_string(script_key_bytes_max) + " bytes";
-    const auto is_too_long = [&](auto one) { return one.size() > run_.limits.value_bytes_max; };
+    const auto is_too_long = [&](auto argument) { return argument.size() > run_.limits.value_bytes_max; };
     return std::ranges::any_of(arguments, is_too_long) ? run_.too_long() : "";
   }
 
   execution& run_;
   const bool only_reads_;
-  bool has_memory_;  ///< or it has begun to write, and is not stopped halfway
+  /// It is also set once the script has written, so that the script is not stopped halfway.
+  bool has_memory_;
 };
 
 }  // namespace
 
-std::string read_heading(std::string_view code, bool of_library, script_heading& into) {
-  if (!(into.is_there = code.starts_with("#!"))) return of_library ? "ERR Missing library metadata" : "";
+std::string read_heading(std::string_view code, bool is_library, script_heading& into) {
+  if (!(into.is_present = code.starts_with("#!"))) return is_library ? "ERR Missing library metadata" : "";
   if (code.find('\n') == std::string_view::npos)
-    return of_library ? "ERR Invalid library metadata" : "ERR Invalid script shebang";
+    return is_library ? "ERR Invalid library metadata" : "ERR Invalid script shebang";
   const auto words = split(code.substr(0, code.find('\n')), " \t\r");
   if (!equal_ignoring_case(words[0], "#!lua"))
-    return of_library ? "ERR Engine '" + quotable(words[0].substr(2)) + "' not found"
+    return is_library ? "ERR Engine '" + quotable(words[0].substr(2)) + "' not found"
                       : "ERR Unexpected engine in script shebang: " + quotable(words[0]);
   for (const auto word : arguments_view{words}.subspan(1)) {
-    if (!word.starts_with(of_library ? "name=" : "flags="))
-      return (of_library ? "ERR Invalid metadata value given: " : "ERR Unknown lua shebang option: ") +
+    if (!word.starts_with(is_library ? "name=" : "flags="))
+      return (is_library ? "ERR Invalid metadata value given: " : "ERR Unknown lua shebang option: ") +
              quotable(word);
     const auto value = word.substr(word.find('=') + 1);
-    if (of_library) into.name = value;
-    for (const auto flag : split(of_library ? "" : value, ","))
+    if (is_library) into.name = value;
+    for (const auto flag : split(is_library ? "" : value, ","))
       if (!into.flags.take_flag(flag)) return "ERR Unexpected flag in script shebang: " + quotable(flag);
   }
   return {};
@@ -114,7 +118,7 @@ std::string read_keys(arguments_view words, script_run& into) {
   return {};
 }
 
-void run_script(execution& run, script_run what, const function_entry* declared, bool only_reads,
+void run_script(execution& run, script_run invocation, const function_entry* declared, bool only_reads,
                 reply_builder& reply) {
   if (only_reads && declared && !declared->only_reads)
     return reply.error("ERR Can not execute a script with write flag using *_ro command.");
@@ -122,14 +126,14 @@ void run_script(execution& run, script_run what, const function_entry* declared,
   const bool has_memory =
       only_reads || (declared && declared->runs_without_memory) || run.has_room_for(keyspace::overhead_bytes);
   if (declared && !has_memory) return reply.error(out_of_memory);
-  what.seed = run.dice();
-  what.spoken = run.header.spoken;
-  what.reply_bytes_max = run.limits.reply_bytes_max;
-  what.slow_ms = run.state.settings->slow_script_ms;
+  invocation.seed = run.dice();
+  invocation.spoken = run.header.spoken;
+  invocation.reply_bytes_max = run.limits.reply_bytes_max;
+  invocation.slow_ms = run.state.settings->slow_script_ms;
   store_host host{run, only_reads, has_memory};
   const bool counted_subscribers = std::exchange(run.counts_subscribers, false);
   run.scripts->set_rules(run.rules());
-  run.scripts->run(what, host, reply);
+  run.scripts->run(invocation, host, reply);
   run.counts_subscribers = counted_subscribers;
 }
 

@@ -8,8 +8,8 @@
 
 namespace bulwark::kv {
 
-/// The arguments of ACL SETUSER and CONFIG SET for the log, with hashes in place of passwords; of any other
-/// command as they are. @pre the arity fits
+/// Returns the arguments of ACL SETUSER or CONFIG SET as they are logged, with hashes in place of passwords.
+/// @pre The arity is valid.
 [[nodiscard]] std::vector<std::string> without_secrets(const command_spec& spec, arguments_view arguments,
                                                        const server_view& server);
 

@@ -5,13 +5,17 @@
 
 namespace bulwark::kv {
 
-/// Whether it takes an extended batch. `arguments`: those behind the name. @pre the arity fits
+/// Returns whether the command needs an extended batch. In these functions, `arguments` excludes the command
+/// name.
+/// @pre The arity is valid.
 [[nodiscard]] bool needs_extension(const command_spec& spec, arguments_view arguments);
 
-/// Whether it has an option that no state of the keys makes right. Likewise.
+/// Returns whether the command has an option that is invalid whatever the keys hold.
+/// @pre The arity is valid.
 [[nodiscard]] bool has_unknown_option(const command_spec& spec, arguments_view arguments);
 
-/// Whether its reply can be large: that of SET is so only by an option. Likewise.
+/// Returns whether the reply can be large. For SET, that depends on an option.
+/// @pre The arity is valid.
 [[nodiscard]] bool may_return_values(const command_spec& spec, arguments_view arguments);
 
 }  // namespace bulwark::kv

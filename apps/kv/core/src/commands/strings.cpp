@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Strings as a whole.
+// These commands read and write whole strings.
 #include <algorithm>
 
 #include "rows.hpp"
@@ -10,38 +10,42 @@ namespace bulwark::kv {
 
 namespace {
 
-/// Of SET, and of GETEX.
+/// The options of SET or GETEX.
 struct set_options {
   bool if_absent = false, if_present = false, returns_old = false;
-  bool is_special = false;  ///< KEEPTTL, or PERSIST
+  bool has_ttl_flag = false;  ///< KEEPTTL was given to SET, or PERSIST to GETEX.
   std::optional<time_unit> unit{};
   std::string_view amount{};
   bool has_unknown = false;
-  bool contradict = false;
+  bool has_conflict = false;
 
-  [[nodiscard]] bool are_wrong() const {
-    return has_unknown || contradict || (if_absent && if_present) || (is_special && unit);
+  [[nodiscard]] bool is_invalid() const {
+    return has_unknown || has_conflict || (if_absent && if_present) || (has_ttl_flag && unit);
   }
 };
 
-/// Up to the first that is not known.
-set_options read_set_options(arguments_view words, bool of_set) {
-  set_options read;
-  for (std::size_t at = 0; at < words.size() && !read.has_unknown; ++at) {
-    const auto is = [&](std::string_view name) { return equal_ignoring_case(words[at], name); };
+/// Stops at the first unknown option.
+set_options read_set_options(arguments_view words, bool is_set_command) {
+  set_options options;
+  for (std::size_t at = 0; at < words.size() && !options.has_unknown; ++at) {
+    const auto word_is = [&](std::string_view name) { return equal_ignoring_case(words[at], name); };
     if (const auto unit = time_unit_named(words[at])) {
-      read.contradict |= ++at == words.size() || (read.unit && read.unit != unit);
-      read.unit = unit;
-      read.amount = words[std::min(at, words.size() - 1)];
-    } else if (is(of_set ? "keepttl" : "persist")) {
-      read.is_special = true;
-    } else if (of_set && (is("nx") || is("xx") || is("get"))) {
-      (is("nx") ? read.if_absent : is("xx") ? read.if_present : read.returns_old) = true;
+      options.has_conflict |= ++at == words.size() || (options.unit && options.unit != unit);
+      options.unit = unit;
+      options.amount = words[std::min(at, words.size() - 1)];
+    } else if (word_is(is_set_command ? "keepttl" : "persist")) {
+      options.has_ttl_flag = true;
+    } else if (is_set_command && word_is("nx")) {
+      options.if_absent = true;
+    } else if (is_set_command && word_is("xx")) {
+      options.if_present = true;
+    } else if (is_set_command && word_is("get")) {
+      options.returns_old = true;
     } else {
-      read.has_unknown = true;
+      options.has_unknown = true;
     }
   }
-  return read;
+  return options;
 }
 
 void put_until(execution& run, std::string_view key, std::string_view value, std::int64_t deadline) {
@@ -52,23 +56,29 @@ void put_until(execution& run, std::string_view key, std::string_view value, std
 }
 
 void set(execution& run, arguments_view arguments, reply_builder& reply) {
-  if (arguments.size() == 2) return run.keys().put(arguments[0], arguments[1]), reply.status("OK");
+  if (arguments.size() == 2) {
+    run.keys().put(arguments[0], arguments[1]);
+    return reply.status("OK");
+  }
   const auto options = read_set_options(arguments.subspan(2), true);
-  // What 0.1.0 has made of such an entry.
+  // Release 0.1.0 rejected such an entry, so a replay must reject it too.
   if (options.unit && !run.header.is_extended)
     return reply.error("ERR SET with an expiry (EX, PX, EXAT, PXAT) is not supported yet");
-  if (options.are_wrong()) return reply.error(syntax_error);
+  if (options.is_invalid()) return reply.error(syntax_error);
   std::optional<std::int64_t> deadline;
   if (options.unit && !(deadline = read_deadline(run, options.amount, *options.unit, true, "set", reply)))
     return;
   const auto* old = run.look(arguments[0]);
-  const bool wanted = old != nullptr ? !options.if_absent : !options.if_present;
-  if (options.returns_old)
+  const bool writes = old != nullptr ? !options.if_absent : !options.if_present;
+  if (options.returns_old) {
     reply_value(old, reply);
-  else
-    wanted ? reply.status("OK") : reply.null();
-  if (wanted && deadline) return put_until(run, arguments[0], arguments[1], *deadline);
-  if (wanted) run.keys().put(arguments[0], arguments[1], options.is_special && old ? old->deadline() : 0);
+  } else if (writes) {
+    reply.status("OK");
+  } else {
+    reply.null();
+  }
+  if (writes && deadline) return put_until(run, arguments[0], arguments[1], *deadline);
+  if (writes) run.keys().put(arguments[0], arguments[1], options.has_ttl_flag && old ? old->deadline() : 0);
 }
 
 template <std::int64_t Ms>
@@ -86,7 +96,7 @@ void get(execution& run, arguments_view arguments, reply_builder& reply) {
 
 void getex(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto options = read_set_options(arguments.subspan(1), false);
-  if (options.are_wrong()) return reply.error(syntax_error);
+  if (options.is_invalid()) return reply.error(syntax_error);
   const auto* found = run.read(arguments[0]);
   if (!found) return reply.null();
   std::optional<std::int64_t> deadline;
@@ -94,8 +104,8 @@ void getex(execution& run, arguments_view arguments, reply_builder& reply) {
     return;
   reply.bulk(found->value());
   if (deadline)
-    end_at(run, arguments[0], *deadline);
-  else if (options.is_special && found->deadline() != 0)
+    expire_at(run, arguments[0], *deadline);
+  else if (options.has_ttl_flag && found->deadline() != 0)
     run.keys().set_deadline(arguments[0], 0);
 }
 
@@ -157,7 +167,7 @@ bool has_unknown_option(const command_spec& spec, arguments_view arguments) {
 
 bool may_return_values(const command_spec& spec, arguments_view arguments) {
   if (spec.run == set) return read_set_options(arguments.subspan(2), true).returns_old;
-  return spec.returns_values || spec.has(trait::scripting);  // their errors quote the code
+  return spec.returns_values || spec.has(trait::scripting);  // Script errors quote the code.
 }
 
 command_rows string_rows() {
@@ -170,11 +180,11 @@ command_rows string_rows() {
       {"getset", id::getset, write, 3,  1, 1, 1,  true,  true,  "Sets a key and returns its old value", on_strings | fast, getset},
       {"getdel", id::getdel, write, 2,  1, 1, 1,  false, true,  "Returns the value of a key and deletes it", on_strings | fast, getdel},
       {"mget",   id::mget,   read,  -2, 1, -1, 1, false, true,  "Returns the values of keys", on_strings | fast, mget},
-      {"mset",   id::mset,   write, -3, 1, -1, 2, true,  false, "Sets keys, all or none", on_strings | blind, mset},
+      {"mset",   id::mset,   write, -3, 1, -1, 2, true,  false, "Sets several keys atomically", on_strings | blind, mset},
       {"cas",    id::cas,    write, 4,  1, 1, 1,  true,  false, "Sets a key if it has the expected value", on_strings | fast, cas},
-      {"setex",  id{34},     write, 4,  1, 1, 1,  true,  false, "Sets a key for so many seconds", extended | on_strings | blind, setex<1000>},
-      {"psetex", id{35},     write, 4,  1, 1, 1,  true,  false, "Sets a key for so many milliseconds", extended | on_strings | blind, setex<1>},
-      {"getex",  id{36},     write, -2, 1, 1, 1,  false, true,  "Returns the value of a key and changes when it ends", extended | on_strings | fast, getex},
+      {"setex",  id{34},     write, 4,  1, 1, 1,  true,  false, "Sets a key with a time to live in seconds", extended | on_strings | blind, setex<1000>},
+      {"psetex", id{35},     write, 4,  1, 1, 1,  true,  false, "Sets a key with a time to live in milliseconds", extended | on_strings | blind, setex<1>},
+      {"getex",  id{36},     write, -2, 1, 1, 1,  false, true,  "Returns the value of a key and changes its expiry", extended | on_strings | fast, getex},
       {"msetnx", id{37},     write, -3, 1, -1, 2, true,  false, "Sets keys if none of them exists", extended | on_strings | blind, msetnx},
   });
   // clang-format on

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Parts of strings.
+// These commands read and write parts of strings.
 #include <algorithm>
 
 #include "eviction.hpp"
@@ -24,16 +24,17 @@ void getrange(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto from = to_integer(arguments[1]), to = to_integer(arguments[2]);
   if (!from || !to) return reply.error(not_an_integer);
   const auto value = value_in(run.read(arguments[0]));
-  const auto place = [&](std::int64_t at) {
+  const auto offset_of = [&](std::int64_t at) {
     return static_cast<std::size_t>(std::max<std::int64_t>(at < 0 ? std::ssize(value) + at : at, 0));
   };
-  const bool is_empty =
-      (*from < 0 && *to < 0 && *from > *to) || place(*from) > place(*to) || place(*from) >= value.size();
-  reply.bulk(is_empty ? std::string_view{} : value.substr(place(*from), place(*to) - place(*from) + 1));
+  const bool is_empty = (*from < 0 && *to < 0 && *from > *to) || offset_of(*from) > offset_of(*to) ||
+                        offset_of(*from) >= value.size();
+  reply.bulk(is_empty ? std::string_view{}
+                      : value.substr(offset_of(*from), offset_of(*to) - offset_of(*from) + 1));
 }
 
-/// The zeros that a write there puts behind the value.
-std::size_t gap_behind(std::string_view value, std::size_t at) { return at - std::min(at, value.size()); }
+/// Returns the number of zeros with which a write at offset `at` pads the value.
+std::size_t padding_for(std::string_view value, std::size_t at) { return at - std::min(at, value.size()); }
 
 void setrange(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto offset = to_integer(arguments[1]);
@@ -43,11 +44,11 @@ void setrange(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto old = value_in(run.look(arguments[0]));
   if (arguments[2].empty()) return reply.integer(std::ssize(old));
   if (at + arguments[2].size() > run.limits.value_bytes_max) return reply.error(run.too_long());
-  if (!admits_bytes_made(run, gap_behind(old, at))) return reply.error(out_of_memory);
+  if (!admits_generated_bytes(run, padding_for(old, at))) return reply.error(out_of_memory);
   reply.integer(static_cast<std::int64_t>(run.keys().overwrite(arguments[0], at, arguments[2])));
 }
 
-struct bit_place {
+struct bit_position {
   std::size_t byte;
   unsigned mask;
 
@@ -56,32 +57,32 @@ struct bit_place {
   }
 };
 
-std::optional<bit_place> read_bit_place(std::string_view word, reply_builder& reply) {
+std::optional<bit_position> read_bit_position(std::string_view word, reply_builder& reply) {
   const auto offset = to_integer(word).value_or(-1);
   if (offset >= 0 && offset < std::int64_t{1} << 32)
-    return bit_place{static_cast<std::size_t>(offset / 8), 0x80u >> offset % 8};
+    return bit_position{static_cast<std::size_t>(offset / 8), 0x80u >> offset % 8};
   reply.error("ERR bit offset is not an integer or out of range");
   return std::nullopt;
 }
 
 void getbit(execution& run, arguments_view arguments, reply_builder& reply) {
-  if (const auto at = read_bit_place(arguments[1], reply))
-    reply.integer((at->byte_of(value_in(run.read(arguments[0]))) & at->mask) != 0);
+  if (const auto bit = read_bit_position(arguments[1], reply))
+    reply.integer((bit->byte_of(value_in(run.read(arguments[0]))) & bit->mask) != 0);
 }
 
 void setbit(execution& run, arguments_view arguments, reply_builder& reply) {
-  const auto at = read_bit_place(arguments[1], reply);
-  if (!at) return;
+  const auto bit = read_bit_position(arguments[1], reply);
+  if (!bit) return;
   if (arguments[2] != "0" && arguments[2] != "1")
     return reply.error("ERR bit is not an integer or out of range");
-  if (at->byte >= run.limits.value_bytes_max) return reply.error(run.too_long());
+  if (bit->byte >= run.limits.value_bytes_max) return reply.error(run.too_long());
   const auto old = value_in(run.look(arguments[0]));
-  if (!admits_bytes_made(run, gap_behind(old, at->byte))) return reply.error(out_of_memory);
-  const auto before = at->byte_of(old);
-  const auto after = arguments[2] == "1" ? before | at->mask : before & ~at->mask;
-  if (after != before || at->byte >= old.size())
-    run.keys().overwrite(arguments[0], at->byte, std::string(1, static_cast<char>(after)));
-  reply.integer((before & at->mask) != 0);
+  if (!admits_generated_bytes(run, padding_for(old, bit->byte))) return reply.error(out_of_memory);
+  const auto before = bit->byte_of(old);
+  const auto after = arguments[2] == "1" ? before | bit->mask : before & ~bit->mask;
+  if (after != before || bit->byte >= old.size())
+    run.keys().overwrite(arguments[0], bit->byte, std::string(1, static_cast<char>(after)));
+  reply.integer((before & bit->mask) != 0);
 }
 
 }  // namespace
@@ -96,7 +97,7 @@ command_rows substring_rows() {
       {"substr",   id{39},     read,  4, 1, 1, 1, false, true,  "The same as GETRANGE", extended | on_strings, getrange},
       {"setrange", id{40},     write, 4, 1, 1, 1, true,  false, "Overwrites a part of the value of a key", extended | on_strings | blind, setrange},
       {"getbit",   id{41},     read,  3, 1, 1, 1, false, false, "Returns a bit of the value of a key", extended | on_bits | fast, getbit},
-      {"setbit",   id{42},     write, 4, 1, 1, 1, true,  false, "Sets a bit and returns what it was", extended | on_bits, setbit},
+      {"setbit",   id{42},     write, 4, 1, 1, 1, true,  false, "Sets a bit and returns its old value", extended | on_bits, setbit},
   });
   // clang-format on
   return rows;

@@ -10,7 +10,7 @@
 
 namespace bulwark::kv {
 
-/// How a command says when a key ends: EX, PX, EXAT or PXAT.
+/// The unit in which a command gives an expiry: EX, PX, EXAT or PXAT.
 struct time_unit {
   std::int64_t ms = 1;
   bool is_since_1970 = false;
@@ -20,13 +20,14 @@ struct time_unit {
 
 [[nodiscard]] std::optional<time_unit> time_unit_named(std::string_view word);
 
-/// By the log's time; it may have passed. None, and an error in the reply, if `amount` is no time for that
-/// command.
+/// Returns the deadline in log time, which may be in the past. If `amount` is invalid for the command, writes
+/// an error and returns nullopt.
 [[nodiscard]] std::optional<std::int64_t> read_deadline(const execution& run, std::string_view amount,
                                                         time_unit unit, bool must_be_positive,
                                                         std::string_view command, reply_builder& reply);
 
-/// Erases the key if that has come. @pre it is there
-void end_at(execution& run, std::string_view key, std::int64_t deadline);
+/// Sets the deadline of the key, or erases the key if the deadline has been reached.
+/// @pre The key exists.
+void expire_at(execution& run, std::string_view key, std::int64_t deadline);
 
 }  // namespace bulwark::kv

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Who gets in, and what each may do.
+// These commands authenticate users and manage their permissions.
 #include <algorithm>
 
 #include "config.hpp"
@@ -14,22 +14,22 @@ namespace {
 
 constexpr std::size_t user_name_bytes_max = 256;
 
-std::string in_one_line(const std::vector<std::string>& words) {
+std::string join_with_spaces(const std::vector<std::string>& words) {
   std::string line;
-  for (const auto& one : words) line += (line.empty() ? "" : " ") + one;
+  for (const auto& word : words) line += (line.empty() ? "" : " ") + word;
   return line;
 }
 
-const char* reason_of(const denial& what) {
-  return std::array{"command", "key", "channel", "auth"}.at(static_cast<std::size_t>(what.of));
+const char* reason_of(const denial& denied) {
+  return std::array{"command", "key", "channel", "auth"}.at(static_cast<std::size_t>(denied.of));
 }
 
-/// Gets a name and the hash of a password.
+/// The arguments are a user name and a password hash.
 void authenticate(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto found = run.state.settings->users.find(arguments[0]);
-  const bool is_right = found != run.state.settings->users.end() && found->second.takes(arguments[1]);
-  if (is_right) run.acting_name = arguments[0];
-  reply.integer(is_right);
+  const bool is_valid = found != run.state.settings->users.end() && found->second.takes(arguments[1]);
+  if (is_valid) run.acting_name = arguments[0];
+  reply.integer(is_valid);
 }
 
 void set_user(execution& run, arguments_view arguments, reply_builder& reply) {
@@ -51,7 +51,7 @@ void set_user(execution& run, arguments_view arguments, reply_builder& reply) {
     if (const auto fault = changed.take_rule(rule); !fault.empty())
       return reply.error("ERR Error in ACL SETUSER modifier '" + quotable(rule) + "': " + fault);
   if (changed.rules().size() > user::rules_max) return reply.error(too_many);
-  run.change_settings([&](store_settings& all) { all.users[name] = std::move(changed); });
+  run.change_settings([&](store_settings& settings) { settings.users[name] = std::move(changed); });
   reply.status("OK");
 }
 
@@ -59,8 +59,8 @@ void delete_users(execution& run, arguments_view names, reply_builder& reply) {
   if (std::ranges::count(names, default_user) > 0)
     return reply.error("ERR The 'default' user cannot be removed");
   std::size_t count = 0;
-  run.change_settings([&](store_settings& all) {
-    for (const auto name : names) count += all.users.erase(std::string{name});
+  run.change_settings([&](store_settings& settings) {
+    for (const auto name : names) count += settings.users.erase(std::string{name});
   });
   reply.integer(static_cast<std::int64_t>(count));
 }
@@ -68,26 +68,33 @@ void delete_users(execution& run, arguments_view names, reply_builder& reply) {
 void get_user(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto found = run.state.settings->users.find(arguments[0]);
   if (found == run.state.settings->users.end()) return reply.null();
-  const auto& one = found->second;
+  const auto& account = found->second;
   reply.map(6);
-  reply.bulk("flags"), reply.set(one.takes_any_password ? 2 : 1), reply.bulk(one.is_on ? "on" : "off");
-  if (one.takes_any_password) reply.bulk("nopass");
-  reply.bulk("passwords"), reply.array(one.passwords.size());
-  for (const auto& hash : one.passwords) reply.bulk(hash);
-  reply.bulk("commands"), reply.bulk(in_one_line(one.command_rules()));
-  reply.bulk("keys"), reply.bulk(in_one_line(one.key_rules()));
-  auto channels = one.channels;
+  reply.bulk("flags");
+  reply.set(account.takes_any_password ? 2 : 1);
+  reply.bulk(account.is_on ? "on" : "off");
+  if (account.takes_any_password) reply.bulk("nopass");
+  reply.bulk("passwords");
+  reply.array(account.passwords.size());
+  for (const auto& hash : account.passwords) reply.bulk(hash);
+  reply.bulk("commands");
+  reply.bulk(join_with_spaces(account.command_rules()));
+  reply.bulk("keys");
+  reply.bulk(join_with_spaces(account.key_rules()));
+  auto channels = account.channels;
   for (auto& pattern : channels) pattern.insert(0, 1, '&');
-  reply.bulk("channels"), reply.bulk(in_one_line(channels));
-  reply.bulk("selectors"), reply.array(0);
+  reply.bulk("channels");
+  reply.bulk(join_with_spaces(channels));
+  reply.bulk("selectors");
+  reply.array(0);
 }
 
 template <bool WithRules>
 void list_users(execution& run, arguments_view, reply_builder& reply) {
   const auto from = reply.size();
   reply.array(run.state.settings->users.size());
-  for (const auto& [name, one] : run.state.settings->users)
-    reply.bulk(WithRules ? "user " + name + ' ' + in_one_line(one.rules()) : name);
+  for (const auto& [name, account] : run.state.settings->users)
+    reply.bulk(WithRules ? "user " + name + ' ' + join_with_spaces(account.rules()) : name);
   run.refuses_reply(reply, from, "use ACL GETUSER");
 }
 
@@ -117,8 +124,9 @@ void list_category(local_call&, arguments_view arguments, reply_builder& reply) 
     if (!wanted) return reply.error("ERR Unknown category '" + quotable(arguments[0]) + "'");
     names.clear();
     for (const auto& command : all_commands())
-      for (const auto& one : command.has(trait::container) ? subcommands_of(command) : std::span{&command, 1})
-        if ((one.categories() & *wanted) != 0) names.push_back(one.name);
+      for (const auto& spec :
+           command.has(trait::container) ? subcommands_of(command) : std::span{&command, 1})
+        if ((spec.categories() & *wanted) != 0) names.push_back(spec.name);
   }
   reply.array(names.size());
   for (const auto name : names) reply.bulk(name);
@@ -134,45 +142,54 @@ void make_password(local_call& call, arguments_view arguments, reply_builder& re
 }
 
 void list_denials(local_call& call, arguments_view arguments, reply_builder& reply) {
-  if (arguments.size() == 1 && has_word(arguments, "reset"))
-    return call.server.forget_denials(), reply.status("OK");
+  if (arguments.size() == 1 && has_word(arguments, "reset")) {
+    call.server.forget_denials();
+    return reply.status("OK");
+  }
   const auto count = arguments.empty() ? 10 : to_integer(arguments[0]);
   if (!count || arguments.size() > 1) return reply.error(not_an_integer);
-  auto all = call.server.denials();
-  const auto most = std::clamp<std::int64_t>(*count, 0, call.settings.denials_shown);
-  all.resize(std::min(all.size(), static_cast<std::size_t>(most)));
-  reply.array(all.size());
-  for (const auto& one : all) {
+  auto attempts = call.server.denials();
+  const auto limit = std::clamp<std::int64_t>(*count, 0, call.settings.denials_shown);
+  attempts.resize(std::min(attempts.size(), static_cast<std::size_t>(limit)));
+  reply.array(attempts.size());
+  for (const auto& attempt : attempts) {
     reply.map(7);
-    reply.bulk("count"), reply.integer(static_cast<std::int64_t>(one.count));
+    reply.bulk("count");
+    reply.integer(static_cast<std::int64_t>(attempt.count));
     reply.bulk("reason");
-    reply.bulk(reason_of(one.what));
-    reply.bulk("context"), reply.bulk(one.context);
-    reply.bulk("object"), reply.bulk(one.what.object);
-    reply.bulk("username"), reply.bulk(one.user);
-    reply.bulk("age-seconds"), reply.real(std::to_string(std::chrono::duration<double>(one.age).count()));
-    reply.bulk("client-info"), reply.bulk(describe_client(one.client));
+    reply.bulk(reason_of(attempt.what));
+    reply.bulk("context");
+    reply.bulk(attempt.context);
+    reply.bulk("object");
+    reply.bulk(attempt.what.object);
+    reply.bulk("username");
+    reply.bulk(attempt.user);
+    reply.bulk("age-seconds");
+    reply.real(std::to_string(std::chrono::duration<double>(attempt.age).count()));
+    reply.bulk("client-info");
+    reply.bulk(describe_client(attempt.client));
   }
 }
 
 void refuse_file(local_call&, arguments_view, reply_builder& reply) {
-  reply.error("ERR This Redis instance is not configured to use an ACL file: users are kept as keys are");
+  reply.error("ERR This Redis instance is not configured to use an ACL file: users are saved automatically");
 }
 
 }  // namespace
 
 std::vector<std::string> without_secrets(const command_spec& spec, arguments_view arguments,
                                          const server_view& server) {
-  std::vector<std::string> all{arguments.begin(), arguments.end()};
-  for (std::size_t at = 1; at < all.size(); ++at) {
-    auto& one = all[at];
-    if (spec.run == set_user && (one.starts_with('>') || one.starts_with('<')))
-      one = (one[0] == '>' ? '#' : '!') + server.hash_of_password(arguments[at].substr(1));
-    // What is meant for another setting may be a password too, like that of masterauth.
-    else if (spec.run != set_user && at % 2 == 1 && !is_open_setting(arguments[at - 1]) && !one.empty())
-      one = server.hash_of_password(one);
+  std::vector<std::string> redacted{arguments.begin(), arguments.end()};
+  for (std::size_t at = 1; at < redacted.size(); ++at) {
+    auto& argument = redacted[at];
+    if (spec.run == set_user && (argument.starts_with('>') || argument.starts_with('<')))
+      argument = (argument[0] == '>' ? '#' : '!') + server.hash_of_password(arguments[at].substr(1));
+    // The value of an unknown setting, such as masterauth, may be a password too.
+    else if (spec.run != set_user && at % 2 == 1 && !is_public_setting(arguments[at - 1]) &&
+             !argument.empty())
+      argument = server.hash_of_password(argument);
   }
-  return all;
+  return redacted;
 }
 
 command_rows user_rows() {
@@ -180,8 +197,8 @@ command_rows user_rows() {
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
       {"authenticate", id::authenticate, read, 3, 0, 0, 0, false, false, "Checks a password", extended | hidden | alone, authenticate},
-      {"acl",         other,  local, -2, 0, 0, 0, false, false, "Says who may do what", container},
-      {"acl|setuser", id{73}, write, -3, 0, 0, 0, false, false, "Makes or changes a user by rules", extended | admin | dangerous | alone, set_user},
+      {"acl",         other,  local, -2, 0, 0, 0, false, false, "Manages users and their permissions", container},
+      {"acl|setuser", id{73}, write, -3, 0, 0, 0, false, false, "Creates or changes a user", extended | admin | dangerous | alone, set_user},
       {"acl|deluser", id{74}, write, -3, 0, 0, 0, false, false, "Deletes users", extended | admin | dangerous | alone, delete_users},
       {"acl|getuser", id{75}, read,  3,  0, 0, 0, false, true,  "Describes a user", extended | admin | dangerous | no_script, get_user},
       {"acl|list",    id{76}, read,  2,  0, 0, 0, false, true,  "Returns all users with their rules", extended | admin | dangerous | no_script, list_users<true>},
@@ -190,9 +207,9 @@ command_rows user_rows() {
       {"acl|whoami",  other,  local, 2,  0, 0, 0, false, false, "Returns the user of this connection", 0, nullptr, who_am_i},
       {"acl|cat",     other,  local, -2, 0, 0, 0, false, false, "Returns the categories, or the commands of one", 0, nullptr, list_category},
       {"acl|genpass", other,  local, -2, 0, 0, 0, false, false, "Returns a random password", 0, nullptr, make_password},
-      {"acl|load",    other,  local, 2,  0, 0, 0, false, false, "Is refused, as users have no file", admin | dangerous, nullptr, refuse_file},
-      {"acl|save",    other,  local, 2,  0, 0, 0, false, false, "Is refused, as each change is saved at once", admin | dangerous, nullptr, refuse_file},
-      {"acl|log",     other,  local, -2, 0, 0, 0, false, false, "Returns what this node has denied lately", admin | dangerous, nullptr, list_denials},
+      {"acl|load",    other,  local, 2,  0, 0, 0, false, false, "Returns an error, as there is no ACL file", admin | dangerous, nullptr, refuse_file},
+      {"acl|save",    other,  local, 2,  0, 0, 0, false, false, "Returns an error, as each change is saved immediately", admin | dangerous, nullptr, refuse_file},
+      {"acl|log",     other,  local, -2, 0, 0, 0, false, false, "Lists the commands and logins that this node recently denied", admin | dangerous, nullptr, list_denials},
   });
   // clang-format on
   return rows;

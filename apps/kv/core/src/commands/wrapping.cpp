@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Commands that run others.
+// These commands run other commands.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -19,19 +19,20 @@ constexpr std::string_view discarded = "EXECABORT Transaction discarded because 
 
 using verdict = consensus::session_table::verdict;
 
-/// What was not executed, or only once before; empty for what is to be executed now or was kept.
-std::string refusal(verdict what, std::string_view client, std::uint64_t number, std::uint64_t latest) {
-  const auto named = "session '" + std::string{client} + "'";
-  switch (what) {
+/// Returns the error for a command that is not executed now. It is empty if the command is new or its reply
+/// was stored.
+std::string refusal(verdict decision, std::string_view client, std::uint64_t number, std::uint64_t latest) {
+  const auto session_label = "session '" + std::string{client} + "'";
+  switch (decision) {
     case verdict::stale:
-      return "STALESESSION number " + std::to_string(number) + " of " + named + " comes after number " +
-             std::to_string(latest) + "; not executed now, but perhaps before";
+      return "STALESESSION number " + std::to_string(number) + " of " + session_label +
+             " comes after number " + std::to_string(latest) + "; not executed now, but perhaps before";
     case verdict::unknown:
-      return "NOSESSION " + named +
+      return "NOSESSION " + session_label +
              " is not known: begin it with number 1; if it has begun, too many others were used since, and "
              "nothing tells any more whether this command was executed";
     case verdict::not_kept:
-      return "ERR number " + std::to_string(number) + " of " + named +
+      return "ERR number " + std::to_string(number) + " of " + session_label +
              " was executed before, and its reply is not kept";
     case verdict::fresh:
     case verdict::repeated: break;
@@ -39,7 +40,8 @@ std::string refusal(verdict what, std::string_view client, std::uint64_t number,
   return {};
 }
 
-/// A plain batch has the commands of 0.1.0 only, also inside others. Empty if this one may be there.
+/// A plain batch may only contain commands of release 0.1.0, including nested ones. Returns an error, or an
+/// empty string if the command is allowed.
 std::string fault_of_version(const execution& run, const command_spec& spec, arguments_view words) {
   if (run.header.is_extended) return {};
   if (spec.kind == command_kind::local)
@@ -47,11 +49,11 @@ std::string fault_of_version(const execution& run, const command_spec& spec, arg
   return spec.has(trait::extended) ? unknown_command(words) : "";
 }
 
-/// Why none of the commands may run; empty if they may.
+/// Returns the error that rejects the whole transaction, or an empty string if it may run.
 std::string refusal_of(const execution& run, const transaction_needs& needs, const transaction_words& words) {
-  for (const auto& [spec, its] : words.commands)
-    if (const auto objection = run.objection_to(*spec, its.subspan(spec->name_words())); !objection.empty())
-      return std::string{discarded} + objection;
+  for (const auto& [spec, command_words] : words.commands)
+    if (const auto error = run.objection_to(*spec, command_words.subspan(spec->name_words())); !error.empty())
+      return std::string{discarded} + error;
   if (needs.memory_bytes() > 0 && !run.has_room_for(needs.memory_bytes()))
     return std::string{run.header.is_extended ? discarded : ""}.append(out_of_memory);
   if (needs.reply_bytes() > run.limits.reply_bytes_max)
@@ -60,12 +62,13 @@ std::string refusal_of(const execution& run, const transaction_needs& needs, con
   return {};
 }
 
-/// The words are those of transaction_words.hpp. With null or an error for the whole, nothing was changed.
+/// transaction_words.hpp defines the arguments. If the whole reply is null or an error, nothing was changed.
 void run_transaction(execution& run, arguments_view arguments, reply_builder& reply) {
   transaction_words words;
   if (const auto fault = read_transaction(arguments, words); !fault.empty()) return reply.error(fault);
-  for (const auto& [spec, its] : words.commands)
-    if (const auto fault = fault_of_version(run, *spec, its); !fault.empty()) return reply.error(fault);
+  for (const auto& [spec, command_words] : words.commands)
+    if (const auto fault = fault_of_version(run, *spec, command_words); !fault.empty())
+      return reply.error(fault);
   transaction_needs needs{run.state.keys};
   for (const auto& command : words.commands) needs.add(command);
   if (run.header.is_extended) make_room(run, needs.memory_bytes());
@@ -77,10 +80,10 @@ void run_transaction(execution& run, arguments_view arguments, reply_builder& re
   if (const auto refusal = refusal_of(run, needs, words); !refusal.empty()) return reply.error(refusal);
   const auto from = reply.size();
   reply.array(words.commands.size());
-  for (const auto& [spec, its] : words.commands) {
+  for (const auto& [spec, command_words] : words.commands) {
     const auto before = reply.size();
-    spec->run(run, its.subspan(spec->name_words()), reply);
-    // What scripts and scans return cannot be known before.
+    spec->run(run, command_words.subspan(spec->name_words()), reply);
+    // The reply sizes of scripts and scans are not known in advance.
     if (!run.header.is_extended || reply.size() - from <= run.limits.reply_bytes_max ||
         reply.size() - before < 128)
       continue;
@@ -103,19 +106,19 @@ void run_numbered(execution& run, arguments_view arguments, reply_builder& reply
   const auto number = to_session_number(arguments[1]);
   const auto words = logged_inner(arguments);
   if (!number || words.empty()) return reply.error("ERR a malformed SESSION came");
-  // Or one user could have the replies of another.
+  // Sessions are scoped by user. Otherwise one user could read the replies of another.
   const bool is_default = run.acting_name.empty() || run.acting_name == default_user;
   const auto client =
       is_default ? std::string{arguments[0]}
                  : std::string{arguments[0]}.append(session_name_bytes_max, ' ').append(run.acting_name);
   auto& sessions = run.changes->sessions;
-  const auto what = sessions.begin(client, *number);
-  if (what == verdict::repeated) return reply.copy(sessions.reply_of(client));
-  if (what != verdict::fresh)
-    return reply.error(refusal(what, arguments[0], *number, sessions.latest_of(client)));
+  const auto decision = sessions.begin(client, *number);
+  if (decision == verdict::repeated) return reply.copy(sessions.reply_of(client));
+  if (decision != verdict::fresh)
+    return reply.error(refusal(decision, arguments[0], *number, sessions.latest_of(client)));
   std::string inner;
-  reply_builder into{inner};
-  run_inner(run, words, into);
+  reply_builder inner_reply{inner};
+  run_inner(run, words, inner_reply);
   reply.copy(inner);
   sessions.finish(client, *number, std::move(inner));
 }
@@ -130,15 +133,15 @@ command_rows wrapping_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-      {"session",     id::session,     write, -4, 0, 0, 0,  false, true,  "Runs a numbered command once, however often it comes", for_anybody | no_script, run_numbered},
-      {"stale",       id::stale,       read,  -3, 0, 0, 0,  false, true,  "Runs a read that may be old, and says how old", for_anybody | no_script, never_logged},
-      {"transaction", id::transaction, write, -2, 0, 0, 0,  false, true,  "Runs commands, all or none", hidden | for_anybody, run_transaction},
+      {"session",     id::session,     write, -4, 0, 0, 0,  false, true,  "Runs a numbered command once, even if it is retried", for_anybody | no_script, run_numbered},
+      {"stale",       id::stale,       read,  -3, 0, 0, 0,  false, true,  "Runs a read that may be stale, and returns its age", for_anybody | no_script, never_logged},
+      {"transaction", id::transaction, write, -2, 0, 0, 0,  false, true,  "Runs commands atomically", hidden | for_anybody, run_transaction},
       {"multi",       id::multi,       local, 1,  0, 0, 0,  false, false, "Begins a transaction", on_transaction | fast},
       {"exec",        id::exec,        local, 1,  0, 0, 0,  false, true,  "Runs the transaction, unless a watched key has changed", on_transaction},
-      {"discard",     id::discard,     local, 1,  0, 0, 0,  false, false, "Forgets the transaction, and what is watched", on_transaction | fast},
-      {"watch",       id::watch,       local, -2, 1, -1, 1, false, false, "Lets EXEC run only if the keys stay as they are", on_transaction | fast | blind},
+      {"discard",     id::discard,     local, 1,  0, 0, 0,  false, false, "Discards the transaction and unwatches all keys", on_transaction | fast},
+      {"watch",       id::watch,       local, -2, 1, -1, 1, false, false, "Lets EXEC run only if the keys are unchanged", on_transaction | fast | blind},
       {"watchat",     id::watchat,     local, -3, 1, -1, 2, false, false, "Lets EXEC run only if the keys have these revisions", on_transaction | fast | blind},
-      {"unwatch",     id::unwatch,     local, 1,  0, 0, 0,  false, false, "Forgets what is watched", on_transaction | fast | no_script, already_unwatched},
+      {"unwatch",     id::unwatch,     local, 1,  0, 0, 0,  false, false, "Unwatches all keys", on_transaction | fast | no_script, already_unwatched},
   });
   // clang-format on
   return rows;

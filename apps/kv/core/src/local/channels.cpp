@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Publish and subscribe. A message is an entry of the log, and each node gives it to its own subscribers.
+// These commands implement publish and subscribe. A message is a log entry, and each node delivers it to its
+// own subscribers.
 #include "channels.hpp"
 
 #include <algorithm>
@@ -26,11 +27,12 @@ auto list_of(subscription_kind kind) {
   return lists.at(static_cast<std::size_t>(kind));
 }
 
-/// Outside of transactions, the client's node puts in the number of subscribers.
+/// Outside of transactions, the client's node fills in the number of subscribers.
 template <bool IsSharded>
 void publish(execution& run, arguments_view arguments, reply_builder& reply) {
   if (arguments[0].size() > channel_bytes_max) return reply.error(channel_too_long);
-  if (is_of_sentinel(arguments[0])) return reply.error("ERR that channel is kept for the events of Sentinel");
+  if (is_sentinel_channel(arguments[0]))
+    return reply.error("ERR that channel is kept for the events of Sentinel");
   run.published.push_back(
       {++run.changes->messages, IsSharded, std::string{arguments[0]}, std::string{arguments[1]}});
   if (!run.counts_subscribers || !run.around->receptions_of) return reply.integer(0);
@@ -38,22 +40,27 @@ void publish(execution& run, arguments_view arguments, reply_builder& reply) {
 }
 
 void count_messages(execution& run, arguments_view, reply_builder& reply) {
-  reply.array(1), reply.integer(static_cast<std::int64_t>(run.state.messages));
+  reply.array(1);
+  reply.integer(static_cast<std::int64_t>(run.state.messages));
 }
 
-void confirm_listening(const client_record& client, const std::string_view* name, reply_builder& reply) {
+void confirm_subscription(const client_record& client, const std::string_view* name, reply_builder& reply) {
   const bool is_sharded = client.command == "ssubscribe" || client.command == "sunsubscribe";
   reply.push(3);
   reply.bulk(client.command);
-  name ? reply.bulk(*name) : reply.null();
+  if (name) {
+    reply.bulk(*name);
+  } else {
+    reply.null();
+  }
   reply.integer(is_sharded ? std::ssize(client.shards)
                            : std::ssize(client.channels) + std::ssize(client.patterns));
 }
 
-/// Writes a reply for each.
+/// Writes one reply for each name.
 template <subscription_kind Kind>
-void listen_to(local_call& call, arguments_view names, reply_builder& reply) {
-  if (std::ranges::any_of(names, [](std::string_view one) { return one.size() > channel_bytes_max; }))
+void subscribe(local_call& call, arguments_view names, reply_builder& reply) {
+  if (std::ranges::any_of(names, [](std::string_view name) { return name.size() > channel_bytes_max; }))
     return reply.error(channel_too_long);
   if (call.client.subscriptions() + names.size() > names_by_client_max)
     return reply.error("ERR a connection has at most 131072 subscriptions");
@@ -63,23 +70,24 @@ void listen_to(local_call& call, arguments_view names, reply_builder& reply) {
     return reply.error("ERR the subscriptions at this node have reached their limit of 512 MiB");
   for (const auto name : names) {
     call.client.set_subscribed(Kind, name, true);
-    confirm_listening(call.client, &name, reply);
+    confirm_subscription(call.client, &name, reply);
   }
   call.server.update_subscriptions(call.client, Kind, names);
 }
 
 template <subscription_kind Kind>
-void stop_listening(local_call& call, arguments_view names, reply_builder& reply) {
-  std::vector<std::string> gone{names.begin(), names.end()};
-  // The last one is the quickest to erase.
-  if (names.empty()) gone.assign(call.client.subscribed(Kind).rbegin(), call.client.subscribed(Kind).rend());
-  for (const std::string_view name : gone) {
+void unsubscribe(local_call& call, arguments_view names, reply_builder& reply) {
+  std::vector<std::string> removed{names.begin(), names.end()};
+  // Erasing from the back is fastest.
+  if (names.empty())
+    removed.assign(call.client.subscribed(Kind).rbegin(), call.client.subscribed(Kind).rend());
+  for (const std::string_view name : removed) {
     call.client.set_subscribed(Kind, name, false);
-    confirm_listening(call.client, &name, reply);
+    confirm_subscription(call.client, &name, reply);
   }
-  if (gone.empty()) confirm_listening(call.client, nullptr, reply);
+  if (removed.empty()) confirm_subscription(call.client, nullptr, reply);
   call.server.update_subscriptions(call.client, Kind,
-                                   std::vector<std::string_view>{gone.begin(), gone.end()});
+                                   std::vector<std::string_view>{removed.begin(), removed.end()});
 }
 
 template <subscription_kind Kind>
@@ -140,7 +148,7 @@ std::vector<std::string> server_view::subscribed_names(subscription_kind kind) c
 
 bool subscribes_to_messages(const command_spec& spec, arguments_view arguments) {
   return spec.has(trait::on_channels) && spec.kind == command_kind::local &&
-         !std::ranges::all_of(arguments, is_of_sentinel);
+         !std::ranges::all_of(arguments, is_sentinel_channel);
 }
 
 std::size_t client_record::receptions_of(std::string_view channel, bool is_sharded) const {
@@ -151,32 +159,33 @@ std::size_t client_record::receptions_of(std::string_view channel, bool is_shard
 }
 
 bool client_record::may_listen(const store_settings& settings) const {
-  const auto* who = settings.acting_as(user);
-  if (!who || (monitors && who->objection_to(*find_command("monitor"), {}))) return false;
-  const auto hears = [&](const std::string& one) { return who->has_channel(one, false); };
-  return std::ranges::all_of(channels, hears) && std::ranges::all_of(shards, hears) &&
-         std::ranges::all_of(patterns, [&](const std::string& one) { return who->has_channel(one, true); });
+  const auto* account = settings.acting_as(user);
+  if (!account || (monitors && account->objection_to(*find_command("monitor"), {}))) return false;
+  const auto is_permitted = [&](const std::string& topic) { return account->has_channel(topic, false); };
+  return std::ranges::all_of(channels, is_permitted) && std::ranges::all_of(shards, is_permitted) &&
+         std::ranges::all_of(patterns,
+                             [&](const std::string& topic) { return account->has_channel(topic, true); });
 }
 
 command_rows channel_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-      {"messages",     id::messages, read,  1,  0, 0, 0, false, false, "Counts what was ever published", extended | hidden | for_anybody, count_messages},
+      {"messages",     id::messages, read,  1,  0, 0, 0, false, false, "Counts all messages that were ever published", extended | hidden | for_anybody, count_messages},
       {"publish",      id::publish,  write, 3,  0, 0, 0, false, false, "Sends a message to the subscribers at all nodes", extended | pubsub | fast | on_channels, publish<false>},
-      {"spublish",     id::spublish, write, 3,  0, 0, 0, false, false, "The same for a shard channel", extended | pubsub | fast | on_channels, publish<true>},
-      {"subscribe",    other,        local, -2, 0, 0, 0, false, false, "Listens to channels", pubsub | on_channels | needs_status, nullptr, listen_to<to_channels>},
-      {"psubscribe",   other,        local, -2, 0, 0, 0, false, false, "Listens to those that match patterns", pubsub | on_channels | needs_status, nullptr, listen_to<to_patterns>},
-      {"ssubscribe",   other,        local, -2, 0, 0, 0, false, false, "Listens to shard channels", pubsub | on_channels, nullptr, listen_to<to_shards>},
-      {"unsubscribe",  other,        local, -1, 0, 0, 0, false, false, "Listens no more", pubsub, nullptr, stop_listening<to_channels>},
-      {"punsubscribe", other,        local, -1, 0, 0, 0, false, false, "Listens no more by patterns", pubsub, nullptr, stop_listening<to_patterns>},
-      {"sunsubscribe", other,        local, -1, 0, 0, 0, false, false, "Listens no more to shard channels", pubsub, nullptr, stop_listening<to_shards>},
-      {"pubsub",               other, local, -2, 0, 0, 0, false, false, "Looks at the subscribers of all nodes", container},
-      {"pubsub|channels",      other, local, -2, 0, 0, 0, false, false, "Returns their channels", pubsub, nullptr, list_channels<to_channels>},
-      {"pubsub|shardchannels", other, local, -2, 0, 0, 0, false, false, "Returns their shard channels", pubsub, nullptr, list_channels<to_shards>},
-      {"pubsub|numsub",        other, local, -2, 0, 0, 0, false, false, "Counts them by channel", pubsub, nullptr, count_subscribers<to_channels>},
-      {"pubsub|shardnumsub",   other, local, -2, 0, 0, 0, false, false, "Counts them by shard channel", pubsub, nullptr, count_subscribers<to_shards>},
-      {"pubsub|numpat",        other, local, 2,  0, 0, 0, false, false, "Counts their patterns", pubsub, nullptr, count_patterns},
+      {"spublish",     id::spublish, write, 3,  0, 0, 0, false, false, "Sends a message to a shard channel", extended | pubsub | fast | on_channels, publish<true>},
+      {"subscribe",    other,        local, -2, 0, 0, 0, false, false, "Subscribes to channels", pubsub | on_channels | needs_status, nullptr, subscribe<to_channels>},
+      {"psubscribe",   other,        local, -2, 0, 0, 0, false, false, "Subscribes to channels that match patterns", pubsub | on_channels | needs_status, nullptr, subscribe<to_patterns>},
+      {"ssubscribe",   other,        local, -2, 0, 0, 0, false, false, "Subscribes to shard channels", pubsub | on_channels, nullptr, subscribe<to_shards>},
+      {"unsubscribe",  other,        local, -1, 0, 0, 0, false, false, "Unsubscribes from channels", pubsub, nullptr, unsubscribe<to_channels>},
+      {"punsubscribe", other,        local, -1, 0, 0, 0, false, false, "Unsubscribes from patterns", pubsub, nullptr, unsubscribe<to_patterns>},
+      {"sunsubscribe", other,        local, -1, 0, 0, 0, false, false, "Unsubscribes from shard channels", pubsub, nullptr, unsubscribe<to_shards>},
+      {"pubsub",               other, local, -2, 0, 0, 0, false, false, "Inspects the subscriptions at all nodes", container},
+      {"pubsub|channels",      other, local, -2, 0, 0, 0, false, false, "Lists the channels that have subscribers", pubsub, nullptr, list_channels<to_channels>},
+      {"pubsub|shardchannels", other, local, -2, 0, 0, 0, false, false, "Lists the shard channels that have subscribers", pubsub, nullptr, list_channels<to_shards>},
+      {"pubsub|numsub",        other, local, -2, 0, 0, 0, false, false, "Counts the subscribers of channels", pubsub, nullptr, count_subscribers<to_channels>},
+      {"pubsub|shardnumsub",   other, local, -2, 0, 0, 0, false, false, "Counts the subscribers of shard channels", pubsub, nullptr, count_subscribers<to_shards>},
+      {"pubsub|numpat",        other, local, 2,  0, 0, 0, false, false, "Counts the patterns that have subscribers", pubsub, nullptr, count_patterns},
   });
   // clang-format on
   return rows;

@@ -7,17 +7,19 @@
 
 namespace bulwark::kv {
 
-/// A part of what an entry of the log means.
+/// This limit affects the result of a log entry, so it must not change.
 inline constexpr std::size_t channel_bytes_max = 512;
 
-/// Nodes speak there by themselves, and clients listen there just when there is no leader to ask.
-[[nodiscard]] inline bool is_of_sentinel(std::string_view name) {
+/// Returns whether the name is a Sentinel channel. Nodes publish there without the log, because clients
+/// subscribe there precisely when there is no leader.
+[[nodiscard]] inline bool is_sentinel_channel(std::string_view name) {
   const bool has_sign =
       name.size() > 1 && (name[0] == '+' || name[0] == '-') && name[1] >= 'a' && name[1] <= 'z';
   return has_sign || name.starts_with("[-+]") || name == "switch-master";
 }
 
-/// Whether the command subscribes to something that clients publish. `arguments`: those behind the name.
+/// Returns whether the command subscribes to messages that clients publish. `arguments` excludes the command
+/// name.
 [[nodiscard]] bool subscribes_to_messages(const command_spec& spec, arguments_view arguments);
 
 }  // namespace bulwark::kv

@@ -9,11 +9,11 @@ namespace bulwark::kv {
 
 namespace {
 
-/// Of what a client calls itself: each connection keeps that, and CLIENT LIST has all of them.
+/// Client names are limited because each connection stores one, and CLIENT LIST returns all of them.
 constexpr std::size_t client_name_bytes_max = 256;
 
 bool is_printable(std::string_view name) {
-  return std::ranges::all_of(name, [](char one) { return one >= '!' && one <= '~'; });
+  return std::ranges::all_of(name, [](char character) { return character >= '!' && character <= '~'; });
 }
 
 void client_id(local_call& call, arguments_view, reply_builder& reply) {
@@ -21,7 +21,11 @@ void client_id(local_call& call, arguments_view, reply_builder& reply) {
 }
 
 void get_name(local_call& call, arguments_view, reply_builder& reply) {
-  call.client.name.empty() ? reply.null() : reply.bulk(call.client.name);
+  if (call.client.name.empty()) {
+    reply.null();
+  } else {
+    reply.bulk(call.client.name);
+  }
 }
 
 void set_name(local_call& call, arguments_view arguments, reply_builder& reply) {
@@ -34,13 +38,15 @@ void set_name(local_call& call, arguments_view arguments, reply_builder& reply) 
 void set_info(local_call& call, arguments_view arguments, reply_builder& reply) {
   const auto attribute = quotable(arguments[0]);
   const auto value = arguments[1];
-  if (value.size() > client_name_bytes_max) return reply.error("ERR " + attribute + " has at most 256 bytes");
+  if (value.size() > client_name_bytes_max)
+    return reply.error("ERR " + attribute + " must not exceed 256 bytes");
   if (!is_printable(value))
     return reply.error("ERR " + attribute + " cannot contain spaces, newlines or special characters.");
   const bool is_name = equal_ignoring_case(attribute, "lib-name");
   if (!is_name && !equal_ignoring_case(attribute, "lib-ver"))
     return reply.error("ERR Unrecognized option '" + attribute + "'");
-  (is_name ? call.client.library_name : call.client.library_version) = value;
+  auto& field = is_name ? call.client.library_name : call.client.library_version;
+  field = value;
   call.server.update(call.client);
   reply.status("OK");
 }
@@ -57,11 +63,11 @@ bool is_client_type(std::string_view word) {
   return has_word(std::to_array<std::string_view>({"normal", "pubsub", "master", "replica", "slave"}), word);
 }
 
-/// Leaves those of `among` that fit. What is wrong with the filter; empty if nothing.
-std::string narrow_down(std::vector<client_record>& among, const std::string& filter, std::string_view value,
-                        const store_settings& settings) {
+/// Keeps only the clients that match the filter. Returns an error message, or an empty string on success.
+std::string filter_clients(std::vector<client_record>& clients, const std::string& filter,
+                           std::string_view value, const store_settings& settings) {
   const auto keep = [&](auto field) {
-    std::erase_if(among, [&](const client_record& one) { return std::invoke(field, one) != value; });
+    std::erase_if(clients, [&](const client_record& client) { return std::invoke(field, client) != value; });
     return "";
   };
   if (filter == "addr") return keep(&client_record::address);
@@ -70,36 +76,44 @@ std::string narrow_down(std::vector<client_record>& among, const std::string& fi
     return settings.users.contains(value) ? keep(&client_record::user_name)
                                           : "ERR No such user '" + quotable(value) + "'";
   if (filter == "id")
-    return to_integer(value).value_or(0) > 0 ? keep([](const auto& one) { return std::to_string(one.id); })
-                                             : "ERR client-id should be greater than 0";
+    return to_integer(value).value_or(0) > 0
+               ? keep([](const auto& client) { return std::to_string(client.id); })
+               : "ERR client-id should be greater than 0";
   if (filter != "type") return std::string{syntax_error};
-  std::erase_if(among, [&](const client_record& one) { return !equal_ignoring_case(type_of(one), value); });
+  std::erase_if(clients,
+                [&](const client_record& client) { return !equal_ignoring_case(type_of(client), value); });
   return is_client_type(value) ? "" : "ERR Unknown client type '" + quotable(value) + "'";
 }
 
-/// Gets an address, or pairs of a filter and its value.
+/// The arguments are an address, or pairs of a filter and its value.
 void kill_clients(local_call& call, arguments_view arguments, reply_builder& reply) {
   const bool by_address = arguments.size() == 1;
   if (!by_address && arguments.size() % 2 != 0) return reply.error(syntax_error);
   auto chosen = call.server.clients();
   if (by_address)
-    std::erase_if(chosen, [&](const client_record& one) { return one.address != arguments[0]; });
-  bool spares_own = !by_address;
+    std::erase_if(chosen, [&](const client_record& client) { return client.address != arguments[0]; });
+  bool skips_caller = !by_address;
   for (std::size_t at = 0; at + 1 < arguments.size(); at += 2) {
     const auto filter = lowered(arguments[at]), value = lowered(arguments[at + 1]);
     if (filter == "skipme" && (value == "yes" || value == "no"))
-      spares_own = value == "yes";
-    else if (const auto fault = narrow_down(chosen, filter, arguments[at + 1], call.settings); !fault.empty())
+      skips_caller = value == "yes";
+    else if (const auto fault = filter_clients(chosen, filter, arguments[at + 1], call.settings);
+             !fault.empty())
       return reply.error(fault);
   }
-  std::erase_if(chosen, [&](const client_record& one) { return spares_own && one.id == call.client.id; });
-  for (const auto& one : chosen)
-    if (one.id == call.client.id)
+  std::erase_if(chosen,
+                [&](const client_record& client) { return skips_caller && client.id == call.client.id; });
+  for (const auto& client : chosen)
+    if (client.id == call.client.id)
       call.closes = true;
     else
-      call.server.close_client(one.id);
+      call.server.close_client(client.id);
   if (!by_address) return reply.integer(std::ssize(chosen));
-  chosen.empty() ? reply.error("ERR No such client") : reply.status("OK");
+  if (chosen.empty()) {
+    reply.error("ERR No such client");
+  } else {
+    reply.status("OK");
+  }
 }
 
 void list_clients(local_call& call, arguments_view arguments, reply_builder& reply) {
@@ -108,26 +122,30 @@ void list_clients(local_call& call, arguments_view arguments, reply_builder& rep
   if (!arguments.empty() && !by_type && !by_id) return reply.error(syntax_error);
   if (by_type && !is_client_type(arguments[1]))
     return reply.error("ERR Unknown client type '" + quotable(arguments[1]) + "'");
-  if (by_id &&
-      !std::ranges::all_of(arguments.subspan(1), [](auto one) { return to_integer(one).has_value(); }))
+  if (by_id && !std::ranges::all_of(arguments.subspan(1), [](auto id) { return to_integer(id).has_value(); }))
     return reply.error("ERR Invalid client ID");
   std::string lines;
-  for (const auto& one : call.server.clients())
+  for (const auto& client : call.server.clients())
     if (arguments.empty() ||
-        has_word(arguments.subspan(1), by_id ? std::to_string(one.id) : std::string{type_of(one)}))
-      lines += describe_client(one) + '\n';
+        has_word(arguments.subspan(1), by_id ? std::to_string(client.id) : std::string{type_of(client)}))
+      lines += describe_client(client) + '\n';
   reply.bulk(lines);
+}
+
+const char* client_flags(const client_record& client) {
+  if (client.monitors) return "O";
+  return client.subscriptions() > 0 ? "P" : "N";
 }
 
 }  // namespace
 
 std::string fault_of_name(std::string_view name) {
-  if (name.size() > client_name_bytes_max) return "ERR Client names have at most 256 bytes";
+  if (name.size() > client_name_bytes_max) return "ERR Client names must not exceed 256 bytes";
   return is_printable(name) ? "" : "ERR Client names cannot contain spaces, newlines or special characters.";
 }
 
-/// Clients take a field that is missing for an error, so those of Redis are there, though nothing counts
-/// them.
+/// Clients treat a missing field as an error, so fields of Redis that the store does not track have constant
+/// values.
 std::string describe_client(const client_record& client) {
   return "id=" + std::to_string(client.id) + " addr=" + client.address + " laddr=" + client.local_address +
          " name=" + client.name + " db=0 resp=" + std::to_string(static_cast<int>(client.spoken)) +
@@ -135,23 +153,21 @@ std::string describe_client(const client_record& client) {
          " age=0 idle=0 sub=" + std::to_string(client.channels.size()) +
          " psub=" + std::to_string(client.patterns.size()) + " ssub=" + std::to_string(client.shards.size()) +
          " multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 flags=" +
-         (client.monitors              ? "O"
-          : client.subscriptions() > 0 ? "P"
-                                       : "N") +
-         " cmd=" + std::string{client.command} + " user=" + std::string{client.user_name()};
+         client_flags(client) + " cmd=" + std::string{client.command} +
+         " user=" + std::string{client.user_name()};
 }
 
 command_rows client_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-      {"client",         id::client, local, -2, 0, 0, 0, false, false, "Looks at client connections, and names this one", container},
-      {"client|id",      other,      local, 2,  0, 0, 0, false, false, "Returns the number of this connection", on_connection, nullptr, client_id},
-      {"client|getname", other,      local, 2,  0, 0, 0, false, false, "Returns its name", on_connection, nullptr, get_name},
-      {"client|setname", other,      local, 3,  0, 0, 0, false, false, "Gives it a name", on_connection, nullptr, set_name},
-      {"client|setinfo", other,      local, 4,  0, 0, 0, false, false, "Tells LIB-NAME or LIB-VER of the client", on_connection, nullptr, set_info},
+      {"client",         id::client, local, -2, 0, 0, 0, false, false, "Manages client connections", container},
+      {"client|id",      other,      local, 2,  0, 0, 0, false, false, "Returns the ID of this connection", on_connection, nullptr, client_id},
+      {"client|getname", other,      local, 2,  0, 0, 0, false, false, "Returns the name of this connection", on_connection, nullptr, get_name},
+      {"client|setname", other,      local, 3,  0, 0, 0, false, false, "Sets the name of this connection", on_connection, nullptr, set_name},
+      {"client|setinfo", other,      local, 4,  0, 0, 0, false, false, "Sets LIB-NAME or LIB-VER of the client", on_connection, nullptr, set_info},
       {"client|info",    other,      local, 2,  0, 0, 0, false, false, "Describes this connection", on_connection, nullptr, client_info},
-      {"client|list",    other,      local, -2, 0, 0, 0, false, false, "Describes those of this node, all or by TYPE or ID", on_connection | admin | dangerous, nullptr, list_clients},
+      {"client|list",    other,      local, -2, 0, 0, 0, false, false, "Lists the connections to this node, optionally by TYPE or ID", on_connection | admin | dangerous, nullptr, list_clients},
       {"client|kill",    other,      local, -3, 0, 0, 0, false, false, "Closes connections to this node by ID, ADDR, LADDR, USER or TYPE", on_connection | admin | dangerous, nullptr, kill_clients},
   });
   // clang-format on

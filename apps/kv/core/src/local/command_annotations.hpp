@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-/// What clients expect COMMAND to say about each command. They route and retry by it; the store does not use
-/// it. tests/cluster/store/like_redis.py compares it with a real Redis.
+/// Clients expect COMMAND to return these annotations, and route and retry by them. The store does not use
+/// them. tests/cluster/store/like_redis.py compares them with a real Redis.
 namespace bulwark::kv {
 
 using annotations = std::vector<std::string_view>;

@@ -6,24 +6,34 @@ namespace bulwark::kv {
 
 namespace {
 
-/// These may also stand in transactions and scripts.
-template <class Anywhere>
-void ping(Anywhere&, arguments_view arguments, reply_builder& reply) {
-  arguments.empty() ? reply.status("PONG") : reply.bulk(arguments[0]);
+/// These commands may also run in transactions and scripts.
+template <class Context>
+void ping(Context&, arguments_view arguments, reply_builder& reply) {
+  if (arguments.empty()) {
+    reply.status("PONG");
+  } else {
+    reply.bulk(arguments[0]);
+  }
 }
 
-template <class Anywhere>
-void select_database(Anywhere&, arguments_view arguments, reply_builder& reply) {
+template <class Context>
+void select_database(Context&, arguments_view arguments, reply_builder& reply) {
   const auto number = to_integer(arguments[0]);
   if (!number) return reply.error(not_an_integer);
   if (*number != static_cast<std::int32_t>(*number))
     return reply.error("ERR value is out of range, value must between -2147483648 and 2147483647");
-  *number == 0 ? reply.status("OK") : reply.error("ERR DB index is out of range");
+  if (*number == 0) {
+    reply.status("OK");
+  } else {
+    reply.error("ERR DB index is out of range");
+  }
 }
 
-void ping_here(local_call& call, arguments_view arguments, reply_builder& reply) {
+void ping_locally(local_call& call, arguments_view arguments, reply_builder& reply) {
   if (!call.client.only_listens()) return ping(call, arguments, reply);
-  reply.array(2), reply.bulk("pong"), reply.bulk(arguments.empty() ? "" : arguments[0]);
+  reply.array(2);
+  reply.bulk("pong");
+  reply.bulk(arguments.empty() ? "" : arguments[0]);
 }
 
 void quit(local_call& call, arguments_view, reply_builder& reply) {
@@ -49,14 +59,14 @@ void auth(local_call& call, arguments_view arguments, reply_builder& reply) {
   reply.status("OK");
 }
 
-struct greeting {
+struct hello_options {
   protocol spoken;
-  std::optional<credentials> shown{};
+  std::optional<credentials> login_data{};
   std::optional<std::string_view> name{};
 };
 
-/// What is wrong with it; empty if nothing.
-std::string read_greeting(arguments_view arguments, greeting& into) {
+/// Returns an error message, or an empty string on success.
+std::string read_hello_options(arguments_view arguments, hello_options& into) {
   if (arguments.empty()) return {};
   const auto number = to_integer(arguments[0]);
   if (!number) return "ERR Protocol version is not an integer or out of range";
@@ -64,7 +74,7 @@ std::string read_greeting(arguments_view arguments, greeting& into) {
   into.spoken = *number == 3 ? protocol::resp3 : protocol::resp2;
   for (auto rest = arguments.subspan(1); !rest.empty();) {
     if (equal_ignoring_case(rest[0], "auth") && rest.size() >= 3) {
-      into.shown = {rest[1], rest[2]};
+      into.login_data = {rest[1], rest[2]};
       rest = rest.subspan(3);
     } else if (equal_ignoring_case(rest[0], "setname") && rest.size() >= 2) {
       if (auto fault = fault_of_name(rest[1]); !fault.empty()) return fault;
@@ -79,27 +89,35 @@ std::string read_greeting(arguments_view arguments, greeting& into) {
 
 void hello(local_call& call, arguments_view arguments, reply_builder& reply) {
   auto& client = call.client;
-  greeting read{client.spoken};
-  if (const auto fault = read_greeting(arguments, read); !fault.empty()) return reply.error(fault);
-  if (read.shown && !call.login) return reply.error(denial{denial::cause::password}.text());
-  if (!read.shown && !call.settings.acting_as(client.user))
+  hello_options options{client.spoken};
+  if (const auto fault = read_hello_options(arguments, options); !fault.empty()) return reply.error(fault);
+  if (options.login_data && !call.login) return reply.error(denial{denial::cause::password}.text());
+  if (!options.login_data && !call.settings.acting_as(client.user))
     return reply.error(
         "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> "
         "<pass> "
         "option can be used to authenticate the client and select the RESP protocol version at the same "
         "time");
-  if (read.shown) client.user = *call.login;
-  if (read.name) client.name = *read.name;
-  client.spoken = read.spoken;
+  if (options.login_data) client.user = *call.login;
+  if (options.name) client.name = *options.name;
+  client.spoken = options.spoken;
   call.server.update(client);
   reply.map(7);
-  reply.bulk("server"), reply.bulk("redis");  // clients choose their features by this name and version
-  reply.bulk("version"), reply.bulk("7.0.0");
-  reply.bulk("proto"), reply.integer(static_cast<int>(read.spoken));
-  reply.bulk("id"), reply.integer(static_cast<std::int64_t>(client.id));
-  reply.bulk("mode"), reply.bulk("standalone");
-  reply.bulk("role"), reply.bulk(any_node_role);
-  reply.bulk("modules"), reply.array(0);
+  // Clients choose their features by this name and version.
+  reply.bulk("server");
+  reply.bulk("redis");
+  reply.bulk("version");
+  reply.bulk("7.0.0");
+  reply.bulk("proto");
+  reply.integer(static_cast<int>(options.spoken));
+  reply.bulk("id");
+  reply.integer(static_cast<std::int64_t>(client.id));
+  reply.bulk("mode");
+  reply.bulk("standalone");
+  reply.bulk("role");
+  reply.bulk(any_node_role);
+  reply.bulk("modules");
+  reply.array(0);
 }
 
 }  // namespace
@@ -107,21 +125,22 @@ void hello(local_call& call, arguments_view arguments, reply_builder& reply) {
 std::optional<credentials> credentials_in(const command_spec& spec, arguments_view arguments) {
   if (spec.id == command_id::auth && arguments.size() <= 2)
     return credentials{arguments.size() == 1 ? default_user : arguments[0], arguments.back()};
-  greeting read{protocol::resp2};
-  return spec.id == command_id::hello && read_greeting(arguments, read).empty() ? read.shown : std::nullopt;
+  hello_options options{protocol::resp2};
+  return spec.id == command_id::hello && read_hello_options(arguments, options).empty() ? options.login_data
+                                                                                        : std::nullopt;
 }
 
 command_rows connection_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-      {"ping",   id::ping,   local, -1, 0, 0, 0, false, false, "Checks the connection", on_connection | fast, ping, ping_here},
+      {"ping",   id::ping,   local, -1, 0, 0, 0, false, false, "Checks the connection", on_connection | fast, ping, ping_locally},
       {"echo",   id::echo,   local, 2,  0, 0, 0, false, false, "Returns its argument", on_connection | fast, ping, ping},
-      {"select", id::select, local, 2,  0, 0, 0, false, false, "Chooses database 0, the only one", on_connection | fast, select_database, select_database},
+      {"select", id::select, local, 2,  0, 0, 0, false, false, "Selects database 0, the only database", on_connection | fast, select_database, select_database},
       {"quit",   id::quit,   local, -1, 0, 0, 0, false, false, "Closes the connection", on_connection | fast | for_anybody, nullptr, quit},
-      {"reset",  id::reset,  local, 1,  0, 0, 0, false, false, "Makes the connection as new", on_connection | fast | for_anybody, nullptr, reset_connection},
+      {"reset",  id::reset,  local, 1,  0, 0, 0, false, false, "Resets the connection", on_connection | fast | for_anybody, nullptr, reset_connection},
       {"auth",   id::auth,   local, -2, 0, 0, 0, false, false, "Authenticates the connection", on_connection | fast | for_anybody, nullptr, auth},
-      {"hello",  id::hello,  local, -1, 0, 0, 0, false, false, "Agrees on the protocol", on_connection | fast | for_anybody, nullptr, hello},
+      {"hello",  id::hello,  local, -1, 0, 0, 0, false, false, "Negotiates the protocol version", on_connection | fast | for_anybody, nullptr, hello},
   });
   // clang-format on
   return rows;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What the table of commands says of itself.
+// COMMAND and the HELP subcommands describe the command table.
 #include <algorithm>
 #include <vector>
 
@@ -50,7 +50,7 @@ void describe_keys(const command_spec& spec, reply_builder& reply) {
   }
 }
 
-/// One row of COMMAND, with the ten fields of Redis 7.
+/// Writes one row of COMMAND, with the ten fields of Redis 7.
 void describe(command_spec spec, reply_builder& reply) {
   if (spec.has(trait::pubsub) &&
       !key_flags_of_command(spec.name).empty()) {  // Clients route shard channels like keys.
@@ -71,7 +71,7 @@ void describe(command_spec spec, reply_builder& reply) {
   for (const auto tip : tips) reply.bulk(tip);
   describe_keys(spec, reply);
   reply.array(subcommands_of(spec).size());
-  for (const auto& one : subcommands_of(spec)) describe(one, reply);
+  for (const auto& subcommand : subcommands_of(spec)) describe(subcommand, reply);
 }
 
 std::string_view group_of(const command_spec& spec) {
@@ -83,35 +83,44 @@ std::string_view group_of(const command_spec& spec) {
   return spec.has(trait::on_connection) ? "connection" : "server";
 }
 
-/// All without names; else null for each that is not known.
+/// Returns all commands if `names` is empty. An unknown name yields a null pointer.
 std::vector<const command_spec*> commands_named(arguments_view names) {
-  std::vector<const command_spec*> all;
+  std::vector<const command_spec*> specs;
   for (const auto name : names) {
     const auto words = split(name, "|");
     const auto* found = words.empty() ? nullptr : find_command(arguments_view{words});
-    all.push_back(found && equal_ignoring_case(found->name, name) ? found : nullptr);
+    specs.push_back(found && equal_ignoring_case(found->name, name) ? found : nullptr);
   }
   if (names.empty())
-    for (const auto& one : all_commands()) all.push_back(&one);
-  return all;
+    for (const auto& spec : all_commands()) specs.push_back(&spec);
+  return specs;
 }
 
 void command_info(local_call&, arguments_view names, reply_builder& reply) {
-  const auto all = commands_named(names);
-  reply.array(all.size());
-  for (const auto* one : all) one != nullptr ? describe(*one, reply) : reply.null();
+  const auto specs = commands_named(names);
+  reply.array(specs.size());
+  for (const auto* spec : specs) {
+    if (spec != nullptr) {
+      describe(*spec, reply);
+    } else {
+      reply.null();
+    }
+  }
 }
 
 void command_docs(local_call&, arguments_view names, reply_builder& reply) {
-  auto all = commands_named(names);
-  std::erase(all, nullptr);
-  reply.map(all.size());
-  for (const auto* one : all) {
-    reply.bulk(one->name);
+  auto specs = commands_named(names);
+  std::erase(specs, nullptr);
+  reply.map(specs.size());
+  for (const auto* spec : specs) {
+    reply.bulk(spec->name);
     reply.map(3);
-    reply.bulk("summary"), reply.bulk(one->summary);
-    reply.bulk("since"), reply.bulk("0.1.0");
-    reply.bulk("group"), reply.bulk(group_of(*one));
+    reply.bulk("summary");
+    reply.bulk(spec->summary);
+    reply.bulk("since");
+    reply.bulk("0.1.0");
+    reply.bulk("group");
+    reply.bulk(group_of(*spec));
   }
 }
 
@@ -124,16 +133,16 @@ void command_list(local_call&, arguments_view arguments, reply_builder& reply) {
       arguments.size() == 3 && equal_ignoring_case(arguments[0], "filterby") ? lowered(arguments[1]) : "";
   if (!arguments.empty() && filter != "pattern" && filter != "aclcat" && filter != "module")
     return reply.error(syntax_error);
-  auto all = commands_named({});
+  auto specs = commands_named({});
   for (const auto& command : all_commands())
-    for (const auto& subcommand : subcommands_of(command)) all.push_back(&subcommand);
-  std::erase_if(all, [&](const command_spec* one) {
-    if (filter == "pattern") return !matches(lowered(arguments[2]), one->name);
-    return filter == "aclcat" ? (one->categories() & category_named(arguments[2]).value_or(0)) == 0
+    for (const auto& subcommand : subcommands_of(command)) specs.push_back(&subcommand);
+  std::erase_if(specs, [&](const command_spec* spec) {
+    if (filter == "pattern") return !matches(lowered(arguments[2]), spec->name);
+    return filter == "aclcat" ? (spec->categories() & category_named(arguments[2]).value_or(0)) == 0
                               : !filter.empty();
   });
-  reply.array(all.size());
-  for (const auto* one : all) reply.bulk(one->name);
+  reply.array(specs.size());
+  for (const auto* spec : specs) reply.bulk(spec->name);
 }
 
 void command_keys(local_call&, arguments_view words, reply_builder& reply) {
@@ -154,19 +163,19 @@ void command_keys(local_call&, arguments_view words, reply_builder& reply) {
 
 void list_subcommands(local_call& call, arguments_view, reply_builder& reply) {
   const auto name = call.client.command.substr(0, call.client.command.find('|'));
-  const auto all = subcommands_of(*find_command(name));
-  reply.array(1 + 2 * all.size());
-  reply.status(raised(name) + " has these subcommands:");
-  for (const auto& one : all) {
-    reply.status(raised(one.name.substr(name.size() + 1)));
-    reply.status("    " + std::string{one.summary} + '.');
+  const auto subcommands = subcommands_of(*find_command(name));
+  reply.array(1 + 2 * subcommands.size());
+  reply.status(uppercased(name) + " has these subcommands:");
+  for (const auto& subcommand : subcommands) {
+    reply.status(uppercased(subcommand.name.substr(name.size() + 1)));
+    reply.status("    " + std::string{subcommand.summary} + '.');
   }
 }
 
 }  // namespace
 
 void answer_for_container(const command_spec& container, arguments_view arguments, reply_builder& reply) {
-  reply.error("ERR unknown subcommand '" + quotable(arguments[0]) + "'. Try " + raised(container.name) +
+  reply.error("ERR unknown subcommand '" + quotable(arguments[0]) + "'. Try " + uppercased(container.name) +
               " HELP.");
 }
 
@@ -189,10 +198,10 @@ command_rows description_rows() {
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
       {"command",         id::command, local, -1, 0, 0, 0, false, false, "Describes the commands", container | on_connection, nullptr, command_info},
-      {"command|info",    other,       local, -2, 0, 0, 0, false, false, "Describes these commands, or all", on_connection, nullptr, command_info},
-      {"command|docs",    other,       local, -2, 0, 0, 0, false, false, "Says what they do", on_connection, nullptr, command_docs},
-      {"command|count",   other,       local, 2,  0, 0, 0, false, false, "Counts them", on_connection, nullptr, command_count},
-      {"command|list",    other,       local, -2, 0, 0, 0, false, false, "Returns their names, all or by FILTERBY PATTERN or ACLCAT", on_connection, nullptr, command_list},
+      {"command|info",    other,       local, -2, 0, 0, 0, false, false, "Describes the given commands, or all commands", on_connection, nullptr, command_info},
+      {"command|docs",    other,       local, -2, 0, 0, 0, false, false, "Returns the documentation of commands", on_connection, nullptr, command_docs},
+      {"command|count",   other,       local, 2,  0, 0, 0, false, false, "Counts the commands", on_connection, nullptr, command_count},
+      {"command|list",    other,       local, -2, 0, 0, 0, false, false, "Lists command names, optionally with FILTERBY PATTERN or ACLCAT", on_connection, nullptr, command_list},
       {"command|getkeys", other,       local, -3, 0, 0, 0, false, false, "Returns the keys in a command", on_connection, nullptr, command_keys},
   });
   // clang-format on

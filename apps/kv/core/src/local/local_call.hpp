@@ -12,18 +12,18 @@
 
 namespace bulwark::kv {
 
-/// What INFO and HELLO say: every node takes writes, and some clients send them to no replica. Who leads,
-/// ROLE tells.
+/// INFO and HELLO report this role, because every node accepts writes and some clients never write to a
+/// replica. ROLE shows which node leads.
 inline constexpr std::string_view any_node_role = "master";
 
-/// What a command works on that the client's node answers by itself.
+/// The context of a command that the client's node answers by itself.
 struct local_call {
   client_record& client;
   server_view& server;
   const store_settings& settings;
-  const std::optional<replica_view>&
-      status;  ///< with trait::needs_status; none if the replica did not answer
-  /// What came of the name and password in it: whom the client may act as, see client_record; none: nobody.
+  /// It is set for commands with trait::needs_status, unless the replica did not answer.
+  const std::optional<replica_view>& status;
+  /// The user that the command's credentials authenticated (see client_record), or nullopt if there is none.
   const std::optional<std::string>& login;
   bool closes = false;
 };
@@ -33,24 +33,26 @@ struct credentials {
   std::string_view password;
 };
 
-/// Of AUTH and HELLO. `arguments`: those behind the name. @pre the arity fits
+/// Returns the credentials in AUTH or HELLO. `arguments` excludes the command name.
+/// @pre The arity is valid.
 [[nodiscard]] std::optional<credentials> credentials_in(const command_spec& spec, arguments_view arguments);
 
-/// What is wrong with a name that a client gives itself; empty if nothing.
+/// Validates a client name. Returns an error message, or an empty string on success.
 [[nodiscard]] std::string fault_of_name(std::string_view name);
-/// As a line of CLIENT LIST, without its end.
+/// Returns a line of CLIENT LIST, without the line break.
 [[nodiscard]] std::string describe_client(const client_record& client);
 
-/// For a subcommand that `container` does not have: an error.
+/// Writes the error for a subcommand that `container` does not have.
 void answer_for_container(const command_spec& container, arguments_view arguments, reply_builder& reply);
 
-/// What each container has besides its own rows. `name`: like "config|help"; it must outlive the row.
+/// Returns the HELP row that every container command has. `name`, such as "config|help", must outlive the
+/// row.
 [[nodiscard]] command_spec help_row(std::string_view name);
 
-/// Tells a client that has subscribed what it has to hear of a change of the leader. Writes one push each.
+/// Writes the Sentinel events for a change of leader, one push for each matching subscription of the client.
 void announce_leader(const client_record& client, const server_view& server, const resp_address& before,
                      const resp_address& now, reply_builder& pushes);
-/// Where clients are sent: to the leader if that is known, else here.
+/// Returns the address to which clients are sent: the leader's if it is known, otherwise this node's.
 [[nodiscard]] resp_address address_for(const client_record& client, const server_view& server,
                                        const std::optional<replica_view>& status);
 

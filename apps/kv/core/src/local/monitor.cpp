@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// MONITOR: what the clients of this node send.
+// MONITOR shows the commands that the clients of this node send.
 #include "monitor.hpp"
 
 #include "local_call.hpp"
@@ -9,18 +9,18 @@ namespace bulwark::kv {
 
 namespace {
 
-/// As redis-cli reads it.
+/// Quotes the word in the syntax that redis-cli reads.
 void append_quoted(std::string& line, std::string_view word) {
   constexpr std::string_view escaped = "\\\"\n\r\t\a\b", letters = "\\\"nrtab", digits = "0123456789abcdef";
   line += " \"";
-  for (const char one : word) {
-    const auto byte = static_cast<unsigned char>(one);
-    if (const auto at = escaped.find(one); at != std::string_view::npos)
+  for (const char character : word) {
+    const auto byte = static_cast<unsigned char>(character);
+    if (const auto at = escaped.find(character); at != std::string_view::npos)
       line += {'\\', letters[at]};
     else if (byte < ' ' || byte > '~')
       line += {'\\', 'x', digits[byte >> 4], digits[byte & 15]};
     else
-      line += one;
+      line += character;
   }
   line += '"';
 }
@@ -33,10 +33,13 @@ void begin_monitoring(local_call& call, arguments_view, reply_builder& reply) {
 
 }  // namespace
 
-/// Passwords stand in commands of administrators, in logins, and in those of either that are misspelt.
+/// Passwords may appear in admin commands, in logins and in misspelt forms of both, so those are omitted or
+/// redacted.
 std::string monitor_line(const client_record& from, const command_spec& spec, arguments_view words) {
   if (spec.has(trait::admin | trait::container)) return {};
-  const auto shown = spec.id == command_id::auth ? 1 : spec.id == command_id::hello ? 2 : words.size();
+  auto shown = words.size();
+  if (spec.id == command_id::auth) shown = 1;
+  if (spec.id == command_id::hello) shown = 2;
   auto line = "[0 " + from.address + ']';
   for (std::size_t at = 0; at < words.size(); ++at)
     append_quoted(line, at < shown ? words[at] : "(redacted)");
@@ -47,7 +50,7 @@ command_rows monitor_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-      {"monitor", other, local, 1, 0, 0, 0, false, false, "Shows the commands that this node takes from now on", admin | dangerous | shows_all, nullptr, begin_monitoring},
+      {"monitor", other, local, 1, 0, 0, 0, false, false, "Streams the commands that this node receives", admin | dangerous | shows_all, nullptr, begin_monitoring},
   });
   // clang-format on
   return rows;

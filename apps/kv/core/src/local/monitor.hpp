@@ -8,8 +8,8 @@
 
 namespace bulwark::kv {
 
-/// What MONITOR shows of a command, behind the time: `[0 127.0.0.1:40000] "GET" "key"`. Empty if nothing.
-/// `words`: all of them, as the client has sent them
+/// Returns the MONITOR line without its timestamp, such as `[0 127.0.0.1:40000] "GET" "key"`, or an empty
+/// string if the command is hidden. `words` is the whole command as the client sent it.
 [[nodiscard]] std::string monitor_line(const client_record& from, const command_spec& spec,
                                        arguments_view words);
 

@@ -9,16 +9,16 @@ namespace bulwark::kv {
 
 namespace {
 
-/// Gathers the text of INFO: sections of `key:value` lines.
+/// Builds the text of INFO, which consists of sections of `key:value` lines.
 class info_text {
  public:
   explicit info_text(arguments_view sections) : wanted_{sections} {}
 
-  /// Whether the section was asked for; then its lines follow.
+  /// Starts the section and returns true if it was requested.
   bool section(std::string_view title) {
-    const auto matches = [&](std::string_view wish) {
-      return equal_ignoring_case(wish, title) || equal_ignoring_case(wish, "all") ||
-             equal_ignoring_case(wish, "default") || equal_ignoring_case(wish, "everything");
+    const auto matches = [&](std::string_view requested) {
+      return equal_ignoring_case(requested, title) || equal_ignoring_case(requested, "all") ||
+             equal_ignoring_case(requested, "default") || equal_ignoring_case(requested, "everything");
     };
     if (!wanted_.empty() && std::none_of(wanted_.begin(), wanted_.end(), matches)) return false;
     if (!text_.empty()) text_ += "\r\n";
@@ -62,8 +62,8 @@ std::string with_decimals(double number, int decimals) {
                              .ptr};
 }
 
-/// Like "1.50M".
-std::string for_humans(std::uint64_t bytes) {
+/// Formats a size such as "1.50M".
+std::string human_readable_bytes(std::uint64_t bytes) {
   if (bytes < 1024) return std::to_string(bytes) + 'B';
   auto amount = static_cast<double>(bytes) / 1024;
   std::string_view units = "KMGTPE";
@@ -75,16 +75,16 @@ void memory_section(info_text& info, const local_call& call, const server_facts&
                     const server_counts& counts) {
   const auto bound = call.settings.memory_bound(facts.memory_bytes_max);
   info.line("used_memory", counts.keys_bytes);
-  info.line("used_memory_human", for_humans(counts.keys_bytes));
+  info.line("used_memory_human", human_readable_bytes(counts.keys_bytes));
   info.line("maxmemory", bound);
-  info.line("maxmemory_human", for_humans(bound));
+  info.line("maxmemory_human", human_readable_bytes(bound));
   info.line("maxmemory_policy", name_of(call.settings.policy));
   info.line("number_of_cached_scripts", counts.scripts);
 }
 
 void stats_section(info_text& info, const server_counts& counts, const server_view& server) {
   std::uint64_t errors = 0;
-  for (const auto& one : server.errors()) errors += one.second;
+  for (const auto& entry : server.errors()) errors += entry.second;
   info.line("total_connections_received", counts.connections_accepted);
   info.line("rejected_connections", counts.connections_refused);
   info.line("total_commands_processed", counts.commands);
@@ -101,7 +101,7 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
   const auto counts = call.server.counts();
   info_text info{sections};
   if (info.section("Server")) {
-    info.line("redis_version", "7.0.0");  // clients choose their features by it
+    info.line("redis_version", "7.0.0");  // Clients choose their features by the version.
     info.line("redis_mode", "standalone");
     info.line("process_id", facts.process);
     info.line("tcp_port", facts.port);
@@ -111,19 +111,19 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
   if (info.section("Clients")) {
     info.line("connected_clients", counts.connections);
     info.line("maxclients", facts.connections_max);
-    info.line("blocked_clients", "0");  // no command blocks
+    info.line("blocked_clients", "0");  // No command blocks.
   }
   if (info.section("Memory")) memory_section(info, call, facts, counts);
   if (info.section("Persistence")) {
     info.line("loading", "0");
     info.line("aof_enabled", "1");
-    info.line("rdb_changes_since_last_save", "0");  // all that was acknowledged is on disk
+    info.line("rdb_changes_since_last_save", "0");  // Every acknowledged write is on disk.
     info.line("rdb_last_save_time", counts.unix_seconds);
   }
   if (info.section("Stats")) stats_section(info, counts, call.server);
   if (info.section("Replication")) {
     info.line("role", any_node_role);
-    info.line("connected_slaves", "0");  // no other node is less than this one
+    info.line("connected_slaves", "0");  // Every node reports itself as a master.
     info.line("master_repl_offset", call.status ? call.status->applied : 0);
   }
   if (info.section("CPU")) {
@@ -133,7 +133,8 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
   if (info.section("Errorstats"))
     for (const auto& [code, count] : call.server.errors())
       info.line("errorstat_" + code, "count=" + std::to_string(count));
-  if (info.section("Cluster")) info.line("cluster_enabled", "1");  // or some clients do not ask CLUSTER SLOTS
+  // Some clients send CLUSTER SLOTS only if this field is set.
+  if (info.section("Cluster")) info.line("cluster_enabled", "1");
   if (info.section("Keyspace") && counts.keys > 0)
     info.line("db0", "keys=" + std::to_string(counts.keys) + ",expires=" + std::to_string(counts.ending) +
                          ",avg_ttl=0");
@@ -143,22 +144,25 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
 
 void memory_figures(local_call& call, arguments_view, reply_builder& reply) {
   const auto counts = call.server.counts();
-  const auto all = std::to_array<std::pair<std::string_view, std::uint64_t>>(
+  const auto figures = std::to_array<std::pair<std::string_view, std::uint64_t>>(
       {{"keys.count", counts.keys},
        {"keys.bytes-per-key", counts.keys_bytes / std::max<std::uint64_t>(counts.keys, 1)},
        {"dataset.bytes", counts.keys_bytes}});
-  reply.map(all.size());
-  for (const auto& [name, figure] : all) reply.bulk(name), reply.integer(static_cast<std::int64_t>(figure));
+  reply.map(figures.size());
+  for (const auto& [name, figure] : figures) {
+    reply.bulk(name);
+    reply.integer(static_cast<std::int64_t>(figure));
+  }
 }
 
 void memory_advice(local_call& call, arguments_view, reply_builder& reply) {
   const auto counts = call.server.counts();
   const auto bound = call.settings.memory_bound(call.server.facts().memory_bytes_max);
   const auto policy = name_of(call.settings.policy);
-  const auto used = "Keys count " + for_humans(counts.keys_bytes);
-  if (bound == 0) return reply.bulk(used + ". Nothing bounds them: see CONFIG SET maxmemory.\n");
+  const auto used = "Keys use " + human_readable_bytes(counts.keys_bytes);
+  if (bound == 0) return reply.bulk(used + ". No limit is set: see CONFIG SET maxmemory.\n");
   const bool evicts = policy.starts_with("allkeys") || (policy.starts_with("volatile") && counts.ending > 0);
-  reply.bulk(used + " of at most " + for_humans(bound) + ". At that bound " +
+  reply.bulk(used + " of at most " + human_readable_bytes(bound) + ". At that limit, " +
              (evicts ? "keys are evicted by " + std::string{policy} : "writes are refused") + ".\n");
 }
 
@@ -195,9 +199,9 @@ command_rows server_rows() {
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
       {"info", id::info, local, -1, 0, 0, 0, false, false, "Describes the node", dangerous | needs_status, nullptr, answer_info},
-      {"role", id::role, local, 1,  0, 0, 0, false, false, "Tells whether the node leads", admin | dangerous | fast | needs_status, nullptr, answer_role},
-      {"memory|stats",  other, local, 2, 0, 0, 0, false, false, "Returns what all keys count", 0, nullptr, memory_figures},
-      {"memory|doctor", other, local, 2, 0, 0, 0, false, false, "Tells how near the bound is, and what happens there", 0, nullptr, memory_advice},
+      {"role", id::role, local, 1,  0, 0, 0, false, false, "Reports whether the node is the leader", admin | dangerous | fast | needs_status, nullptr, answer_role},
+      {"memory|stats",  other, local, 2, 0, 0, 0, false, false, "Returns the memory usage of all keys", 0, nullptr, memory_figures},
+      {"memory|doctor", other, local, 2, 0, 0, 0, false, false, "Reports memory usage, the limit and the eviction policy", 0, nullptr, memory_advice},
   });
   // clang-format on
   return rows;

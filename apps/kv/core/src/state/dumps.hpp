@@ -15,47 +15,47 @@
 
 namespace bulwark::kv {
 
-/// The keys and functions of one moment as a file of Redis, piece by piece while the store goes on to change.
-/// @pre the state lives, and is not restored
+/// Produces an RDB file of the keys and functions at one moment, in pieces, while the store keeps changing.
+/// @pre The state outlives the dump, and is not restored meanwhile.
 class dump {
  public:
-  explicit dump(const store_state& of);
+  explicit dump(const store_state& state);
 
-  /// A piece may be empty; none behind the last.
+  /// Returns the next piece, which may be empty, or nullopt after the last piece.
   [[nodiscard]] std::optional<std::string> next(std::size_t bytes_max);
-  [[nodiscard]] std::uint64_t given() const { return given_; }
+  [[nodiscard]] std::uint64_t offset() const { return offset_; }
 
  private:
-  void walk_on(std::size_t bytes_max);
+  void write_more_keys(std::size_t bytes_max);
 
   log_clock clock_;
   std::uint8_t version_;
-  std::shared_ptr<keyspace_walk> keys_;  ///< null once all are written
-  std::string saved_;                    ///< what the walk has given, and is not written yet
+  std::shared_ptr<keyspace_walk> keys_;  ///< It is null once all keys are written.
+  std::string saved_;                    ///< The output of the walk that is not written yet.
   rdb_writer file_;
-  std::uint64_t given_ = 0;
+  std::uint64_t offset_ = 0;
 };
 
-/// The dumps that clients are fetching from one replica, by the names that they gave them. No part of the
-/// replicated state. Not thread-safe.
+/// Holds the dumps that clients are fetching from one replica, by name. It is neither replicated nor
+/// thread-safe.
 class dumps {
  public:
   static constexpr std::size_t at_once_max = 4;
-  /// A dump holds the old value of each key that changes, and its client may be gone.
+  /// An idle dump is dropped, because it holds the old value of each changed key and its client may be gone.
   static constexpr std::chrono::seconds idle_max{30};
 
-  /// Null if there are too many, or one of that name.
-  dump* begin(std::string_view name, const store_state& of, instant now);
-  /// Null if there is none that has given just so many bytes.
-  dump* go_on(std::string_view name, std::uint64_t given, instant now);
+  /// Returns null if too many dumps are open or the name is in use.
+  dump* begin(std::string_view name, const store_state& state, instant now);
+  /// Returns null unless the named dump has returned exactly `offset` bytes so far.
+  dump* resume_at(std::string_view name, std::uint64_t offset, instant now);
   void end(std::string_view name);
   void forget_idle(instant now);
   [[nodiscard]] bool empty() const { return open_.empty(); }
 
  private:
   struct open_dump {
-    dump it;
-    instant asked;
+    dump transfer;
+    instant last_request;
   };
 
   std::map<std::string, open_dump, std::less<>> open_;

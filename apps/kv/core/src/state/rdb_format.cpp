@@ -10,9 +10,9 @@ namespace bulwark::kv {
 
 namespace {
 
-enum class rdb_mark : std::uint8_t { string = 0, library = 245, ends_at = 252, database = 254, end = 255 };
+enum class rdb_mark : std::uint8_t { string = 0, library = 245, expires_at = 252, database = 254, end = 255 };
 
-/// CRC-64 with the polynomial of Jones, reflected.
+/// The checksum is the reflected CRC-64 with the Jones polynomial.
 constexpr auto rdb_crc_of_byte = [] {
   std::array<std::uint64_t, 256> table{};
   for (std::size_t byte = 0; byte < table.size(); ++byte) {
@@ -37,10 +37,11 @@ void rdb_writer::add_library(std::string_view code) {
   put_string(code);
 }
 
-void rdb_writer::add_string(std::string_view key, std::string_view value, std::optional<std::int64_t> end) {
+void rdb_writer::add_string(std::string_view key, std::string_view value,
+                            std::optional<std::int64_t> expiry) {
   wire_writer out{ready_};
   if (!std::exchange(has_keys_, true)) out.write(rdb_mark::database, std::uint8_t{0});
-  if (end) out.write(rdb_mark::ends_at, static_cast<std::uint64_t>(*end));
+  if (expiry) out.write(rdb_mark::expires_at, static_cast<std::uint64_t>(*expiry));
   out.write(rdb_mark::string);
   put_string(key);
   put_string(value);
@@ -59,12 +60,14 @@ std::string rdb_writer::take(std::size_t bytes_max) {
   return taken;
 }
 
-/// The first two bits tell how many the length has: 6, 14 or 32. Unlike other numbers it is big-endian.
+/// The first two bits select a length of 6, 14 or 32 bits. Unlike other numbers, the length is big-endian.
 void rdb_writer::put_string(std::string_view text) {
   const std::uint64_t size = text.size();
-  const auto [tag, bytes] = size < 1u << 6    ? std::pair{0x00ull, 1}
-                            : size < 1u << 14 ? std::pair{0x4000ull, 2}
-                                              : std::pair{0x8000000000ull, 5};
+  const auto [tag, bytes] = [size] {
+    if (size < 1u << 6) return std::pair{0x00ull, 1};
+    if (size < 1u << 14) return std::pair{0x4000ull, 2};
+    return std::pair{0x8000000000ull, 5};
+  }();
   for (int at = bytes - 1; at >= 0; --at) ready_.push_back(static_cast<char>((tag | size) >> 8 * at));
   ready_ += text;
 }

@@ -8,19 +8,19 @@
 
 namespace bulwark::kv {
 
-/// Writes a file that Redis 7.0 and later load: version 10 of RDB, with database 0. Libraries come before
-/// keys. Not thread-safe.
+/// Writes an RDB file of version 10 with database 0, which Redis 7.0 and later can load. Libraries must be
+/// added before keys. It is not thread-safe.
 class rdb_writer {
  public:
   rdb_writer();
 
   void add_library(std::string_view code);
-  /// `end`: in milliseconds since 1970.
-  void add_string(std::string_view key, std::string_view value, std::optional<std::int64_t> end);
-  /// Nothing may be added behind it.
+  /// `expiry` is a Unix time in milliseconds.
+  void add_string(std::string_view key, std::string_view value, std::optional<std::int64_t> expiry);
+  /// Completes the file. Nothing may be added afterwards.
   void finish();
 
-  /// The next bytes of the file, as many as there are up to `bytes_max`.
+  /// Removes and returns the next bytes of the file, at most `bytes_max`.
   [[nodiscard]] std::string take(std::size_t bytes_max);
   [[nodiscard]] std::size_t ready() const { return ready_.size(); }
 
@@ -28,7 +28,7 @@ class rdb_writer {
   void put_string(std::string_view text);
 
   std::string ready_;
-  std::uint64_t checksum_ = 0;  ///< of what was taken before the end
+  std::uint64_t checksum_ = 0;  ///< It covers the bytes that take() has returned.
   bool has_keys_ = false;
 };
 

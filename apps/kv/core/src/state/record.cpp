@@ -8,22 +8,22 @@
 namespace bulwark::kv {
 
 record* record::make(std::string_view key) {
-  auto* one = new (::operator new(sizeof(record) + key.size())) record;
-  one->key_size_ = static_cast<std::uint32_t>(key.size());
-  key.copy(reinterpret_cast<char*>(one + 1), key.size());
-  return one;
+  auto* item = new (::operator new(sizeof(record) + key.size())) record;
+  item->key_size_ = static_cast<std::uint32_t>(key.size());
+  key.copy(reinterpret_cast<char*>(item + 1), key.size());
+  return item;
 }
 
-void record::destroy(record* one) {
-  std::free(one->value_);
-  one->~record();
-  ::operator delete(one);
+void record::destroy(record* item) {
+  std::free(item->value_);
+  item->~record();
+  ::operator delete(item);
 }
 
 void record::write(std::size_t at, std::string_view bytes, bool keeps_rest) {
   const auto size = std::max<std::size_t>(at + bytes.size(), keeps_rest ? value_size_ : 0);
   if (size != value_size_) {
-    // The allocator knows how much room there is behind a value, so that appending copies seldom.
+    // realloc() uses the spare room after the value, so appending rarely copies.
     auto* moved = static_cast<char*>(std::realloc(value_, std::max<std::size_t>(size, 1)));
     if (!moved) throw std::bad_alloc{};
     value_ = moved;

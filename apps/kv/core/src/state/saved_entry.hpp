@@ -8,12 +8,12 @@
 #include "bulwark/actors/core/wire.hpp"
 #include "bulwark/kv/core/keyspace.hpp"
 
-/// The one place that knows how a key and its entry are saved.
+/// Only this file defines how a key and its entry are saved.
 namespace bulwark::kv {
 
-/// The first byte of a saved machine. Version 1 had no sessions: only keys follow. Version 2: the size of the
-/// saved keys, the keys, the sessions. Version 3 has clock, settings and scripts before the sessions, and
-/// more in each entry.
+/// The version is the first byte of a saved state machine. Version 1 contains only keys. Version 2 contains
+/// the size of the saved keys, the keys and the sessions. Version 3 adds the clock, settings and scripts
+/// before the sessions, and more fields in each entry.
 inline constexpr std::uint8_t plain_version = 2;
 inline constexpr std::uint8_t extended_version = 3;
 
@@ -21,8 +21,8 @@ inline std::uint8_t version_of(const keyspace& keys) {
   return keys.is_extended() ? extended_version : plain_version;
 }
 
-inline keyspace::entry copy_of(const record& one) {
-  return {std::string{one.value()}, one.revision(), one.deadline(), one.kind()};
+inline keyspace::entry copy_of(const record& item) {
+  return {std::string{item.value()}, item.revision(), item.deadline(), item.kind()};
 }
 
 inline void put_entry(std::string& out, std::uint8_t version, std::string_view key, std::string_view value,
@@ -30,15 +30,15 @@ inline void put_entry(std::string& out, std::uint8_t version, std::string_view k
   wire_writer{out}.write(key, value, revision);
   if (version >= extended_version) wire_writer{out}.write(static_cast<std::uint64_t>(deadline), kind);
 }
-inline void put_entry(std::string& out, std::uint8_t version, const record& one) {
-  put_entry(out, version, one.key(), one.value(), one.revision(), one.deadline(), one.kind());
+inline void put_entry(std::string& out, std::uint8_t version, const record& item) {
+  put_entry(out, version, item.key(), item.value(), item.revision(), item.deadline(), item.kind());
 }
 inline void put_entry(std::string& out, std::uint8_t version, std::string_view key,
-                      const keyspace::entry& one) {
-  put_entry(out, version, key, one.value, one.revision, one.deadline, one.kind);
+                      const keyspace::entry& item) {
+  put_entry(out, version, key, item.value, item.revision, item.deadline, item.kind);
 }
 
-/// False if not all of it is there. The key points into the input.
+/// Returns false if the entry is incomplete. The key points into the input.
 inline bool get_entry(wire_reader& in, std::uint8_t version, std::string_view& key, keyspace::entry& entry) {
   in.read(key, entry.value, entry.revision);
   if (version < extended_version) return in.good();
@@ -46,11 +46,11 @@ inline bool get_entry(wire_reader& in, std::uint8_t version, std::string_view& k
   return in.read(entry.kind);
 }
 
-inline bool is_sound(const keyspace::entry& read) {
-  return read.deadline >= 0 && read.kind == value_kind::string;
+inline bool is_valid_entry(const keyspace::entry& entry) {
+  return entry.deadline >= 0 && entry.kind == value_kind::string;
 }
 
-/// What put_entry() appends besides the bytes of key and value.
+/// Returns the number of bytes that put_entry() appends in addition to key and value.
 inline std::size_t entry_frame_bytes(std::uint8_t version) {
   std::string empty;
   put_entry(empty, version, {}, keyspace::entry{});

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// A keyspace as bytes, and back.
+// This file saves, restores and hashes a keyspace.
 #include <utility>
 
 #include "bulwark/kv/core/keyspace.hpp"
@@ -11,7 +11,7 @@ namespace bulwark::kv {
 
 namespace {
 
-/// FNV-1a, 64 bit.
+/// Computes the 64-bit FNV-1a hash.
 class digest {
  public:
   void add(std::string_view data) {
@@ -21,7 +21,7 @@ class digest {
   void add(std::uint64_t number) {
     for (int shift = 0; shift < 64; shift += 8) mix(number >> shift & 0xff);
   }
-  /// Finished as in splitmix64, so that sums of digests do not cancel out.
+  /// Applies the finalizer of splitmix64, so that sums of digests do not cancel out.
   [[nodiscard]] std::uint64_t finish() const {
     auto x = state_;
     x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9;
@@ -39,7 +39,10 @@ class digest {
 
 void keyspace::save(std::string& out) const {
   wire_writer{out}.write(revision(), static_cast<std::uint64_t>(size()));
-  each_from({}, [&](const record& one) { return put_entry(out, version_of(*this), one), true; });
+  each_from({}, [&](const record& item) {
+    put_entry(out, version_of(*this), item);
+    return true;
+  });
 }
 
 std::uint64_t keyspace::saved_bytes() const {
@@ -64,27 +67,28 @@ bool keyspace::restore_entry(std::string_view key, std::string_view value, std::
 
 bool keyspace::restore_entry(std::string_view key, const entry& saved) {
   if (size() > 0 && key <= it_.by_key.last()->key()) return false;
-  auto& one = add(key, hash_of(key));
-  write(one, 0, saved.value, false);
-  one.revision_ = saved.revision;
-  move_deadline(one, saved.deadline);
+  auto& item = add(key, hash_of(key));
+  write(item, 0, saved.value, false);
+  item.revision_ = saved.revision;
+  move_deadline(item, saved.deadline);
   return true;
 }
 
 bool keyspace::restore(std::string_view saved) {
   wire_reader in{saved};
-  keyspace made;
+  keyspace restored;
   std::uint64_t count = 0;
-  if (!in.read(made.it_.revision, count)) return false;
-  made.it_.is_extended = is_extended();
+  if (!in.read(restored.it_.revision, count)) return false;
+  restored.it_.is_extended = is_extended();
   for (; count > 0; --count) {
     std::string_view key;
-    entry one;
-    if (!get_entry(in, version_of(made), key, one) || !is_sound(one) || !made.restore_entry(key, one))
+    entry item;
+    if (!get_entry(in, version_of(restored), key, item) || !is_valid_entry(item) ||
+        !restored.restore_entry(key, item))
       return false;
   }
   if (!in.complete()) return false;
-  *this = std::move(made);
+  *this = std::move(restored);
   return true;
 }
 
@@ -92,13 +96,13 @@ std::uint64_t keyspace::hash() const {
   digest whole;
   whole.add(revision());
   std::uint64_t sum = whole.finish();
-  each_from({}, [&](const record& each) {
-    digest one;
-    one.add(each.key());
-    one.add(each.value());
-    one.add(each.revision());
-    if (each.deadline() != 0) one.add(static_cast<std::uint64_t>(each.deadline()));
-    sum += one.finish();
+  each_from({}, [&](const record& item) {
+    digest item_digest;
+    item_digest.add(item.key());
+    item_digest.add(item.value());
+    item_digest.add(item.revision());
+    if (item.deadline() != 0) item_digest.add(static_cast<std::uint64_t>(item.deadline()));
+    sum += item_digest.finish();
     return true;
   });
   return sum;

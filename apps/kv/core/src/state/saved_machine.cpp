@@ -127,7 +127,7 @@ bool machine_restorer::read_key(std::string_view& from) {
     return false;
   }
   const auto size = from.size() - in.left();
-  good_ = size <= keys_bytes_ && is_sound(entry) && to_.state_.keys.restore_entry(key, entry);
+  good_ = size <= keys_bytes_ && is_valid_entry(entry) && to_.state_.keys.restore_entry(key, entry);
   keys_bytes_ -= std::min<std::uint64_t>(size, keys_bytes_);
   --keys_;
   from.remove_prefix(size);

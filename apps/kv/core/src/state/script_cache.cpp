@@ -5,8 +5,8 @@ namespace bulwark::kv {
 
 namespace {
 
-/// What each script and each library counts besides its code.
-constexpr std::size_t shelved_bytes = 256;
+/// Each script, library and function counts this many bytes in addition to its code.
+constexpr std::size_t cache_overhead_bytes = 256;
 
 }  // namespace
 
@@ -18,9 +18,9 @@ const std::string* script_cache::script(std::string_view digest) const {
 void script_cache::add_script(const std::string& digest, std::string_view code) {
   if (!scripts_.try_emplace(digest, code).second) return;
   in_order_.push_back(digest);
-  script_bytes_ += code.size() + shelved_bytes;
+  script_bytes_ += code.size() + cache_overhead_bytes;
   for (; script_bytes_ > bytes_max && in_order_.size() > 1; in_order_.pop_front())
-    script_bytes_ -= scripts_.extract(in_order_.front()).mapped().size() + shelved_bytes;
+    script_bytes_ -= scripts_.extract(in_order_.front()).mapped().size() + cache_overhead_bytes;
 }
 
 void script_cache::forget_scripts() {
@@ -31,34 +31,34 @@ void script_cache::forget_scripts() {
 
 std::pair<const script_cache::libraries_by_name::value_type*, const function_entry*> script_cache::function(
     std::string_view name) const {
-  for (const auto& one : libraries_)
-    for (const auto& its : one.second.functions)
-      if (equal_ignoring_case(its.name, name)) return {&one, &its};
+  for (const auto& stored : libraries_)
+    for (const auto& entry : stored.second.functions)
+      if (equal_ignoring_case(entry.name, name)) return {&stored, &entry};
   return {};
 }
 
-bool script_cache::put_library(const std::string& name, library what) {
-  const auto bytes_of = [](const library& one) {
-    return one.code.size() + shelved_bytes * (1 + one.functions.size());
+bool script_cache::put_library(const std::string& name, library added) {
+  const auto bytes_of = [](const library& stored) {
+    return stored.code.size() + cache_overhead_bytes * (1 + stored.functions.size());
   };
-  auto bytes = bytes_of(what);
-  for (const auto& [other, one] : libraries_) bytes += other == name ? 0 : bytes_of(one);
+  auto bytes = bytes_of(added);
+  for (const auto& [other, stored] : libraries_) bytes += other == name ? 0 : bytes_of(stored);
   if (bytes > bytes_max) return false;
-  libraries_[name] = std::move(what);
+  libraries_[name] = std::move(added);
   return true;
 }
 
 bool script_cache::forget_library(std::string_view name) { return libraries_.erase(std::string{name}) > 0; }
 
 void script_cache::save(std::string& out) const {
-  wire_writer to{out};
-  to.put(static_cast<std::uint32_t>(in_order_.size()));
-  for (const auto& digest : in_order_) to.write(digest, *script(digest));
-  to.put(static_cast<std::uint32_t>(libraries_.size()));
-  for (const auto& [name, one] : libraries_) {
-    to.write(name, one.code, static_cast<std::uint32_t>(one.functions.size()));
-    for (const auto& its : one.functions)
-      to.write(its.name, std::uint8_t{its.only_reads}, std::uint8_t{its.runs_without_memory});
+  wire_writer writer{out};
+  writer.put(static_cast<std::uint32_t>(in_order_.size()));
+  for (const auto& digest : in_order_) writer.write(digest, *script(digest));
+  writer.put(static_cast<std::uint32_t>(libraries_.size()));
+  for (const auto& [name, stored] : libraries_) {
+    writer.write(name, stored.code, static_cast<std::uint32_t>(stored.functions.size()));
+    for (const auto& entry : stored.functions)
+      writer.write(entry.name, std::uint8_t{entry.only_reads}, std::uint8_t{entry.runs_without_memory});
   }
 }
 
@@ -68,10 +68,10 @@ bool script_cache::read(wire_reader& in) {
     add_script(digest, in.take<std::string_view>());
   }
   for (auto count = in.take_count(12); count > 0 && in.good(); --count) {
-    auto& one = libraries_[in.take<std::string>()];
-    in.read(one.code);
+    auto& stored = libraries_[in.take<std::string>()];
+    in.read(stored.code);
     for (auto functions = in.take_count(6); functions > 0 && in.good(); --functions)
-      one.functions.push_back({in.take<std::string>(), in.take_flag(), in.take_flag()});
+      stored.functions.push_back({in.take<std::string>(), in.take_flag(), in.take_flag()});
   }
   return in.good();
 }

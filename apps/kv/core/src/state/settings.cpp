@@ -30,33 +30,34 @@ const user* store_settings::acting_as(std::string_view name) const {
 }
 
 void store_settings::save(std::string& out, std::optional<std::string_view> only) const {
-  const auto is_wanted = [&](const auto& one) {
-    return !only || one.first == *only || one.first == default_user;
+  const auto is_wanted = [&](const auto& entry) {
+    return !only || entry.first == *only || entry.first == default_user;
   };
-  wire_writer to{out};
-  to.write(revision, memory_bytes_max, policy, denials_shown, slow_script_ms,
-           static_cast<std::uint32_t>(std::ranges::count_if(users, is_wanted)));
-  for (const auto& one : users) {
-    if (!is_wanted(one)) continue;
-    const auto rules = one.second.rules();
-    to.write(one.first, one.second.since, static_cast<std::uint32_t>(rules.size()));
-    for (const auto& rule : rules) to.put_bytes(rule);
+  wire_writer writer{out};
+  writer.write(revision, memory_bytes_max, policy, denials_shown, slow_script_ms,
+               static_cast<std::uint32_t>(std::ranges::count_if(users, is_wanted)));
+  for (const auto& entry : users) {
+    if (!is_wanted(entry)) continue;
+    const auto rules = entry.second.rules();
+    writer.write(entry.first, entry.second.since, static_cast<std::uint32_t>(rules.size()));
+    for (const auto& rule : rules) writer.put_bytes(rule);
   }
 }
 
 std::optional<store_settings> store_settings::read(wire_reader& in) {
-  store_settings made;
-  made.users.clear();
-  in.read(made.revision, made.memory_bytes_max);
-  made.policy = in.take_enum(eviction::ending_first);
-  in.read(made.denials_shown, made.slow_script_ms);
+  store_settings settings;
+  settings.users.clear();
+  in.read(settings.revision, settings.memory_bytes_max);
+  settings.policy = in.take_enum(eviction::ending_first);
+  in.read(settings.denials_shown, settings.slow_script_ms);
   for (auto count = in.take_count(8); count > 0 && in.good(); --count) {
-    auto& one = made.users[in.take<std::string>()];
-    in.read(one.since);
+    auto& account = settings.users[in.take<std::string>()];
+    in.read(account.since);
     for (auto rules = in.take_count(4); rules > 0 && in.good(); --rules)
-      in.require(one.take_rule(in.take<std::string_view>()).empty());
+      in.require(account.take_rule(in.take<std::string_view>()).empty());
   }
-  return in.require(made.users.contains(default_user)) ? std::optional{std::move(made)} : std::nullopt;
+  return in.require(settings.users.contains(default_user)) ? std::optional{std::move(settings)}
+                                                           : std::nullopt;
 }
 
 }  // namespace bulwark::kv

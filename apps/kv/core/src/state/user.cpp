@@ -8,9 +8,10 @@ namespace bulwark::kv {
 
 namespace {
 
-constexpr std::string_view syntax_of_rule = "Syntax error";
+constexpr std::string_view rule_syntax_error = "Syntax error";
 
-/// Rules that were written for Redis may name these, to no effect; any other unknown name may be a slip.
+/// Rules written for Redis may name these commands, without effect. Any other unknown name is rejected as a
+/// likely typo.
 constexpr std::string_view absent_commands =
     " asking bgrewriteaof bgsave bitcount bitfield bitop bitpos blmove blmpop blpop brpop brpoplpush"
     " bzmpop bzpopmax bzpopmin debug dump failover geoadd geodist geohash geopos georadius"
@@ -38,51 +39,52 @@ constexpr std::string_view names_of_third_rules =
     " pfselftest restore-asking script|debug sentinel|ckquorum sentinel|myid xsetid zdiffstore"
     " zintercard zrangestore zremrangebylex zrevrangebylex ";
 
-bool is_all(const user::key_rule& rule) { return rule.pattern == "*" && rule.reads && rule.writes; }
+bool grants_all_keys(const user::key_rule& rule) { return rule.pattern == "*" && rule.reads && rule.writes; }
 
-std::string take_hash(user& one, std::string_view rule) {
+std::string apply_hash_rule(user& account, std::string_view rule) {
   const auto hash = rule.substr(1);
   if (hash.size() != 64 || hash.find_first_not_of("0123456789abcdef") != std::string_view::npos)
     return "The password hash must be exactly 64 characters and contain only lowercase hexadecimal "
            "characters";
   if (rule[0] == '!')
-    return std::erase(one.passwords, hash) > 0
+    return std::erase(account.passwords, hash) > 0
                ? ""
                : "The password you are trying to remove from the user does not exist";
-  if (std::ranges::count(one.passwords, hash) == 0) one.passwords.emplace_back(hash);
-  one.takes_any_password = false;
+  if (std::ranges::count(account.passwords, hash) == 0) account.passwords.emplace_back(hash);
+  account.takes_any_password = false;
   return {};
 }
 
-std::string take_keys(user& one, std::string_view rule) {
+std::string apply_key_rule(user& account, std::string_view rule) {
   const auto tilde = rule.find('~');
-  const auto ways = tilde == 0 ? "rw" : lowered(rule.substr(1, tilde - 1));
-  if (tilde == std::string_view::npos || ways.empty() || ways.find_first_not_of("rw") != std::string::npos)
-    return std::string{syntax_of_rule};
-  const user::key_rule wanted{std::string{rule.substr(tilde + 1)}, ways.find('r') != std::string::npos,
-                              ways.find('w') != std::string::npos};
-  auto same = std::ranges::find(one.keys, wanted.pattern, &user::key_rule::pattern);
-  if (!is_all(wanted) && std::ranges::any_of(one.keys, is_all))
+  const auto access = tilde == 0 ? "rw" : lowered(rule.substr(1, tilde - 1));
+  if (tilde == std::string_view::npos || access.empty() ||
+      access.find_first_not_of("rw") != std::string::npos)
+    return std::string{rule_syntax_error};
+  const user::key_rule wanted{std::string{rule.substr(tilde + 1)}, access.find('r') != std::string::npos,
+                              access.find('w') != std::string::npos};
+  auto existing = std::ranges::find(account.keys, wanted.pattern, &user::key_rule::pattern);
+  if (!grants_all_keys(wanted) && std::ranges::any_of(account.keys, grants_all_keys))
     return "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any "
            "effect. Try 'resetkeys' to start with an empty list of patterns";
-  if (same == one.keys.end()) same = one.keys.insert(same, wanted);
-  same->reads |= wanted.reads;
-  same->writes |= wanted.writes;
-  if (is_all(*same)) one.keys = {{"*"}};
+  if (existing == account.keys.end()) existing = account.keys.insert(existing, wanted);
+  existing->reads |= wanted.reads;
+  existing->writes |= wanted.writes;
+  if (grants_all_keys(*existing)) account.keys = {{"*"}};
   return {};
 }
 
-std::string take_channel(user& one, std::string_view pattern) {
+std::string apply_channel_rule(user& account, std::string_view pattern) {
   if (pattern == "*")
-    one.channels.clear();
-  else if (std::ranges::count(one.channels, "*") > 0)
+    account.channels.clear();
+  else if (std::ranges::count(account.channels, "*") > 0)
     return "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have "
            "any effect. Try 'resetchannels' to start with an empty list of channels";
-  if (std::ranges::count(one.channels, pattern) == 0) one.channels.emplace_back(pattern);
+  if (std::ranges::count(account.channels, pattern) == 0) account.channels.emplace_back(pattern);
   return {};
 }
 
-/// A command without subcommands may be allowed with one first argument only.
+/// For a command without subcommands, a rule may allow one specific first argument.
 bool names_commands(std::string_view rule) {
   const auto subject = rule.substr(1);
   if (subject.starts_with('@')) return subject == "@all" || category_named(subject.substr(1));
@@ -96,20 +98,21 @@ bool names_commands(std::string_view rule) {
   return rule[0] == '+' && !words[1].empty() && words[1].find('|') == std::string_view::npos;
 }
 
-std::string take_commands(user& one, const std::string& rule) {
+std::string apply_command_rule(user& account, const std::string& rule) {
   if (const auto bar = rule.rfind('|'); bar != rule.find('|')) {
     const auto* named = find_command(std::string_view{rule}.substr(1, rule.find('|') - 1));
     if (named && named->has(trait::container)) return "Allowing first-arg of a subcommand is not supported";
   }
   if (!names_commands(rule) && !needs_third_rules(rule)) return "Unknown command or category name in ACL";
   const auto subject = rule.substr(1);
-  std::erase_if(one.commands, [&](std::string_view earlier) {
+  std::erase_if(account.commands, [&](std::string_view earlier) {
     return subject == "@all" || earlier.substr(1) == subject || earlier.substr(1).starts_with(subject + '|');
   });
-  if (rule != "-@all") one.commands.push_back(rule);
-  // Right behind all, one more adds nothing.
-  while (one.commands.size() > 1 && one.commands[0] == "+@all" && one.commands[1].starts_with('+'))
-    one.commands.erase(one.commands.begin() + 1);
+  if (rule != "-@all") account.commands.push_back(rule);
+  // A rule that allows commands is redundant directly after "+@all".
+  while (account.commands.size() > 1 && account.commands[0] == "+@all" &&
+         account.commands[1].starts_with('+'))
+    account.commands.erase(account.commands.begin() + 1);
   return {};
 }
 
@@ -122,10 +125,10 @@ bool covers(std::string_view subject, const command_spec& spec, arguments_view a
          equal_ignoring_case(subject.substr(bar + 1), arguments[0]);
 }
 
-bool may_run(const user& one, const command_spec& spec, arguments_view arguments) {
+bool may_run(const user& account, const command_spec& spec, arguments_view arguments) {
   if (spec.has(trait::for_anybody)) return true;
-  if (spec.id == command_id::revision && may_run(one, *find_command("watch"), arguments)) return true;
-  for (auto rule = one.commands.rbegin(); rule != one.commands.rend(); ++rule)
+  if (spec.id == command_id::revision && may_run(account, *find_command("watch"), arguments)) return true;
+  for (auto rule = account.commands.rbegin(); rule != account.commands.rend(); ++rule)
     if (covers(std::string_view{*rule}.substr(1), spec, arguments)) return rule->front() == '+';
   return false;
 }
@@ -157,56 +160,79 @@ std::string denial::text() const {
 }
 
 std::string user::take_rule(std::string_view rule) {
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 4> short_for{
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 4> aliases{
       {{"allkeys", "~*"}, {"allchannels", "&*"}, {"allcommands", "+@all"}, {"nocommands", "-@all"}}};
   const auto word = lowered(rule);
-  for (const auto& [name, meaning] : short_for)
+  for (const auto& [name, meaning] : aliases)
     if (word == name) return take_rule(meaning);
-  if (word == "on" || word == "off") return is_on = word == "on", "";
-  if (word == "nopass" || word == "resetpass")
-    return passwords.clear(), takes_any_password = word == "nopass", "";
-  if (word == "resetkeys") return keys.clear(), "";
-  if (word == "resetchannels") return channels.clear(), "";
-  if (word == "reset") return *this = {.since = since}, "";
+  if (word == "on" || word == "off") {
+    is_on = word == "on";
+    return "";
+  }
+  if (word == "nopass" || word == "resetpass") {
+    passwords.clear();
+    takes_any_password = word == "nopass";
+    return "";
+  }
+  if (word == "resetkeys") {
+    keys.clear();
+    return "";
+  }
+  if (word == "resetchannels") {
+    channels.clear();
+    return "";
+  }
+  if (word == "reset") {
+    *this = {.since = since};
+    return "";
+  }
   if (word.empty() || word == "sanitize-payload" || word == "skip-sanitize-payload") return {};
   if (rule[0] == '(') return "Selectors are not supported";
   if (rule.size() > rule_bytes_max ||
       rule.find_first_of(std::string_view{" \t\r\n\0", 5}) != std::string_view::npos)
-    return std::string{syntax_of_rule};
+    return std::string{rule_syntax_error};
   switch (rule[0]) {
     case '#':
-    case '!': return take_hash(*this, rule);
+    case '!': return apply_hash_rule(*this, rule);
     case '~':
-    case '%': return take_keys(*this, rule);
-    case '&': return take_channel(*this, rule.substr(1));
+    case '%': return apply_key_rule(*this, rule);
+    case '&': return apply_channel_rule(*this, rule.substr(1));
     case '+':
-    case '-': return take_commands(*this, word);
-    default: return std::string{syntax_of_rule};
+    case '-': return apply_command_rule(*this, word);
+    default: return std::string{rule_syntax_error};
   }
 }
 
 std::vector<std::string> user::command_rules() const {
-  auto all = commands;
-  if (all.empty() || all.front() != "+@all") all.insert(all.begin(), "-@all");
-  return all;
+  auto result = commands;
+  if (result.empty() || result.front() != "+@all") result.insert(result.begin(), "-@all");
+  return result;
 }
 
 std::vector<std::string> user::key_rules() const {
-  std::vector<std::string> all;
-  all.reserve(keys.size());
-  for (const auto& one : keys) all.push_back((!one.writes ? "%R~" : !one.reads ? "%W~" : "~") + one.pattern);
-  return all;
+  std::vector<std::string> result;
+  result.reserve(keys.size());
+  for (const auto& rule : keys) {
+    if (!rule.writes) {
+      result.push_back("%R~" + rule.pattern);
+    } else if (!rule.reads) {
+      result.push_back("%W~" + rule.pattern);
+    } else {
+      result.push_back("~" + rule.pattern);
+    }
+  }
+  return result;
 }
 
 std::vector<std::string> user::rules() const {
-  std::vector<std::string> all{is_on ? "on" : "off"};
-  if (takes_any_password) all.emplace_back("nopass");
-  for (const auto& one : passwords) all.push_back('#' + one);
-  std::ranges::move(key_rules(), std::back_inserter(all));
-  if (std::ranges::count(channels, "*") == 0) all.emplace_back("resetchannels");
-  for (const auto& one : channels) all.push_back('&' + one);
-  std::ranges::move(command_rules(), std::back_inserter(all));
-  return all;
+  std::vector<std::string> result{is_on ? "on" : "off"};
+  if (takes_any_password) result.emplace_back("nopass");
+  for (const auto& hash : passwords) result.push_back('#' + hash);
+  std::ranges::move(key_rules(), std::back_inserter(result));
+  if (std::ranges::count(channels, "*") == 0) result.emplace_back("resetchannels");
+  for (const auto& pattern : channels) result.push_back('&' + pattern);
+  std::ranges::move(command_rules(), std::back_inserter(result));
+  return result;
 }
 
 bool user::takes(std::string_view password_hash) const {
@@ -221,7 +247,7 @@ bool user::has_channel(std::string_view name, bool is_pattern) const {
 
 std::optional<denial> user::objection_to(const command_spec& spec, arguments_view arguments,
                                          store_rules rules) const {
-  const bool has_all_keys = keys.size() == 1 && is_all(keys.front());
+  const bool has_all_keys = keys.size() == 1 && grants_all_keys(keys.front());
   if (has_all_keys && commands.size() == 1 && commands.front() == "+@all" && !spec.has(trait::on_channels))
     return std::nullopt;
   if (!may_run(*this, spec, arguments)) return denial{denial::cause::command, std::string{spec.name}};

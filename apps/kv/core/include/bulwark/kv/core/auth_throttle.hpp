@@ -12,21 +12,22 @@
 
 namespace bulwark::kv {
 
-/// What one node has denied lately, and whose logins it slows for that. Not thread-safe.
+/// Records the recent denials of one node, and delays logins from hosts that sent wrong passwords. It is not
+/// thread-safe.
 class auth_throttle {
  public:
   static constexpr std::size_t denials_max = 128;
-  static constexpr std::size_t hosts_max = 4096;  ///< beyond them, all others count as one
-  /// After so many wrong passwords, each within a minute of the last, the tries of a host are spaced out.
+  static constexpr std::size_t hosts_max = 4096;  ///< All further hosts are treated as one host.
+  /// After this many wrong passwords, each within a minute of the last, the logins of a host are spaced out.
   static constexpr std::uint64_t free_failures = 3;
   static constexpr duration spacing = std::chrono::milliseconds{100};
   static constexpr duration wait_max = std::chrono::seconds{5};
 
-  void note(denied_attempt what, instant now);
-  /// See server_view::login_turn(). It takes that turn.
+  void note(denied_attempt attempt, instant now);
+  /// Reserves the next login slot of the client's host. See server_view::login_turn().
   [[nodiscard]] std::optional<duration> turn_of(const client_record& client, instant now);
 
-  /// The latest first.
+  /// Returns the recorded denials, newest first.
   [[nodiscard]] std::vector<denied_attempt> denials(instant now) const;
   void forget_denials() { denials_.clear(); }
 

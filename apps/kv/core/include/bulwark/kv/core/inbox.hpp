@@ -16,45 +16,48 @@ namespace bulwark::kv {
 
 struct client_record;
 
-/// Of PUBLISH or SPUBLISH.
+/// A message that was sent with PUBLISH or SPUBLISH.
 struct published_message {
-  std::uint64_t number = 0;  ///< the log counts them, from 1
+  std::uint64_t number = 0;  ///< Messages are numbered in log order, starting at 1.
   bool is_sharded = false;
   std::string channel{};
   std::string text{};
 };
 
-/// Those of one entry of the log.
+/// The messages that one log entry published.
 using published_messages = std::shared_ptr<const std::vector<published_message>>;
 
-/// Decides what one client hears of the messages that its node applies: each that the log has behind its
-/// subscription, once and in order, also if the node lags or reads its log again. Not thread-safe.
+/// Selects the published messages that one client receives. Each message that follows the subscription in the
+/// log is delivered once and in order, even if the node lags or replays its log. It is not thread-safe.
 class inbox {
  public:
   static constexpr std::size_t waiting_bytes_max = 16u << 20;
-  static constexpr std::size_t pushed_bytes_max = 64u << 20;  ///< at once
+  static constexpr std::size_t pushed_bytes_max = 64u << 20;  ///< This limit applies to one call of take().
 
-  /// Whether it wants to be given messages.
+  /// Returns whether the inbox accepts messages.
   [[nodiscard]] bool is_open() const { return is_expecting_ || !since_.empty(); }
 
-  /// A subscription is under way: messages wait until `follow`.
+  /// Announces a pending subscription. Messages are queued until follow() is called.
   void expect() { is_expecting_ = true; }
-  /// The client's subscriptions may have changed. New ones begin behind so many messages of the log; without
-  /// that number they get none. If `changed` is not empty, only those names are looked at.
-  void follow(const client_record& client, std::optional<std::uint64_t> behind, arguments_view changed = {});
+  /// Updates the inbox after the client's subscriptions may have changed. New subscriptions start after
+  /// message number `start_after`; without that number they receive nothing. If `changed` is not empty, only
+  /// those names are checked.
+  void follow(const client_record& client, std::optional<std::uint64_t> start_after,
+              arguments_view changed = {});
 
   void add(published_messages messages);
-  /// Writes a push for each that is due. False if one is lost: the client has to know that.
+  /// Writes a push for each message that is due. Returns false if a message was lost, which the client must
+  /// be made aware of.
   [[nodiscard]] bool take(reply_builder& pushes);
 
  private:
   using kind = subscription_kind;
 
-  /// False if that is too much.
-  [[nodiscard]] bool push(const published_message& one, reply_builder& pushes) const;
+  /// Returns false if the pushes exceed pushed_bytes_max.
+  [[nodiscard]] bool push(const published_message& message, reply_builder& pushes) const;
 
   std::map<std::pair<kind, std::string>, std::uint64_t> since_;
-  std::uint64_t heard_ = 0;
+  std::uint64_t last_delivered_ = 0;
   std::vector<published_messages> waiting_;
   std::size_t waiting_bytes_ = 0;
   bool is_expecting_ = false;

@@ -5,40 +5,42 @@
 
 #include "bulwark/actors/core/time.hpp"
 
-/// The time by which keys end. It is part of the replicated state, and never runs faster than the steady
-/// clocks of those who lead; the time of day only translates. docs/protocol.md#the-time-of-the-log says why.
-/// All times are milliseconds.
+/// Keys expire by log time. It is part of the replicated state, and never runs faster than the steady clocks
+/// of the leaders. The wall clock is only used for conversion; docs/protocol.md#log-time explains why. All
+/// times are in milliseconds.
 namespace bulwark::kv {
 
-/// What the node that proposes a batch says of the time.
+/// The clock readings that the proposing node adds to a batch.
 struct time_stamp {
-  std::uint64_t life = 0;    ///< of its machine; 0: nobody has stamped it
-  std::uint64_t epoch = 0;   ///< that it had applied
-  std::int64_t time = 0;     ///< of the log by now, as it reckons; never ahead of the truth
-  std::int64_t wall = 0;     ///< since 1970
-  std::uint32_t salt = 0;    ///< for what is to be random
-  bool trusts_wall = false;  ///< it has no other way to know how long the log has stood still
+  /// The incarnation of the proposer's state machine, or 0 if the batch is not stamped.
+  std::uint64_t life = 0;
+  std::uint64_t epoch = 0;   ///< The last epoch that the proposer had applied.
+  std::int64_t time = 0;     ///< The proposer's estimate of the log time. It is never too high.
+  std::int64_t wall = 0;     ///< The Unix time.
+  std::uint32_t salt = 0;    ///< The seed for random choices.
+  bool trusts_wall = false;  ///< Only the wall clock tells the proposer how long the log was idle.
 };
 
-/// The entries that one life stamps in a row are a reign. Its first entry sets the time, which then stands
-/// until that life has applied the entry, and from there runs with its steady clock.
+/// A reign is a run of consecutive entries that one incarnation stamps. Its first entry sets the time. The
+/// time then stands still until that incarnation has applied the entry, and afterwards advances with its
+/// steady clock.
 struct log_clock {
-  /// The time of day must be off by more before it is followed, so that the end of a key reads the same
-  /// twice.
+  /// Wall clock deviations up to this size are ignored, so that repeated reads of a key's expiry time agree.
   static constexpr std::int64_t wall_slack = 20;
 
-  std::uint64_t life = 0;  ///< whose clock that is
-  /// The upper half counts the reigns. The lower half counts the entries of this one while the time stands,
-  /// and is 0 once it runs. So whoever has applied some of an epoch knows how the time goes in all of it.
+  std::uint64_t life = 0;  ///< The incarnation whose clock drives the log time.
+  /// The upper half counts the reigns. The lower half counts the entries of this reign while the time stands
+  /// still, and is 0 once it advances. A replica that has applied part of an epoch therefore knows how time
+  /// passes in the whole epoch.
   std::uint64_t epoch = 0;
   std::int64_t time = 0;
-  std::int64_t wall_ahead = 0;  ///< the time of day less `time`
+  std::int64_t wall_ahead = 0;  ///< The wall time minus `time`.
 
-  /// `is_in_use`: some key has a deadline.
+  /// Applies the stamp of an entry. `is_in_use` says whether any key has a deadline.
   void take(const time_stamp& stamp, bool is_in_use);
 
-  /// Both saturate.
-  [[nodiscard]] std::int64_t to_wall(std::int64_t of_log) const;
+  /// Both conversions saturate instead of overflowing.
+  [[nodiscard]] std::int64_t to_wall(std::int64_t log_time) const;
   [[nodiscard]] std::int64_t from_wall(std::int64_t since_1970) const;
 };
 
@@ -47,44 +49,46 @@ struct clock_reading {
   std::int64_t wall = 0;
 };
 
-/// What one replica makes of the time between two entries. Not replicated; not thread-safe.
+/// Estimates the log time between two entries at one replica. It is neither replicated nor thread-safe.
 class clock_follower {
  public:
-  /// While keys have deadlines the log is not silent for longer, since what others reckon grows doubtful.
+  /// While keys have deadlines, an entry is logged at least this often, because the estimates of the other
+  /// replicas drift.
   static constexpr std::chrono::minutes silence_max{1};
 
-  /// `life` is not 0, and that of no other.
+  /// `life` identifies the incarnation. It must be unique and not 0.
   explicit clock_follower(std::uint64_t life) : life_{life} {}
 
-  /// The replica has applied the log up to there.
+  /// Records the state of the clock after the replica has applied an entry.
   void saw(const log_clock& clock, instant now);
-  /// It is applying an entry that was asked for in this life: what it sees next is not of long ago.
+  /// Called while the replica applies an entry that this incarnation requested, so the next clock state is
+  /// known to be recent.
   void anchor() { is_answered_ = true; }
 
-  /// The best guess, for reads: one that is ahead only sends them through the log.
+  /// Returns the best estimate, for reads. An estimate that is too high only sends them through the log.
   [[nodiscard]] std::int64_t reckon(const clock_reading& now) const;
   [[nodiscard]] time_stamp stamp(const clock_reading& now);
-  /// When an entry is due if a key ends at that time, which must not lie centuries ahead.
+  /// Returns when an entry is due for a key that expires at `time`, which must not be centuries away.
   [[nodiscard]] instant when(std::int64_t time) const;
 
   [[nodiscard]] std::uint64_t life() const { return life_; }
-  /// False if what it goes by may have reached it long after it was stamped.
+  /// Returns false if the estimate is based on an entry that may have arrived long after it was stamped.
   [[nodiscard]] bool is_anchored() const { return is_anchored_; }
 
  private:
   [[nodiscard]] std::int64_t by_steady(instant now) const;
-  /// What its steady clock may have gained on that of the log since the last entry.
-  [[nodiscard]] duration doubt(instant now) const;
+  /// Returns how much the local steady clock may have gained on the log time since the last entry.
+  [[nodiscard]] duration drift_bound(instant now) const;
 
   std::uint64_t life_;
   log_clock seen_;
   instant seen_at_{};
-  std::int64_t base_ = 0;  ///< the time was at least that ...
-  instant zero_{};         ///< ... then
+  std::int64_t base_ = 0;  ///< A lower bound of the log time at the instant `zero_`.
+  instant zero_{};
   std::uint32_t stamps_ = 0;
   bool is_answered_ = false;
   bool is_anchored_ = false;
-  bool is_cold_ = true;  ///< it has never been anchored
+  bool is_cold_ = true;  ///< The follower has never been anchored.
 };
 
 }  // namespace bulwark::kv

@@ -6,14 +6,14 @@
 
 namespace bulwark::kv {
 
-/// Asks the processor to bring what is at this address into its cache, and does not wait for that.
-inline void prefetch_line(const void* at) {
-  __builtin_prefetch(at);
-  // GCC takes a function that only prefetches for one without effect, and drops its calls.
+/// Asks the processor to load the cache line at this address, without waiting for it.
+inline void prefetch_line(const void* address) {
+  __builtin_prefetch(address);
+  // GCC assumes that a function that only prefetches has no effect, and removes its calls.
   __asm__ volatile("");
 }
 
-/// The same for the first `lines_max` lines of the cache that these bytes take.
+/// Prefetches at most the first `lines_max` cache lines of `bytes`.
 inline void prefetch_lines(std::string_view bytes, std::size_t lines_max) {
   constexpr std::size_t line_bytes = 64;
   bytes = bytes.substr(0, lines_max * line_bytes);

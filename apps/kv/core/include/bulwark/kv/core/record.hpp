@@ -6,11 +6,11 @@
 
 namespace bulwark::kv {
 
-/// What a key holds. The numbers are saved: never change or reuse one.
+/// The type of a value. The numbers are stored on disk: never change or reuse one.
 enum class value_kind : std::uint8_t { string = 0 };
 
-/// A key with its value. The bytes of the key follow it in memory. Owner: one keyspace, which alone changes
-/// it.
+/// A key with its value. The bytes of the key follow the record in memory. Only the keyspace that owns a
+/// record changes it.
 class record {
  public:
   record(const record&) = delete;
@@ -19,9 +19,9 @@ class record {
   [[nodiscard]] std::string_view key() const { return {reinterpret_cast<const char*>(this + 1), key_size_}; }
   [[nodiscard]] std::string_view value() const { return {value_ ? value_ : "", value_size_}; }
   [[nodiscard]] value_kind kind() const { return static_cast<value_kind>(kind_); }
-  /// Of its last change.
+  /// Returns the revision of the last change.
   [[nodiscard]] std::uint64_t revision() const { return revision_; }
-  /// The last millisecond of the log's time at which it is there; 0: it does not end.
+  /// Returns the last millisecond of log time at which the key exists, or 0 if it does not expire.
   [[nodiscard]] std::int64_t deadline() const { return deadline_; }
   [[nodiscard]] bool has_ended(std::int64_t now) const { return deadline_ != 0 && deadline_ < now; }
 
@@ -31,8 +31,9 @@ class record {
   record() = default;
   ~record() = default;
   static record* make(std::string_view key);
-  static void destroy(record* one);
-  /// Keeps what stands before `at`, filled up with zeros, and with `keeps_rest` what stands behind `bytes`.
+  static void destroy(record* item);
+  /// Writes `bytes` at offset `at`, padding a shorter value with zeros. The rest of the old value is kept
+  /// only if `keeps_rest` is set.
   void write(std::size_t at, std::string_view bytes, bool keeps_rest);
 
   std::uint64_t revision_ = 0;

@@ -12,27 +12,28 @@
 
 namespace bulwark::kv {
 
-/// What a script may ask of the store.
+/// The interface through which a script uses the store.
 class script_host {
  public:
   virtual ~script_host() = default;
 
-  /// Runs a command, its name first, and writes exactly one reply. Returns how many keys it has gone through.
+  /// Runs the command whose name is the first word, and writes exactly one reply. Returns the number of keys
+  /// that it traversed.
   virtual std::size_t call(arguments_view words, reply_builder& reply) = 0;
-  /// Whether the user may run it; none if it is no command.
+  /// Returns whether the user may run the command, or nullopt if the words are not a valid command.
   [[nodiscard]] virtual std::optional<bool> permits(arguments_view words) const = 0;
 };
 
 struct script_run {
   std::string_view code;
-  std::string_view name;     ///< the digest of the code, or the function
-  bool is_function = false;  ///< the code is that of a library, which registers it
+  std::string_view name;     ///< The digest of the code, or the name of the function.
+  bool is_function = false;  ///< The code is a library that registers the function.
   arguments_view keys{};
   arguments_view arguments{};
   std::uint64_t seed = 0;
   protocol spoken = protocol::resp2;
   std::size_t reply_bytes_max = 0;
-  std::uint32_t slow_ms = 0;  ///< if it takes longer, that is logged; 0: never
+  std::uint32_t slow_ms = 0;  ///< A run that takes longer is logged; 0 disables that.
 };
 
 struct function_entry {
@@ -40,7 +41,7 @@ struct function_entry {
   bool only_reads = false;
   bool runs_without_memory = false;
 
-  /// False if Redis has no such flag.
+  /// Applies a flag. Returns false if Redis has no such flag.
   bool take_flag(std::string_view flag) {
     only_reads |= flag == "no-writes";
     runs_without_memory |= flag == "allow-oom";
@@ -49,8 +50,8 @@ struct function_entry {
   }
 };
 
-/// Runs scripts for one machine, in its thread. Deterministic: what a script does, and where it meets a
-/// limit, depends on the run and the host's replies alone.
+/// Runs scripts for one state machine, in its thread. It must be deterministic: what a script does, and where
+/// it reaches a limit, depends only on the script_run and the host's replies.
 class script_engine {
  public:
   virtual ~script_engine() = default;
@@ -58,15 +59,15 @@ class script_engine {
   /// The calls that follow are limited by these rules. At first, the second rules apply.
   virtual void set_rules(store_rules /*rules*/) {}
 
-  /// SHA-1, in hexadecimal digits.
+  /// Returns the SHA-1 of the code in hexadecimal.
   [[nodiscard]] virtual std::string digest(std::string_view code) = 0;
-  /// The error for the client; empty if it can be run.
+  /// Returns the error for the client, or an empty string if the script compiles.
   [[nodiscard]] virtual std::string fault_of(std::string_view code) = 0;
-  /// The same for a library.
+  /// Stores the functions of a library in `found`. Returns an error as fault_of() does.
   [[nodiscard]] virtual std::string functions_of(std::string_view code,
                                                  std::vector<function_entry>& found) = 0;
   /// Writes exactly one reply.
-  virtual void run(const script_run& what, script_host& host, reply_builder& reply) = 0;
+  virtual void run(const script_run& invocation, script_host& host, reply_builder& reply) = 0;
 };
 
 }  // namespace bulwark::kv

@@ -17,17 +17,17 @@ namespace bulwark::kv {
 
 inline constexpr std::string_view default_user = "default";
 
-/// Why a command is not permitted.
+/// The reason why a command is not permitted.
 struct denial {
   enum class cause : std::uint8_t { command, key, channel, password };
   cause of = cause::command;
-  std::string object{};  ///< the command, the key or the channel
+  std::string object{};  ///< The name of the command, key or channel.
 
-  /// The error for the client.
+  /// Returns the error for the client.
   [[nodiscard]] std::string text() const;
 };
 
-/// What somebody may do, by the rules of Redis' ACL.
+/// The permissions of a user, as defined by Redis ACL rules.
 struct user {
   struct key_rule {
     std::string pattern;
@@ -39,24 +39,29 @@ struct user {
 
   bool is_on = false;
   bool takes_any_password = false;
-  std::vector<std::string> passwords{};  ///< SHA-256, in hexadecimal digits
-  /// Like "+@all", "-flushall", "+config|get": the last one that fits counts; if none does, it may not.
+  std::vector<std::string> passwords{};  ///< SHA-256 hashes in hexadecimal.
+  /// Rules such as "+@all", "-flushall" or "+config|get". The last matching rule decides. If none matches,
+  /// the command is denied.
   std::vector<std::string> commands{};
   std::vector<key_rule> keys{};
   std::vector<std::string> channels{};
-  std::uint64_t since = 0;  ///< the revision of the settings that made it: a later one of its name is another
+  /// The settings revision that created the user. It distinguishes a later user with the same name.
+  std::uint64_t since = 0;
 
-  /// Of ACL SETUSER, with passwords as `#HASH` and `!HASH` only. What is wrong with it; empty if nothing.
+  /// Applies a rule of ACL SETUSER. Passwords must be given as `#HASH` or `!HASH`. Returns an error message,
+  /// or an empty string on success.
   [[nodiscard]] std::string take_rule(std::string_view rule);
-  /// Those that make a new user this one.
+  /// Returns the rules that recreate this user.
   [[nodiscard]] std::vector<std::string> rules() const;
   [[nodiscard]] std::vector<std::string> command_rules() const;
   [[nodiscard]] std::vector<std::string> key_rules() const;
 
   [[nodiscard]] bool takes(std::string_view password_hash) const;
-  /// A pattern must be one of its own, letter for letter.
+  /// Returns whether the user may access the channel. A pattern must equal one of the user's patterns
+  /// exactly.
   [[nodiscard]] bool has_channel(std::string_view name, bool is_pattern) const;
-  /// `arguments`: those behind the name. @pre the arity fits
+  /// Returns why the user may not run the command, if so. `arguments` excludes the command name.
+  /// @pre The arity is valid.
   [[nodiscard]] std::optional<denial> objection_to(const command_spec& spec, arguments_view arguments,
                                                    store_rules rules = store_rules::third) const;
 };
@@ -64,7 +69,7 @@ struct user {
 /// Returns whether this rule of ACL SETUSER names a command that the second rules do not know.
 [[nodiscard]] bool needs_third_rules(std::string_view rule);
 
-/// Which keys go when memory is used up. The numbers are saved.
+/// The policy that selects keys to evict when memory is full. The numbers are stored on disk.
 enum class eviction : std::uint8_t {
   none,
   any_lru,
@@ -76,32 +81,32 @@ enum class eviction : std::uint8_t {
   ending_first
 };
 
-/// As `maxmemory-policy` has it.
+/// Returns the name that `maxmemory-policy` uses.
 [[nodiscard]] std::string_view name_of(eviction policy);
 [[nodiscard]] std::optional<eviction> eviction_named(std::string_view name);
 
-/// What CONFIG SET and ACL change: a part of the replicated state.
+/// The settings that CONFIG SET and ACL change. They are part of the replicated state.
 struct store_settings {
   static constexpr std::size_t users_max = 256;
 
-  std::uint64_t revision = 0;  ///< 0: the store is not extended, see batch_header
+  std::uint64_t revision = 0;  ///< It is 0 while the store is not extended; see batch_header.
   std::uint64_t memory_bytes_max = 0;
   eviction policy = eviction::none;
-  std::uint32_t denials_shown = 128;    ///< by ACL LOG
-  std::uint32_t slow_script_ms = 5000;  ///< a script that takes longer is logged; 0: none is
+  std::uint32_t denials_shown = 128;    ///< The most entries that ACL LOG returns.
+  std::uint32_t slow_script_ms = 5000;  ///< A script that takes longer is logged; 0 disables that.
   std::map<std::string, user, std::less<>> users{
       {std::string{default_user}, {true, true, {}, {"+@all"}, {{"*"}}, {"*"}}}};
 
-  /// Whom a connection acts as that has logged in by this name, or, with an empty one, not at all. Null: it
-  /// may not.
+  /// Returns the user of a connection that logged in as `name`, which is empty if it has not logged in.
+  /// Returns null if the connection has no access.
   [[nodiscard]] const user* acting_as(std::string_view name) const;
 
-  /// 0: none. `otherwise`: that of the batch.
-  [[nodiscard]] std::uint64_t memory_bound(std::uint64_t otherwise) const {
-    return memory_bytes_max != 0 ? memory_bytes_max : otherwise;
+  /// Returns the memory limit, or 0 if there is none. `batch_limit` applies unless a limit was configured.
+  [[nodiscard]] std::uint64_t memory_bound(std::uint64_t batch_limit) const {
+    return memory_bytes_max != 0 ? memory_bytes_max : batch_limit;
   }
 
-  /// With `only`: of the users just that one, and the default.
+  /// If `only` is given, no users are saved except that user and the default user.
   void save(std::string& out, std::optional<std::string_view> only = {}) const;
   [[nodiscard]] static std::optional<store_settings> read(wire_reader& in);
 };

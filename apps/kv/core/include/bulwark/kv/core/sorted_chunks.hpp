@@ -8,30 +8,32 @@
 
 namespace bulwark::kv {
 
-/// Pointers in order, at little more than their own eight bytes each: a list of short sorted arrays.
+/// An ordered set of pointers. It is a list of short sorted arrays, so an element takes little more than
+/// its own eight bytes.
 ///
-/// Owner:     whoever owns what they point to; not thread-safe
+/// Owner:     the owner of the elements; not thread-safe
 /// Invariant: no chunk is empty; no two elements are equal by `Less`
 template <class T, class Less>
 class sorted_chunks {
  public:
-  /// Valid until the next change.
+  /// A position in the set. It is valid until the next change.
   struct place {
     std::size_t chunk = 0;
     std::size_t at = 0;
   };
 
-  /// Of the first element for which `is_before` is false.
+  /// Returns the position of the first element for which `is_before` is false.
   template <class Predicate>
   [[nodiscard]] place seek(Predicate is_before) const {
-    const auto chunk =
-        std::ranges::partition_point(chunks_, [&](const auto& one) { return is_before(*one.back()); });
+    const auto chunk = std::ranges::partition_point(
+        chunks_, [&](const auto& elements) { return is_before(*elements.back()); });
     if (chunk == chunks_.end()) return {chunks_.size(), 0};
-    const auto at = std::ranges::partition_point(*chunk, [&](const T* one) { return is_before(*one); });
+    const auto at =
+        std::ranges::partition_point(*chunk, [&](const T* element) { return is_before(*element); });
     return {static_cast<std::size_t>(chunk - chunks_.begin()), static_cast<std::size_t>(at - chunk->begin())};
   }
 
-  /// Null at the end.
+  /// Returns null for the end position.
   [[nodiscard]] T* at(place where) const {
     return where.chunk < chunks_.size() ? chunks_[where.chunk][where.at] : nullptr;
   }
@@ -39,36 +41,36 @@ class sorted_chunks {
     return where.at + 1 < chunks_[where.chunk].size() ? place{where.chunk, where.at + 1}
                                                       : place{where.chunk + 1, 0};
   }
-  /// Null if there is none.
+  /// Returns null if the set is empty.
   [[nodiscard]] T* last() const { return chunks_.empty() ? nullptr : chunks_.back().back(); }
   [[nodiscard]] std::size_t size() const { return size_; }
 
-  /// How many stand before it.
+  /// Returns the number of elements before the position.
   [[nodiscard]] std::size_t rank(place where) const {
     for (std::size_t chunk = 0; chunk < where.chunk; ++chunk) where.at += chunks_[chunk].size();
     return where.at;
   }
 
-  void insert(T* one) {
+  void insert(T* element) {
     ++size_;
-    if (chunks_.empty() || Less{}(*last(), *one)) {
+    if (chunks_.empty() || Less{}(*last(), *element)) {
       if (chunks_.empty() || chunks_.back().size() >= chunk_max) chunks_.emplace_back();
-      return chunks_.back().push_back(one);
+      return chunks_.back().push_back(element);
     }
-    auto where = place_of(*one);
+    auto where = place_of(*element);
     if (auto& full = chunks_[where.chunk]; full.size() >= chunk_max) {
       std::vector<T*> upper(full.begin() + half, full.end());
       full.resize(half);
       chunks_.insert(nth(chunks_, where.chunk + 1), std::move(upper));
       if (where.at > half) where = {where.chunk + 1, where.at - half};
     }
-    chunks_[where.chunk].insert(nth(chunks_[where.chunk], where.at), one);
+    chunks_[where.chunk].insert(nth(chunks_[where.chunk], where.at), element);
   }
 
-  /// @pre it is there, and as it was when it came
-  void erase(const T* one) {
+  /// @pre The element is in the set, and its sort key has not changed since it was inserted.
+  void erase(const T* element) {
     --size_;
-    const auto where = at({}) == one ? place{} : place_of(*one);
+    const auto where = at({}) == element ? place{} : place_of(*element);
     auto& chunk = chunks_[where.chunk];
     chunk.erase(nth(chunk, where.at));
     if (chunk.empty())
@@ -81,9 +83,11 @@ class sorted_chunks {
   static constexpr std::size_t chunk_max = 256;
   static constexpr std::size_t half = chunk_max / 2;
 
-  static auto nth(auto& of, std::size_t at) { return std::next(of.begin(), static_cast<std::ptrdiff_t>(at)); }
-  [[nodiscard]] place place_of(const T& one) const {
-    return seek([&](const T& other) { return Less{}(other, one); });
+  static auto nth(auto& items, std::size_t at) {
+    return std::next(items.begin(), static_cast<std::ptrdiff_t>(at));
+  }
+  [[nodiscard]] place place_of(const T& element) const {
+    return seek([&](const T& other) { return Less{}(other, element); });
   }
 
   std::vector<std::vector<T*>> chunks_;

@@ -63,11 +63,11 @@ class subscriber_counts {
     instant sent_at = instant::min();
   };
   struct incoming {
-    counts of_peer{};
+    counts peer_counts{};
     instant heard_at{};
   };
 
-  void set_count(counts& of_node, const topic& subject, std::uint32_t count);
+  void set_count(counts& node_counts, const topic& subject, std::uint32_t count);
   void forget(std::uint32_t peer);
   void acknowledged(outgoing& stream, bool is_accepted);
   [[nodiscard]] std::string next_update(outgoing& stream, instant now);
