@@ -6,13 +6,13 @@
 #include <lua.hpp>
 #include <string_view>
 
-/// The first fields of those objects of Lua that the work meter looks into. Lua installs no header for them,
-/// and 5.1.5 is the final release of 5.1.
+/// These structs mirror the first fields of the Lua objects that the work meter inspects. Lua installs no
+/// header for them, and 5.1.5 is the final release of 5.1.
 namespace bulwark::kv::lua::layout {
 
 static_assert(std::string_view{LUA_RELEASE} == "Lua 5.1.5");
 
-/// Its bytes follow it.
+/// The bytes of the string follow this header.
 struct alignas(double) string {
   string* next;
   std::uint8_t type, colour, keyword;

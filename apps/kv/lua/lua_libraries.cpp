@@ -19,9 +19,9 @@ namespace {
 
 constexpr int json_depth_max = 1000;
 
-double number_or(lua_State* state, int index, double otherwise) {
-  const auto number = lua_isnumber(state, index) ? lua_tonumber(state, index) : otherwise;
-  // Lua would cut it to an int, which is undefined.
+double number_or(lua_State* state, int index, double fallback) {
+  const auto number = lua_isnumber(state, index) ? lua_tonumber(state, index) : fallback;
+  // Lua would convert the number to an int, which is undefined out of range.
   if (!(std::abs(number) < 0x1p31)) luaL_argerror(state, index, "out of range");
   return number;
 }
@@ -30,7 +30,7 @@ double length_of_first(lua_State* state) {
   return lua_istable(state, 1) ? static_cast<double>(lua_objlen(state, 1)) : 0;
 }
 
-/// The steps that a function of the library is about to take.
+/// Returns the steps that a call of a library function is about to take.
 using cost_function = double (*)(lua_State*);
 
 double cost_of_range(lua_State* state) {
@@ -46,7 +46,7 @@ double cost_of_repeating(lua_State* state) {
   return number_or(state, 2, 0) * (1 + static_cast<double>(text_at(state, 1).size())) / 16;
 }
 
-/// Of all arguments that are strings.
+/// Charges for all arguments that are strings.
 double cost_of_reading(lua_State* state) {
   std::size_t bytes = 0;
   for (int at = lua_gettop(state); at > 0; --at)
@@ -56,16 +56,20 @@ double cost_of_reading(lua_State* state) {
 
 double cost_of_parsing(lua_State* state) { return 4 * cost_of_reading(state); }
 
-double cost_of_length(lua_State* state) { return spend_if_number(state, 1), 0; }
+double cost_of_length(lua_State* state) {
+  spend_if_number(state, 1);
+  return 0;
+}
 
 double cost_of_copying(lua_State* state) { return cost_of_length(state) + cost_of_reading(state); }
 
-/// To print or divide a number takes the longer, the further it is from 1.
+/// The further the magnitude of a number is from 1, the longer it takes to print or divide.
 double cost_of_magnitudes(lua_State* state) {
   int bits = 0;
   for (int at = lua_gettop(state); at > 0; --at)
-    if (const auto one = lua_tonumber(state, at); std::isnormal(one) || std::fpclassify(one) == FP_SUBNORMAL)
-      bits += std::abs(std::ilogb(one));
+    if (const auto number = lua_tonumber(state, at);
+        std::isnormal(number) || std::fpclassify(number) == FP_SUBNORMAL)
+      bits += std::abs(std::ilogb(number));
   return bits / 4.0;
 }
 
@@ -78,10 +82,11 @@ double cost_of_formatting(lua_State* state) {
 double cost_of_joining(lua_State* state) {
   luaL_checktype(state, 1, LUA_TTABLE);
   const auto last = static_cast<int>(number_or(state, 4, length_of_first(state)));
-  for (std::int64_t at = static_cast<int>(number_or(state, 3, 1)); at <= last; ++at, lua_pop(state, 1)) {
+  for (std::int64_t at = static_cast<int>(number_or(state, 3, 1)); at <= last; ++at) {
     lua_rawgeti(state, 1, static_cast<int>(at));
     spend(state, 1);
     spend_if_number(state, -1);
+    lua_pop(state, 1);
   }
   return 0;
 }
@@ -92,7 +97,7 @@ double cost_of_walking(lua_State* state) {
   return 0;
 }
 
-/// A table that holds the same one twice is written twice. Takes the value on top.
+/// Pops the top value and charges for encoding it. A table that is referenced twice is encoded twice.
 void spend_for_json(lua_State* state, int depth) {
   spend(state,
         8 + (lua_type(state, -1) == LUA_TSTRING ? static_cast<std::int64_t>(lua_objlen(state, -1) / 4) : 0));
@@ -109,25 +114,28 @@ void spend_for_json(lua_State* state, int depth) {
 }
 
 double cost_of_json(lua_State* state) {
-  if (lua_gettop(state) > 0) lua_pushvalue(state, 1), spend_for_json(state, 1);
+  if (lua_gettop(state) > 0) {
+    lua_pushvalue(state, 1);
+    spend_for_json(state, 1);
+  }
   return 0;
 }
 
 double cost_of_bytes(lua_State* state) {
   const auto size = static_cast<double>(text_at(state, 1).size());
-  const auto place = [&](double given) {
-    return std::clamp(given < 0 ? given + size + 1 : given, 0.0, size);
+  const auto position = [&](double index) {
+    return std::clamp(index < 0 ? index + size + 1 : index, 0.0, size);
   };
   const auto first = number_or(state, 2, 1);
-  return place(number_or(state, 3, first)) - place(first);
+  return position(number_or(state, 3, first)) - position(first);
 }
 
 double cost_of_cutting(lua_State* state) {
   const auto size = static_cast<double>(text_at(state, 1).size());
-  const auto place = [&](double given) {
-    return std::clamp(given < 0 ? given + size + 1 : given, 0.0, size);
+  const auto position = [&](double index) {
+    return std::clamp(index < 0 ? index + size + 1 : index, 0.0, size);
   };
-  return (place(luaL_optnumber(state, 3, -1)) - place(luaL_optnumber(state, 2, 1))) / 256;
+  return (position(luaL_optnumber(state, 3, -1)) - position(luaL_optnumber(state, 2, 1))) / 256;
 }
 
 double cost_of_digits(lua_State* state) { return 0 * number_or(state, 2, 8); }
@@ -137,33 +145,45 @@ int charged(lua_State* state) {
   const auto cost = Cost(state);
   spend(state, cost > 0 ? static_cast<std::int64_t>(std::min<double>(cost, steps_max + 1)) : 0);
   lua_pushvalue(state, lua_upvalueindex(1));
-  // Called as it is, so that its errors have its name; unless it has values of its own.
+  // A function without upvalues is called directly, so that its errors carry its name.
   const bool is_closure = lua_getupvalue(state, -1, 1) != nullptr;
   lua_pop(state, is_closure ? 1 : 0);
-  if (const auto plain = lua_tocfunction(state, -1); !is_closure) return lua_pop(state, 1), plain(state);
+  if (const auto plain = lua_tocfunction(state, -1); !is_closure) {
+    lua_pop(state, 1);
+    return plain(state);
+  }
   lua_insert(state, 1);
   lua_call(state, lua_gettop(state) - 1, LUA_MULTRET);
   return lua_gettop(state);
 }
 
 void charge(lua_State* state, const char* library, std::initializer_list<const char*> names,
-            lua_CFunction how) {
+            lua_CFunction wrapper) {
   lua_getglobal(state, library);
   for (const auto* name : names) {
     lua_getfield(state, -1, name);
-    lua_pushcclosure(state, how, 1);
+    lua_pushcclosure(state, wrapper, 1);
     lua_setfield(state, -2, name);
   }
   lua_pop(state, 1);
 }
 
-/// Without the part of an address that differs between replicas.
+/// Implements `tostring` without the address bits that differ between replicas.
 int to_text(lua_State* state) {
   luaL_checkany(state, 1);
   if (luaL_callmeta(state, 1, "__tostring")) return 1;
-  if (lua_isstring(state, 1)) return push_text(state, text_at(state, 1)), 1;
-  if (lua_isnil(state, 1) || lua_isboolean(state, 1))
-    return lua_pushstring(state, lua_isnil(state, 1) ? "nil" : lua_toboolean(state, 1) ? "true" : "false"), 1;
+  if (lua_isstring(state, 1)) {
+    push_text(state, text_at(state, 1));
+    return 1;
+  }
+  if (lua_isnil(state, 1)) {
+    lua_pushstring(state, "nil");
+    return 1;
+  }
+  if (lua_isboolean(state, 1)) {
+    lua_pushstring(state, lua_toboolean(state, 1) ? "true" : "false");
+    return 1;
+  }
   const auto low_bits = reinterpret_cast<std::uintptr_t>(lua_topointer(state, 1)) & 0x7fff'ffff;
   lua_pushfstring(state, "%s: %d", luaL_typename(state, 1), static_cast<int>(low_bits));
   return 1;
@@ -176,7 +196,8 @@ int load_text(lua_State* state) {
   return 2;
 }
 
-/// Gets the globals as they are, and returns what scripts see.
+/// The prelude starts with the real globals, and returns the table that scripts see. Even its local names are
+/// part of the sandbox's memory image, which must be the same on all replicas.
 constexpr const char* prelude = R"lua(
 local all = _G
 local error, setmetatable, rawset, type, tostring = error, setmetatable, rawset, type, tostring
@@ -251,9 +272,11 @@ return all._G
 
 }  // namespace
 
-void open_libraries(lua_State* state, const luaL_Reg* of_redis) {
-  for (const auto open : {luaopen_base, luaopen_table, luaopen_math, luaopen_bit})
-    lua_pushcfunction(state, open), lua_call(state, 0, 0);
+void open_libraries(lua_State* state, const luaL_Reg* redis_functions) {
+  for (const auto open : {luaopen_base, luaopen_table, luaopen_math, luaopen_bit}) {
+    lua_pushcfunction(state, open);
+    lua_call(state, 0, 0);
+  }
   lua_pushcfunction(state, luaopen_string);
   lua_call(state, 0, 1);
   add_pattern_functions(state);
@@ -262,7 +285,7 @@ void open_libraries(lua_State* state, const luaL_Reg* of_redis) {
   lua_setglobal(state, "cjson");
   open_msgpack(state);
   open_struct(state);
-  luaL_register(state, "redis", of_redis);
+  luaL_register(state, "redis", redis_functions);
   lua_register(state, "tostring", to_text);
   lua_register(state, "loadstring", load_text);
   charge(state, "_G", {"unpack"}, charged<cost_of_range>);

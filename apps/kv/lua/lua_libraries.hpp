@@ -5,8 +5,9 @@
 
 namespace bulwark::kv::lua {
 
-/// Makes the globals of scripts: of Lua's libraries, `cjson` and `bit` what is the same everywhere and ends,
-/// `cmsgpack`, `struct` and `redis`. Scripts cannot add to them; the registry has them as "globals".
-void open_libraries(lua_State* state, const luaL_Reg* of_redis);
+/// Creates the globals of scripts: `cmsgpack`, `struct`, `redis`, and the functions of Lua's libraries,
+/// `cjson` and `bit` that are deterministic and terminate. Scripts cannot add globals. The registry holds the
+/// table as "globals".
+void open_libraries(lua_State* state, const luaL_Reg* redis_functions);
 
 }  // namespace bulwark::kv::lua

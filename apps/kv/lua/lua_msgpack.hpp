@@ -5,8 +5,8 @@
 
 namespace bulwark::kv::lua {
 
-/// Makes the global `cmsgpack`: `pack`, `unpack`, `unpack_one` and `unpack_limit` for MessagePack without its
-/// extension types. They spend steps, and take memory from the box only.
+/// Creates the global `cmsgpack` with `pack`, `unpack`, `unpack_one` and `unpack_limit`, for MessagePack
+/// without extension types. The functions spend steps, and allocate only in the sandbox.
 void open_msgpack(lua_State* state);
 
 }  // namespace bulwark::kv::lua

@@ -5,8 +5,8 @@
 
 namespace bulwark::kv::lua {
 
-/// Puts `find`, `match`, `gmatch` and `gsub` into the table on top. Lua's own can take exponential time, and
-/// the whole stack, where no hook sees it; these spend steps.
+/// Adds `find`, `match`, `gmatch` and `gsub` to the table on top of the stack. Lua's own versions can take
+/// exponential time and overflow the stack without calling a hook. These versions spend steps.
 void add_pattern_functions(lua_State* state);
 
 }  // namespace bulwark::kv::lua

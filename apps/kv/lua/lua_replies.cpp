@@ -20,35 +20,53 @@ void wrap(lua_State* state, const char* tag) {
   lua_setfield(state, -2, tag);
 }
 
-void push_many(lua_State* state, char tag, wire_reader& from, protocol spoken) {
-  const auto count = static_cast<int>(from.take<std::uint32_t>());
-  const bool is_keyed = tag != '*' && spoken == protocol::resp3;
+void push_aggregate(lua_State* state, char tag, wire_reader& reader, protocol version) {
+  const auto count = static_cast<int>(reader.take<std::uint32_t>());
+  const bool is_keyed = tag != '*' && version == protocol::resp3;
   lua_newtable(state);
   for (int at = 1; at <= (tag == '%' && !is_keyed ? 2 * count : count); ++at) {
-    is_keyed ? push_reply(state, from, spoken) : lua_pushinteger(state, at);
-    is_keyed&& tag == '~' ? lua_pushboolean(state, 1) : push_reply(state, from, spoken);
+    if (is_keyed) {
+      push_reply(state, reader, version);
+    } else {
+      lua_pushinteger(state, at);
+    }
+    if (is_keyed && tag == '~') {
+      lua_pushboolean(state, 1);
+    } else {
+      push_reply(state, reader, version);
+    }
     lua_rawset(state, -3);
   }
   if (is_keyed) wrap(state, tag == '%' ? "map" : "set");
 }
 
-/// Leaves the field on top if it has that type.
+/// If the field has that type, leaves it on top of the stack and returns true.
 bool has_field(lua_State* state, const char* name, int type) {
   lua_pushstring(state, name);
   lua_rawget(state, -2);
-  return lua_type(state, -1) == type || (lua_pop(state, 1), false);
+  if (lua_type(state, -1) == type) return true;
+  lua_pop(state, 1);
+  return false;
 }
 
-/// The table is on top, and stays.
-void write_keyed(lua_State* state, bool is_map, protocol spoken, std::size_t size_max, reply_builder& reply,
+/// The table is on top of the stack, and stays there.
+void write_keyed(lua_State* state, bool is_map, protocol version, std::size_t size_max, reply_builder& reply,
                  int depth) {
   std::size_t count = 0;
   for (lua_pushnil(state); lua_next(state, -2) != 0; lua_pop(state, 1)) ++count;
-  is_map ? reply.map(count) : reply.set(count);
+  if (is_map) {
+    reply.map(count);
+  } else {
+    reply.set(count);
+  }
   for (lua_pushnil(state); lua_next(state, -2) != 0;) {
     lua_pushvalue(state, -2);
-    pop_reply(state, spoken, size_max, reply, depth + 1);
-    is_map ? pop_reply(state, spoken, size_max, reply, depth + 1) : lua_pop(state, 1);
+    pop_reply(state, version, size_max, reply, depth + 1);
+    if (is_map) {
+      pop_reply(state, version, size_max, reply, depth + 1);
+    } else {
+      lua_pop(state, 1);
+    }
   }
 }
 
@@ -59,7 +77,7 @@ void write_real(double number, reply_builder& reply) {
   reply.real(std::isnan(number) ? "nan" : std::string_view{digits.data(), end});
 }
 
-void write_table(lua_State* state, protocol spoken, std::size_t size_max, reply_builder& reply, int depth) {
+void write_table(lua_State* state, protocol version, std::size_t size_max, reply_builder& reply, int depth) {
   const int table = lua_gettop(state);
   if (has_field(state, "err", LUA_TSTRING)) {
     reply.error(text_at(state, -1));
@@ -71,13 +89,20 @@ void write_table(lua_State* state, protocol spoken, std::size_t size_max, reply_
     reply.big_number(text_at(state, -1));
   } else if (const bool is_map = has_field(state, "map", LUA_TTABLE);
              is_map || has_field(state, "set", LUA_TTABLE)) {
-    write_keyed(state, is_map, spoken, size_max, reply, depth);
+    write_keyed(state, is_map, version, size_max, reply, depth);
   } else {
     int count = 0;
-    for (; lua_rawgeti(state, table, count + 1), !lua_isnil(state, -1); lua_pop(state, 1)) ++count;
+    lua_rawgeti(state, table, 1);
+    while (!lua_isnil(state, -1)) {
+      ++count;
+      lua_pop(state, 1);
+      lua_rawgeti(state, table, count + 1);
+    }
     reply.array(static_cast<std::size_t>(count));
-    for (int at = 1; at <= count; ++at)
-      lua_rawgeti(state, table, at), pop_reply(state, spoken, size_max, reply, depth + 1);
+    for (int at = 1; at <= count; ++at) {
+      lua_rawgeti(state, table, at);
+      pop_reply(state, version, size_max, reply, depth + 1);
+    }
   }
   lua_settop(state, table);
 }
@@ -89,23 +114,25 @@ void push_tagged(lua_State* state, const char* tag, std::string_view text) {
   wrap(state, tag);
 }
 
-void push_reply(lua_State* state, wire_reader& from, protocol spoken) {
+void push_reply(lua_State* state, wire_reader& reader, protocol version) {
   luaL_checkstack(state, 4, "the reply is nested too deeply");
-  switch (const auto tag = static_cast<char>(from.take<std::uint8_t>())) {
-    case '+': return push_tagged(state, "ok", from.take<std::string_view>());
-    case '-': return push_tagged(state, "err", from.take<std::string_view>());
+  switch (const auto tag = static_cast<char>(reader.take<std::uint8_t>())) {
+    case '+': return push_tagged(state, "ok", reader.take<std::string_view>());
+    case '-': return push_tagged(state, "err", reader.take<std::string_view>());
     case ':':
       return lua_pushnumber(state,
-                            static_cast<lua_Number>(static_cast<std::int64_t>(from.take<std::uint64_t>())));
-    case '$': return push_text(state, from.take<std::string_view>());
+                            static_cast<lua_Number>(static_cast<std::int64_t>(reader.take<std::uint64_t>())));
+    case '$': return push_text(state, reader.take<std::string_view>());
     case '*':
     case '~':
-    case '%': return push_many(state, tag, from, spoken);
-    default: return spoken == protocol::resp3 ? lua_pushnil(state) : lua_pushboolean(state, 0);
+    case '%': return push_aggregate(state, tag, reader, version);
+    default:
+      if (version == protocol::resp3) return lua_pushnil(state);
+      return lua_pushboolean(state, 0);
   }
 }
 
-void pop_reply(lua_State* state, protocol spoken, std::size_t size_max, reply_builder& reply, int depth) {
+void pop_reply(lua_State* state, protocol version, std::size_t size_max, reply_builder& reply, int depth) {
   spend(state, 1);
   if (depth > reply_depth_max || lua_checkstack(state, 5) == 0) {
     reply.error("ERR reached lua stack limit");
@@ -115,12 +142,14 @@ void pop_reply(lua_State* state, protocol spoken, std::size_t size_max, reply_bu
     const auto number = lua_tonumber(state, -1);
     reply.integer(std::abs(number) < 0x1p63 ? static_cast<std::int64_t>(number)
                                             : std::numeric_limits<std::int64_t>::min());
-  } else if (lua_isboolean(state, -1) && spoken == protocol::resp3) {
+  } else if (lua_isboolean(state, -1) && version == protocol::resp3) {
     reply.boolean(lua_toboolean(state, -1) != 0);
   } else if (lua_istable(state, -1)) {
-    write_table(state, spoken, size_max, reply, depth);
+    write_table(state, version, size_max, reply, depth);
+  } else if (lua_isboolean(state, -1) && lua_toboolean(state, -1)) {
+    reply.integer(1);
   } else {
-    lua_isboolean(state, -1) && lua_toboolean(state, -1) ? reply.integer(1) : reply.null();
+    reply.null();
   }
   lua_pop(state, 1);
   if (reply.size() > size_max) luaL_error(state, "the script has run, but its reply is too long");

@@ -20,37 +20,38 @@ namespace bulwark::kv::lua {
 namespace {
 
 constexpr std::size_t alignment = std::size_t{1} << 32;
-constexpr std::size_t kept_bytes = 1u << 20;  ///< between two runs
+constexpr std::size_t kept_bytes = 1u << 20;  ///< This much memory stays resident between runs.
 constexpr int steps_by_hook = 1000;
 constexpr std::size_t bytes_by_step = 32;
-/// One instruction can compare or copy a whole string: with each so many bytes of the longest, it counts once
-/// more.
+/// One instruction can compare or copy a whole string. It costs one more step for each multiple of this size
+/// in the longest string.
 constexpr std::size_t bytes_by_instruction = 32u << 10;
-constexpr std::size_t bytes_by_operand = 2u << 10;  ///< likewise, of a string that is seen in use
+/// An instruction also costs one more step for each multiple of this size in its longest observed operand.
+constexpr std::size_t bytes_by_operand = 2u << 10;
 
-/// At the beginning of the region. Blocks that are freed wait for the next of their size class.
+/// The allocator's state is stored at the start of the region. Each size class has a list of free blocks.
 struct heap {
   static constexpr std::size_t small_max = 512;
 
-  /// Multiples of 16, then four to each power of two.
+  /// The size classes are multiples of 16 up to small_max, and then four classes per power of two.
   static std::size_t rounded(std::size_t size) {
     const auto grain = size <= small_max ? 16 : std::max<std::size_t>(std::bit_floor(size - 1) / 4, 16);
     return (size + grain - 1) / grain * grain;
   }
-  void*& free_of(std::size_t size) {
+  void*& free_list(std::size_t size) {
     if (size <= small_max) return free[size / 16];
     const auto power = std::bit_floor(size - 1);
     return free[4 * static_cast<std::size_t>(std::countr_zero(power)) +
                 (size >> (std::countr_zero(power) - 2)) - 5];
   }
 
-  void* take(std::size_t size) {
-    if (auto*& first = free_of(size)) return std::exchange(first, *static_cast<void**>(first));
+  void* allocate(std::size_t size) {
+    if (auto*& first = free_list(size)) return std::exchange(first, *static_cast<void**>(first));
     if (size > memory_bytes_max - used) return nullptr;
     return reinterpret_cast<char*>(this) + std::exchange(used, used + size);
   }
-  void give_back(void* block, std::size_t size) {
-    *static_cast<void**>(block) = std::exchange(free_of(size), block);
+  void release(void* block, std::size_t size) {
+    *static_cast<void**>(block) = std::exchange(free_list(size), block);
   }
 
   std::array<void*, 128> free{};
@@ -60,28 +61,28 @@ struct heap {
 };
 
 heap& heap_of(lua_State* state) {
-  void* its = nullptr;
-  lua_getallocf(state, &its);
-  return *static_cast<heap*>(its);
+  void* region = nullptr;
+  lua_getallocf(state, &region);
+  return *static_cast<heap*>(region);
 }
 
-/// Arrays grow in place of an earlier block, the index of all strings has a power of two of bytes, and the
-/// hashed part of a table 40 times that.
+/// Rules out the other large blocks: an array replaces an earlier block, the size of the string table is a
+/// power of two, and the hash part of a table is 40 times a power of two.
 bool may_be_string(std::size_t before, std::size_t size) {
   return before == 0 && !std::has_single_bit(size % 40 == 0 ? size / 40 : size);
 }
 
-void* reallocate_in_region(void* its, void* block, std::size_t before, std::size_t size) {
-  auto& from = *static_cast<heap*>(its);
+void* reallocate_in_region(void* region, void* block, std::size_t before, std::size_t size) {
+  auto& arena = *static_cast<heap*>(region);
   if (size > memory_bytes_max) return nullptr;
-  const auto had = block ? heap::rounded(before) : 0, wanted = heap::rounded(size);
-  if (wanted == had) return block;
-  void* moved = size == 0 ? nullptr : from.take(wanted);
-  if (size > 0 && !moved) return wanted < had ? block : nullptr;
+  const auto old_size = block ? heap::rounded(before) : 0, new_size = heap::rounded(size);
+  if (new_size == old_size) return block;
+  void* moved = size == 0 ? nullptr : arena.allocate(new_size);
+  if (size > 0 && !moved) return new_size < old_size ? block : nullptr;
   if (moved && block) std::memcpy(moved, block, std::min(before, size));
-  if (block) from.give_back(block, had);
-  from.steps_left -= static_cast<std::int64_t>(size / bytes_by_step);
-  if (may_be_string(had, size)) from.longest = std::max(from.longest, size);
+  if (block) arena.release(block, old_size);
+  arena.steps_left -= static_cast<std::int64_t>(size / bytes_by_step);
+  if (may_be_string(old_size, size)) arena.longest = std::max(arena.longest, size);
   return moved;
 }
 
@@ -91,17 +92,19 @@ void* reallocate(void* region, void* block, std::size_t before, std::size_t size
   return moved;
 }
 
-/// What the running function is working on stands right behind its variables. To join strings that were
-/// joined before takes no memory, so this is the only trace of it.
+/// The operands of the running function directly follow its local variables. Repeating a concatenation
+/// allocates no memory, so the operands are the only sign of that work.
 std::size_t longest_operand(lua_State* state, lua_Debug* frame) {
   constexpr int operands = 4;
   std::size_t longest = 0;
-  for (int at = 1, left = operands; left > 0; ++at, lua_pop(state, 1)) {
+  for (int at = 1, left = operands; left > 0; ++at) {
     const char* name = lua_getlocal(state, frame, at);
     if (!name) break;
-    if (std::strcmp(name, "(*temporary)") != 0) continue;
-    --left;
-    if (lua_type(state, -1) == LUA_TSTRING) longest = std::max(longest, lua_objlen(state, -1));
+    if (std::strcmp(name, "(*temporary)") == 0) {
+      --left;
+      if (lua_type(state, -1) == LUA_TSTRING) longest = std::max(longest, lua_objlen(state, -1));
+    }
+    lua_pop(state, 1);
   }
   return longest;
 }
@@ -115,7 +118,7 @@ void count_instructions(lua_State* state, lua_Debug* frame) {
                                                          operand / bytes_by_operand));
 }
 
-/// The compiler goes through a list of the earlier ones for each of these words.
+/// Counts the keywords for which the compiler traverses a list of earlier jumps.
 std::int64_t jumps_in(std::string_view code) {
   std::int64_t count = 0;
   for (std::size_t from = 0, to = 0; from < code.size(); from = ++to) {
@@ -145,18 +148,18 @@ char* map_region() {
 
 }  // namespace
 
-box::box(lua_CFunction furnish)
+sandbox::sandbox(lua_CFunction set_up)
     : region_{map_region()}, state_{lua_newstate(reallocate, new (region_) heap)} {
-  if (lua_cpcall(state_, furnish, nullptr) != 0) throw std::logic_error{lua_tostring(state_, -1)};
+  if (lua_cpcall(state_, set_up, nullptr) != 0) throw std::logic_error{lua_tostring(state_, -1)};
   lua_gc(state_, LUA_GCCOLLECT, 0);
   lua_sethook(state_, count_instructions, LUA_MASKCOUNT, steps_by_hook);
   heap_of(state_).steps_left = steps_max;
   image_.assign(region_, heap_of(state_).used);
 }
 
-box::~box() { ::munmap(region_, memory_bytes_max); }
+sandbox::~sandbox() { ::munmap(region_, memory_bytes_max); }
 
-lua_State* box::fresh() {
+lua_State* sandbox::fresh() {
   if (const auto used = heap_of(state_).used; used > kept_bytes)
     ::madvise(region_ + kept_bytes, used - kept_bytes, MADV_DONTNEED);
   image_.copy(region_, image_.size());
@@ -166,7 +169,7 @@ lua_State* box::fresh() {
 void spend(lua_State* state, std::int64_t steps) {
   auto& left = heap_of(state).steps_left;
   if ((left -= std::clamp<std::int64_t>(steps, 0, steps_max + 1)) >= 0) return;
-  // With each instruction from now on, so that no pcall helps.
+  // From now on the hook fails every instruction, so that pcall cannot keep the script running.
   lua_sethook(state, count_instructions, LUA_MASKCOUNT, 1);
   lua_pushliteral(state, "the script has used up its 10000000 steps");
   lua_error(state);
@@ -179,12 +182,15 @@ void use_up_steps(lua_State* state) {
 
 bool compile(lua_State* state, std::string_view code, const char* name) {
   // Lua does not check bytecode.
-  if (code.starts_with(LUA_SIGNATURE[0])) return lua_pushliteral(state, "bytecode is not loaded"), false;
-  // The collector, once it is started again, may go through all memory.
+  if (code.starts_with(LUA_SIGNATURE[0])) {
+    lua_pushliteral(state, "bytecode is not loaded");
+    return false;
+  }
+  // The garbage collector may traverse all memory when it is restarted.
   spend(state, std::ssize(code) + std::int64_t{8} * lua_gc(state, LUA_GCCOUNT, 0));
   const auto jumps = jumps_in(code);
   spend(state, jumps * jumps / 16);
-  lua_gc(state, LUA_GCSTOP, 0);  // the parser does not hold on to all that it uses
+  lua_gc(state, LUA_GCSTOP, 0);  // The parser does not keep references to all objects that it uses.
   const bool has_compiled = luaL_loadbuffer(state, code.data(), code.size(), name) == 0;
   lua_gc(state, LUA_GCRESTART, 0);
   return has_compiled;

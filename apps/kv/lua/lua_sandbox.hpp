@@ -7,27 +7,27 @@
 #include <string>
 #include <string_view>
 
-// Lua leaves functions by longjmp. So in those that it calls nothing with a destructor may live across a call
-// of Lua that can fail.
+// Lua raises errors with longjmp. In a function that Lua calls, no object with a destructor may therefore be
+// alive during a Lua call that can fail.
 namespace bulwark::kv::lua {
 
-/// These are a part of what an entry of the log means: never change them for batches of this version.
+/// These limits affect the result of a log entry: never change them for batches of this version.
 inline constexpr std::size_t memory_bytes_max = 64u << 20;
 inline constexpr std::int64_t steps_max = 10'000'000;
-inline constexpr std::int64_t steps_by_number = 16;  ///< that is made into text
+inline constexpr std::int64_t steps_by_number = 16;  ///< The cost of converting a number to text.
 
-/// A Lua whose memory, time and addresses are the same on every replica. It lives in a region of its own
-/// whose address ends in 32 zero bits, as tables are ordered by those of their keys; and each run begins with
-/// a copy of the same bytes. Not thread-safe.
-class box {
+/// A Lua interpreter whose memory use, step counts and addresses are the same on every replica. It has its
+/// own memory region, whose address ends in 32 zero bits, because tables are ordered by those address bits of
+/// their keys. Each run starts from a copy of the same memory image. It is not thread-safe.
+class sandbox {
  public:
-  /// `furnish` is called once. Throws std::system_error if there is no room for the region.
-  explicit box(lua_CFunction furnish);
-  box(const box&) = delete;
-  box& operator=(const box&) = delete;
-  ~box();
+  /// Calls `set_up` once. Throws std::system_error if the region cannot be reserved.
+  explicit sandbox(lua_CFunction set_up);
+  sandbox(const sandbox&) = delete;
+  sandbox& operator=(const sandbox&) = delete;
+  ~sandbox();
 
-  /// As it was when it had been furnished, with all steps to spend.
+  /// Resets the interpreter to its state after `set_up`, with the full step budget.
   [[nodiscard]] lua_State* fresh();
 
  private:
@@ -36,20 +36,21 @@ class box {
   std::string image_;
 };
 
-/// For work that the count of instructions does not see. Raises an error once all steps are spent.
+/// Charges for work that the instruction count misses. Raises an error once all steps are spent.
 void spend(lua_State* state, std::int64_t steps);
 
 /// Makes the next step fail. It raises no error itself, so it may be called from within Lua.
 void use_up_steps(lua_State* state);
 
-/// Pushes the function that this text is, or an error; then false. Spends steps, and may raise that error.
+/// Pushes the compiled function, or pushes an error and returns false. It spends steps, and raises an error
+/// if they run out.
 [[nodiscard]] bool compile(lua_State* state, std::string_view code, const char* name);
 
 inline void spend_if_number(lua_State* state, int index) {
   if (lua_type(state, index) == LUA_TNUMBER) spend(state, steps_by_number);
 }
 
-/// What a function of Lua has as argument.
+/// Returns the argument at `index` as a string.
 inline std::string_view text_at(lua_State* state, int index) {
   spend_if_number(state, index);
   std::size_t size = 0;

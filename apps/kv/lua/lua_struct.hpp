@@ -5,8 +5,8 @@
 
 namespace bulwark::kv::lua {
 
-/// Makes the global `struct`: `pack`, `unpack` and `size` of binary records. On every machine they are those
-/// of a little-endian one with 64 bits. They spend steps.
+/// Creates the global `struct` with `pack`, `unpack` and `size` for binary records. On every host, they use
+/// the layout of a 64-bit little-endian machine. They spend steps.
 void open_struct(lua_State* state);
 
 }  // namespace bulwark::kv::lua

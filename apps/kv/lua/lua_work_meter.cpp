@@ -37,7 +37,7 @@ void* tracked_malloc(std::size_t) asm("__wrap_malloc");
 void* tracked_realloc(void*, std::size_t) asm("__wrap_realloc");
 void tracked_free(void*) asm("__wrap_free");
 
-// The way in which Lua's static library refers to the real ones is not allowed within a shared library.
+// Lua's static library refers to the real streams in a way that a shared library does not allow.
 std::FILE* input_of_lua asm("__wrap_stdin") = stdin;
 std::FILE* output_of_lua asm("__wrap_stdout") = stdout;
 std::FILE* errors_of_lua asm("__wrap_stderr") = stderr;
@@ -94,8 +94,8 @@ void count_collisions(const layout::table& table, const layout::value& key) {
   count_work(10 * length);
 }
 
-/// Returns the place of a key in the order of `next`. It is the end if the collector has erased the key.
-std::size_t place_of(layout::table& table, const layout::value& key) {
+/// Returns the position of a key in the order of `next`. It is the end if the collector has erased the key.
+std::size_t position_of(layout::table& table, const layout::value& key) {
   const auto address = reinterpret_cast<std::uintptr_t>(metered_get(&table, &key));
   const auto array_size = static_cast<std::size_t>(table.array_size);
   const auto in_array = (address - reinterpret_cast<std::uintptr_t>(table.array)) / sizeof(layout::value);
@@ -166,13 +166,13 @@ layout::value* metered_set(layout::thread* thread, layout::table* table, const l
   return real_set(thread, table, key);
 }
 
-/// It skips the places of all entries that were removed.
+/// One call may skip the slots of many removed entries.
 int metered_next(layout::thread* thread, layout::table* table, layout::value* key) {
   if (!is_work_metered()) return real_next(thread, table, key);
-  const auto from = key->type == LUA_TNIL ? 0 : place_of(*table, *key);
+  const auto from = key->type == LUA_TNIL ? 0 : position_of(*table, *key);
   const int has_more = real_next(thread, table, key);
-  const auto to =
-      has_more != 0 ? place_of(*table, *key) : static_cast<std::size_t>(table->array_size) + nodes_in(*table);
+  const auto to = has_more != 0 ? position_of(*table, *key)
+                                : static_cast<std::size_t>(table->array_size) + nodes_in(*table);
   count_work(to - std::min(from, to));
   return has_more;
 }
