@@ -7,7 +7,7 @@
 #include "connection.hpp"
 #include "silence.hpp"
 
-/// How a connection ends, and when it may.
+/// This file decides when a connection may close, and closes it.
 namespace bulwark::kv {
 
 namespace {
@@ -17,10 +17,10 @@ using namespace std::chrono_literals;
 // After the last byte is sent, a client gets this long to close.
 constexpr auto linger_time = 2s;
 
-// How often to look whether the client's machine has acknowledged that byte.
-constexpr auto look_again = 10ms;
+// This is the interval for checking whether the client's host has acknowledged that byte.
+constexpr auto ack_poll_interval = 10ms;
 
-// What a window of TCP does not hold comes a round trip later.
+// Data that does not fit into the TCP window arrives one round trip later.
 constexpr int round_trips = 2;
 
 }  // namespace
@@ -31,12 +31,13 @@ std::chrono::milliseconds connection::until_quiet(std::chrono::milliseconds paus
   int waiting = 0;
   ::ioctl(socket_, FIONREAD, &waiting);
   if (unread_ > 0 || waiting > 0) return pause;
-  const auto now = silence_of(socket_);
-  const auto arrives = std::chrono::duration_cast<std::chrono::milliseconds>(round_trips * now.round_trip);
+  const auto idle = silence_of(socket_);
+  const auto transit_time =
+      std::chrono::duration_cast<std::chrono::milliseconds>(round_trips * idle.round_trip);
   // The kernel knows of bytes that are being read just now, but counts in ticks of up to 10 ms.
-  const auto exactly =
+  const auto since_last_read =
       std::chrono::floor<std::chrono::milliseconds>(std::chrono::steady_clock::now() - heard_at_);
-  return std::max(0ms, std::max(pause, arrives) - std::min(now.lasting, exactly));
+  return std::max(0ms, std::max(pause, transit_time) - std::min(idle.idle_time, since_last_read));
 }
 
 void connection::finish(std::string_view last) {
@@ -49,7 +50,7 @@ void connection::finish(std::string_view last) {
   post([](connection& self) { self.linger(); });
 }
 
-/// Tells the client that no more comes, and waits for it to close. I/O thread.
+/// Shuts down the sending side, and waits for the client to close. It runs in the I/O thread.
 void connection::linger() {
   {
     const std::lock_guard lock{mutex_};
@@ -62,19 +63,24 @@ void connection::linger() {
   resume_reading();
 }
 
-void connection::await_end(std::chrono::steady_clock::time_point latest) {
-  bool has_all = false;
+void connection::await_end(std::chrono::steady_clock::time_point deadline) {
+  bool is_acknowledged = false;
   {
     const std::lock_guard lock{mutex_};
     if (closed_) return;
-    has_all = on_its_way() == 0;
+    is_acknowledged = on_its_way() == 0;
   }
-  if (has_all) sink_->parted();
-  const duration left = latest - std::chrono::steady_clock::now();
-  after(has_all ? left : std::min<duration>(left, look_again), [latest, has_all](connection& self) {
-    const bool is_over = has_all || std::chrono::steady_clock::now() >= latest;
-    is_over ? self.drop() : self.await_end(latest);
-  });
+  if (is_acknowledged) sink_->parted();
+  const duration left = deadline - std::chrono::steady_clock::now();
+  after(is_acknowledged ? left : std::min<duration>(left, ack_poll_interval),
+        [deadline, is_acknowledged](connection& self) {
+          const bool is_over = is_acknowledged || std::chrono::steady_clock::now() >= deadline;
+          if (is_over) {
+            self.drop();
+          } else {
+            self.await_end(deadline);
+          }
+        });
 }
 
 }  // namespace bulwark::kv

@@ -13,16 +13,16 @@ namespace bulwark::kv {
 
 namespace {
 
-std::string in_digits(const std::vector<unsigned char>& bytes) {
+std::string hex_digits_of(const std::vector<unsigned char>& bytes) {
   std::string digits;
   boost::algorithm::hex_lower(bytes.begin(), bytes.end(), std::back_inserter(digits));
   return digits;
 }
 
-std::string digest_of(std::string_view text, const EVP_MD* how) {
-  std::vector<unsigned char> bytes(static_cast<std::size_t>(EVP_MD_get_size(how)));
-  BULWARK_INVARIANT(EVP_Digest(text.data(), text.size(), bytes.data(), nullptr, how, nullptr) == 1);
-  return in_digits(bytes);
+std::string digest_of(std::string_view text, const EVP_MD* algorithm) {
+  std::vector<unsigned char> bytes(static_cast<std::size_t>(EVP_MD_get_size(algorithm)));
+  BULWARK_INVARIANT(EVP_Digest(text.data(), text.size(), bytes.data(), nullptr, algorithm, nullptr) == 1);
+  return hex_digits_of(bytes);
 }
 
 }  // namespace
@@ -33,7 +33,7 @@ std::string sha256_of(std::string_view text) { return digest_of(text, EVP_sha256
 std::string random_digits(std::size_t count) {
   std::vector<unsigned char> bytes(count / 2 + 1);
   BULWARK_INVARIANT(RAND_bytes(bytes.data(), static_cast<int>(bytes.size())) == 1);
-  return in_digits(bytes).substr(0, count);
+  return hex_digits_of(bytes).substr(0, count);
 }
 
 }  // namespace bulwark::kv

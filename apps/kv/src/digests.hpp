@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-/// All in hexadecimal digits. Thread-safe.
+/// These functions return hexadecimal digits, and are thread-safe.
 namespace bulwark::kv {
 
 [[nodiscard]] std::string sha1_of(std::string_view text);

@@ -154,7 +154,7 @@ std::string front_options::validate() const {
   if (sessions == 0) return "sessions is 0; expected at least 1";
   if (!replica) return "replica is missing";
   if (certificate.empty() != key.empty())
-    return "of certificate and key only one is given; expected both, or none";
+    return "only one of certificate and key is set; expected both, or none";
   for (const auto& [name, bytes] : {std::pair{"command_bytes_max", conversation.requests.command_bytes_max},
                                     std::pair{"batch_bytes_max", conversation.batch_bytes_max}})
     if (bytes > replicated_bytes_max)

@@ -16,7 +16,7 @@ namespace bulwark::kv {
 
 namespace {
 
-/// Who is ready beyond that is first in the next round.
+/// Further ready sockets are served first in the next round.
 constexpr int sockets_by_round = 1024;
 
 bool set_events(int poll, int operation, int socket, readiness wanted) {
@@ -29,41 +29,45 @@ bool set_events(int poll, int operation, int socket, readiness wanted) {
 
 io_loop::io_loop()
     : poll_{::epoll_create1(EPOLL_CLOEXEC)},
-      bell_{poll_ < 0 ? -1 : ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)} {
-  if (bell_ >= 0 && set_events(poll_, EPOLL_CTL_ADD, bell_, {.to_read = true})) return;
-  const int why = errno;
-  for (const int one : {poll_, bell_})
-    if (one >= 0) ::close(one);
-  throw std::system_error{why, std::generic_category(), "cannot wait for clients"};
+      wakeup_{poll_ < 0 ? -1 : ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)} {
+  if (wakeup_ >= 0 && set_events(poll_, EPOLL_CTL_ADD, wakeup_, {.to_read = true})) return;
+  const int error = errno;
+  for (const int descriptor : {poll_, wakeup_})
+    if (descriptor >= 0) ::close(descriptor);
+  throw std::system_error{error, std::generic_category(), "cannot wait for clients"};
 }
 
 io_loop::~io_loop() {
-  ::close(bell_);
+  ::close(wakeup_);
   ::close(poll_);
 }
 
-bool io_loop::watch(int socket, readiness wanted, std::shared_ptr<watcher> by) {
-  // Otherwise the kernel would tell of an error again and again.
-  if (wanted == readiness{}) return forget(socket), true;
-  const auto place = static_cast<std::size_t>(socket);
-  if (place >= sockets_.size()) sockets_.resize(place + 1);
-  auto& one = sockets_[place];
-  if (one.wanted != wanted && !set_events(poll_, one.by ? EPOLL_CTL_MOD : EPOLL_CTL_ADD, socket, wanted))
+bool io_loop::watch(int socket, readiness wanted, std::shared_ptr<watcher> handler) {
+  // The socket is removed, because the kernel would otherwise keep reporting its errors.
+  if (wanted == readiness{}) {
+    forget(socket);
+    return true;
+  }
+  const auto index = static_cast<std::size_t>(socket);
+  if (index >= sockets_.size()) sockets_.resize(index + 1);
+  auto& entry = sockets_[index];
+  if (entry.wanted != wanted &&
+      !set_events(poll_, entry.handler ? EPOLL_CTL_MOD : EPOLL_CTL_ADD, socket, wanted))
     return false;
-  one = {std::move(by), wanted};
+  entry = {std::move(handler), wanted};
   return true;
 }
 
 void io_loop::forget(int socket) {
-  const auto place = static_cast<std::size_t>(socket);
-  if (place >= sockets_.size() || !sockets_[place].by) return;
+  const auto index = static_cast<std::size_t>(socket);
+  if (index >= sockets_.size() || !sockets_[index].handler) return;
   set_events(poll_, EPOLL_CTL_DEL, socket, {});
-  sockets_[place] = {};
+  sockets_[index] = {};
 }
 
 void io_loop::post(std::function<void()> action) {
   const std::lock_guard lock{mutex_};
-  if (posted_.empty()) ::eventfd_write(bell_, 1);
+  if (posted_.empty()) ::eventfd_write(wakeup_, 1);
   posted_.push_back(std::move(action));
 }
 
@@ -75,8 +79,12 @@ void io_loop::run_round() {
   std::array<epoll_event, sockets_by_round> ready;
   const int count = ::epoll_wait(poll_, ready.data(), sockets_by_round, ms_until_timer());
   for (int i = 0; i < count; ++i) {
-    const auto one = ready[static_cast<std::size_t>(i)];
-    one.data.fd == bell_ ? run_posted() : tell(one.data.fd, one.events);
+    const auto event = ready[static_cast<std::size_t>(i)];
+    if (event.data.fd == wakeup_) {
+      run_posted();
+    } else {
+      dispatch(event.data.fd, event.events);
+    }
   }
   if (timers_.empty()) return;
   for (const auto now = std::chrono::steady_clock::now(); !timers_.empty() && timers_.begin()->first < now;)
@@ -88,27 +96,27 @@ void io_loop::end() {
   timers_.clear();
 }
 
-void io_loop::tell(int socket, std::uint32_t events) {
-  const auto [by, wanted] =
-      sockets_[static_cast<std::size_t>(socket)];  // a copy: it may be forgotten meanwhile
-  const auto has = [events](std::uint32_t what) { return (events & (what | EPOLLERR | EPOLLHUP)) != 0; };
-  const readiness what{wanted.to_read && has(EPOLLIN), wanted.to_write && has(EPOLLOUT)};
-  if (what == readiness{}) return;
+void io_loop::dispatch(int socket, std::uint32_t events) {
+  // The entry is copied, because the handler may call forget().
+  const auto [handler, wanted] = sockets_[static_cast<std::size_t>(socket)];
+  const auto has = [events](std::uint32_t mask) { return (events & (mask | EPOLLERR | EPOLLHUP)) != 0; };
+  const readiness ready{wanted.to_read && has(EPOLLIN), wanted.to_write && has(EPOLLOUT)};
+  if (ready == readiness{}) return;
   try {
-    by->on_ready(what);
+    handler->on_ready(ready);
   } catch (...) {
     complain_of_throw("a client connection", std::current_exception());
-    by->on_failure();
+    handler->on_failure();
   }
 }
 
 void io_loop::run_posted() {
   std::unique_lock lock{mutex_};
-  eventfd_t rung = 0;
-  ::eventfd_read(bell_, &rung);
-  const auto all = std::exchange(posted_, {});
+  eventfd_t wakeups = 0;
+  ::eventfd_read(wakeup_, &wakeups);
+  const auto actions = std::exchange(posted_, {});
   lock.unlock();
-  for (const auto& action : all) contain("the client port", action);
+  for (const auto& action : actions) contain("the client port", action);
 }
 
 int io_loop::ms_until_timer() const {

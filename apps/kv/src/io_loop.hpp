@@ -21,10 +21,11 @@ struct readiness {
   friend bool operator==(readiness, readiness) = default;
 };
 
-/// The loop of a front's one I/O thread. It tells that a socket is ready for as long as that is so, and so a
-/// command costs one `recv`. Asio would try another behind each, which finds nothing.
+/// The event loop of a frontend's single I/O thread. It is level-triggered, so a command costs one `recv`.
+/// Asio would follow each `recv` with a second one that finds nothing.
 ///
-/// Threads: post() from any; all else in the thread that runs the rounds, or before the first
+/// Threads: any thread may call post(). All other calls come from the thread that runs the rounds, or precede
+/// the first round.
 class io_loop {
  public:
   static constexpr std::size_t read_bytes = 64u << 10;
@@ -33,9 +34,10 @@ class io_loop {
    public:
     virtual ~watcher() = default;
 
-    /// For some of what it waits for. An error, or the end, is readiness; and it may be told in vain.
-    virtual void on_ready(readiness what) = 0;
-    /// on_ready() has thrown.
+    /// Called when the socket is ready for an awaited operation. Errors and hangups count as readiness, and
+    /// spurious calls are possible.
+    virtual void on_ready(readiness ready) = 0;
+    /// Called when on_ready() has thrown.
     virtual void on_failure() {}
   };
 
@@ -45,34 +47,35 @@ class io_loop {
   io_loop(const io_loop&) = delete;
   io_loop& operator=(const io_loop&) = delete;
 
-  /// In the place of what was waited for at that socket. False if the system has no room for that.
-  [[nodiscard]] bool watch(int socket, readiness wanted, std::shared_ptr<watcher> by);
-  /// Due before the socket is closed.
+  /// Replaces the awaited events of the socket. Returns false if the system lacks the resources.
+  [[nodiscard]] bool watch(int socket, readiness wanted, std::shared_ptr<watcher> handler);
+  /// Call it before the socket is closed.
   void forget(int socket);
 
   void post(std::function<void()> action);
   void after(duration wait, std::function<void()> action);
 
-  /// Waits until there is something to do, and does all that there is.
+  /// Waits for events, and handles all that are pending.
   void run_round();
-  /// Does what is posted, and lets go of the timers. @pre nothing is watched, and no more will be posted
+  /// Runs the posted actions and drops the timers.
+  /// @pre Nothing is watched, and nothing more will be posted.
   void end();
 
-  std::array<char, read_bytes> scratch{};  ///< what the thread reads into
+  std::array<char, read_bytes> scratch{};  ///< The read buffer of the I/O thread.
 
  private:
   struct watched {
-    std::shared_ptr<watcher> by;
+    std::shared_ptr<watcher> handler;
     readiness wanted;
   };
 
-  void tell(int socket, std::uint32_t events);
+  void dispatch(int socket, std::uint32_t events);
   void run_posted();
   [[nodiscard]] int ms_until_timer() const;
 
   const int poll_;
-  const int bell_;                ///< rings while something is posted
-  std::vector<watched> sockets_;  ///< by descriptor
+  const int wakeup_;              ///< This eventfd is readable while actions are posted.
+  std::vector<watched> sockets_;  ///< The index is the descriptor.
   std::multimap<instant, std::function<void()>> timers_;
 
   std::mutex mutex_;

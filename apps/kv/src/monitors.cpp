@@ -8,11 +8,12 @@ namespace bulwark::kv {
 
 namespace {
 
-/// Like "1800000000.000042".
+/// Returns a timestamp such as "1800000000.000042".
 std::string seconds_since_1970() {
-  constexpr std::int64_t a_second = 1'000'000;
+  constexpr std::int64_t micros_per_second = 1'000'000;
   const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds{1};
-  return std::to_string(now / a_second) + '.' + std::to_string(a_second + now % a_second).substr(1);
+  return std::to_string(now / micros_per_second) + '.' +
+         std::to_string(micros_per_second + now % micros_per_second).substr(1);
 }
 
 }  // namespace
@@ -29,24 +30,24 @@ void monitors::remove(std::uint64_t client) {
 }
 
 void monitors::remove_locked(std::uint64_t client) {
-  if (const auto gone = waiting_.extract(client)) budget_->give_back(gone.mapped().size());
+  if (const auto removed = waiting_.extract(client)) budget_->give_back(removed.mapped().size());
   any_ = !waiting_.empty();
 }
 
-monitors::news monitors::show(std::string_view line) {
+monitors::affected_clients monitors::show(std::string_view line) {
   const auto reply = ('+' + seconds_since_1970() + ' ').append(line).append("\r\n");
-  news told;
+  affected_clients affected;
   const std::lock_guard lock{mutex_};
   for (auto& [client, lines] : waiting_) {
     const bool was_empty = lines.empty();
     lines += reply;
     if (!budget_->take(reply.size()) || lines.size() > bytes_each_max_)
-      told.left_behind.push_back(client);
+      affected.overflowed.push_back(client);
     else if (was_empty)
-      told.to_wake.push_back(client);
+      affected.to_wake.push_back(client);
   }
-  for (const auto client : told.left_behind) remove_locked(client);
-  return told;
+  for (const auto client : affected.overflowed) remove_locked(client);
+  return affected;
 }
 
 std::string monitors::take(std::uint64_t client) {

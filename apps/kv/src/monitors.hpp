@@ -14,13 +14,13 @@
 
 namespace bulwark::kv {
 
-/// What waits for the clients that have said MONITOR, until their sessions take it. Thread-safe.
+/// Buffers the lines for clients that sent MONITOR until their sessions take them. It is thread-safe.
 class monitors {
  public:
-  /// Whom a line concerns.
-  struct news {
-    std::vector<std::uint64_t> to_wake;      ///< nothing waited for them before
-    std::vector<std::uint64_t> left_behind;  ///< too much would wait for them: they are removed
+  /// The clients that need attention after a line was added.
+  struct affected_clients {
+    std::vector<std::uint64_t> to_wake;     ///< Their buffers were empty before.
+    std::vector<std::uint64_t> overflowed;  ///< Their buffers overflowed, so they were removed.
   };
 
   monitors(std::shared_ptr<byte_budget> budget, std::size_t bytes_each_max)
@@ -30,9 +30,9 @@ class monitors {
   void add(std::uint64_t client);
   void remove(std::uint64_t client);
 
-  /// Gives it the time of day.
-  [[nodiscard]] news show(std::string_view line);
-  /// As RESP.
+  /// Adds the line, with a timestamp, to the buffer of each client.
+  [[nodiscard]] affected_clients show(std::string_view line);
+  /// Removes and returns the buffered lines of the client, encoded as RESP.
   [[nodiscard]] std::string take(std::uint64_t client);
 
  private:

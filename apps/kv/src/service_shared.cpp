@@ -241,7 +241,7 @@ void service::shared::close_client(std::uint64_t client) {
 void service::shared::show_to_monitors(std::string_view line) {
   const auto told = monitors_.show(line);
   for (const auto client : told.to_wake) tell_its_session(client, client_change::is_shown);
-  for (const auto client : told.left_behind) close_client(client);
+  for (const auto client : told.overflowed) close_client(client);
 }
 
 void service::shared::take_settings(const std::shared_ptr<const store_settings>& told) {
@@ -338,9 +338,9 @@ void service::shared::forget_denials() {
 
 void service::shared::note_needless_password() {
   if (!has_told_of_password_.exchange(true))
-    complain(
-        "needless password",
-        "clients: one has shown a password for a user that takes any; CONFIG SET requirepass makes it count");
+    complain("needless password",
+             "clients: a client sent a password for a user that accepts any password; require one with "
+             "CONFIG SET requirepass");
 }
 
 void service::shared::count_commands(std::uint64_t commands) {

@@ -5,13 +5,13 @@
 
 namespace bulwark::kv {
 
-/// What the kernel knows of a TCP connection whose peer says nothing.
+/// The kernel's measurements of an idle TCP connection.
 struct silence {
-  std::chrono::milliseconds lasting{};     ///< since the last byte came
-  std::chrono::microseconds round_trip{};  ///< the shortest that was measured
+  std::chrono::milliseconds idle_time{};   ///< The time since the last byte arrived.
+  std::chrono::microseconds round_trip{};  ///< The shortest measured round-trip time.
 };
 
-/// Zeros if the kernel does not tell.
+/// Returns zeros if the kernel does not provide the values.
 silence silence_of(int socket);
 
 }  // namespace bulwark::kv

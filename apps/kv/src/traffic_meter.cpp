@@ -7,14 +7,14 @@
 namespace bulwark::kv {
 
 void wait_counts::note(duration wait) {
-  const auto its = std::chrono::duration<double>{wait}.count();
-  ++counts[static_cast<std::size_t>(std::ranges::lower_bound(bounds, its) - bounds.begin())];
-  seconds += its;
+  const auto wait_seconds = std::chrono::duration<double>{wait}.count();
+  ++counts[static_cast<std::size_t>(std::ranges::lower_bound(bounds, wait_seconds) - bounds.begin())];
+  seconds += wait_seconds;
 }
 
-void wait_counts::add(const wait_counts& more) {
-  for (std::size_t at = 0; at < counts.size(); ++at) counts[at] += more.counts[at];
-  seconds += more.seconds;
+void wait_counts::add(const wait_counts& other) {
+  for (std::size_t at = 0; at < counts.size(); ++at) counts[at] += other.counts[at];
+  seconds += other.seconds;
 }
 
 std::uint64_t wait_counts::requests() const {
@@ -28,12 +28,15 @@ std::uint64_t traffic_sample::commands_a_second() const {
 
 void traffic_meter::add(std::uint64_t commands, const wait_counts& waits) {
   const std::lock_guard lock{mutex_};
-  for (auto* one : {&open_, &total_}) one->commands += commands, one->waits.add(waits);
+  for (auto* sample : {&open_, &total_}) {
+    sample->commands += commands;
+    sample->waits.add(waits);
+  }
 }
 
 void traffic_meter::tick(instant now) {
   const std::lock_guard lock{mutex_};
-  if (now - open_.end < std::chrono::milliseconds{950}) return;  // ticks come a little early or late
+  if (now - open_.end < std::chrono::milliseconds{950}) return;  // Ticks may be slightly early.
   if (samples_.size() == samples_max) samples_.pop_front();
   samples_.push_back({open_.number + 1, now, now - open_.end, open_.commands, open_.waits});
   open_ = {.number = open_.number + 1, .end = now};

@@ -58,7 +58,9 @@ struct front_options {
       512u << 20;  ///< of all clients together: whoever adds to more, and holds much, is cut off
   duration answer_timeout =
       std::chrono::seconds{7};  ///< for a replica that does not answer at all; above its request_timeout
-  duration status_timeout = std::chrono::seconds{1};  ///< for INFO and ROLE
+  /// This option is deprecated; keep its default. It limits the wait for the replica's status, which
+  /// commands such as INFO and ROLE need.
+  duration status_timeout = std::chrono::seconds{1};
 
   std::function<void(std::uint16_t port)>
       on_listening{};  ///< called in the thread that starts the front, at each start

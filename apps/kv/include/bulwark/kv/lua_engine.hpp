@@ -7,8 +7,9 @@
 
 namespace bulwark::kv {
 
-/// Lua 5.1, with the limits of docs/key-value.md#scripts. It takes its memory when it is first used, and ends
-/// the process if there is none: a replica that went on without would differ from the others.
+/// Creates a Lua 5.1 engine with the limits of docs/key-value.md#scripts. It reserves its address space
+/// immediately, and throws std::system_error if that fails. If the host runs out of memory during a script,
+/// the process terminates, because a replica that continued would diverge from the others.
 [[nodiscard]] std::shared_ptr<script_engine> make_lua_engine();
 
 }  // namespace bulwark::kv

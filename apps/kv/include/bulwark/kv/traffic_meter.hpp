@@ -11,23 +11,24 @@
 
 namespace bulwark::kv {
 
-/// How long requests to the replica took. The commands of a pipeline are one request.
+/// A histogram of the latencies of requests to the replica. The commands of a pipeline are one request.
 struct wait_counts {
   static constexpr std::array<double, 16> bounds{0.00005, 0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01,
                                                  0.02,    0.05,   0.1,    0.2,    0.5,   1,     2,     5};
 
-  /// Of those up to each bound, in seconds, and above the one before; the last has all longer ones.
+  /// Each bucket counts the requests above the previous bound and up to its own, in seconds. The last bucket
+  /// counts all longer requests.
   std::array<std::uint64_t, bounds.size() + 1> counts{};
-  double seconds = 0;  ///< of all together
+  double seconds = 0;  ///< The sum of all latencies.
 
   void note(duration wait);
   void add(const wait_counts& more);
   [[nodiscard]] std::uint64_t requests() const;
 };
 
-/// What the clients of a node did within some time.
+/// The client traffic of a node during one interval.
 struct traffic_sample {
-  std::uint64_t number = 0;  ///< from 1
+  std::uint64_t number = 0;  ///< Samples are numbered from 1.
   instant end{};
   duration length{};
   std::uint64_t commands = 0;
@@ -36,7 +37,8 @@ struct traffic_sample {
   [[nodiscard]] std::uint64_t commands_a_second() const;
 };
 
-/// Keeps a sample of each second of the last five minutes, and their sum since the start. Thread-safe.
+/// Keeps one sample for each second of the last five minutes, and the total since the start. It is
+/// thread-safe.
 class traffic_meter {
  public:
   static constexpr std::size_t samples_max = 300;
@@ -44,11 +46,11 @@ class traffic_meter {
   explicit traffic_meter(instant now) { open_.end = now; }
 
   void add(std::uint64_t commands, const wait_counts& waits);
-  /// Ends a sample if it has lasted a second.
+  /// Completes the current sample if it has lasted a second.
   void tick(instant now);
 
   [[nodiscard]] traffic_sample total() const;
-  /// Empty before the first has ended.
+  /// Returns an empty sample until the first one is complete.
   [[nodiscard]] traffic_sample latest() const;
   [[nodiscard]] std::vector<traffic_sample> samples_after(std::uint64_t number) const;
 
