@@ -9,6 +9,7 @@
 #include "bulwark/supervision/core/vitals.hpp"
 #include "cluster_contact.hpp"
 #include "json_fields.hpp"
+#include "status_fields.hpp"
 #include "view_json.hpp"
 #include "warnings_in.hpp"
 
@@ -24,6 +25,8 @@ void add_launcher_fields(node_view& node, const json& told) {
   node.restarts = field<std::uint64_t>(told, "restarts").value_or(0);
   node.uptime_s = field<double>(told, "uptime_s");
   node.reason = field<std::string>(told, "reason").value_or("");
+  // cluster.json may reserve a Redis port that an application without the store does not open.
+  if (const auto resp = field<std::string>(told, "resp"); resp && resp->empty()) node.resp.clear();
 }
 
 std::map<std::string, double> load_in(const json& peer) {
@@ -54,20 +57,27 @@ std::vector<std::string> names_in(const json& told, const char* list) {
   return names;
 }
 
+/// Copies a status field to its member of node_view, if it has one.
+struct member_reader {
+  node_view& node;
+  const json& parent;
+  const char* name;
+
+  void operator()(std::monostate) const {}
+  void operator()(std::vector<std::string> node_view::*member) const {
+    node.*member = names_in(parent, name);
+  }
+  template <class T>
+  void operator()(std::optional<T> node_view::*member) const {
+    node.*member = field<T>(parent, name);
+  }
+};
+
 void add_node_fields(node_view& node, const json& told, bool launched) {
   if (!field<bool>(told, "ok").value_or(false)) return;
   node.answered = true;
-  node.role = field<std::string>(told, "role");
-  node.leader = field<std::string>(told, "leader");
-  node.ballot = field<std::string>(told, "ballot");
-  node.chosen = field<std::uint64_t>(told, "chosen");
-  node.applied = field<std::uint64_t>(told, "applied");
-  node.quorum = field<bool>(told, "quorum");
-  node.configured = field<std::uint64_t>(told, "configured");
-  node.voters = names_in(told, "voters");
-  node.learners = names_in(told, "learners");
-  node.accept_votes = field<std::uint32_t>(told, "accept_votes");
-  node.prepare_votes = field<std::uint32_t>(told, "prepare_votes");
+  for (const auto& listed : status_fields)
+    std::visit(member_reader{node, listed.parent_in(told), listed.json_name}, listed.member);
   if (node.resp.empty()) node.resp = field<std::string>(told, "resp").value_or("");
   if (!node.pid) node.pid = field<std::int64_t>(told, "pid");
   if (!node.uptime_s) node.uptime_s = field<double>(told, "uptime_s");
@@ -111,13 +121,25 @@ tint tint_of(const std::string& state) {
   return state == "down" ? tint::bad : tint::warn;
 }
 
-template <class T>
-std::string text_of(const std::optional<T>& value) {
-  if (!value) return "-";
-  if constexpr (std::is_same_v<T, std::string>)
-    return *value;
-  else
-    return std::to_string(*value);
+/// Returns the fields that have a column in `ps`, from left to right.
+std::vector<status_field> ps_fields() {
+  std::vector<status_field> fields;
+  for (const auto& listed : status_fields)
+    if (listed.column.title) fields.push_back(listed);
+  std::ranges::sort(fields, {}, [](const status_field& listed) { return listed.column.position; });
+  return fields;
+}
+
+/// `row` is the result of node_json().
+table::cell ps_cell(const status_field& listed, const nlohmann::ordered_json& row) {
+  const auto key = listed.ps_key();
+  const auto& value = row.at(key);
+  if (value.is_null()) return {"-"};
+  if (value.is_number() && listed.column.format == column_format::duration)
+    return {spoken_time(value.get<double>())};
+  const auto text = value.is_string() ? value.get<std::string>() : compact(value);
+  if (key == "state") return {text, tint_of(text)};
+  return {text, key == "role" && text == "leader" ? tint::good : tint::none};
 }
 
 }  // namespace
@@ -159,8 +181,10 @@ cluster_view merge(const cluster_directory& directory, const cluster_config& con
     if (is_near) node.data = directory.node_data(entry.id).string();
     if (!is_near) node.started_by = node_starter::joining;
     if (const auto* told = find_node(listed, entry.id)) add_launcher_fields(node, *told);
-    if (i < node_answers.size())
+    if (i < node_answers.size()) {
       add_node_fields(node, parse_object(node_answers[i]), view.launched && is_near);
+      node.status_line = node_answers[i];
+    }
     view.nodes.push_back(std::move(node));
   }
   const auto removed = removed_by(node_answers);
@@ -182,7 +206,6 @@ cluster_view observe(const cluster_directory& directory, std::chrono::millisecon
   std::vector<std::string> lines;
   for (const auto& answer : answers) lines.push_back(answer.line);
   auto view = merge(directory, config, lines.front(), {lines.begin() + 1, lines.end()});
-  for (std::size_t i = 0; i < view.nodes.size(); ++i) view.nodes[i].status_line = std::move(lines.at(i + 1));
   // This machine may fail to reach a node that its peers hear, as during a DNS outage.
   for (std::size_t index = 0; index < view.nodes.size(); ++index) {
     auto& node = view.nodes[index];
@@ -201,31 +224,20 @@ cluster_view observe(const cluster_directory& directory, std::chrono::millisecon
 
 std::string ps_table(const cluster_view& view, bool colour) {
   using align = table::align;
-  std::vector<table::column> columns{{"ID"},
-                                     {"PID", align::right},
-                                     {"STATE"},
-                                     {"ROLE"},
-                                     {"BALLOT"},
-                                     {"CHOSEN", align::right},
-                                     {"APPLIED", align::right},
-                                     {"RESTARTS", align::right},
-                                     {"UPTIME", align::right},
-                                     {"RESP"}};
+  const auto fields = ps_fields();
+  std::vector<table::column> columns;
+  for (const auto& listed : fields)
+    columns.push_back(
+        {listed.column.title, listed.column.format == column_format::text ? align::left : align::right});
   const bool is_spread =
       std::ranges::any_of(view.nodes, [](const node_view& n) { return n.data.empty() && !n.listen.empty(); });
   if (is_spread) columns.push_back({"ADDRESS"});
   table out(std::move(columns));
   for (const auto& n : view.nodes) {
-    std::vector<table::cell> cells{{n.id},
-                                   {text_of(n.pid)},
-                                   {n.state, tint_of(n.state)},
-                                   {text_of(n.role), n.role == "leader" ? tint::good : tint::none},
-                                   {text_of(n.ballot)},
-                                   {text_of(n.chosen)},
-                                   {text_of(n.applied)},
-                                   {std::to_string(n.restarts)},
-                                   {n.uptime_s ? spoken_time(*n.uptime_s) : "-"},
-                                   {n.resp}};
+    auto row = node_json(n);
+    if (n.answered && n.resp.empty()) row["resp"] = nullptr;  // The node runs without the store.
+    std::vector<table::cell> cells;
+    for (const auto& listed : fields) cells.push_back(ps_cell(listed, row));
     if (is_spread) cells.push_back({n.listen});
     out.add(std::move(cells));
   }
@@ -252,6 +264,12 @@ nlohmann::ordered_json node_json(const node_view& n) {
   out["uptime_s"] = or_null(n.uptime_s);
   out["leader"] = or_null(n.leader);
   out["reason"] = n.reason.empty() ? nlohmann::ordered_json(nullptr) : nlohmann::ordered_json(n.reason);
+  // Any other column is taken directly from the node's response.
+  for (const auto& listed : ps_fields()) {
+    if (out.contains(listed.ps_key())) continue;
+    const auto status = parse_object(n.status_line);
+    out[listed.ps_key()] = field_or_null(listed.parent_in(status), listed.json_name);
+  }
   return out;
 }
 

@@ -31,6 +31,13 @@ std::optional<T> field(const nlohmann::json& object, const char* name) {
   return it->template get<T>();
 }
 
+/// Returns the field whatever its type, or null if it is missing or `object` is not an object.
+inline const nlohmann::json& field_or_null(const nlohmann::json& object, const char* name) {
+  static const nlohmann::json missing;
+  const auto found = object.find(name);
+  return found == object.end() ? missing : *found;
+}
+
 /// A JSON object, or an empty one if the text is none.
 inline nlohmann::json parse_object(std::string_view text) {
   auto json = nlohmann::json::parse(text, nullptr, false);

@@ -5,8 +5,10 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <string_view>
 
 #include "json_fields.hpp"
+#include "status_fields.hpp"
 #include "warnings_in.hpp"
 
 namespace bulwark::cluster {
@@ -14,143 +16,103 @@ namespace {
 
 using nlohmann::json;
 
-/// What one node, or one of its peers, says.
-using reader = std::function<std::optional<double>(const json& of)>;
+/// Extracts a sample from the report on a node, a peer, a child or a router.
+using metric_reader = std::function<std::optional<double>(const json& report)>;
 
 struct metric {
   const char* name;
   const char* type;
   const char* help;
-  reader read;
+  metric_reader read;
 };
 
-reader number_in(const char* key, double scale = 1) {
-  return [key, scale](const json& of) -> std::optional<double> {
-    const auto found = field<double>(of, key);
+metric_reader number_in(const char* key, double scale = 1) {
+  return [key, scale](const json& report) -> std::optional<double> {
+    const auto found = field<double>(report, key);
     return found ? std::optional{*found * scale} : std::nullopt;
   };
 }
 
-reader of_part(const char* part, const char* key) {
-  return [part, key](const json& of) { return field<double>(of.value(part, json::object()), key); };
+const char* metric_type_of(std::string_view name) { return name.ends_with("_total") ? "counter" : "gauge"; }
+
+std::optional<double> metric_value(const status_field& listed, const json& status) {
+  const auto& parent = listed.parent_in(status);
+  switch (listed.metric.source) {
+    case metric_source::number: return field<double>(parent, listed.json_name);
+    case metric_source::flag:
+      if (const auto flag = field<bool>(parent, listed.json_name)) return *flag ? 1.0 : 0.0;
+      break;
+    case metric_source::text:
+      if (const auto text = field<std::string>(parent, listed.json_name))
+        return *text == listed.metric.true_text ? 1.0 : 0.0;
+      break;
+  }
+  return std::nullopt;
 }
 
-reader of_scheduler(const char* key) { return of_part("scheduler", key); }
-
-reader truth_of(const char* key) {
-  return [key](const json& of) -> std::optional<double> {
-    const auto found = field<bool>(of, key);
-    return found ? std::optional{*found ? 1.0 : 0.0} : std::nullopt;
-  };
-}
-
-reader whether(const char* key, const char* text) {
-  return [key, text](const json& of) -> std::optional<double> {
-    const auto found = field<std::string>(of, key);
-    return found ? std::optional{*found == text ? 1.0 : 0.0} : std::nullopt;
-  };
-}
-
-/// Nothing of a peer that the node does not watch: it has no opinion of it.
-std::optional<double> is_held_for_up(const json& peer) {
+/// Yields no sample for a peer that the node does not monitor, because its state is unknown.
+std::optional<double> peer_up_value(const json& peer) {
   const auto state = field<std::string>(peer, "state");
   if (!state || *state == "connected" || *state == "unconnected") return std::nullopt;
   return *state == "up" ? 1.0 : 0.0;
 }
 
-const std::vector<metric>& of_nodes() {
-  static const std::vector<metric> all{
-      {"bulwark_uptime_seconds", "gauge", "How long the node's process has run.", number_in("uptime_s")},
-      {"bulwark_connections", "gauge", "Connections of clients.", number_in("connections")},
-      {"bulwark_store_commands_total", "counter", "Commands of its clients.", of_part("store", "commands")},
-      {"bulwark_ready", "gauge", "Whether it serves clients and has caught up.", truth_of("ready")},
-      {"bulwark_services", "gauge", "Names of services that it holds.", number_in("services")},
-      {"bulwark_draining", "gauge", "Whether it is about to stop.", whether("state", "draining")},
-      {"bulwark_paxos_is_leader", "gauge", "Whether it leads by its own word.", whether("role", "leader")},
-      {"bulwark_paxos_has_quorum", "gauge", "Whether it reaches as many as it takes.", truth_of("quorum")},
-      {"bulwark_paxos_chosen_index", "gauge", "Up to which slot it knows the log to be chosen.",
-       number_in("chosen")},
-      {"bulwark_paxos_applied_index", "gauge", "Up to which slot it has applied the log.",
-       number_in("applied")},
-      {"bulwark_paxos_in_flight", "gauge", "Slots that it has proposed and that are not chosen yet.",
-       number_in("in_flight")},
-      {"bulwark_paxos_waiting", "gauge", "Requests without an outcome yet.", number_in("waiting")},
-      {"bulwark_paxos_elections_total", "counter", "Leaders that it has seen come.", number_in("elections")},
-      {"bulwark_storage_writable", "gauge", "Whether its log takes records.", truth_of("storage_writable")},
-      {"bulwark_memory_resident_bytes", "gauge", "Resident memory of the process.",
-       of_part("resources", "memory_resident_bytes")},
-      {"bulwark_memory_used_bytes", "gauge", "Memory that counts against the nearest limit.",
-       of_part("resources", "memory_used_bytes")},
-      {"bulwark_memory_limit_bytes", "gauge", "The nearest limit: of the cgroup, an rlimit or the machine.",
-       of_part("resources", "memory_limit_bytes")},
-      {"bulwark_disk_free_bytes", "gauge", "Free space on the disk of the log.",
-       of_part("resources", "disk_free_bytes")},
-      {"bulwark_disk_size_bytes", "gauge", "Size of the disk of the log.",
-       of_part("resources", "disk_size_bytes")},
-      {"bulwark_fsyncs_total", "counter", "Synced appends to the log.", of_part("resources", "fsyncs")},
-      {"bulwark_fsync_seconds_total", "counter", "Time that writing and syncing them took.",
-       of_part("resources", "fsync_seconds")},
-      {"bulwark_membership_view", "gauge", "The latest view of the membership that it has applied.",
-       number_in("view")},
-      {"bulwark_scheduler_threads", "gauge", "Threads that run actors, spare ones included.",
-       of_scheduler("threads")},
-      {"bulwark_scheduler_blocked_threads", "gauge", "Threads that were replaced and are still blocked.",
-       of_scheduler("blocked")},
-      {"bulwark_scheduler_waiting_actors", "gauge", "Actors that wait for a thread.",
-       of_scheduler("waiting")},
-      {"bulwark_scheduler_replaced_total", "counter", "Blocked threads that were replaced.",
-       of_scheduler("replaced")},
-      {"bulwark_scheduler_wakeups_total", "counter", "Calls of an idle thread.", of_scheduler("wakeups")},
-  };
-  return all;
+std::vector<metric> node_metrics() {
+  std::vector<metric> metrics;
+  for (const auto& listed : status_fields) {
+    if (!listed.metric.name) continue;
+    metrics.push_back({listed.metric.name, metric_type_of(listed.metric.name), listed.metric.help,
+                       [listed](const json& status) { return metric_value(listed, status); }});
+  }
+  return metrics;
 }
 
-const std::vector<metric>& of_handlers() {
-  static const std::vector<metric> all{
-      {"bulwark_handler_blocking_seconds", "gauge", "How long its present message has blocked the child.",
+const std::vector<metric>& handler_metrics() {
+  static const std::vector<metric> metrics{
+      {"bulwark_handler_blocking_seconds", "gauge", "How long the current message has blocked the child.",
        number_in("now_ms", 1e-3)},
       {"bulwark_handler_blocked_total", "counter", "Messages that took the child 20 ms or more.",
        number_in("times")},
-      {"bulwark_handler_blocked_seconds_total", "counter", "What those messages took in all.",
+      {"bulwark_handler_blocked_seconds_total", "counter", "Time spent on messages that took 20 ms or more.",
        number_in("total_ms", 1e-3)},
   };
-  return all;
+  return metrics;
 }
 
-const std::vector<metric>& of_children() {
-  static const std::vector<metric> all{
+const std::vector<metric>& child_metrics() {
+  static const std::vector<metric> metrics{
       {"bulwark_child_restarts_total", "counter", "Restarts of the child by its supervisor.",
        number_in("restarts")},
       {"bulwark_child_mailbox_messages", "gauge", "Messages that wait for the child.", number_in("mailbox")},
   };
-  return all;
+  return metrics;
 }
 
-const std::vector<metric>& of_routers() {
-  static const std::vector<metric> all{
+const std::vector<metric>& router_metrics() {
+  static const std::vector<metric> metrics{
       {"bulwark_router_done_total", "counter", "Messages that an instance of the service has handled.",
        number_in("done")},
-      {"bulwark_router_rejected_total", "counter", "Messages that no instance was given.",
+      {"bulwark_router_rejected_total", "counter", "Messages rejected before they reached an instance.",
        number_in("rejected")},
       {"bulwark_router_failed_total", "counter", "Messages whose instance failed.", number_in("failed")},
-      {"bulwark_router_in_flight_messages", "gauge", "Messages that instances have.", number_in("in_flight")},
+      {"bulwark_router_in_flight_messages", "gauge", "Messages that instances are handling.",
+       number_in("in_flight")},
       {"bulwark_router_waiting_messages", "gauge", "Messages that wait for an instance.",
        number_in("waiting")},
   };
-  return all;
+  return metrics;
 }
 
-const std::vector<metric>& of_peers() {
-  static const std::vector<metric> all{
-      {"bulwark_peer_up", "gauge", "Whether the node holds its peer, which it watches, for up.",
-       is_held_for_up},
+const std::vector<metric>& peer_metrics() {
+  static const std::vector<metric> metrics{
+      {"bulwark_peer_up", "gauge", "Whether the node considers the monitored peer to be up.", peer_up_value},
       {"bulwark_peer_rtt_seconds", "gauge", "Round trip of the last heartbeat.", number_in("rtt_ms", 1e-3)},
-      {"bulwark_peer_silence_seconds", "gauge", "Since when nothing was heard of the peer.",
+      {"bulwark_peer_silence_seconds", "gauge", "Time since the peer was last heard from.",
        number_in("silent_ms", 1e-3)},
       {"bulwark_phi", "gauge", "How suspect the peer's silence is (phi accrual).", number_in("phi")},
-      {"bulwark_peer_anomaly", "gauge", "How unusual the peer behaves.", number_in("anomaly")},
+      {"bulwark_peer_anomaly", "gauge", "Anomaly score of the peer.", number_in("anomaly")},
   };
-  return all;
+  return metrics;
 }
 
 const metric store_waits{"bulwark_store_request_seconds",
@@ -172,75 +134,85 @@ std::string quoted(const std::string& text) {
   return out + "\"";
 }
 
+std::string escaped_help(const std::string& help) {
+  std::string escaped;
+  for (const char c : help) {
+    if (c == '\\' || c == '\n') escaped += '\\';
+    escaped += c == '\n' ? 'n' : c;
+  }
+  return escaped;
+}
+
 std::string sample(const char* name, const std::string& labels, double value) {
   char text[32];
   std::snprintf(text, sizeof text, "%.15g", value);
   return std::string{name} + "{" + labels + "} " + text + "\n";
 }
 
-/// Its samples under its heading; nothing if there are none.
-std::string with_heading(const metric& of, const std::string& samples) {
+/// Puts the HELP and TYPE lines before the samples. A metric without samples is omitted.
+std::string with_heading(const metric& described, const std::string& samples) {
   if (samples.empty()) return {};
-  return std::string{"# HELP "} + of.name + " " + of.help + "\n# TYPE " + of.name + " " + of.type + "\n" +
-         samples;
+  return std::string{"# HELP "} + described.name + " " + described.help + "\n# TYPE " + described.name + " " +
+         described.type + "\n" + samples;
 }
 
-/// Labels and `blocked` of all below a supervisor that have one.
-void gather_blocked(const json& supervisor, const std::string& node, const std::string& above,
-                    std::vector<std::pair<std::string, json>>& into) {
+/// Collects the labels and the `blocked` object of every descendant that has such an object.
+void gather_blocked(const json& supervisor, const std::string& node, const std::string& prefix,
+                    std::vector<std::pair<std::string, json>>& subjects) {
   const auto children = supervisor.find("children");
   if (children == supervisor.end() || !children->is_array()) return;
-  for (const auto& one : *children) {
-    const auto path = above + field<std::string>(one, "id").value_or("?");
-    if (const auto blocked = one.find("blocked"); blocked != one.end())
-      into.emplace_back("node=" + quoted(node) + ",child=" + quoted(path), *blocked);
-    gather_blocked(one, node, path + '/', into);
+  for (const auto& child : *children) {
+    const auto path = prefix + field<std::string>(child, "id").value_or("?");
+    if (const auto blocked = child.find("blocked"); blocked != child.end())
+      subjects.emplace_back("node=" + quoted(node) + ",child=" + quoted(path), *blocked);
+    gather_blocked(child, node, path + '/', subjects);
   }
 }
 
-/// Labels and facts of the children of a tree, those next to the root first, so that their number is bounded.
+/// Collects the labels and reports of the children in a tree. Their number is bounded, so the search is
+/// breadth-first and keeps the children nearest to the root.
 void gather_children(const json& tree, const std::string& node,
-                     std::vector<std::pair<std::string, json>>& into) {
+                     std::vector<std::pair<std::string, json>>& subjects) {
   constexpr std::size_t children_max = 256;
-  std::vector<std::pair<std::string, const json*>> found{{"", &tree}};
-  for (std::size_t at = 0; at < found.size(); ++at) {
-    const auto [path, one] = found[at];
-    if (at > 0) into.emplace_back("node=" + quoted(node) + ",child=" + quoted(path.substr(1)), *one);
-    if (const auto children = one->find("children"); children != one->end() && children->is_array())
-      for (const auto& each : *children)
-        if (found.size() <= children_max)
-          found.emplace_back(path + '/' + field<std::string>(each, "id").value_or("?"), &each);
+  std::vector<std::pair<std::string, const json*>> queue{{"", &tree}};
+  for (std::size_t index = 0; index < queue.size(); ++index) {
+    const auto [path, actor] = queue[index];
+    if (index > 0) subjects.emplace_back("node=" + quoted(node) + ",child=" + quoted(path.substr(1)), *actor);
+    if (const auto children = actor->find("children"); children != actor->end() && children->is_array())
+      for (const auto& child : *children)
+        if (queue.size() <= children_max)
+          queue.emplace_back(path + '/' + field<std::string>(child, "id").value_or("?"), &child);
   }
 }
 
-/// Each metric of each subject, which is its labels and what it said.
+/// Formats every metric for every subject. A subject is a pair of labels and a report.
 std::string all_samples(const std::vector<metric>& metrics,
                         const std::vector<std::pair<std::string, json>>& subjects) {
   std::string text;
-  for (const auto& one : metrics) {
+  for (const auto& described : metrics) {
     std::string samples;
-    for (const auto& [labels, said] : subjects)
-      if (const auto value = one.read(said)) samples += sample(one.name, labels, *value);
-    text += with_heading(one, samples);
+    for (const auto& [labels, report] : subjects)
+      if (const auto value = described.read(report)) samples += sample(described.name, labels, *value);
+    text += with_heading(described, samples);
   }
   return text;
 }
 
-/// Of a counter or a histogram; nothing if it makes no sense.
-std::string application_samples(const std::string& name, const std::string& label, const json& of) {
-  const auto bounds = of.value("bounds", json{});
-  const auto counts = of.value("counts", json{});
+/// Formats the samples of a counter or a histogram. Malformed input yields no samples.
+std::string application_samples(const std::string& name, const std::string& label, const json& measured) {
+  const auto bounds = measured.value("bounds", json{});
+  const auto counts = measured.value("counts", json{});
   if (!bounds.is_array() || !counts.is_array() || counts.size() != bounds.size() + 1) return {};
   std::string text;
-  double so_far = 0;
-  for (std::size_t at = 0; at < counts.size(); ++at) {
-    so_far += counts[at].is_number() ? counts[at].get<double>() : 0;
-    const std::string bound = at < bounds.size() ? bounds[at].dump() : "+Inf";
-    text += sample((name + "_bucket").c_str(), label + ",le=" + quoted(bound), so_far);
+  double cumulative = 0;
+  for (std::size_t bucket = 0; bucket < counts.size(); ++bucket) {
+    cumulative += counts[bucket].is_number() ? counts[bucket].get<double>() : 0;
+    const std::string bound = bucket < bounds.size() ? bounds[bucket].dump() : "+Inf";
+    text += sample((name + "_bucket").c_str(), label + ",le=" + quoted(bound), cumulative);
   }
-  if (bounds.empty()) return sample(name.c_str(), label, so_far);
-  return text + sample((name + "_sum").c_str(), label, field<double>(of, "sum").value_or(0)) +
-         sample((name + "_count").c_str(), label, so_far);
+  if (bounds.empty()) return sample(name.c_str(), label, cumulative);
+  return text + sample((name + "_sum").c_str(), label, field<double>(measured, "sum").value_or(0)) +
+         sample((name + "_count").c_str(), label, cumulative);
 }
 
 void add_part_sample(const std::string& node, const json& measured,
@@ -250,32 +222,30 @@ void add_part_sample(const std::string& node, const json& measured,
   auto labels = "node=" + quoted(node);
   if (!text_of("label").empty()) labels += ',' + text_of("label") + '=' + quoted(label_value);
   const auto line = sample(name.c_str(), labels, field<double>(measured, "value").value_or(0));
-  const auto* type = name.ends_with("_total") ? "counter" : "gauge";
+  const auto* type = metric_type_of(name);
   auto& text = by_name[name];
   text += text.empty() ? with_heading({name.c_str(), type, help.c_str(), {}}, line) : line;
 }
 
 }  // namespace
 
-std::string application_metrics_text(const std::vector<std::pair<std::string, std::string>>& told) {
+std::string application_metrics_text(const std::vector<std::pair<std::string, std::string>>& responses) {
   std::map<std::string, std::string> by_name;
-  for (const auto& [id, line] : told) {
+  for (const auto& [id, line] : responses) {
     for (const auto& measured : parse_object(line).value("parts", json::array()))
       add_part_sample(id, measured, by_name);
-    const auto all = parse_object(line).value("metrics", json::object());
-    for (const auto& [name, one] : all.items()) {
-      if (!one.is_object()) continue;
-      auto samples = application_samples(name, "node=" + quoted(id), one);
+    const auto metrics = parse_object(line).value("metrics", json::object());
+    for (const auto& [name, measured] : metrics.items()) {
+      if (!measured.is_object()) continue;
+      auto samples = application_samples(name, "node=" + quoted(id), measured);
       auto& text = by_name[name];
-      std::string help;
-      for (const char c : field<std::string>(one, "help").value_or(""))
-        help += c == '\n' ? "\\n" : c == '\\' ? "\\\\" : std::string(1, c);
-      const auto* type = one.value("bounds", json{}).empty() ? "counter" : "histogram";
+      const auto help = escaped_help(field<std::string>(measured, "help").value_or(""));
+      const auto* type = measured.value("bounds", json{}).empty() ? "counter" : "histogram";
       text += text.empty() ? with_heading({name.c_str(), type, help.c_str(), {}}, samples) : samples;
     }
   }
   std::string text;
-  for (const auto& [name, its] : by_name) text += its;
+  for (const auto& [name, lines] : by_name) text += lines;
   return text;
 }
 
@@ -285,14 +255,14 @@ std::string handler_metrics_text(const std::vector<std::pair<std::string, std::s
     const auto answer = line.empty() ? json{} : parse_object(line);
     if (const auto tree = answer.find("tree"); tree != answer.end()) gather_blocked(*tree, id, {}, children);
   }
-  return all_samples(of_handlers(), children);
+  return all_samples(handler_metrics(), children);
 }
 
-std::string metrics_text(const std::vector<std::pair<std::string, std::string>>& told) {
-  std::vector<std::pair<std::string, json>> nodes;  // labels and answer of those that answered
+std::string metrics_text(const std::vector<std::pair<std::string, std::string>>& responses) {
+  std::vector<std::pair<std::string, json>> nodes;  // Holds the labels and status of each responding node.
   std::string up;
   std::string versions;
-  for (const auto& [id, line] : told) {
+  for (const auto& [id, line] : responses) {
     const auto label = "node=" + quoted(id);
     const auto answer = line.empty() ? json{} : parse_object(line);
     const bool answered = field<bool>(answer, "ok").value_or(false);
@@ -304,7 +274,7 @@ std::string metrics_text(const std::vector<std::pair<std::string, std::string>>&
   }
   auto text = with_heading({"bulwark_up", "gauge", "Whether the node answers.", {}}, up) +
               with_heading({"bulwark_build_info", "gauge", "The version that runs; always 1.", {}}, versions);
-  text += all_samples(of_nodes(), nodes);
+  text += all_samples(node_metrics(), nodes);
   std::string waits;
   for (const auto& [label, answer] : nodes)
     if (const auto store = answer.value("store", json{}); store.is_object())
@@ -312,38 +282,38 @@ std::string metrics_text(const std::vector<std::pair<std::string, std::string>>&
   text += with_heading(store_waits, waits);
   std::string warnings;
   for (const auto& [label, answer] : nodes)
-    for (const auto& one : warnings_in(answer))
+    for (const auto& warning : warnings_in(answer))
       warnings += sample("bulwark_warning",
-                         label + ",about=" + quoted(one.about) +
-                             ",level=" + quoted(std::string{one.is_problem ? "problem" : "note"}),
+                         label + ",about=" + quoted(warning.about) +
+                             ",level=" + quoted(std::string{warning.is_problem ? "problem" : "note"}),
                          1);
-  text += with_heading({"bulwark_warning", "gauge", "What status says is wrong with the node; always 1.", {}},
-                       warnings);
-  for (const auto& one : of_peers()) {
+  text +=
+      with_heading({"bulwark_warning", "gauge", "An active warning of the node; always 1.", {}}, warnings);
+  for (const auto& described : peer_metrics()) {
     std::string samples;
     for (const auto& [label, answer] : nodes)
       for (const auto& peer : peers_in(answer))
-        if (const auto value = one.read(peer))
-          samples += sample(one.name, label + ",peer=" + quoted(field<std::string>(peer, "id").value_or("?")),
-                            *value);
-    text += with_heading(one, samples);
+        if (const auto value = described.read(peer))
+          samples += sample(described.name,
+                            label + ",peer=" + quoted(field<std::string>(peer, "id").value_or("?")), *value);
+    text += with_heading(described, samples);
   }
   return text;
 }
 
 std::string all_metrics_text(const std::vector<std::pair<std::string, std::string>>& statuses,
                              const std::vector<std::pair<std::string, std::string>>& trees,
-                             const std::vector<std::pair<std::string, std::string>>& of_application) {
+                             const std::vector<std::pair<std::string, std::string>>& application_responses) {
   std::vector<std::pair<std::string, json>> children, routers;
   for (const auto& [id, line] : trees)
     gather_children(parse_object(line).value("tree", json::object()), id, children);
   for (const auto& [id, line] : statuses) {
-    const auto all = parse_object(line).value("routers", json::object());
-    for (const auto& [name, one] : all.items())
-      routers.emplace_back("node=" + quoted(id) + ",service=" + quoted(name), one);
+    const auto by_service = parse_object(line).value("routers", json::object());
+    for (const auto& [name, counts] : by_service.items())
+      routers.emplace_back("node=" + quoted(id) + ",service=" + quoted(name), counts);
   }
-  return metrics_text(statuses) + all_samples(of_children(), children) + handler_metrics_text(trees) +
-         all_samples(of_routers(), routers) + application_metrics_text(of_application);
+  return metrics_text(statuses) + all_samples(child_metrics(), children) + handler_metrics_text(trees) +
+         all_samples(router_metrics(), routers) + application_metrics_text(application_responses);
 }
 
 }  // namespace bulwark::cluster

@@ -39,44 +39,44 @@ json name_of(warning_bar bar) {
 }
 
 json routers_json(const services& names) {
-  auto all = json::object();
+  auto routers = json::object();
   for (const auto& [service, router] : names.routers()) {
-    const auto its = counts_of(router);
-    all[service] = {{"done", its.done},
-                    {"rejected", its.rejected},
-                    {"failed", its.failed},
-                    {"in_flight", its.in_flight},
-                    {"waiting", its.waiting}};
+    const auto counts = counts_of(router);
+    routers[service] = {{"done", counts.done},
+                        {"rejected", counts.rejected},
+                        {"failed", counts.failed},
+                        {"in_flight", counts.in_flight},
+                        {"waiting", counts.waiting}};
   }
-  return all;
+  return routers;
 }
 
 json store_json(const kv::traffic_meter& traffic) {
-  const auto all = traffic.total(), last = traffic.latest();
+  const auto total = traffic.total(), last = traffic.latest();
   const auto requests = static_cast<double>(last.waits.requests());
-  return {{"commands", all.commands},
+  return {{"commands", total.commands},
           {"commands_a_second", last.commands_a_second()},
           {"wait_ms", requests > 0 ? json(1000 * last.waits.seconds / requests) : json()},
           {"bounds", kv::wait_counts::bounds},
-          {"counts", all.waits.counts},
-          {"sum", all.waits.seconds}};
+          {"counts", total.waits.counts},
+          {"sum", total.waits.seconds}};
 }
 
-/// Those that the page shows, or the others.
-void add_vitals(json& one, const peer_entry& peer, bool shown) {
+/// Adds the vitals that the dashboard shows if `brief` is set, and otherwise the remaining vitals.
+void add_vitals(json& out, const peer_entry& peer, bool brief) {
   for (std::size_t i = 0; i < vital_fields.size(); ++i) {
     const auto& field = vital_fields[i];
-    if ((field.which == vital::cpu || field.which == vital::memory) != shown) continue;
+    if ((field.which == vital::cpu || field.which == vital::memory) != brief) continue;
     const auto scaled = static_cast<double>(peer.load[i]) / field.json_divisor;
-    one[field.json_name] = field.json_divisor == 1 ? json(peer.load[i])
+    out[field.json_name] = field.json_divisor == 1 ? json(peer.load[i])
                                                    : json(field.json_is_whole ? std::floor(scaled) : scaled);
   }
 }
 
 }  // namespace
 
-json status_json(const control_options& of) {
-  const auto& facts = *of.facts;
+json status_json(const control_options& options) {
+  const auto& facts = *options.facts;
   const std::chrono::duration<double> uptime = std::chrono::steady_clock::now() - facts.started;
   json out{{"ok", true},
            {"id", facts.id},
@@ -101,10 +101,10 @@ json status_json(const control_options& of) {
            {"storage_writable", nullptr},
            {"uptime_s", uptime.count()},
            {"incarnation", facts.incarnation},
-           {"resp", of.resp()},
+           {"resp", options.resp()},
            {"listen", facts.listen},
            {"version", BULWARK_VERSION},
-           {"connections", of.connections()},
+           {"connections", options.connections()},
            {"peers", json::array()},
            {"view", nullptr},
            {"member", nullptr},
@@ -114,30 +114,31 @@ json status_json(const control_options& of) {
            {"ready", false},
            {"removed", json::array()},
            {"warnings", json::array()}};
-  for (const auto& one : process_warnings().all())
-    out["warnings"].push_back({{"about", one.about},
-                               {"level", one.level == warning_level::problem ? "problem" : "note"},
-                               {"text", one.text},
-                               {"bars", name_of(one.bars)}});
-  if (const auto group = of.board->latest()) {
+  for (const auto& warning : process_warnings().all())
+    out["warnings"].push_back({{"about", warning.about},
+                               {"level", warning.level == warning_level::problem ? "problem" : "note"},
+                               {"text", warning.text},
+                               {"bars", name_of(warning.bars)}});
+  if (const auto group = options.board->latest()) {
     out["view"] = group->nodes().view();
-    const auto* self = group->nodes().find(of.node);
+    const auto* self = group->nodes().find(options.node);
     if (self) out["member"] = bulwark::to_string(self->state);
-    // Its own word that it is ready has come back to it through the log, behind all that it had missed.
-    out["ready"] = self && self->life.incarnation == of.board->incarnation() && self->is_live() &&
+    // The node has caught up once it has applied its own ready announcement, which follows everything that it
+    // had missed in the log.
+    out["ready"] = self && self->life.incarnation == options.board->incarnation() && self->is_live() &&
                    self->ready && facts.phase == node_phase::up;
-    out["services"] = std::ranges::count(group->names().all(), of.node,
-                                         [](const auto& one) { return one.second.owner.node; });
-    for (const auto& [node, one] : group->nodes().all())
-      if (one.state == member_state::removed) out["removed"].push_back("n" + std::to_string(node));
+    out["services"] = std::ranges::count(group->names().all(), options.node,
+                                         [](const auto& entry) { return entry.second.owner.node; });
+    for (const auto& [node, entry] : group->nodes().all())
+      if (entry.state == member_state::removed) out["removed"].push_back("n" + std::to_string(node));
   }
   return out;
 }
 
-void add_work(json& out, const control_options& of) {
-  out["routers"] = routers_json(*of.names);
-  out["resources"] = resources_json(of.directory);
-  out["store"] = store_json(*of.traffic);
+void add_work(json& out, const control_options& options) {
+  out["routers"] = routers_json(*options.names);
+  out["resources"] = resources_json(options.directory);
+  out["store"] = store_json(*options.traffic);
 }
 
 void add_replica(json& out, const consensus::replica_report& report) {
@@ -166,25 +167,25 @@ json to_json(const scheduler_stats& threads) {
 }
 
 json brief_json(const peer_entry& peer) {
-  json one;
-  one["id"] = "n" + std::to_string(peer.peer);
-  one["state"] = peer.state;
-  one["rtt_ms"] = peer.rtt_us < 0 ? json() : json(static_cast<double>(peer.rtt_us) / 1000);
-  add_vitals(one, peer, true);
-  one["anomaly"] = std::round(peer.anomaly * 10) / 10;
-  one["anomaly_of"] = peer.anomaly_of;
-  return one;
+  json out;
+  out["id"] = "n" + std::to_string(peer.peer);
+  out["state"] = peer.state;
+  out["rtt_ms"] = peer.rtt_us < 0 ? json() : json(static_cast<double>(peer.rtt_us) / 1000);
+  add_vitals(out, peer, true);
+  out["anomaly"] = std::round(peer.anomaly * 10) / 10;
+  out["anomaly_of"] = peer.anomaly_of;
+  return out;
 }
 
 json to_json(const peer_entry& peer) {
-  auto one = brief_json(peer);
-  one["status"] = peer.status;
-  one["incarnation"] = peer.incarnation;
-  one["uptime_s"] = static_cast<double>(peer.uptime_ms) / 1000;
-  one["silent_ms"] = peer.silent_us < 0 ? json() : json(static_cast<double>(peer.silent_us) / 1000);
-  one["phi"] = std::round(peer.phi * 100) / 100;
-  add_vitals(one, peer, false);
-  return one;
+  auto out = brief_json(peer);
+  out["status"] = peer.status;
+  out["incarnation"] = peer.incarnation;
+  out["uptime_s"] = static_cast<double>(peer.uptime_ms) / 1000;
+  out["silent_ms"] = peer.silent_us < 0 ? json() : json(static_cast<double>(peer.silent_us) / 1000);
+  out["phi"] = std::round(peer.phi * 100) / 100;
+  add_vitals(out, peer, false);
+  return out;
 }
 
 }  // namespace bulwark::node

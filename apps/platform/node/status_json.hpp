@@ -10,18 +10,19 @@
 
 namespace bulwark::node {
 
-/// What a node says of itself when it is asked for its status; the fields of the replica are still null.
-nlohmann::json status_json(const control_options& of);
-/// What its routers and its store have done.
-void add_work(nlohmann::json& to, const control_options& of);
-void add_replica(nlohmann::json& to, const consensus::replica_report& report);
+/// Builds the response to `status`. The replica's fields are null until add_replica() sets them.
+/// admin/status_fields.hpp selects the fields that become `ps` columns and metrics.
+nlohmann::json status_json(const control_options& options);
+/// Adds the statistics of the node's routers, resources and store.
+void add_work(nlohmann::json& out, const control_options& options);
+void add_replica(nlohmann::json& out, const consensus::replica_report& report);
 nlohmann::json to_json(const scheduler_stats& threads);
-/// A peer as this node sees it.
+/// Describes a peer as this node sees it.
 nlohmann::json to_json(const peer_entry& peer);
-/// As much of that as it takes to judge a cluster, and to show it on the page.
+/// Describes a peer with only the fields that the health check and the dashboard need.
 nlohmann::json brief_json(const peer_entry& peer);
 
-/// By their names; see application_metrics.hpp.
+/// Returns the application's metrics by name; see application_metrics.hpp.
 [[nodiscard]] nlohmann::json application_metrics_json();
 /// Lists the samples of part_metrics.hpp.
 [[nodiscard]] nlohmann::json part_metrics_json();

@@ -77,7 +77,7 @@ struct node_view {
   std::optional<std::uint32_t> prepare_votes;  ///< so many of them elect a leader
   std::vector<warning_view> warnings;
   bool may_vote_unasked = false;  ///< it runs, and may be of a release that does not know the question
-  std::string status_line{};      ///< its whole answer, if observe() has got one
+  std::string status_line{};      ///< its whole answer, if there was one
   node_starter started_by = node_starter::launcher;
 };
 
