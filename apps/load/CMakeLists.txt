@@ -2,6 +2,7 @@
 # A client of the key-value service, and clients that check what it promises.
 bulwark_library(checked_load
   DEPENDS bulwark::actors_core Threads::Threads
+  PRIVATE_DEPENDS bulwark::os $<BUILD_INTERFACE:bulwark_platform_internals>
   HEADERS
     include/bulwark/load/checked_load.hpp
     include/bulwark/load/client.hpp

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -17,52 +16,17 @@
 #include <sstream>
 #include <system_error>
 
+#include "bulwark/cluster/unique_fd.hpp"
+#include "os/errno_error.hpp"
+#include "os/spawn_process.hpp"
+
 namespace bulwark::load {
 
 namespace {
 
+using cluster::throw_errno;
+using cluster::unique_fd;
 using std::chrono::steady_clock;
-
-[[noreturn]] void throw_errno(const std::string& what) {
-  throw std::system_error(errno, std::generic_category(), what);
-}
-
-/// A descriptor that closes itself.
-struct descriptor {
-  explicit descriptor(int number) : fd(number) {}
-  descriptor(const descriptor&) = delete;
-  descriptor& operator=(const descriptor&) = delete;
-  ~descriptor() {
-    if (fd >= 0) ::close(fd);
-  }
-  int fd;
-};
-
-/// Starts a program; only calls that are safe between fork and exec, as the caller may have threads.
-pid_t start(const std::vector<std::string>& arguments, int out, int err) {
-  std::vector<char*> argv;
-  for (const auto& argument : arguments) argv.push_back(const_cast<char*>(argument.c_str()));
-  argv.push_back(nullptr);
-  const descriptor nothing(::open("/dev/null", O_RDONLY | O_CLOEXEC));
-  const pid_t parent = ::getpid();
-  const pid_t child = ::fork();
-  if (child < 0) throw_errno("fork");
-  if (child > 0) return child;
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (::getppid() != parent) ::_exit(127);  // the parent died before the line above
-  // Out of reach of the terminal's Ctrl-C, but in the same session: the scheduler may weigh sessions as
-  // wholes (autogroups), and would give the load half of the processor.
-  ::setpgid(0, 0);
-  ::signal(SIGPIPE, SIG_DFL);
-  sigset_t none;
-  sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  ::dup2(nothing.fd, STDIN_FILENO);
-  ::dup2(out, STDOUT_FILENO);
-  ::dup2(err, STDERR_FILENO);
-  ::execvp(argv.front(), argv.data());
-  ::_exit(127);
-}
 
 std::string content_of(int fd) {
   std::string text;
@@ -83,11 +47,14 @@ process::process(const std::vector<std::string>& arguments, const std::filesyste
 process::process(const std::vector<std::string>& arguments, const std::filesystem::path& out,
                  const std::filesystem::path& err) {
   constexpr int how = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC;
-  const descriptor out_file(::open(out.c_str(), how, 0600));
-  if (out_file.fd < 0) throw_errno("open " + out.string());
-  const descriptor err_file(::open(err.c_str(), how, 0600));
-  if (err_file.fd < 0) throw_errno("open " + err.string());
-  pid_ = start(arguments, out_file.fd, err_file.fd);
+  const unique_fd out_file(::open(out.c_str(), how, 0600));
+  if (!out_file) throw_errno("open " + out.string());
+  const unique_fd err_file(::open(err.c_str(), how, 0600));
+  if (!err_file) throw_errno("open " + err.string());
+  pid_ = cluster::spawn_process({.program = arguments.front().c_str(),
+                                 .arguments = arguments,
+                                 .output = out_file.get(),
+                                 .errors = err_file.get()});
   pidfd_ = static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0));
 }
 
@@ -141,17 +108,17 @@ std::optional<int> process::wait(instant deadline) {
 
 run_result run(const std::vector<std::string>& arguments, duration patience) {
   // Files rather than pipes: a program that leaves a daemon behind, which holds its output open, still ends.
-  const descriptor out(::memfd_create("out", MFD_CLOEXEC));
-  const descriptor err(::memfd_create("err", MFD_CLOEXEC));
-  if (out.fd < 0 || err.fd < 0) throw_errno("memfd_create");
+  const unique_fd out(::memfd_create("out", MFD_CLOEXEC));
+  const unique_fd err(::memfd_create("err", MFD_CLOEXEC));
+  if (!out || !err) throw_errno("memfd_create");
   const auto path_of = [](int fd) { return "/proc/self/fd/" + std::to_string(fd); };
   run_result result;
   {
-    process child(arguments, path_of(out.fd), path_of(err.fd));
+    process child(arguments, path_of(out.get()), path_of(err.get()));
     result.exit_code = child.wait(steady_clock::now() + patience).value_or(124);
   }
-  result.out = content_of(out.fd);
-  result.err = content_of(err.fd);
+  result.out = content_of(out.get());
+  result.err = content_of(err.get());
   return result;
 }
 

@@ -2,14 +2,11 @@
 #include "bulwark/cluster/child_process.hpp"
 
 #include <fcntl.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 // The header of glibc 2.36 does not say itself that its functions are C's.
 extern "C" {
 #include <sys/pidfd.h>
 }
-
-#include <linux/close_range.h>
 
 #include <array>
 #include <cerrno>
@@ -25,12 +22,11 @@ extern "C" {
 
 #include "bulwark/cluster/launcher_link.hpp"
 #include "errno_error.hpp"
+#include "spawn_process.hpp"
 
 namespace bulwark::cluster {
 
 namespace {
-
-constexpr int cannot_execute = 127;  // as shells have it
 
 bool is_thread_stopped(const std::filesystem::path& thread) {
   std::ifstream in(thread / "stat");
@@ -38,52 +34,6 @@ bool is_thread_stopped(const std::filesystem::path& thread) {
   // "id (name) S ...": the name may hold anything, so search its end from behind.
   const auto name_end = text.rfind(')');
   return name_end != std::string::npos && name_end + 2 < text.size() && text[name_end + 2] == 'T';
-}
-
-/// What a child begins with, all of it made before there is one.
-struct beginning {
-  const char* program;
-  char* const* arguments;
-  char* const* environment;
-  int output;
-  int errors;
-  const std::vector<int>& link;  ///< stay open over exec
-  pid_t parent;
-};
-
-/// The rest of the child's life before exec. Only async-signal-safe calls: the parent may have threads.
-[[noreturn]] void become(const beginning& with) {
-  const auto give_up = [](const char* text) {
-    static_cast<void>(!::write(STDERR_FILENO, text, std::strlen(text)));
-    ::_exit(cannot_execute);
-  };
-  ::setpgid(0, 0);
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (::getppid() != with.parent) ::_exit(cannot_execute);  // it died before prctl: no signal will come
-  const int null = ::open("/dev/null", O_RDONLY);
-  if (null < 0 || ::dup2(null, STDIN_FILENO) < 0 || ::dup2(with.output, STDOUT_FILENO) < 0 ||
-      ::dup2(with.errors, STDERR_FILENO) < 0)
-    give_up("bulwark: cannot set up the standard streams of a node\n");
-  // Not every descriptor of the parent closes itself on exec (the sockets of Asio do not).
-  ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
-  for (const int fd : with.link) ::fcntl(fd, F_SETFD, 0);
-  // What the parent ignores would stay ignored over exec.
-  for (const int signal : {SIGPIPE, SIGINT, SIGTERM, SIGHUP, SIGCHLD}) ::signal(signal, SIG_DFL);
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  ::execve(with.program, with.arguments, with.environment);
-  give_up("bulwark: cannot execute the program of a node\n");
-  ::_exit(cannot_execute);
-}
-
-/// A function of its own, without objects that the child could touch.
-[[gnu::noinline]] pid_t start_child(const beginning& with) {
-  // Not fork(): while a child between that and exec shares the descriptors of this process, to close a socket
-  // does not take it from the kernel's watch list, and Asio takes its last events for those of another one.
-  const pid_t pid = ::vfork();
-  if (pid == 0) become(with);
-  return pid;
 }
 
 /// By the pid, which is the child's until it was reaped: by a pidfd that an event loop has made non-blocking,
@@ -111,10 +61,6 @@ void make_non_blocking(const unique_fd& fd) {
 }  // namespace
 
 child_process::child_process(const child_command& command) {
-  std::vector<char*> arguments;
-  for (const auto& argument : command.arguments) arguments.push_back(const_cast<char*>(argument.c_str()));
-  arguments.push_back(nullptr);
-
   const unique_fd errors(::open(command.error_log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   if (!errors) throw_errno("cannot open " + command.error_log.string());
   unique_fd output, words, life;
@@ -132,14 +78,12 @@ child_process::child_process(const child_command& command) {
     if (!std::string_view{*one}.starts_with(launcher_link::name)) environment.push_back(*one);
   environment.insert(environment.end(), {link.data(), nullptr});
 
-  pid_ = start_child({.program = command.program.c_str(),
-                      .arguments = arguments.data(),
-                      .environment = environment.data(),
-                      .output = output.get(),
-                      .errors = errors.get(),
-                      .link = inherited,
-                      .parent = ::getpid()});
-  if (pid_ < 0) throw_errno("cannot start a process");
+  const node_inheritance inheritance{environment.data(), inherited};
+  pid_ = spawn_process({.program = command.program.c_str(),
+                        .arguments = command.arguments,
+                        .output = output.get(),
+                        .errors = errors.get(),
+                        .node = &inheritance});
   ::setpgid(pid_, pid_);  // here as well, since either may come first
   pidfd_.reset(::pidfd_open(pid_, 0));
   if (!pidfd_) {
@@ -184,7 +128,7 @@ std::optional<child_end> child_process::reap_if_ended() {
   const auto info = wait_for(pid_, WNOHANG);
   if (info && info->si_pid == 0) return std::nullopt;
   pidfd_.reset();
-  if (!info) return child_end{false, "its end could not be learned"};
+  if (!info) return child_end{false, "unknown exit status"};
   return describe_end(info->si_code, info->si_status);
 }
 
