@@ -70,7 +70,8 @@ void client::go_home() {
 call_result client::call(std::initializer_list<std::string_view> arguments) {
   // A node that stops closes behind its last reply, and reads nothing more.
   if (stream_.is_open() && stream_.has_ended()) {
-    call_result lost{.error = "connection to " + to_string(current()) + " ended, with what it knew"};
+    call_result lost{.error =
+                         "connection to " + to_string(current()) + " closed, and its session state is lost"};
     move_on();
     if (has_transacted_) return lost;  // elsewhere the command would run outside its transaction
   }

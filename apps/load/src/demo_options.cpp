@@ -8,14 +8,13 @@ namespace bulwark::load {
 parsed_demo_options parse_demo_options(int argc, char** argv) {
   demo_options options;
   std::string output = "table";
-  CLI::App app(
-      "Starts a cluster, writes to it, breaks one thing after the other, and checks that nothing is lost.",
-      "bulwark demo");
-  app.add_option("--nodes", options.nodes, "of the cluster")->capture_default_str()->check(CLI::Range(3, 9));
-  app.add_option("--clients", options.clients, "that write at the same time")
+  CLI::App app("Starts a cluster, writes to it, injects a series of faults, and checks that nothing is lost.",
+               "bulwark demo");
+  app.add_option("--nodes", options.nodes, "number of nodes")->capture_default_str()->check(CLI::Range(3, 9));
+  app.add_option("--clients", options.clients, "number of concurrent clients")
       ->capture_default_str()
       ->check(CLI::Range(1, 256));
-  app.add_option("--seconds", options.seconds, "how long to write, in all")
+  app.add_option("--seconds", options.seconds, "total duration of the load")
       ->capture_default_str()
       ->check(CLI::Range(5.0, 3600.0));
   app.add_flag("--keep", options.keep, "leave the cluster's directory (data and logs) in place");

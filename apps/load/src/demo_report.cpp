@@ -67,7 +67,7 @@ std::string to_table(const demo_report& report) {
   }
   table += line("all, with the time between faults", "", "", "", "", report.total);
   table +=
-      "T_FAIL: from the fault until it was noticed.  T_RECOVER: from then until all was well again.  "
+      "T_FAIL: from the fault until it was noticed.  T_RECOVER: from then until the cluster recovered.  "
       "T_RESTART: the sum.\n"
       "NO WRITES: the longest time in which no write was acknowledged.  A paused leader has recovered when "
       "another leads.\n";
@@ -80,7 +80,7 @@ std::string to_table(const demo_report& report) {
   if (report.last_audit.unverified > 0) {
     table += std::to_string(report.last_audit.unverified) + " keys could not be read back.\n";
   }
-  table += report.ok() ? "Everything acknowledged is there.\n" : "NOT ALL IS WELL: see above.\n";
+  table += report.ok() ? "Everything acknowledged is there.\n" : "CHECK FAILED: see above.\n";
   return table;
 }
 

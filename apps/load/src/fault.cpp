@@ -48,7 +48,7 @@ node_process running(const local_cluster& cluster, const std::string& id) {
 
 /// Sends the signal and notes when. The process cannot answer anything that is sent from then on.
 instant hit(const node_process& process, int number) {
-  if (!process.signal(number)) throw std::runtime_error(process.id + " ended by itself");
+  if (!process.signal(number)) throw std::runtime_error(process.id + " exited unexpectedly");
   return steady_clock::now();
 }
 

@@ -6,7 +6,7 @@
 namespace bulwark::cluster {
 
 std::string advice_on_node(const cluster_view& view, const node_view& node, bool has_quorum) {
-  if (node.state == "starting" || node.state == "draining") return "This passes by itself.";
+  if (node.state == "starting" || node.state == "draining") return "This is temporary; no action is needed.";
   if (node.started_by == node_starter::launcher) {
     const auto log = "`bulwark logs " + node.id + "`";
     if (node.state == "up") return "It may be overloaded, or run an earlier release. See " + log + '.';
@@ -15,12 +15,12 @@ std::string advice_on_node(const cluster_view& view, const node_view& node, bool
            "` starts a node that was stopped.";
   }
   if (node.state == "up")
-    return "Its peers hear it. Check DNS and the network between here and " + node.listen +
+    return "Its peers can reach it. Check DNS and the network between here and " + node.listen +
            ", and the load there.";
   auto advice = "Check its machine (" + node.listen + ") and its log there, and start it again.";
   if (node.started_by != node_starter::joining || !has_quorum) return advice;
-  advice +=
-      " If the machine is lost, `bulwark invite --replaces " + node.id + "` prints the line for a new one, ";
+  advice += " If the machine is lost, `bulwark invite --replaces " + node.id +
+            "` prints the join command for a new one, ";
   const bool leaves_one_voter = view.nodes.size() == 3;
   if (leaves_one_voter)
     return advice + "or `bulwark retire " + node.id + " --force` continues without it, with a single voter.";
@@ -28,7 +28,7 @@ std::string advice_on_node(const cluster_view& view, const node_view& node, bool
 }
 
 std::string advice_without_quorum(const cluster_view& view) {
-  std::string advice = "Nothing is read or written until more are back. Start them, or repair the network.";
+  std::string advice = "Reads and writes fail until more voters are up. Start them, or repair the network.";
   const auto survivor = std::ranges::max_element(view.nodes, {}, &node_view::applied);
   if (survivor == view.nodes.end() || !survivor->answered || survivor->started_by == node_starter::options)
     return advice;
@@ -41,8 +41,8 @@ std::string advice_without_quorum(const cluster_view& view) {
 
 std::string advice_to_start(bool has_launcher) {
   if (has_launcher) return "`bulwark up` starts the cluster";
-  return "start the nodes on their machines: by their service, or by `bulwark node`, with --data if they "
-         "were given that";
+  return "start the nodes on their machines: through their service, or with `bulwark node` and the "
+         "same --data as before";
 }
 
 }  // namespace bulwark::cluster

@@ -32,7 +32,7 @@ const node_entry* cluster_config::find(std::string_view id) const {
 cluster_config plan_cluster(std::uint32_t nodes, std::uint16_t base_port, std::string cluster,
                             std::uint32_t voters) {
   if (nodes == 0 || nodes > cluster_config::nodes_max)
-    throw failure(exit_code::usage, "a cluster of " + std::to_string(nodes) + " nodes cannot be",
+    throw failure(exit_code::usage, "a cluster of " + std::to_string(nodes) + " nodes is not supported",
                   "--nodes takes 1 to " + std::to_string(cluster_config::nodes_max));
   if (base_port < 1 || base_port + resp_offset + nodes > 65535)
     throw failure(exit_code::usage,
@@ -40,9 +40,10 @@ cluster_config plan_cluster(std::uint32_t nodes, std::uint16_t base_port, std::s
                   "node i uses the ports P+i and P+100+i: --base-port takes 1 to " +
                       std::to_string(65535 - resp_offset - nodes));
   if (voters > nodes)
-    throw failure(exit_code::usage,
-                  "of " + std::to_string(nodes) + " nodes, " + std::to_string(voters) + " cannot vote",
-                  "--voters takes 1 to " + std::to_string(nodes));
+    throw failure(
+        exit_code::usage,
+        "a cluster of " + std::to_string(nodes) + " nodes cannot have " + std::to_string(voters) + " voters",
+        "--voters takes 1 to " + std::to_string(nodes));
   cluster_config result{std::move(cluster), base_port, {}, voters};
   for (std::uint32_t i = 1; i <= nodes; ++i)
     result.nodes.push_back({i, "n" + std::to_string(i), "127.0.0.1:" + std::to_string(base_port + i),
@@ -142,8 +143,8 @@ cluster_config settle(const std::optional<cluster_config>& stored, const cluster
     const auto voters = fresh.voters > 0 ? fresh.voters : static_cast<std::uint32_t>(fresh.nodes.size());
     if (fresh.accept_quorum > voters)
       throw failure(exit_code::usage,
-                    "of " + std::to_string(voters) + " voters, " + std::to_string(fresh.accept_quorum) +
-                        " cannot accept",
+                    "a cluster of " + std::to_string(voters) + " voters cannot require " +
+                        std::to_string(fresh.accept_quorum) + " votes for a write",
                     "--accept-quorum takes 1 to " + std::to_string(voters) + ", or 0 for a majority");
     return fresh;
   }
@@ -160,10 +161,11 @@ cluster_config settle(const std::optional<cluster_config>& stored, const cluster
                       std::to_string(*wish.voters),
                   "leave --voters out; `bulwark member add` and `remove` change who votes");
   if (wish.accept_quorum && *wish.accept_quorum != stored->accept_quorum)
-    throw failure(exit_code::usage,
-                  "the cluster in this directory began with the accept quorum " +
-                      std::to_string(stored->accept_quorum) + ", not " + std::to_string(*wish.accept_quorum),
-                  "leave --accept-quorum out: who chose what is in the log must still count");
+    throw failure(
+        exit_code::usage,
+        "the cluster in this directory began with the accept quorum " +
+            std::to_string(stored->accept_quorum) + ", not " + std::to_string(*wish.accept_quorum),
+        "leave --accept-quorum out: it cannot change, because the existing log was written with it");
   auto settled = *stored;
   if (wish.base_port && *wish.base_port != stored->base_port)
     settled = plan_cluster(count, *wish.base_port, stored->cluster, stored->voters);

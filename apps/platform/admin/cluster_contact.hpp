@@ -8,36 +8,39 @@
 #include <string>
 
 #include "bulwark/cluster/cluster_config.hpp"
-#include "bulwark/cluster/commands.hpp"
+#include "bulwark/cluster/common_options.hpp"
 #include "bulwark/cluster/control_client.hpp"
+#include "bulwark/cluster/failure.hpp"
 #include "node_file.hpp"
 
 namespace bulwark::cluster {
 
-/// How commands reach a cluster by its ports for administration: through whichever node takes a connection,
-/// which passes each request on. Thread-safe.
+/// Sends commands to a cluster through its admin ports. It connects to any reachable node, which relays each
+/// request to its target. Thread-safe.
 class cluster_contact {
  public:
-  /// By the files of a node or a person in `directory`. `launched`: the nodes that a launcher here has.
-  cluster_contact(std::filesystem::path directory, node_file own,
+  /// Authenticates with the certificate of a node or user in `directory`. `launched` lists the nodes of the
+  /// local launcher, if there is one.
+  cluster_contact(std::filesystem::path directory, node_file identity,
                   std::optional<cluster_config> launched = {});
-  /// By a person's token alone.
-  cluster_contact(const std::string& door, join_token token);
+  /// Authenticates with a user's token.
+  cluster_contact(const std::string& address, join_token token);
 
-  /// `node`: "n2"; empty for any.
+  /// Sends a request. `node` is a name such as "n2", or empty for any node.
   [[nodiscard]] control_answer ask(const std::string& node, const std::string& request,
-                                   std::chrono::milliseconds limit);
-  /// Errors: throws failure unless the answer says ok.
+                                   std::chrono::milliseconds timeout);
+  /// Works like ask(), but throws failure unless the response reports success.
   nlohmann::json require(const std::string& node, const nlohmann::json& request,
-                         std::chrono::milliseconds limit = std::chrono::seconds{15});
+                         std::chrono::milliseconds timeout = std::chrono::seconds{15});
 
-  /// The nodes as the cluster tells them now. Errors: as above.
+  /// Fetches the current node registry. Errors: throws failure.
   enrolment::node_registry refresh();
-  /// As it told them at the first call, or else when it was last heard.
+  /// Returns the cluster's nodes. The first call fetches them; with a node's certificate, it falls back to
+  /// the saved registry if the cluster is unreachable.
   [[nodiscard]] cluster_config config();
 
-  /// By whose certificate it speaks; 0: a person's.
-  [[nodiscard]] std::uint32_t node() const { return own_.id; }
+  /// Returns the number of the node whose certificate is used, or 0 for a user.
+  [[nodiscard]] std::uint32_t node() const { return identity_.id; }
   [[nodiscard]] bool has_launcher() const { return launched_.has_value(); }
   [[nodiscard]] bool is_launched(const std::string& node) const { return launched_ && launched_->find(node); }
 
@@ -49,45 +52,47 @@ class cluster_contact {
   const std::optional<cluster_config> launched_;
   const std::optional<join_token> token_;
   std::mutex mutex_;
-  node_file own_;
-  std::optional<peer_address> answered_;  ///< last
-  std::once_flag has_asked_;
+  node_file identity_;
+  std::optional<peer_address> last_address_;  ///< This address was the last to accept a connection.
+  std::once_flag first_refresh_;
 };
 
-/// Where the contexts of this user lie, each in a folder with the name of its cluster. Errors: throws failure
+/// Returns the directory of this user's contexts, which has one folder per cluster. Errors: throws failure
 /// (usage).
 [[nodiscard]] std::filesystem::path contexts_directory();
 
-/// The cluster that the options mean. Without any: that of the default directory, else of a node beside that,
-/// else of the only context. Errors: throws failure.
+/// Returns the cluster that the options select. Without options it tries the default directory, then the node
+/// directory next to it, then the only context. Errors: throws failure.
 [[nodiscard]] cluster_directory resolve_cluster(const common_options& common);
-/// Its contact. Errors: throws failure if it has none, with how it gets one.
+/// Returns the contact of the selected cluster. Errors: throws failure, with advice, if it has no admin
+/// ports.
 [[nodiscard]] std::shared_ptr<cluster_contact> require_contact(const common_options& common);
 
-/// Its data lies in that directory.
+/// Returns whether the node's data is stored in `directory`.
 [[nodiscard]] bool is_here(const cluster_directory& directory, const std::string& node);
 [[nodiscard]] control_question to_node(const cluster_directory& directory, const std::string& node,
                                        std::string request);
 [[nodiscard]] bool has_launcher(const cluster_directory& directory);
 
-/// What each node answers to the request, by its name; an empty text from one that does not.
+/// Sends the request to all nodes and returns their names and responses. A missing response is empty.
 [[nodiscard]] std::vector<std::pair<std::string, std::string>> told_by_all(const cluster_directory& directory,
                                                                            const std::string& request,
-                                                                           std::chrono::milliseconds limit);
+                                                                           std::chrono::milliseconds timeout);
 [[nodiscard]] failure nobody_answers(const cluster_directory& directory);
 
-/// Of who runs this command: it tells apart those who use the certificate of a node.
+/// Returns the login name of the current user, which distinguishes users who share a node's certificate.
 [[nodiscard]] std::string user_name();
 
-/// The address of the page, from the machine of a node with that `monitor` in its status.
+/// Returns the dashboard's URL on a node's own machine. `monitor` is the address from the node's status.
 [[nodiscard]] std::string page_at(const std::string& monitor);
 
-/// Has a node drain and end, and waits for that; if it `restarts`, until it is ready again. Errors: throws
+/// Drains a node and waits until it has exited or, if `restarts` is set, until it is up again. Errors: throws
 /// failure.
-void end_node(cluster_contact& by, const std::string& node, bool restarts, std::chrono::milliseconds limit);
+void end_node(cluster_contact& contact, const std::string& node, bool restarts,
+              std::chrono::milliseconds timeout);
 
-/// Waits like end_node(), for a process with the incarnation `before` that is ending already.
-void await_end(cluster_contact& by, const std::string& node, std::uint64_t before, bool restarts,
-               std::chrono::milliseconds limit);
+/// Waits like end_node() for a process that is already stopping.
+void await_end(cluster_contact& contact, const std::string& node, std::uint64_t old_incarnation,
+               bool restarts, std::chrono::milliseconds timeout);
 
 }  // namespace bulwark::cluster

@@ -99,7 +99,7 @@ void control_query::fail(const error_code& error) {
   // A listener that is stopped lets its queue of connections fill up: it is there, but silent.
   const bool full = error == asio::error::would_block || error == asio::error::try_again;
   if (absent)
-    finish(outcome::absent, "nobody listens on its control socket");
+    finish(outcome::absent, "no process is listening on its control socket");
   else if (full)
     finish(outcome::silent, "its control socket is overloaded");
   else

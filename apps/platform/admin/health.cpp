@@ -80,8 +80,8 @@ void note_peers(const cluster_view& view, verdict& result) {
       // That nobody hears a node that is down goes without saying.
       const bool should_be_heard = target == view.nodes.end() || votes(*target);
       if (should_be_heard && !peer.is_well())
-        note_problem(result, node.id + " does not hear " + peer.id + " (" + peer.state + ")",
-                     "Check the network between these two.");
+        note_problem(result, node.id + " cannot reach " + peer.id + " (" + peer.state + ")",
+                     "Check the network between these two nodes.");
     }
   }
 }
@@ -94,7 +94,7 @@ void note_laggards(const cluster_view& view, verdict& result) {
     const auto behind = first - *node.applied;
     if (behind > lag_slots_max)
       note_problem(result, node.id + " is " + std::to_string(behind) + " slots behind",
-                   "It catches up by itself. If the gap grows, look at its disk and its load.");
+                   "The node catches up automatically. If the gap grows, check its disk and its load.");
   }
 }
 
@@ -123,7 +123,7 @@ void note_unusual(const cluster_view& view, verdict& result) {
     char score[16];
     std::snprintf(score, sizeof score, "%.1f", worst->anomaly);
     result.notes.push_back(node.id + " behaves unusually: its " + worst->anomaly_of +
-                           " is far above what it was (score " + score + ")");
+                           " is far above its usual level (score " + score + ")");
   }
 }
 
@@ -186,7 +186,7 @@ verdict judge(const cluster_view& view) {
     result.code = exit_code::unreachable;
     result.word = "unreachable";
     if (view.has_launcher)
-      result.problems.push_back("the cluster does not run: " + view.launcher_error);
+      result.problems.push_back("the cluster is not running: " + view.launcher_error);
     else
       note_problem(result, "no node can be reached: " + view.launcher_error,
                    "Check the network, or " + advice_to_start(false) + '.');
@@ -209,7 +209,7 @@ verdict judge(const cluster_view& view) {
   else if (!result.leader)
     note_problem(result, "no node knows a leader", advice_on_elections);
   else if (!heard)
-    note_problem(result, "no node hears from a quorum", advice_on_elections);
+    note_problem(result, "no node can reach a quorum", advice_on_elections);
   const bool decides = result.problems.empty();
   if (view.has_launcher && !view.launched)
     result.problems.push_back("the launcher does not answer: " + view.launcher_error);

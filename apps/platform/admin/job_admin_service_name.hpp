@@ -3,7 +3,7 @@
 
 namespace bulwark {
 
-/// The service that the command `jobs` and the page ask. Its JSON is no interface for others.
+/// The service that answers the command `jobs` and the dashboard. Its JSON is not a public interface.
 inline constexpr const char* job_admin_service_name = "job-desk";
 /// The service that answers the command `reminders`.
 inline constexpr const char* reminder_admin_name = "reminder-admin";

@@ -118,8 +118,8 @@ exit_code show_log(const std::filesystem::path& directory, log_detail detail, bo
   const auto inside = directory / "log";
   const auto& log = std::filesystem::is_directory(inside) ? inside : directory;
   if (!std::filesystem::is_directory(log))
-    throw failure(exit_code::usage, log.string() + " is no directory",
-                  "expected the data directory of a node, or the directory log in it");
+    throw failure(exit_code::usage, log.string() + " is not a directory",
+                  "expected the data directory of a node, or its log subdirectory");
   inspection_printer printer{detail, as_json, out};
   try {
     printer.conclude(consensus::inspect_log(log, printer));

@@ -49,10 +49,11 @@ void require_place(const voting_view& voting, const member_goal& goal) {
   if (goal.wanted != member_goal::kind::is_replaced) return;
   const bool leaves = voting.votes(goal.node), comes = !voting.votes(goal.by);
   if (leaves && !comes)
-    throw failure(exit_code::usage,
-                  goal.by + " votes already: in the place of " + goal.node + ", it would leave one vote less",
-                  "expected a node without a vote; if the group is to get smaller, `bulwark member remove " +
-                      goal.node + "`");
+    throw failure(
+        exit_code::usage,
+        goal.by + " is already a voter: if it replaced " + goal.node + ", there would be one voter fewer",
+        "expected a node without a vote; to reduce the number of voters, run `bulwark member remove " +
+            goal.node + "`");
   if (!leaves && comes)
     throw failure(
         exit_code::usage, goal.node + " has no vote that " + goal.by + " could take over",

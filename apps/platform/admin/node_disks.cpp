@@ -30,7 +30,7 @@ void note_lost_data(const cluster_directory& directory, const cluster_config& co
   try {
     open_data(directory, config, node).note_emptied();
   } catch (const consensus::log_failure&) {
-    // The node comes upon the same, and its log says so.
+    // The node will hit the same error and log it.
   }
 }
 

@@ -41,30 +41,30 @@ tls_files node_file::files_in(const std::filesystem::path& directory) const {
 std::optional<node_file> load_node_file(const std::filesystem::path& directory) try {
   const auto text = read_whole(node_file_in(directory));
   if (!text) return std::nullopt;
-  auto found = nlohmann::json::parse(*text).get<node_file>();
-  if (found.format == 1 && !found.cluster.empty()) return found;
+  auto content = nlohmann::json::parse(*text).get<node_file>();
+  if (content.format == 1 && !content.cluster.empty()) return content;
   throw failure(exit_code::unhealthy,
-                node_file_in(directory).string() + " is of a later version, or names no cluster");
+                node_file_in(directory).string() + " was written by a newer release, or names no cluster");
 } catch (const nlohmann::json::exception& problem) {
   throw failure(exit_code::unhealthy, node_file_in(directory).string() + " is damaged: " + problem.what());
 }
 
-void save_node_file(const std::filesystem::path& directory, const node_file& what) {
-  write_if_changed(node_file_in(directory), nlohmann::json(what).dump(1) + '\n');
+void save_node_file(const std::filesystem::path& directory, const node_file& content) {
+  write_if_changed(node_file_in(directory), nlohmann::json(content).dump(1) + '\n');
 }
 
 std::uint32_t number_of(const std::string& name) {
   std::uint32_t number = 0;
   const auto* end = name.data() + name.size();
-  const bool good =
+  const bool is_valid =
       name.size() > 1 && name.front() == 'n' && std::from_chars(name.data() + 1, end, number).ptr == end;
-  return good ? number : 0;
+  return is_valid ? number : 0;
 }
 
 peer_address admin_address_of(const enrolment::contact& node) {
-  auto at = parse_address(node.address);
-  at.port += admin_above;
-  return at;
+  auto address = parse_address(node.address);
+  address.port += admin_above;
+  return address;
 }
 
 std::string objection_to(const enrolment::node_registry& known, std::uint32_t node, const std::string& key) {
@@ -76,28 +76,29 @@ std::string objection_to(const enrolment::node_registry& known, std::uint32_t no
              : "this is not the key of " + name_of_node(node);
 }
 
-tls_connection dial_node(const peer_address& door, const node_file& own,
+tls_connection dial_node(const peer_address& address, const node_file& identity,
                          const std::filesystem::path& directory, std::uint32_t node,
-                         std::chrono::milliseconds limit) {
-  auto line = tls_connection::dial(door, own.files_in(directory), {}, limit);
-  const auto peer = line.peer();
+                         std::chrono::milliseconds timeout) {
+  auto connection = tls_connection::dial(address, identity.files_in(directory), {}, timeout);
+  const auto peer = connection.peer();
   for (const auto& name : peer.names) {
-    const auto is = node_named(name, own.cluster);
-    if (is != 0 && (node == 0 || is == node) &&
-        (is > own.known.highest || objection_to(own.known, is, peer.key).empty()))
-      return line;
+    const auto peer_number = node_named(name, identity.cluster);
+    if (peer_number != 0 && (node == 0 || peer_number == node) &&
+        (peer_number > identity.known.highest || objection_to(identity.known, peer_number, peer.key).empty()))
+      return connection;
   }
-  throw wrong_peer{"it is not " + (node == 0 ? "a node" : name_of_node(node)) + " of " + own.cluster};
+  throw wrong_peer{"the peer is not " + (node == 0 ? "a node" : name_of_node(node)) + " of " +
+                   identity.cluster};
 }
 
 join_token join_token::parse(std::string text) {
   if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
-  std::erase_if(text, [](char one) { return one == ' ' || one == '\t' || one == '\r' || one == '\n'; });
-  const auto are_digits = [&](std::size_t from) {
+  std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
+  const auto is_hex_at = [&](std::size_t from) {
     return text.substr(from, 32).find_first_not_of("0123456789abcdef") == std::string::npos;
   };
-  if (text.size() != 69 || !text.starts_with("bw1.") || text[36] != '.' || !are_digits(4) || !are_digits(37))
-    throw failure(exit_code::usage, "this is no token; expected 69 characters that begin with bw1.",
+  if (text.size() != 69 || !text.starts_with("bw1.") || text[36] != '.' || !is_hex_at(4) || !is_hex_at(37))
+    throw failure(exit_code::usage, "the token is invalid; expected 69 characters that begin with bw1.",
                   "`bulwark invite` prints one");
   return {text.substr(4, 32), text.substr(37)};
 }

@@ -13,7 +13,7 @@
 
 namespace bulwark::enrolment {
 
-// In the log, in files and between nodes. Fields are only ever added.
+// These types are stored in the log and in files, and sent between nodes. Fields may only be added.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(contact, version, address, zone)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(enrolled_node, at, key, is, replaces)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(person, key, may)
@@ -28,24 +28,24 @@ void from_json(const nlohmann::json& in, node_registry& known);
 
 namespace bulwark::cluster {
 
-/// The other ports of a node lie so far above that of its links.
+/// A node's other ports are at these offsets from its peer port.
 inline constexpr std::uint16_t resp_above = 100;
 inline constexpr std::uint16_t admin_above = 200;
 inline constexpr std::uint16_t monitor_above = 300;
 
-/// What it takes to find a cluster and to be let in: `node.json` in the data of a node, or in a person's
-/// context.
+/// Holds the addresses and credentials for connecting to a cluster. It is stored as `node.json` in a node's
+/// data directory or in a user's context.
 struct node_file {
   std::uint32_t format = 1;
   std::string cluster{};
-  std::uint32_t id = 0;                           ///< 0: a person
-  std::string certificate{}, key{}, authority{};  ///< files, from that directory on
-  std::vector<std::string> doors{};  ///< ports for administration to be tried before those in `known`
+  std::uint32_t id = 0;                           ///< A user has the ID 0.
+  std::string certificate{}, key{}, authority{};  ///< These paths are relative to the file's directory.
+  std::vector<std::string> doors{};  ///< These admin addresses are tried before those in `known`.
   enrolment::node_registry known{};
-  std::vector<std::uint32_t> first_voters{};  ///< not empty if `create` or `join` has made it
-  std::string listen{};                       ///< as it was told last; empty: by its address
+  std::vector<std::uint32_t> first_voters{};  ///< This is set if `create` or `join` wrote the file.
+  std::string listen{};                       ///< Holds the last --listen. If empty, the address decides.
   bool is_address_given = false;
-  bool has_begun = false;  ///< it has had a log
+  bool has_begun = false;  ///< The node has had a log.
   bool is_retired = false;
 
   [[nodiscard]] tls_files files_in(const std::filesystem::path& directory) const;
@@ -57,35 +57,36 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(node_file, format, cluster, id, 
 [[nodiscard]] inline std::filesystem::path node_file_in(const std::filesystem::path& directory) {
   return directory / "node.json";
 }
-/// None if there is none. Errors: throws failure (unhealthy) if it cannot be understood.
+/// Returns nullopt if the file does not exist. Errors: throws failure (unhealthy) if it is invalid.
 [[nodiscard]] std::optional<node_file> load_node_file(const std::filesystem::path& directory);
 /// Errors: throws std::system_error.
-void save_node_file(const std::filesystem::path& directory, const node_file& what);
+void save_node_file(const std::filesystem::path& directory, const node_file& content);
 
 [[nodiscard]] inline std::string name_of_node(std::uint32_t node) { return "n" + std::to_string(node); }
-/// The number in "n2"; 0 if it is no such name.
+/// Returns the number in a name such as "n2", or 0 if the name has another form.
 [[nodiscard]] std::uint32_t number_of(const std::string& name);
-/// Its port for administration. Throws std::invalid_argument.
+/// Returns the address of the node's admin port. Throws std::invalid_argument.
 [[nodiscard]] peer_address admin_address_of(const enrolment::contact& node);
 
-/// Why `known` does not take the holder of this key for that node; empty if it does.
+/// Returns why the registry rejects `key` as the key of `node`, or an empty string if it accepts the key.
 [[nodiscard]] std::string objection_to(const enrolment::node_registry& known, std::uint32_t node,
                                        const std::string& key);
 
-/// Dials a node of that cluster: this one, or any if it is 0. Errors: as tls_connection::dial().
-[[nodiscard]] tls_connection dial_node(const peer_address& door, const node_file& own,
+/// Connects, and verifies that the peer is `node`, or any node of the cluster if `node` is 0. Errors: throws
+/// like tls_connection::dial().
+[[nodiscard]] tls_connection dial_node(const peer_address& address, const node_file& identity,
                                        const std::filesystem::path& directory, std::uint32_t node,
-                                       std::chrono::milliseconds limit);
+                                       std::chrono::milliseconds timeout);
 
-/// "bw1.AUTHORITY.SECRET": the fingerprint of the authority's key, by which the cluster is known, and what
-/// lets in.
+/// A token has the form "bw1.AUTHORITY.SECRET". The fingerprint of the CA's key identifies the cluster, and
+/// the secret grants access.
 struct join_token {
   std::string authority;
   std::string secret;
 
-  /// Errors: throws failure (usage), without the text.
+  /// Errors: throws failure (usage). The message never contains the token.
   static join_token parse(std::string text);
-  /// From a file; "-" is standard input. Errors: as above, and if it cannot be read.
+  /// Reads a token from a file, or from standard input for "-". Errors: throws failure (usage).
   static join_token read(const std::string& file);
   [[nodiscard]] std::string text() const { return "bw1." + authority + '.' + secret; }
 };

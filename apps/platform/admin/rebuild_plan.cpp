@@ -19,15 +19,16 @@ std::string to_json_text(const rebuild_note& note) {
 }
 
 rebuild_note parse_rebuild_note(std::string_view text) {
-  const auto json = parse_object(text);
-  const auto was = field<std::string>(json, "was").value_or("");
-  const auto folder = field<std::string>(json, "set_aside").value_or("");
-  const auto ended = field<bool>(json, "ended");
+  const auto note = parse_object(text);
+  const auto was = field<std::string>(note, "was").value_or("");
+  const auto folder = field<std::string>(note, "set_aside").value_or("");
+  const auto ended = field<bool>(note, "ended");
   if (!is_a_part(was) || folder.empty() || folder.find('/') != std::string::npos || !ended)
-    throw failure(exit_code::unhealthy,
-                  "the note of an earlier rebuild is damaged; expected was (voter, learner or outside), "
-                  "set_aside (the name of a folder) and ended",
-                  "remove it once `bulwark member list` shows the node as it should be");
+    throw failure(
+        exit_code::unhealthy,
+        "the progress file of an earlier rebuild is damaged; expected was (voter, learner or outside), "
+        "set_aside (the name of a folder) and ended",
+        "remove it once `bulwark member list` shows the node as it should be");
   return {was, folder, *ended};
 }
 
@@ -36,7 +37,7 @@ rebuild_note rebuild_to_do(const rebuild_situation& now) {
   if (was_cut_off && !(now.damaged && now.earlier_is_set_aside)) return *now.earlier;
   if (!now.damaged && !now.forced)
     throw failure(exit_code::unhealthy, "the log of " + now.node + " is not damaged",
-                  "see `bulwark log inspect " + now.node + "`; --force sets it aside all the same");
+                  "see `bulwark log inspect " + now.node + "`; --force rebuilds the node anyway");
   const std::string is = now.group.votes(now.node)    ? "voter"
                          : now.group.learns(now.node) ? "learner"
                                                       : "outside";
@@ -68,8 +69,9 @@ void require_quorum_of_others(const cluster_view& view, const std::string& node)
   if (!group.votes(node)) return;
   const auto others = group.voters.size() - 1;
   if (group.voters.size() == 1)
-    throw failure(exit_code::unhealthy, node + " alone votes: nobody else can tell what it knew",
-                  "begin a new cluster with a saved state: `bulwark up --restore FILE`");
+    throw failure(exit_code::unhealthy,
+                  node + " is the only voter, so no other node is sure to have all its data",
+                  "start a new cluster from a snapshot: `bulwark up --restore FILE`");
   const bool by_majority = group.accept_votes == group.prepare_votes;
   const auto accept = by_majority ? others / 2 + 1 : group.accept_votes;
   const auto prepare = others + 1 - std::min(accept, others);

@@ -22,7 +22,7 @@ std::string read_piece(const std::filesystem::path& file, std::uint64_t offset) 
 
 std::uint64_t write_piece(const std::filesystem::path& file, std::uint64_t offset, const std::string& piece) {
   if (offset > 0 && std::filesystem::file_size(file) != offset)
-    throw std::runtime_error{"somebody else writes to " + file.string() + " as well"};
+    throw std::runtime_error{"another transfer is writing to " + file.string()};
   const auto bytes = boost::algorithm::unhex(piece);
   std::ofstream out{file, std::ios::binary | (offset == 0 ? std::ios::trunc : std::ios::app)};
   if (!out.write(bytes.data(), std::ssize(bytes)).flush())
@@ -30,17 +30,18 @@ std::uint64_t write_piece(const std::filesystem::path& file, std::uint64_t offse
   return offset + bytes.size();
 }
 
-control_answer fetch_state(cluster_contact& by, const std::string& node, const std::string& file,
-                           std::chrono::milliseconds limit) {
+control_answer fetch_state(cluster_contact& contact, const std::string& node, const std::string& file,
+                           std::chrono::milliseconds timeout) {
   if (std::filesystem::exists(file) && !std::filesystem::is_regular_file(file))
-    throw failure(exit_code::unhealthy, file + " is no regular file");
-  const auto saved = by.require(node, {{"do", "keep_state"}}, limit);
+    throw failure(exit_code::unhealthy, file + " is not a regular file");
+  const auto saved = contact.require(node, {{"do", "keep_state"}}, timeout);
   const auto draft = file + ".part";
   try {
-    for (std::uint64_t at = 0, before = 1; at != before;) {
-      const auto told = by.require(node, {{"do", "read_state"}, {"kept", saved.at("kept")}, {"offset", at}},
-                                   std::chrono::minutes{1});
-      before = std::exchange(at, write_piece(draft, at, told.at("piece")));
+    for (std::uint64_t offset = 0, previous = 1; offset != previous;) {
+      const auto response =
+          contact.require(node, {{"do", "read_state"}, {"kept", saved.at("kept")}, {"offset", offset}},
+                          std::chrono::minutes{1});
+      previous = std::exchange(offset, write_piece(draft, offset, response.at("piece")));
     }
     verify_saved(draft);
     rename_durably(draft, file);
@@ -53,25 +54,25 @@ control_answer fetch_state(cluster_contact& by, const std::string& node, const s
 }
 
 exit_code send_state(const common_options& common, const std::string& file) {
-  const auto found = verify_saved(file);
+  const auto summary = verify_saved(file);
   const auto contact = require_contact(common);
-  for (std::uint64_t at = 0, size = std::filesystem::file_size(file); at < size;)
-    at = contact
-             ->require({}, {{"do", "write_state"}, {"offset", at}, {"piece", read_piece(file, at)}},
-                       std::chrono::minutes{1})
-             .at("offset");
-  const auto taken = contact->require({}, {{"do", "take_state"}}, std::chrono::hours{1});
-  const bool restarts = taken.contains("incarnation") || taken.value("is_supervised", false);
-  if (taken.contains("incarnation"))
-    await_end(*contact, "n1", taken.at("incarnation"), true, std::chrono::hours{1});
-  else  // An older release would serve on, and discard those writes at its next start.
+  for (std::uint64_t offset = 0, size = std::filesystem::file_size(file); offset < size;)
+    offset =
+        contact
+            ->require({}, {{"do", "write_state"}, {"offset", offset}, {"piece", read_piece(file, offset)}},
+                      std::chrono::minutes{1})
+            .at("offset");
+  const auto result = contact->require({}, {{"do", "take_state"}}, std::chrono::hours{1});
+  const bool restarts = result.contains("incarnation") || result.value("is_supervised", false);
+  if (result.contains("incarnation"))
+    await_end(*contact, "n1", result.at("incarnation"), true, std::chrono::hours{1});
+  else  // An older release would keep serving, and discard those writes at its next start.
     end_node(*contact, "n1", restarts, std::chrono::hours{1});
   if (common.json)
-    std::cout << pretty({{"ok", true}, {"keys", found.keys}, {"restarted", restarts}});
+    std::cout << pretty({{"ok", true}, {"keys", summary.keys}, {"restarted", restarts}});
   else
-    std::cout << (restarts ? "n1 has begun anew with these "
-                           : "once it is started again, n1 begins anew with these ")
-              << found.keys << " keys; its log of before is set aside" << std::endl;
+    std::cout << (restarts ? "n1 has restarted with the restored " : "start n1 again to load the restored ")
+              << summary.keys << " keys; its previous log is kept as a backup" << std::endl;
   return exit_code::ok;
 }
 

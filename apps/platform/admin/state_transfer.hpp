@@ -7,20 +7,20 @@
 
 #include "cluster_contact.hpp"
 
-/// Saved states on their way between machines, in pieces of hexadecimal digits. All throw std::exception.
+/// These functions transfer snapshots between machines in hex-encoded pieces. They throw std::exception.
 namespace bulwark::cluster {
 
-/// Empty behind the end of the file.
+/// Returns the piece at `offset`, which is empty at the end of the file.
 [[nodiscard]] std::string read_piece(const std::filesystem::path& file, std::uint64_t offset);
-/// At the end of the file, which offset 0 begins anew. Returns the offset of the next.
+/// Appends a piece and returns the offset of the next one. Offset 0 truncates the file first.
 std::uint64_t write_piece(const std::filesystem::path& file, std::uint64_t offset, const std::string& piece);
 
-/// Has the node save its state, and brings that to `file`, which appears once it is found whole. The answer
-/// is that to `save_state`.
-[[nodiscard]] control_answer fetch_state(cluster_contact& by, const std::string& node,
-                                         const std::string& file, std::chrono::milliseconds limit);
+/// Makes the node save a snapshot and downloads it. `file` appears only after the download has been verified.
+/// The response has the same form as that of `save_state`.
+[[nodiscard]] control_answer fetch_state(cluster_contact& contact, const std::string& node,
+                                         const std::string& file, std::chrono::milliseconds timeout);
 
-/// Gives a cluster that has never had a second node the state in `file`, in place of its own.
+/// Replaces the cluster's state with the snapshot in `file`. The cluster must never have had a second node.
 exit_code send_state(const common_options& common, const std::string& file);
 
 }  // namespace bulwark::cluster

@@ -63,8 +63,8 @@ std::string draw_tree(std::string_view answer, const std::string& title, bool co
   const auto tree = parsed.find("tree");
   if (tree == parsed.end() || !tree->is_object())
     throw failure(exit_code::unhealthy,
-                  title + " did not tell its tree: " +
-                      field<std::string>(parsed, "error").value_or("the answer holds none"));
+                  title + " did not report its tree: " +
+                      field<std::string>(parsed, "error").value_or("the response contains no tree"));
   std::string out = title + "  " + describe(*tree, colour) + "\n";
   draw_children(*tree, "", 0, colour, out);
   return out;

@@ -9,17 +9,17 @@
 
 namespace bulwark::cluster {
 
-/// Those in the answer of a node to `status`.
+/// Returns the warnings in a node's response to `status`.
 inline std::vector<warning_view> warnings_in(const nlohmann::json& status) {
-  std::vector<warning_view> found;
+  std::vector<warning_view> parsed;
   const auto warnings = status.find("warnings");
-  if (warnings == status.end() || !warnings->is_array()) return found;
-  for (const auto& one : *warnings)
-    found.push_back({field<std::string>(one, "about").value_or("?"),
-                     field<std::string>(one, "level").value_or("problem") == "problem",
-                     field<std::string>(one, "text").value_or(""),
-                     field<std::string>(one, "bars").has_value()});
-  return found;
+  if (warnings == status.end() || !warnings->is_array()) return parsed;
+  for (const auto& warning : *warnings)
+    parsed.push_back({field<std::string>(warning, "about").value_or("?"),
+                      field<std::string>(warning, "level").value_or("problem") == "problem",
+                      field<std::string>(warning, "text").value_or(""),
+                      field<std::string>(warning, "bars").has_value()});
+  return parsed;
 }
 
 }  // namespace bulwark::cluster

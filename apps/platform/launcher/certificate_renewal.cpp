@@ -24,12 +24,12 @@ void certify_nodes(const cluster_directory& directory, const cluster_config& con
 
 certificate_renewal::certificate_renewal(boost::asio::io_context& io, cluster_directory directory,
                                          cluster_config config,
-                                         std::function<void(const std::string&)> trouble, options given)
+                                         std::function<void(const std::string&)> on_error, options settings)
     : timer_{io},
       directory_{std::move(directory)},
       config_{std::move(config)},
-      trouble_{std::move(trouble)},
-      options_{std::move(given)} {}
+      on_error_{std::move(on_error)},
+      options_{std::move(settings)} {}
 
 void certificate_renewal::start() {
   if (!config_.tls) return;
@@ -45,10 +45,10 @@ void certificate_renewal::renew() {
   std::string problem;
   try {
     certify_nodes(directory_, config_, options_.date());
-  } catch (const std::runtime_error& failed) {
-    problem = std::string{"cannot renew the certificates: "} + failed.what();
+  } catch (const std::runtime_error& error) {
+    problem = std::string{"cannot renew the certificates: "} + error.what();
   }
-  if (std::exchange(told_, problem) != problem && !problem.empty()) trouble_(problem);
+  if (std::exchange(last_error_, problem) != problem && !problem.empty()) on_error_(problem);
 }
 
 }  // namespace bulwark::cluster

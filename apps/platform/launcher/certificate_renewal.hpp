@@ -12,12 +12,12 @@
 
 namespace bulwark::cluster {
 
-/// Makes the certificates of a local cluster that are missing or end soon, the authority's own included, and
-/// nothing if the cluster has no TLS. Running nodes take them up. Errors: throws std::runtime_error.
+/// Issues the certificates of a local cluster that are missing or expire soon, including the CA certificate.
+/// Running nodes reload them. Does nothing if the cluster has no TLS. Errors: throws std::runtime_error.
 void certify_nodes(const cluster_directory& directory, const cluster_config& config,
                    std::chrono::system_clock::time_point now = std::chrono::system_clock::now());
 
-/// Does so again and again while the cluster runs.
+/// Calls certify_nodes() periodically while the cluster runs.
 ///
 /// Owner: the thread of the io_context
 class certificate_renewal {
@@ -27,11 +27,11 @@ class certificate_renewal {
     std::function<std::chrono::system_clock::time_point()> date = std::chrono::system_clock::now;
   };
 
-  /// `trouble` is told what went wrong, each time that this is something else than before.
+  /// `on_error` is called when a renewal fails, unless the previous renewal failed with the same message.
   certificate_renewal(boost::asio::io_context& io, cluster_directory directory, cluster_config config,
-                      std::function<void(const std::string&)> trouble, options given);
+                      std::function<void(const std::string&)> on_error, options settings);
 
-  /// Until this object ends.
+  /// Starts the timer, which runs until this object is destroyed.
   void start();
 
  private:
@@ -40,9 +40,9 @@ class certificate_renewal {
   boost::asio::steady_timer timer_;
   const cluster_directory directory_;
   const cluster_config config_;
-  const std::function<void(const std::string&)> trouble_;
+  const std::function<void(const std::string&)> on_error_;
   const options options_;
-  std::string told_;
+  std::string last_error_;
 };
 
 }  // namespace bulwark::cluster

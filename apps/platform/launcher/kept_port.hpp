@@ -12,38 +12,39 @@
 
 namespace bulwark::cluster {
 
-/// The launcher's side of a port_locker: a port stays in there only for as long as clients can be expected to
-/// wait. Owner: one node_keeper.
+/// Manages the launcher's side of a port_locker. It keeps a port open only for as long as clients can be
+/// expected to wait. Owner: one node_keeper.
 class kept_port {
  public:
   explicit kept_port(boost::asio::io_context& io) : filled_{io, ::dup(locker_.filled())}, timer_{io} {}
 
   [[nodiscard]] const port_locker& locker() const { return locker_; }
 
-  /// The process that runs is about to be stopped, and another one started.
+  /// Asks the running process to deposit its port. Call this before a planned restart.
   void keep() {
     locker_.ask_for_port();
     filled_.cancel();
     filled_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
                        [this](boost::system::error_code cancelled) {
                          if (cancelled) return;
-                         timer_.expires_after(kept_max);
-                         timer_.async_wait([this](boost::system::error_code taken) {
-                           if (!taken) let_go();
+                         timer_.expires_after(keep_timeout);
+                         timer_.async_wait([this](boost::system::error_code timer_cancelled) {
+                           if (!timer_cancelled) release();
                          });
                        });
   }
 
-  /// False if no port was kept any more.
-  bool let_go() {
+  /// Closes the deposited port. Returns false if there was none.
+  bool release() {
     filled_.cancel();
     timer_.cancel();
     return locker_.clear();
   }
 
  private:
-  /// Less than the timeouts of common clients: one that gives up and sends again would be served twice.
-  static constexpr std::chrono::seconds kept_max{2};
+  /// This is shorter than the timeouts of common clients. A client that timed out and sent its request again
+  /// would otherwise have it executed twice.
+  static constexpr std::chrono::seconds keep_timeout{2};
 
   port_locker locker_;
   boost::asio::posix::stream_descriptor filled_;

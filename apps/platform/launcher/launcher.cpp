@@ -50,8 +50,9 @@ std::vector<node_entry> nodes_to_run(const launcher_options& options) {
       // That node says so when it starts.
     }
   if (all.empty())
-    throw failure(exit_code::unhealthy, "all nodes in " + options.directory.root().string() + " were retired",
-                  "the cluster goes on at its other machines; `bulwark join` lets this one join anew");
+    throw failure(
+        exit_code::unhealthy, "all nodes in " + options.directory.root().string() + " were retired",
+        "the cluster continues on its other machines; use `bulwark join` to add this machine again");
   return all;
 }
 
@@ -128,7 +129,7 @@ class launcher::impl {
       if (error) return;
       if (stopping_)
         for (auto& keeper : keepers_) keeper->kill_now();
-      stop(signal == SIGINT ? "interrupted" : "asked by a signal");
+      stop(signal == SIGINT ? "interrupted" : "received a signal");
       await_signal();
     });
   }
@@ -231,17 +232,17 @@ class launcher::impl {
   }
 
   void serve(const std::string& request, control_server::reply reply) {
-    const auto json = parse_object(request);
-    const auto verb = field<std::string>(json, "do").value_or("");
+    const auto parsed = parse_object(request);
+    const auto verb = field<std::string>(parsed, "do").value_or("");
     if (verb == "ps") return reply(list());
     if (verb == "down") {
       waiting_for_down_.push_back(std::move(reply));
-      return stop("asked to");
+      return stop("shutdown requested");
     }
     static const std::set<std::string> of_nodes{"kill", "pause", "resume", "restart", "hold"};
     if (!of_nodes.contains(verb))
       return reply(refusal("unknown request: expected one of ps, kill, pause, resume, restart, hold, down"));
-    const auto id = field<std::string>(json, "node").value_or("");
+    const auto id = field<std::string>(parsed, "node").value_or("");
     auto* keeper = find(id);
     if (!keeper)
       return reply(
@@ -251,10 +252,11 @@ class launcher::impl {
       reply(error.empty() ? consent() : refusal(error));
     };
     if (verb == "restart") return keeper->restart(answer);
-    if (verb == "hold") return keeper->hold(field<bool>(json, "for_good").value_or(false), answer);
+    if (verb == "hold") return keeper->hold(field<bool>(parsed, "for_good").value_or(false), answer);
     if (verb == "pause") return keeper->pause(answer);
     std::int64_t wanted = verb == "resume" ? SIGCONT : SIGKILL;
-    if (verb == "kill" && json.contains("signal")) wanted = field<std::int64_t>(json, "signal").value_or(0);
+    if (verb == "kill" && parsed.contains("signal"))
+      wanted = field<std::int64_t>(parsed, "signal").value_or(0);
     if (wanted < 1 || wanted >= NSIG)
       return reply(
           refusal("no signal " + std::to_string(wanted) + ": expected 1 to " + std::to_string(NSIG - 1)));
@@ -298,12 +300,10 @@ std::vector<std::string> node_command_line(const launcher_options& options, cons
   for (const auto& other : options.config.nodes)
     if (other.number != node.number)
       peers += (peers.empty() ? "" : ",") + std::to_string(other.number) + "=" + other.listen;
-  std::vector<std::string> line{"bulwark",      "node",
-                                "--id",         std::to_string(node.number),
-                                "--cluster-id", options.config.cluster,
-                                "--resp",       node.resp,
-                                "--listen",     node.listen,
-                                "--data",       options.directory.node_data(node.id).string()};
+  std::vector<std::string> line{
+      "bulwark", "node", "--id", std::to_string(node.number), "--cluster-id", options.config.cluster};
+  if (!node.resp.empty()) line.insert(line.end(), {"--resp", node.resp});
+  line.insert(line.end(), {"--listen", node.listen, "--data", options.directory.node_data(node.id).string()});
   if (!peers.empty()) line.insert(line.end(), {"--peers", peers});
   // Always said: else a file of theirs, which may change at any time, would decide who must have what was
   // acknowledged.

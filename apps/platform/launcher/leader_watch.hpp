@@ -54,9 +54,9 @@ class leader_watch {
     std::vector<std::string> voters;
     std::uint64_t needed = 0;  ///< votes that a leader must be able to count on
   };
-  void take(const control_answer& answer, round& asked);
+  void take(const control_answer& answer, round& results);
   void next_round();
-  void judge(const round& asked);
+  void judge(const round& results);
 
   static constexpr std::chrono::milliseconds answer_time{400};
   static constexpr std::chrono::milliseconds pause_known{500};  ///< between rounds

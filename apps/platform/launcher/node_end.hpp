@@ -8,15 +8,15 @@
 
 namespace bulwark::cluster {
 
-/// What is to be said of the end of a node that nobody asked for.
+/// Explains why a node exited unexpectedly.
 struct node_end {
-  std::string reason;       ///< one line: "exit code 73: … belongs to node n2"
-  bool is_lasting = false;  ///< it will end so again until somebody has changed something
-  bool in_use = false;      ///< as long as somebody else has a port or the directory
+  std::string reason;       ///< This is one line, such as "exit code 73: … belongs to node n2".
+  bool is_lasting = false;  ///< Restarts will fail in the same way until the cause is fixed.
+  bool in_use = false;      ///< Restarts will fail while another process holds a port or the directory.
 };
 
-/// By the node's own last words; if it left none, the last line of its log is the best guess. `ports` says
-/// who has its ports, see port_trouble().
+/// Uses the exit reason that the node reported, or else the last line of its log. `ports` names the processes
+/// that hold the node's ports; see port_trouble().
 node_end explain_end(const child_process& process, const child_end& end, const std::filesystem::path& log,
                      const std::string& ports);
 

@@ -91,7 +91,7 @@ void node_keeper::kill_now() {
 
 std::string node_keeper::signal(int number) {
   if (current_ && current_->process.send(number)) return {};
-  std::string text = node_.id + " does not run";
+  std::string text = node_.id + " is not running";
   if (!reason_.empty()) text += " (" + reason_ + ")";
   return text;
 }
@@ -103,9 +103,10 @@ void node_keeper::pause(answer done) {
 
 void node_keeper::await_standstill(const std::shared_ptr<incarnation>& process, clock::time_point until,
                                    answer done) {
-  if (process != current_) return done(node_.id + " ended before it stood still");
+  if (process != current_) return done(node_.id + " exited before it was paused");
   if (process->process.is_stopped()) return done({});
-  if (clock::now() >= until) return done(node_.id + " got the signal, but some of its threads go on");
+  if (clock::now() >= until)
+    return done(node_.id + " got the signal, but some of its threads are still running");
   const auto timer = std::make_shared<asio::steady_timer>(io_, std::chrono::milliseconds(1));
   timer->async_wait([this, process, until, done = std::move(done), timer](error_code) mutable {
     await_standstill(process, until, std::move(done));
@@ -113,7 +114,7 @@ void node_keeper::await_standstill(const std::shared_ptr<incarnation>& process, 
 }
 
 void node_keeper::restart(answer done) {
-  if (!holders_.empty()) return done(node_.id + " is being held");
+  if (!holders_.empty()) return done(node_.id + " is being stopped by a drain or rebuild");
   held_for_good_ = false;
   waiting_.push_back(std::move(done));
   if (parked_) return start();
@@ -125,7 +126,7 @@ void node_keeper::hold(bool for_good, answer done) {
   held_for_good_ = held_for_good_ || for_good;
   const bool is_stopping = !holders_.empty();
   holders_.push_back(std::move(done));
-  answer_waiting(node_.id + " is being held");
+  answer_waiting(node_.id + " is being stopped by a drain or rebuild");
   if (!parked_ && !is_stopping) return feed(plan::stop_all{});
   if (!parked_) return;
   park(hold_time());
@@ -174,8 +175,8 @@ void node_keeper::perform(const plan::effect& effect) {
         } else if constexpr (std::is_same_v<effect_type, plan::abandoned>) {
           // Its handlers keep it until it ends at last, and reap it then.
           current_.reset();
-          tell_({kind::trouble, node_.id, 0, node_.id + " does not end even when killed; it is left behind",
-                 0});
+          tell_({kind::trouble, node_.id, 0,
+                 node_.id + " did not exit after SIGKILL; its process is abandoned", 0});
         } else if constexpr (std::is_same_v<effect_type, plan::publish>) {
           on_published(e.what);
         } else if constexpr (std::is_same_v<effect_type, plan::gave_up>) {
@@ -251,7 +252,7 @@ void node_keeper::on_end(const std::shared_ptr<incarnation>& process) {
   if (process != current_) return;
   const bool asked = state() == child_state::stopping;
   // An earlier release knows nothing of a port that is kept for it, and finds it taken.
-  if (state() == child_state::starting && end->code != 0 && port_.let_go()) {
+  if (state() == child_state::starting && end->code != 0 && port_.release()) {
     current_.reset();
     return launch(process->generation);
   }
@@ -282,7 +283,7 @@ void node_keeper::on_published(const supervision_event& event) {
       const auto pause = due ? std::max(seconds(*due - clock::now()), 0.0) : 0.0;
       // If the plan ends with it, what comes next is told where that is decided.
       if (!plan_->ending()) tell_({kind::node_ended, node_.id, 0, event.reason.text, pause, is_lasting_});
-      answer_waiting(node_.id + " ended before it was ready: " + event.reason.text);
+      answer_waiting(node_.id + " exited before it was ready: " + event.reason.text);
       break;
     }
     case event_kind::stopped: tell_({kind::node_stopped, node_.id, 0, event.reason.text, 0}); break;
@@ -325,7 +326,7 @@ void node_keeper::park(clock::duration pause) {
 
 /// A restart is over, in whatever way.
 void node_keeper::answer_waiting(const std::string& error) {
-  port_.let_go();
+  port_.release();
   for (const auto& done : std::exchange(waiting_, {})) done(error);
 }
 
@@ -339,26 +340,26 @@ child_state node_keeper::state() const {
 }
 
 nlohmann::ordered_json node_keeper::report() const {
-  nlohmann::ordered_json json;
-  json["id"] = node_.id;
-  json["pid"] = nullptr;
-  json["resp"] = node_.resp;
-  json["listen"] = node_.listen;
-  json["data"] = options_.directory.node_data(node_.id).string();
-  json["state"] = "down";
-  json["restarts"] = starts_ > 0 ? starts_ - 1 : 0;
-  json["uptime_s"] = nullptr;
-  json["reason"] = reason_.empty() ? nlohmann::ordered_json(nullptr) : nlohmann::ordered_json(reason_);
-  if (!current_) return json;
-  if (!current_->waits_for.empty()) json["reason"] = current_->waits_for;
-  json["pid"] = current_->process.pid();
-  json["uptime_s"] = seconds(clock::now() - current_->began);
+  nlohmann::ordered_json out;
+  out["id"] = node_.id;
+  out["pid"] = nullptr;
+  out["resp"] = node_.resp;
+  out["listen"] = node_.listen;
+  out["data"] = options_.directory.node_data(node_.id).string();
+  out["state"] = "down";
+  out["restarts"] = starts_ > 0 ? starts_ - 1 : 0;
+  out["uptime_s"] = nullptr;
+  out["reason"] = reason_.empty() ? nlohmann::ordered_json(nullptr) : nlohmann::ordered_json(reason_);
+  if (!current_) return out;
+  if (!current_->waits_for.empty()) out["reason"] = current_->waits_for;
+  out["pid"] = current_->process.pid();
+  out["uptime_s"] = seconds(clock::now() - current_->began);
   const auto now = state();
-  json["state"] = current_->process.is_stopped() ? "paused"
-                  : now == child_state::stopping ? "draining"
-                  : now == child_state::up       ? "up"
-                                                 : "starting";
-  return json;
+  out["state"] = current_->process.is_stopped() ? "paused"
+                 : now == child_state::stopping ? "draining"
+                 : now == child_state::up       ? "up"
+                                                : "starting";
+  return out;
 }
 
 }  // namespace bulwark::cluster

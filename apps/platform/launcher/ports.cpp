@@ -69,7 +69,7 @@ bool owns_socket(const fs::path& process, const std::vector<std::string>& inodes
 std::vector<std::uint16_t> taken_ports(const node_entry& node) {
   std::vector<std::uint16_t> taken;
   for (const auto port : {port_of(node.listen), port_of(node.resp)})
-    if (!port_is_free(port)) taken.push_back(port);
+    if (port != 0 && !port_is_free(port)) taken.push_back(port);
   return taken;
 }
 
@@ -133,9 +133,9 @@ void require_free_ports(const cluster_config& config) {
     taken = taken_ports(config);
   }
   if (taken.empty()) return;
-  throw failure(
-      exit_code::unhealthy, describe(taken),
-      "stop what holds it, or choose other ports: `bulwark up --base-port P` uses P+1.. and P+101..");
+  throw failure(exit_code::unhealthy, describe(taken),
+                "stop the process that uses it, or choose other ports: `bulwark up --base-port P` uses P+1.. "
+                "and P+101..");
 }
 
 }  // namespace bulwark::cluster

@@ -21,7 +21,7 @@ std::string explain(int error) { return error == 0 || error == EPIPE ? std::stri
 
 class checked_output::buffer final : public std::streambuf {
  public:
-  buffer() : former_{std::cout.rdbuf()} {
+  buffer() : original_{std::cout.rdbuf()} {
     std::cout.flush();
     setp(bytes_.data(), bytes_.data() + bytes_.size());
     std::cout.rdbuf(this);
@@ -29,7 +29,7 @@ class checked_output::buffer final : public std::streambuf {
 
   ~buffer() override {
     write_out();
-    std::cout.rdbuf(former_);
+    std::cout.rdbuf(original_);
   }
 
   int sync() override { return write_out() ? 0 : -1; }
@@ -44,25 +44,25 @@ class checked_output::buffer final : public std::streambuf {
 
  private:
   bool write_out() {
-    const char* from = pbase();
-    bool all = true;
-    while (from < pptr()) {
-      const auto written = ::write(STDOUT_FILENO, from, static_cast<std::size_t>(pptr() - from));
+    const char* unwritten = pbase();
+    bool is_complete = true;
+    while (unwritten < pptr()) {
+      const auto written = ::write(STDOUT_FILENO, unwritten, static_cast<std::size_t>(pptr() - unwritten));
       if (written < 0 && errno == EINTR) continue;
       if (written < 0) {
         if (error_ == 0) error_ = errno;
-        all = false;
+        is_complete = false;
         break;
       }
-      from += written;
+      unwritten += written;
     }
     setp(bytes_.data(), bytes_.data() + bytes_.size());
-    return all;
+    return is_complete;
   }
 
-  std::streambuf* const former_;
+  std::streambuf* const original_;
   std::array<char, 8192> bytes_;
-  int error_ = 0;  ///< the first
+  int error_ = 0;  ///< Holds the errno of the first failed write.
 };
 
 checked_output::checked_output() : buffer_{std::make_unique<buffer>()} {}
@@ -79,10 +79,10 @@ std::string finish_stdio() {
   errno = 0;
   if (std::fflush(stdout) == 0 && !failed) return {};
   if (errno != 0) return explain(errno);
-  // The reason of an earlier failure is gone; often it still holds.
+  // The errno of the earlier failure is lost, but its cause often persists and can be probed.
   pollfd reader{.fd = STDOUT_FILENO, .events = POLLOUT, .revents = 0};
   if (::poll(&reader, 1, 0) == 1 && (reader.revents & POLLERR) != 0) return {};
-  return ::write(STDOUT_FILENO, "", 0) < 0 ? explain(errno) : "a part of it was refused";
+  return ::write(STDOUT_FILENO, "", 0) < 0 ? explain(errno) : "part of the output could not be written";
 }
 
 }  // namespace bulwark::cluster

@@ -19,7 +19,7 @@ fs::path default_directory(const char* xdg_state_home, const char* home) {
     return fs::path(xdg_state_home) / program_name() / "default";
   if (home && fs::path(home).is_absolute())
     return fs::path(home) / ".local" / "state" / program_name() / "default";
-  throw failure(exit_code::usage, "there is no place for the cluster: HOME is not set",
+  throw failure(exit_code::usage, "there is no default cluster directory: HOME is not set",
                 "name one with --dir DIR");
 }
 

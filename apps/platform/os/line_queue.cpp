@@ -8,34 +8,34 @@ namespace bulwark::cluster {
 
 void line_queue::push(std::string_view text) {
   while (!text.empty()) {
-    const bool begins =
+    const bool starts_line =
         lines_.empty() || lines_.back().ends_with('\n') || lines_.back().size() >= line_bytes_max;
-    if (begins) lines_.emplace_back();
+    if (starts_line) lines_.emplace_back();
     auto& line = lines_.back();
     const auto end = text.find('\n');
-    const auto whole = end == std::string_view::npos ? text.size() : end + 1;
-    const auto taken = std::min(whole, line_bytes_max - line.size());
-    line += text.substr(0, taken);
-    bytes_ += taken;
-    text.remove_prefix(taken);
-    make_room();
+    const auto line_bytes = end == std::string_view::npos ? text.size() : end + 1;
+    const auto copied = std::min(line_bytes, line_bytes_max - line.size());
+    line += text.substr(0, copied);
+    bytes_ += copied;
+    text.remove_prefix(copied);
+    drop_oldest();
   }
 }
 
-/// The line that is being written is finished, and the newest is kept.
-void line_queue::make_room() {
+/// Never drops a partly written line or the newest line.
+void line_queue::drop_oldest() {
   const std::size_t oldest = written_ > 0 ? 1 : 0;
   while (bytes_ > bytes_max_ && lines_.size() > oldest + 1) {
-    const auto at = lines_.begin() + static_cast<std::ptrdiff_t>(oldest);
-    bytes_ -= at->size();
+    const auto dropped = lines_.begin() + static_cast<std::ptrdiff_t>(oldest);
+    bytes_ -= dropped->size();
     ++lost_;
-    lines_.erase(at);
+    lines_.erase(dropped);
   }
 }
 
 std::string_view line_queue::front() {
   if (written_ == 0 && lost_ > 0) {
-    auto line = tell_(std::exchange(lost_, 0));
+    auto line = describe_loss_(std::exchange(lost_, 0));
     bytes_ += line.size();
     lines_.push_front(std::move(line));
   }

@@ -62,7 +62,7 @@ bool rotate_log(const fs::path& file, std::uint64_t bytes_max) {
   if (!problem) return true;
   std::error_code missing;
   fs::remove(draft, missing);
-  throw fs::filesystem_error("keep what a log says", file, kept, problem);
+  throw fs::filesystem_error("cannot keep the previous log", file, kept, problem);
 }
 
 void append_to_log(const fs::path& file, std::string_view text) {

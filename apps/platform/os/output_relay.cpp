@@ -29,35 +29,35 @@ namespace bulwark::cluster {
 using clock = std::chrono::steady_clock;
 using namespace std::chrono_literals;
 
-/// Lies in memory that both processes see.
+/// This state is stored in memory that both processes share.
 struct output_relay::shared_state {
-  std::atomic<bool> busy = false;  ///< something was read and is not written yet
+  std::atomic<bool> busy = false;  ///< The relay has read output that it has not written yet.
 };
 
 namespace {
 
 constexpr std::array<int, 2> streams{STDOUT_FILENO, STDERR_FILENO};
 
-/// Neither files, which take everything, nor devices such as /dev/null.
-bool may_stand_still(int fd) {
-  struct stat facts {};
-  return ::fstat(fd, &facts) == 0 &&
-         (S_ISFIFO(facts.st_mode) || S_ISSOCK(facts.st_mode) || ::isatty(fd) == 1);
+/// Returns whether a reader can block writes. That is not the case for files or for devices such as
+/// /dev/null.
+bool may_block(int fd) {
+  struct stat info {};
+  return ::fstat(fd, &info) == 0 && (S_ISFIFO(info.st_mode) || S_ISSOCK(info.st_mode) || ::isatty(fd) == 1);
 }
 
-bool are_same(int one, int other) {
+bool is_same_file(int first, int second) {
   struct stat a {
   }, b{};
-  return ::fstat(one, &a) == 0 && ::fstat(other, &b) == 0 && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+  return ::fstat(first, &a) == 0 && ::fstat(second, &b) == 0 && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
 }
 
-/// Ends a write that waits after all: between poll() and write(), another process may have filled the pipe.
-class write_limit {
+/// Interrupts a write that blocks because another process filled the pipe between poll() and write().
+class write_timeout {
  public:
-  write_limit() { set(50ms); }
-  ~write_limit() { set(0ms); }
-  write_limit(const write_limit&) = delete;
-  write_limit& operator=(const write_limit&) = delete;
+  write_timeout() { set(50ms); }
+  ~write_timeout() { set(0ms); }
+  write_timeout(const write_timeout&) = delete;
+  write_timeout& operator=(const write_timeout&) = delete;
 
  private:
   static void set(std::chrono::microseconds time) {
@@ -67,31 +67,31 @@ class write_limit {
   }
 };
 
-/// One stream on its way, in the process that passes it on.
+/// Forwards one stream within the relay process.
 class relayed_stream {
  public:
-  relayed_stream(int from, int to, const line_queue::loss_line& tell)
-      : from_{from}, to_{to}, queue_{output_relay::bytes_max, tell} {}
+  relayed_stream(int from, int to, const line_queue::loss_line& describe_loss)
+      : from_{from}, to_{to}, queue_{output_relay::bytes_max, describe_loss} {}
 
   [[nodiscard]] bool is_open() const { return static_cast<bool>(from_); }
-  [[nodiscard]] bool has_rest() const { return !queue_.empty(); }
+  [[nodiscard]] bool has_pending() const { return !queue_.empty(); }
   [[nodiscard]] pollfd input() const { return {.fd = from_.get(), .events = POLLIN, .revents = 0}; }
   [[nodiscard]] pollfd output() const {
     return {.fd = queue_.empty() ? -1 : to_.get(), .events = POLLOUT, .revents = 0};
   }
 
-  void take() {
+  void read_input() {
     std::array<char, 65536> text;
-    const auto got = ::read(from_.get(), text.data(), text.size());
-    if (got > 0 && to_) queue_.push({text.data(), static_cast<std::size_t>(got)});
-    if (got == 0 || (got < 0 && errno != EINTR && errno != EAGAIN)) from_.reset();
+    const auto bytes_read = ::read(from_.get(), text.data(), text.size());
+    if (bytes_read > 0 && to_) queue_.push({text.data(), static_cast<std::size_t>(bytes_read)});
+    if (bytes_read == 0 || (bytes_read < 0 && errno != EINTR && errno != EAGAIN)) from_.reset();
   }
 
-  /// Returns whether the reader took something.
-  bool pass_on() {
-    const auto text = queue_.front().substr(0, PIPE_BUF);  // fits at once if poll() says that there is room
+  /// Returns whether the reader accepted any bytes.
+  bool write_output() {
+    const auto text = queue_.front().substr(0, PIPE_BUF);  // This much fits whenever poll() reports room.
     const auto written = [&] {
-      const write_limit limit;
+      const write_timeout timeout;
       return ::write(to_.get(), text.data(), text.size());
     }();
     if (written >= 0) {
@@ -99,7 +99,7 @@ class relayed_stream {
       return written > 0;
     }
     if (errno == EINTR || errno == EAGAIN) return false;
-    to_.reset();  // nobody will read it any more
+    to_.reset();  // The reader is gone.
     while (!queue_.empty()) queue_.pop(queue_.front().size());
     return false;
   }
@@ -110,37 +110,37 @@ class relayed_stream {
   line_queue queue_;
 };
 
-/// The life of the other process.
-void relay(std::vector<relayed_stream>& all, std::atomic<bool>& busy) {
+/// Runs the main loop of the relay process.
+void relay(std::vector<relayed_stream>& relayed, std::atomic<bool>& busy) {
   auto last_progress = clock::now();
   for (;;) {
-    const bool is_open = std::ranges::any_of(all, &relayed_stream::is_open);
-    const bool has_rest = std::ranges::any_of(all, &relayed_stream::has_rest);
-    if (!has_rest) busy = false;
-    if (!is_open && (!has_rest || clock::now() - last_progress > output_relay::patience)) return;
+    const bool is_open = std::ranges::any_of(relayed, &relayed_stream::is_open);
+    const bool has_pending = std::ranges::any_of(relayed, &relayed_stream::has_pending);
+    if (!has_pending) busy = false;
+    if (!is_open && (!has_pending || clock::now() - last_progress > output_relay::patience)) return;
     std::vector<pollfd> watched;
-    for (const auto& one : all) watched.insert(watched.end(), {one.input(), one.output()});
+    for (const auto& stream : relayed) watched.insert(watched.end(), {stream.input(), stream.output()});
     ::poll(watched.data(), watched.size(), is_open ? -1 : 100);
-    for (std::size_t i = 0; i < all.size(); ++i) {
+    for (std::size_t i = 0; i < relayed.size(); ++i) {
       if (watched[2 * i].revents != 0) {
         busy = true;
-        all[i].take();
-        if (!all[i].is_open()) last_progress = clock::now();
+        relayed[i].read_input();
+        if (!relayed[i].is_open()) last_progress = clock::now();
       }
-      if (watched[2 * i + 1].revents != 0 && all[i].pass_on()) last_progress = clock::now();
+      if (watched[2 * i + 1].revents != 0 && relayed[i].write_output()) last_progress = clock::now();
     }
   }
 }
 
-/// Leaves behind what this process has of the other: its terminal, its signals, its descriptors.
-void come_apart(const std::vector<int>& kept) {
+/// Drops the inherited terminal, signal handlers and descriptors, except the sorted descriptors in `kept`.
+void detach_from_parent(const std::vector<int>& kept) {
   ::setsid();
   ::prctl(PR_SET_NAME, "output relay");
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGTSTP, SIGTTOU, SIGUSR1, SIGUSR2})
     ::signal(signal, SIG_IGN);
   struct sigaction interrupt {};
   interrupt.sa_handler = [](int) {};
-  ::sigaction(SIGALRM, &interrupt, nullptr);  // without SA_RESTART: a write ends
+  ::sigaction(SIGALRM, &interrupt, nullptr);  // Without SA_RESTART, the signal interrupts a write.
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
@@ -154,8 +154,8 @@ void come_apart(const std::vector<int>& kept) {
 }
 
 struct pipe_ends {
-  unique_fd out;
-  unique_fd in;
+  unique_fd read_end;
+  unique_fd write_end;
 };
 
 std::optional<pipe_ends> make_inner_pipe() {
@@ -166,21 +166,21 @@ std::optional<pipe_ends> make_inner_pipe() {
 
 }  // namespace
 
-output_relay::output_relay(const line_queue::loss_line& tell, which chosen) {
+output_relay::output_relay(const line_queue::loss_line& describe_loss, which chosen) {
   std::cout.flush();
   std::fflush(nullptr);
-  if (!start(tell, chosen)) originals_ = {};
+  if (!start(describe_loss, chosen)) originals_ = {};
 }
 
-bool output_relay::start(const line_queue::loss_line& tell, which chosen) {
-  // Two names of one place stay one stream, for the order of its lines.
-  const bool are_one = chosen == which::both && are_same(STDOUT_FILENO, STDERR_FILENO);
+bool output_relay::start(const line_queue::loss_line& describe_loss, which chosen) {
+  // If both streams have the same target, they share one pipe so that their lines stay in order.
+  const bool share_target = chosen == which::both && is_same_file(STDOUT_FILENO, STDERR_FILENO);
   std::array<std::optional<pipe_ends>, 2> pipes;
   for (std::size_t i = chosen == which::both ? 0 : 1; i < streams.size(); ++i) {
-    if (!may_stand_still(streams[i])) continue;
+    if (!may_block(streams[i])) continue;
     originals_[i].reset(::fcntl(streams[i], F_DUPFD_CLOEXEC, 3));
-    if (i == 0 || !are_one) pipes[i] = make_inner_pipe();
-    if (!originals_[i] || !(pipes[i] || (are_one && pipes[0]))) return false;
+    if (i == 0 || !share_target) pipes[i] = make_inner_pipe();
+    if (!originals_[i] || !(pipes[i] || (share_target && pipes[0]))) return false;
   }
   if (!originals_[0] && !originals_[1]) return false;
   void* memory =
@@ -191,20 +191,20 @@ bool output_relay::start(const line_queue::loss_line& tell, which chosen) {
   pid_ = ::fork();
   if (pid_ < 0) return false;
   if (pid_ == 0) {
-    std::vector<relayed_stream> all;
+    std::vector<relayed_stream> relayed;
     std::vector<int> kept;
     for (std::size_t i = 0; i < streams.size(); ++i) {
       if (!pipes[i]) continue;
-      kept.insert(kept.end(), {pipes[i]->out.get(), originals_[i].get()});
-      all.emplace_back(pipes[i]->out.release(), originals_[i].release(), tell);
+      kept.insert(kept.end(), {pipes[i]->read_end.get(), originals_[i].get()});
+      relayed.emplace_back(pipes[i]->read_end.release(), originals_[i].release(), describe_loss);
     }
     std::ranges::sort(kept);
-    come_apart(kept);
-    relay(all, shared_->busy);
+    detach_from_parent(kept);
+    relay(relayed, shared_->busy);
     ::_exit(0);
   }
   for (std::size_t i = 0; i < streams.size(); ++i)
-    if (originals_[i]) ::dup2((pipes[i] ? pipes[i] : pipes[0])->in.get(), streams[i]);
+    if (originals_[i]) ::dup2((pipes[i] ? pipes[i] : pipes[0])->write_end.get(), streams[i]);
   if (originals_[0] && ::isatty(originals_[0].get()) == 1) std::setvbuf(stdout, nullptr, _IOLBF, 0);
   return true;
 }
@@ -213,24 +213,25 @@ output_relay::~output_relay() {
   if (pid_ <= 0) return;
   std::cout.flush();
   std::fflush(nullptr);
-  // The other process ends when nobody can write any more, which includes this one.
+  // The relay exits when all writers have closed its pipes, including this process.
   for (std::size_t i = 0; i < streams.size(); ++i)
     if (originals_[i]) ::dup2(originals_[i].get(), streams[i]);
-  const auto until = clock::now() + patience + 1s;
-  while (::waitpid(pid_, nullptr, WNOHANG) == 0 && clock::now() < until) ::poll(nullptr, 0, 2);
+  const auto deadline = clock::now() + patience + 1s;
+  while (::waitpid(pid_, nullptr, WNOHANG) == 0 && clock::now() < deadline) ::poll(nullptr, 0, 2);
   ::munmap(shared_, sizeof(shared_state));
 }
 
-void output_relay::flush(std::chrono::milliseconds limit) const {
+void output_relay::flush(std::chrono::milliseconds timeout) const {
   if (pid_ <= 0) return;
-  const auto has_rest = [this] {
+  const auto has_pending = [this] {
     for (std::size_t i = 0; i < streams.size(); ++i) {
       int waiting = 0;
       if (originals_[i] && ::ioctl(streams[i], FIONREAD, &waiting) == 0 && waiting > 0) return true;
     }
-    return shared_->busy.load();  // asked last: it is set before something leaves the pipe
+    return shared_->busy.load();  // This is checked last, because the relay sets it before reading the pipe.
   };
-  for (const auto until = clock::now() + limit; has_rest() && clock::now() < until;) ::poll(nullptr, 0, 1);
+  for (const auto deadline = clock::now() + timeout; has_pending() && clock::now() < deadline;)
+    ::poll(nullptr, 0, 1);
 }
 
 }  // namespace bulwark::cluster

@@ -18,13 +18,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view mentioned{"`bulwark "};
+constexpr std::string_view command_prefix{"`bulwark "};
 
-/// The file that a shell runs for the name; empty if there is none.
-fs::path found_as(const fs::path& name, std::string_view search_path, const fs::path& here) {
+/// Returns the file that a shell runs for the name, or an empty path if there is none.
+fs::path find_in_path(const fs::path& name, std::string_view search_path, const fs::path& here) {
   while (!search_path.empty()) {
     const auto end = std::min(search_path.find(':'), search_path.size());
-    auto candidate = here / search_path.substr(0, end) / name;  // an empty part is the present folder
+    auto candidate = here / search_path.substr(0, end) / name;  // An empty entry means the working directory.
     std::error_code missing;
     if (::access(candidate.c_str(), X_OK) == 0 && fs::is_regular_file(candidate, missing)) return candidate;
     search_path.remove_prefix(std::min(end + 1, search_path.size()));
@@ -32,12 +32,12 @@ fs::path found_as(const fs::path& name, std::string_view search_path, const fs::
   return {};
 }
 
-/// Commands that work on a cluster's directory, if they are more than mentioned.
+/// Returns whether a suggested command works on a cluster's directory and does not name one yet.
 bool takes_directory(std::string_view command) {
-  constexpr std::array<std::string_view, 10> others{"create",       "join", "login",   "node", "certificate",
-                                                    "certificates", "demo", "version", "help", "COMMAND"};
+  constexpr std::array<std::string_view, 10> excluded{
+      "create", "join", "login", "node", "certificate", "certificates", "demo", "version", "help", "COMMAND"};
   const auto name = command.substr(0, command.find(' '));
-  return !name.starts_with('-') && std::ranges::find(others, name) == others.end() &&
+  return !name.starts_with('-') && std::ranges::find(excluded, name) == excluded.end() &&
          command.find("--dir") == std::string_view::npos && command.find("--help") == std::string_view::npos;
 }
 
@@ -67,7 +67,7 @@ void repeat_in_advice(const std::string& option, const std::string& value) {
 program_call call_of(const fs::path& file, std::string_view search_path, const fs::path& here) {
   const auto name = file.filename();
   std::error_code missing;
-  if (fs::equivalent(found_as(name, search_path, here), file, missing))
+  if (fs::equivalent(find_in_path(name, search_path, here), file, missing))
     return {name.string(), {}, shell_word(name.string())};
   auto path = file.lexically_relative(here);
   if (path.empty() || path.begin()->string() == "..") path = file;
@@ -78,23 +78,24 @@ program_call call_of(const fs::path& file, std::string_view search_path, const f
 const program_call& own_command() {
   static const auto call = [] {
     const char* search_path = std::getenv("PATH");
-    std::error_code gone;
-    return call_of(own_program(), search_path ? search_path : "", fs::current_path(gone));
+    std::error_code ignored;
+    return call_of(own_program(), search_path ? search_path : "", fs::current_path(ignored));
   }();
   return call;
 }
 
 std::string with_commands(std::string_view advice, const std::string& directory) {
-  std::string said;
-  for (auto at = advice.find(mentioned); at != std::string_view::npos; at = advice.find(mentioned)) {
-    const auto begin = at + mentioned.size();
+  std::string rewritten;
+  for (auto at = advice.find(command_prefix); at != std::string_view::npos;
+       at = advice.find(command_prefix)) {
+    const auto begin = at + command_prefix.size();
     const auto end = std::min(advice.find('`', begin), advice.size());
     const auto command = advice.substr(begin, end - begin);
-    said += std::string{advice.substr(0, at)} + "`" + own_command().path + " " + std::string{command};
-    if (takes_directory(command)) said += cluster_options_for(command, directory);
+    rewritten += std::string{advice.substr(0, at)} + "`" + own_command().path + " " + std::string{command};
+    if (takes_directory(command)) rewritten += cluster_options_for(command, directory);
     advice.remove_prefix(end);
   }
-  return said + std::string{advice};
+  return rewritten + std::string{advice};
 }
 
 }  // namespace bulwark::cluster

@@ -13,21 +13,21 @@ namespace bulwark::cluster {
 
 namespace {
 
-/// One byte, which carries descriptors.
-struct socket_parcel {
-  static constexpr std::size_t sockets_max = 64;  ///< one for each address of a host name
+/// A one-byte message that carries descriptors as ancillary data.
+struct descriptor_message {
+  static constexpr std::size_t sockets_max = 64;  ///< A node has one socket for each address of its host.
 
-  explicit socket_parcel(std::size_t sockets) {
-    message.msg_iov = &text;
+  explicit descriptor_message(std::size_t sockets) {
+    message.msg_iov = &payload;
     message.msg_iovlen = 1;
     message.msg_control = control.data();
     message.msg_controllen = CMSG_SPACE(sockets * sizeof(int));
   }
-  socket_parcel(const socket_parcel&) = delete;
-  socket_parcel& operator=(const socket_parcel&) = delete;
+  descriptor_message(const descriptor_message&) = delete;
+  descriptor_message& operator=(const descriptor_message&) = delete;
 
   char byte = 0;
-  iovec text{&byte, 1};
+  iovec payload{&byte, 1};
   alignas(cmsghdr) std::array<char, CMSG_SPACE(sockets_max * sizeof(int))> control{};
   msghdr message{};
 };
@@ -43,7 +43,7 @@ port_locker::port_locker() {
 }
 
 port_locker::port_locker(std::array<int, 2> inherited) : in_{inherited[0]}, out_{inherited[1]} {
-  for (const int one : inherited) ::fcntl(one, F_SETFD, FD_CLOEXEC);
+  for (const int fd : inherited) ::fcntl(fd, F_SETFD, FD_CLOEXEC);
 }
 
 void port_locker::ask_for_port() const { ::send(out_.get(), "?", 1, 0); }
@@ -57,25 +57,25 @@ bool port_locker::take_requests() const {
 bool port_locker::clear() const {
   (void)take_requests();
   const auto sockets = take();
-  for (const int one : sockets) ::close(one);
+  for (const int fd : sockets) ::close(fd);
   return !sockets.empty();
 }
 
 void port_locker::deposit(const std::vector<int>& sockets) const {
-  if (sockets.empty() || sockets.size() > socket_parcel::sockets_max || !take_requests()) return;
-  socket_parcel parcel{sockets.size()};
-  auto* const header = reinterpret_cast<cmsghdr*>(parcel.control.data());
+  if (sockets.empty() || sockets.size() > descriptor_message::sockets_max || !take_requests()) return;
+  descriptor_message transfer{sockets.size()};
+  auto* const header = reinterpret_cast<cmsghdr*>(transfer.control.data());
   header->cmsg_level = SOL_SOCKET;
   header->cmsg_type = SCM_RIGHTS;
   header->cmsg_len = CMSG_LEN(sockets.size() * sizeof(int));
   std::memcpy(CMSG_DATA(header), sockets.data(), sockets.size() * sizeof(int));
-  ::sendmsg(in_.get(), &parcel.message, 0);  // or else the port closes, as in a crash
+  ::sendmsg(in_.get(), &transfer.message, 0);  // If this fails, the port closes as it would in a crash.
 }
 
 std::vector<int> port_locker::take() const {
-  socket_parcel parcel{socket_parcel::sockets_max};
-  if (::recvmsg(out_.get(), &parcel.message, MSG_CMSG_CLOEXEC) != 1) return {};
-  const auto* const header = CMSG_FIRSTHDR(&parcel.message);
+  descriptor_message transfer{descriptor_message::sockets_max};
+  if (::recvmsg(out_.get(), &transfer.message, MSG_CMSG_CLOEXEC) != 1) return {};
+  const auto* const header = CMSG_FIRSTHDR(&transfer.message);
   if (!header) return {};
   std::vector<int> sockets((header->cmsg_len - CMSG_LEN(0)) / sizeof(int));
   std::memcpy(sockets.data(), CMSG_DATA(header), sockets.size() * sizeof(int));

@@ -17,7 +17,7 @@ namespace {
 
 termios original_terminal{};
 
-void restore_terminal_and_end(int signal) {
+void restore_terminal_and_exit(int signal) {
   ::tcsetattr(STDIN_FILENO, TCSANOW, &original_terminal);
   std::signal(signal, SIG_DFL);
   std::raise(signal);
@@ -47,7 +47,7 @@ keyboard::keyboard() {
       !is_in_background && ::isatty(STDOUT_FILENO) == 1 && ::tcgetattr(STDIN_FILENO, &original_terminal) == 0;
   if (!is_active_) return;
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT})
-    if (!is_ignored(signal)) std::signal(signal, restore_terminal_and_end);
+    if (!is_ignored(signal)) std::signal(signal, restore_terminal_and_exit);
   auto single_keys = original_terminal;
   single_keys.c_lflag &= ~tcflag_t{ICANON | ECHO};
   ::tcsetattr(STDIN_FILENO, TCSANOW, &single_keys);

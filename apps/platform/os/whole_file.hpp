@@ -8,16 +8,17 @@
 
 namespace bulwark::cluster {
 
-/// None if it is not there. Errors: throws failure (unhealthy).
+/// Returns the file's content, or nullopt if it does not exist. Errors: throws failure (unhealthy).
 [[nodiscard]] std::optional<std::string> read_whole(const std::filesystem::path& file);
 
-/// For its owner alone. A crash leaves the old one or the new one. Errors: throws std::system_error.
+/// Replaces the file atomically, with mode 0600. A crash leaves either the old or the new content. Errors:
+/// throws std::system_error.
 void write_whole(const std::filesystem::path& file, std::string_view text);
 
-/// Syncs the file, and its new name. Errors: as above.
+/// Syncs the file, renames it and syncs its new directory. Errors: throws std::system_error.
 void rename_durably(const std::filesystem::path& from, const std::filesystem::path& to);
 
-/// Like write_whole(), but it needs no room on the disk if the file has this text already.
+/// Works like write_whole(), but needs no disk space if the file already has this content.
 void write_if_changed(const std::filesystem::path& file, std::string_view text);
 
 }  // namespace bulwark::cluster

@@ -16,7 +16,7 @@ struct node_entry {
   std::uint32_t number = 0;  ///< 1 for "n1"
   std::string id;            ///< "n1"
   std::string listen;        ///< host:port for its peers
-  std::string resp;          ///< host:port for clients
+  std::string resp;          ///< host:port for Redis clients; empty if the node runs without the store
 
   friend bool operator==(const node_entry&, const node_entry&) = default;
 };

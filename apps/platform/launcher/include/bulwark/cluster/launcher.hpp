@@ -58,7 +58,8 @@ struct launcher_options {
   std::filesystem::path program;            ///< run as `program node --id …`; empty: own_program()
   std::vector<std::string> node_arguments;  ///< added to every node's command line
   restart_policy policy;
-  std::uint64_t log_bytes_max = 64u << 20;  ///< of each log file; one older file of that size is kept
+  /// Deprecated: keep the default. Log files are rotated at this size, and one older file is kept.
+  std::uint64_t log_bytes_max = 64u << 20;
   bool handle_signals = true;  ///< SIGINT, SIGTERM and SIGHUP stop the cluster; a second one kills it
   std::function<void(const launcher_event&)> on_event;
 };

@@ -6,8 +6,8 @@
 
 namespace bulwark::cluster {
 
-/// Has std::cout write to standard output by itself for as long as this lives, and keeps what went wrong: a
-/// program whose output was lost must not say that all is well. One per process at a time.
+/// Replaces the buffer of std::cout with one that records write errors, because a program whose output was
+/// lost must not report success. Only one instance may exist at a time.
 class checked_output {
  public:
   checked_output();
@@ -15,8 +15,9 @@ class checked_output {
   checked_output(const checked_output&) = delete;
   checked_output& operator=(const checked_output&) = delete;
 
-  /// Writes what is left. Why some of the output was lost, as in "No space left on device"; empty if all was
-  /// written, or if its reader has gone away, as that of `bulwark logs | head` does.
+  /// Flushes the output and returns why some of it was lost, such as "No space left on device". The result is
+  /// empty if everything was written, or if the reader closed the pipe, as in `bulwark logs
+  /// head`.
   std::string finish();
 
  private:
@@ -24,7 +25,7 @@ class checked_output {
   std::unique_ptr<buffer> buffer_;
 };
 
-/// The same for what a command has written with the functions of C.
+/// Does the same as checked_output::finish() for output written with C stdio.
 std::string finish_stdio();
 
 }  // namespace bulwark::cluster

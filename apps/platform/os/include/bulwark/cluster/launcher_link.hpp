@@ -13,46 +13,50 @@
 
 namespace bulwark::cluster {
 
-/// Why a process ends, for whoever started it.
+/// The exit reason that a process reports to its launcher.
 struct last_words {
-  std::string reason;       ///< a clause without a full stop
-  bool is_lasting = false;  ///< starting it again cannot help until somebody has changed something
+  std::string reason;       ///< This is a clause without a full stop.
+  bool is_lasting = false;  ///< A restart cannot succeed until the cause is fixed.
 };
 
 std::string to_json_text(const last_words& words);
-/// Reads what to_json_text() made. Text of another kind is the reason itself.
+/// Parses the result of to_json_text(). Any other text is taken as the reason itself.
 last_words parse_last_words(std::string_view text);
 
-/// What a node that was started by a launcher has of it: a pipe for its last words, and another one by whose
-/// end the kernel kills it when the launcher is gone, however that came about and whoever the node runs as.
-/// The launcher passes both on, and a port_locker, by an environment variable.
+/// Connects a node to the launcher that started it, through two pipes. The node writes its exit reason to the
+/// first. The second is a lifeline: when the launcher exits for any reason, the pipe closes and the kernel
+/// kills the node, whichever user it runs as. An environment variable names the descriptors of both pipes and
+/// of a port_locker.
 ///
-/// There is one in each process. For any thread, once of_process() was called while there was one.
+/// Each process has one instance. It is thread-safe, provided that of_process() is first called while the
+/// process is still single-threaded.
 class launcher_link {
  public:
   static constexpr std::string_view name{"BULWARK_LAUNCHER="};
-  /// Begins a line on the standard output of a node that cannot get ready yet; the reason follows.
+  /// A node that cannot become ready yet prints this prefix and the reason on its standard output.
   static constexpr std::string_view waits{"waits: "};
-  static constexpr std::size_t words_bytes_max = PIPE_BUF;  ///< are written as one
+  static constexpr std::size_t words_bytes_max = PIPE_BUF;  ///< A write of this size is atomic.
 
-  /// The variable with its value, for a child that inherits these: words, life, and those of a locker.
+  /// Returns the environment entry for a child. `descriptors` lists the exit reason pipe, the lifeline and
+  /// optionally the descriptors of a port_locker.
   static std::string variable(const std::vector<int>& descriptors);
 
-  /// Takes it over at the first call: children of this process do not inherit it. Ends the process if its
-  /// launcher is gone already.
+  /// Returns the instance. The first call takes over the descriptors, so that child processes do not inherit
+  /// them, and kills this process if its launcher has already exited.
   static launcher_link& of_process();
 
-  [[nodiscard]] bool exists() const { return words_ >= 0; }
+  [[nodiscard]] bool exists() const { return reason_fd_ >= 0; }
 
   [[nodiscard]] const std::optional<port_locker>& locker() const { return locker_; }
 
-  /// Never waits. Only the first ones count, as what follows is their consequence.
+  /// Reports the exit reason without blocking. Only the first call counts, because later errors are
+  /// consequences of the first.
   void leave(const last_words& words);
 
  private:
   launcher_link();
 
-  std::atomic<int> words_ = -1;
+  std::atomic<int> reason_fd_ = -1;
   std::optional<port_locker> locker_;
 };
 

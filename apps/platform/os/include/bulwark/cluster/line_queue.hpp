@@ -11,39 +11,41 @@
 
 namespace bulwark::cluster {
 
-/// Text on its way to a reader who may be slower than its writers, or stand still: when more waits than there
-/// is room for, the oldest lines are left out, and their number is told in their place.
+/// Buffers text for a reader that may be slow or stalled. When the queue is full, it drops the oldest lines
+/// and replaces them with a line that says how many were dropped.
 ///
-/// Bounds:  `bytes_max`, and a line more. A line that is longer than line_bytes_max counts as several.
+/// Bounds: `bytes_max` plus one line. A line longer than line_bytes_max counts as several lines.
 /// Not thread-safe.
 class line_queue {
  public:
   static constexpr std::size_t line_bytes_max = 64 << 10;
 
-  /// Makes the line that tells of the gap, with its end.
+  /// Formats the notice about dropped lines, including its newline.
   using loss_line = std::function<std::string(std::uint64_t lines)>;
 
-  line_queue(std::size_t bytes_max, loss_line tell) : bytes_max_{bytes_max}, tell_{std::move(tell)} {}
+  line_queue(std::size_t bytes_max, loss_line describe_loss)
+      : bytes_max_{bytes_max}, describe_loss_{std::move(describe_loss)} {}
 
-  /// Takes what a writer wrote, which need not end with a line.
+  /// Appends text, which need not end with a newline.
   void push(std::string_view text);
 
-  /// What is to be written next; empty if nothing waits. It holds until the next call of another function.
+  /// Returns the text to write next, which is empty if the queue is. It is valid until the next push() or
+  /// pop().
   std::string_view front();
-  /// So much of front() was written.
+  /// Removes the first `bytes` of front() after they have been written.
   void pop(std::size_t bytes);
 
   [[nodiscard]] bool empty() const { return lines_.empty() && lost_ == 0; }
 
  private:
-  void make_room();
+  void drop_oldest();
 
   std::size_t bytes_max_;
-  loss_line tell_;
+  loss_line describe_loss_;
   std::deque<std::string> lines_;
-  std::size_t bytes_ = 0;    ///< in lines_
-  std::size_t written_ = 0;  ///< of the first line
-  std::uint64_t lost_ = 0;   ///< behind the first line if that is written in part, else in front of it
+  std::size_t bytes_ = 0;    ///< Counts the bytes in lines_.
+  std::size_t written_ = 0;  ///< Counts the bytes of the first line that have been written.
+  std::uint64_t lost_ = 0;   ///< Counts dropped lines. The gap follows a partly written line, or comes first.
 };
 
 }  // namespace bulwark::cluster

@@ -11,17 +11,17 @@
 
 namespace bulwark::cluster {
 
-/// Keeps whoever reads the output of this process from holding it up.
+/// Prevents a slow reader of this process's output from blocking the process.
 ///
-/// Standard output and standard error that are a pipe, a socket or a terminal are read by a small process of
-/// their own, which passes them on as fast as they are taken, and leaves out the oldest lines if that is too
-/// slow. So nothing that this process writes ever waits, whoever writes it and by whatever function, and what
-/// it said last gets out even if it is killed. Descriptors that others share are left as they are. Files are
-/// written to directly.
+/// If standard output or standard error is a pipe, a socket or a terminal, a small relay process reads it and
+/// forwards it as fast as the reader accepts it. The relay drops the oldest lines if the reader is too slow.
+/// As a result no write blocks, whichever thread or function makes it, and the last lines are delivered even
+/// if this process is killed. The flags of descriptors shared with other processes are not changed. Files are
+/// written directly.
 ///
-/// Bounds: bytes_max for each of the two. When this process has ended, the other one ends as soon as all is
-/// written, or nothing was taken for `patience`.
-/// Errors: if no process can be started, all stays as it was.
+/// Bounds: bytes_max for each stream. After this process has exited, the relay exits once it has written
+/// everything, or when the reader has accepted nothing for `patience`.
+/// Errors: if the relay cannot be started, the streams stay unchanged.
 class output_relay {
  public:
   static constexpr std::size_t bytes_max = 1 << 20;
@@ -29,24 +29,24 @@ class output_relay {
 
   enum class which { both, errors };
 
-  /// Call it while the process has one thread. `tell` is called in the other process.
-  explicit output_relay(const line_queue::loss_line& tell, which streams = which::both);
+  /// Must be called while the process is single-threaded. `describe_loss` runs in the relay process.
+  explicit output_relay(const line_queue::loss_line& describe_loss, which streams = which::both);
 
-  /// Gives the streams back, once what was written has got out or the patience is over.
+  /// Restores the streams, and waits until the pending output is delivered or the relay times out.
   ~output_relay();
   output_relay(const output_relay&) = delete;
   output_relay& operator=(const output_relay&) = delete;
 
-  /// Waits until all that was written so far has got out, at most so long. Thread-safe.
-  void flush(std::chrono::milliseconds limit) const;
+  /// Waits at most `timeout` for all output so far to be delivered. Thread-safe.
+  void flush(std::chrono::milliseconds timeout) const;
 
  private:
   struct shared_state;
 
-  /// Returns whether there is anything to relay, and somebody who does.
-  bool start(const line_queue::loss_line& tell, which streams);
+  /// Returns false if no stream needs a relay, or if the relay could not be started.
+  bool start(const line_queue::loss_line& describe_loss, which streams);
 
-  std::array<unique_fd, 2> originals_;  ///< of standard output and standard error; empty if not relayed
+  std::array<unique_fd, 2> originals_;  ///< Holds the original stdout and stderr, if they are relayed.
   shared_state* shared_ = nullptr;
   pid_t pid_ = 0;
 };

@@ -7,25 +7,26 @@
 
 namespace bulwark::cluster {
 
-/// How a shell calls this program.
+/// Describes how to invoke this program from a shell.
 struct program_call {
-  std::string name;    ///< of its file
-  std::string folder;  ///< where the file lies, if a shell does not find the name by itself; else empty
-  std::string path;    ///< calls it from where this process began: the name, or a path; quoted
+  std::string name;    ///< Holds the file name of the program.
+  std::string folder;  ///< Holds its directory, or is empty if a shell finds the program in PATH.
+  std::string path;    ///< Holds the quoted name or path that works in the initial working directory.
 };
 
-/// The program `file` for a shell with this PATH, in the folder `here`.
+/// Returns how to invoke `file` from a shell with the given PATH and the working directory `here`.
 program_call call_of(const std::filesystem::path& file, std::string_view search_path,
                      const std::filesystem::path& here);
 
-/// The program of this process, as of the first call, which comes before the process changes its folder.
+/// Returns how to invoke this program. The result is cached, and the first call must come before the process
+/// changes its working directory.
 const program_call& own_command();
 
 /// Makes with_commands() repeat an option that names a remote cluster: --at, --context or --token-file.
 void repeat_in_advice(const std::string& option, const std::string& value);
 
-/// Advice that names commands as `bulwark ps`, with each of them in a form that can be pasted into a shell:
-/// by a path if need be, and with `--dir DIRECTORY` where it is understood. `directory` may be empty.
+/// Rewrites commands such as `bulwark ps` in the advice so that they can be pasted into a shell. It adds the
+/// program's path if necessary, and `--dir DIRECTORY` if the command accepts it. `directory` may be empty.
 std::string with_commands(std::string_view advice, const std::string& directory);
 
 }  // namespace bulwark::cluster

@@ -8,11 +8,11 @@
 
 namespace bulwark::cluster {
 
-// What users and clients choose stays text: on the terminal and in a log, and in a shell.
+// These functions escape text from users and clients, so that terminals, logs and shells do not interpret it.
 using bulwark::harmless;
 using bulwark::one_line;
 
-/// The text as one word for a POSIX shell: as it is if that is safe, else in single quotes.
+/// Returns the text as one word for a POSIX shell, in single quotes if necessary.
 std::string shell_word(std::string_view text);
 
 }  // namespace bulwark::cluster

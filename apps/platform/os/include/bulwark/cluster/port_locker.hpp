@@ -8,39 +8,39 @@
 
 namespace bulwark::cluster {
 
-/// Keeps the client port of a node open from one of its processes to the next, so that clients who connect
-/// during a planned restart wait and are not refused. It is a pair of Unix sockets that the launcher and each
-/// of these processes have: a listening socket that is on its way between the two stays open.
+/// Keeps a node's client port open across a planned restart, so that connecting clients wait instead of being
+/// refused. The launcher and the node's processes share a pair of Unix sockets. A listening socket that has
+/// been sent through the pair stays open until it is received.
 ///
-/// Nothing waits. Thread-safe.
+/// No function blocks. Thread-safe.
 class port_locker {
  public:
-  /// A new one. Throws std::system_error.
+  /// Creates the socket pair. Throws std::system_error.
   port_locker();
   /// Takes over the descriptors() that the launcher has passed on.
   explicit port_locker(std::array<int, 2> inherited);
 
   [[nodiscard]] std::array<int, 2> descriptors() const { return {in_.get(), out_.get()}; }
-  /// Gets readable when sockets are deposited.
+  /// Returns a descriptor that becomes readable when sockets are deposited.
   [[nodiscard]] int filled() const { return out_.get(); }
 
-  // By the launcher:
-  /// A successor will come.
+  // The launcher calls these functions.
+  /// Asks the node to deposit its sockets, because another process will succeed it.
   void ask_for_port() const;
-  /// Takes that back, and closes what was deposited. False if there was nothing.
+  /// Withdraws the request and closes the deposited sockets. Returns false if there were none.
   bool clear() const;
 
-  // By a node:
+  // A node calls these functions.
   /// Does nothing unless the launcher has asked. The caller still closes its descriptors.
   void deposit(const std::vector<int>& sockets) const;
-  /// What was deposited, if anything; the caller closes it.
+  /// Returns the deposited sockets, if any. The caller must close them.
   [[nodiscard]] std::vector<int> take() const;
 
  private:
   [[nodiscard]] bool take_requests() const;
 
-  unique_fd in_;   ///< sockets go in here, and requests come out
-  unique_fd out_;  ///< the other way round
+  unique_fd in_;   ///< This end sends sockets and receives requests.
+  unique_fd out_;  ///< This end receives sockets and sends requests.
 };
 
 }  // namespace bulwark::cluster
