@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Three nodes on Kubernetes. docs/deploying.md says how the cluster is founded.
+# Runs three nodes on Kubernetes. docs/deploying.md explains how to create the cluster.
 apiVersion: v1
 kind: Service
 metadata:
   name: bulwark
 spec:
   clusterIP: None
-  # Nodes become ready by finding each other.
+  # Nodes must find each other before they can become ready.
   publishNotReadyAddresses: true
   selector: {app: bulwark}
   ports:
@@ -30,7 +30,7 @@ metadata:
 spec:
   serviceName: bulwark
   replicas: 3
-  # In order, the second pod would wait for the first, which alone has no quorum.
+  # With OrderedReady, the second pod would wait for the first, which alone has no quorum.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   selector:
@@ -39,7 +39,7 @@ spec:
     metadata:
       labels: {app: bulwark}
     spec:
-      # Above twice drain-ms and 7 s. There is no hook: SIGTERM drains, and a node that stops does not leave.
+      # Keep this above 2 * drain-ms + 7 s. No preStop hook is needed: SIGTERM drains the node, and it remains a member.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -75,7 +75,7 @@ spec:
             - {name: links, containerPort: 7000}
             - {name: admin, containerPort: 7200}
             - {name: monitor, containerPort: 7300}
-          # A node that waits to be let in serves no HTTP. It gets a day; then it is started again, and waits on.
+          # A node serves no HTTP while it waits to join. After one day it is restarted and continues to wait.
           startupProbe:
             httpGet: {path: /livez, port: monitor}
             periodSeconds: 2

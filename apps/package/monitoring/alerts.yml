@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Rules for Prometheus, which is to scrape each cluster as a job of its own.
+# Alerting rules for Prometheus. Scrape each cluster as a separate job.
 groups:
   - name: bulwark
     rules:
-      # The metrics of a node end when it is down. This remembers which jobs are clusters, for as long as they have targets.
+      # The metrics of a node disappear when it is down. This rule remembers which jobs are clusters, for as long as they have targets.
       - record: job:bulwark_cluster:seen
         expr: (group by (job) (last_over_time(bulwark_up[1h])) or group by (job) (last_over_time(job:bulwark_cluster:seen[1d]))) and on (job) last_over_time(up[1h])
       - alert: ClusterIsDown
@@ -15,7 +15,7 @@ groups:
         expr: max by (job) (bulwark_paxos_is_leader) == 0
         for: 30s
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.job }} has no leader, so nothing is read or written. See `bulwark status`."}
+        annotations: {summary: "{{ $labels.job }} has no leader, so reads and writes fail. See `bulwark status`."}
       - alert: NodeIsDown
         expr: up == 0 and on (job) job:bulwark_cluster:seen
         for: 5m
@@ -25,7 +25,7 @@ groups:
         expr: bulwark_ready == 0
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.node }} runs but does not serve. Its /readyz says why."}
+        annotations: {summary: "{{ $labels.node }} is running but not ready. See its /readyz for the reason."}
       - alert: NodeHasAProblem
         expr: bulwark_warning{level="problem"}
         for: 5m
@@ -43,17 +43,17 @@ groups:
       - alert: HandlerIsStuck
         expr: bulwark_handler_blocking_seconds > 60
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.node }}/{{ $labels.child }} has been at one message for over a minute. `bulwark tree` says at which."}
+        annotations: {summary: "{{ $labels.node }}/{{ $labels.child }} has been handling one message for over a minute. `bulwark tree` shows the message."}
       - alert: ServiceRejects
         expr: rate(bulwark_router_rejected_total[5m]) > 0
         for: 10m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.service }} turns messages away at {{ $labels.node }}: it is overloaded, or has no instance."}
+        annotations: {summary: "{{ $labels.service }} is rejecting messages on {{ $labels.node }}: it is overloaded, or has no instance."}
       - alert: StoreIsSlow
         expr: histogram_quantile(0.99, sum by (job, le) (rate(bulwark_store_request_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels: {severity: warning}
-        annotations: {summary: "One request in a hundred to {{ $labels.job }} takes over 250 ms. Look at the disks and the network."}
+        annotations: {summary: "The p99 latency of {{ $labels.job }} is over 250 ms. Look at the disks and the network."}
       - alert: MemoryIsLow
         expr: bulwark_memory_used_bytes / bulwark_memory_limit_bytes > 0.8
         for: 5m

@@ -1,68 +1,79 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// The top of the page: the verdict, and what needs attention.
+// Shows the cluster's health and the issues that need attention, at the top of the dashboard.
 import {h} from './dom.js';
 import {nameOf} from './model.js';
-import {sign} from './parts.js';
-import {byName, counted, listed, reasonOf, span, timeOfDay} from './words.js';
+import {statusIcon} from './widgets.js';
+import {byName, counted, listed, reasonOf, duration, timeOfDay} from './format.js';
 
 const linesMax = 6, stormActors = 12, recentMs = 30000;
 
-/** @param {Ends} ends @returns {Attention} */
-function ofActor({place, count, latest, back}) {
-  const reason = reasonOf(latest[0]), name = nameOf(place);
+/** @param {ExitHistory} exits @returns {Attention} */
+function crashNotice({address, count, latest, restart}) {
+  const reason = reasonOf(latest[0]), name = nameOf(address);
   if (count >= 3)
-    return {level: 'problem', actor: place, text: `${name} keeps crashing, ${count} times so far: ${reason}`,
-            advice: 'Its supervisor may give up. Mend the cause, or take away the message that brings it about.'};
-  return {level: 'note', actor: place, text: `${name} has crashed: ${reason}`,
-          advice: back ? `Its supervisor had it back after ${span(back.t_restart_ms ?? 0)}. Nothing is to be done.` : 'Its supervisor decides whether it starts again.'};
+    return {level: 'problem', actor: address, text: `${name} keeps crashing, ${count} times so far: ${reason}`,
+            advice: 'Its supervisor may give up. Fix the cause, or remove the message that triggers the crash.'};
+  return {level: 'note', actor: address, text: `${name} has crashed: ${reason}`,
+          advice: restart ? `Its supervisor restarted it in ${duration(restart.t_restart_ms ?? 0)}. No action is needed.` : 'Its supervisor decides whether to restart it.'};
 }
 
-/** The command works only if something starts the node again. @param {string} node @param {Look} look */
-const restartOf = (node, look) => look.has_commands && look.is_supervised ? `\`bulwark restart ${node}\`` : `restart ${node} on its machine`;
+/** The command works only if the node runs under a process supervisor. @param {string} node @param {ClusterReport} report */
+const restartAdvice = (node, report) => report.has_commands && report.is_supervised ? `\`bulwark restart ${node}\`` : `restart ${node} on its machine`;
 
-/** The problems first. @param {import('./model.js').Model} model @param {Look} look @returns {Attention[]} */
-export function attentionOf(model, look) {
-  const since = model.lookedAt - recentMs, all = [...look.attention];
-  const renewed = [...model.renewed].filter(([, at]) => at > since).map(([id]) => id);
-  if (renewed.length > 0)
-    all.push({level: 'note', text: `${listed(renewed)} ${renewed.length > 1 ? 'were' : 'was'} restarted`, advice: 'If nobody has asked for that, the log on its machine tells why.'});
-  for (const one of model.lasting.values()) {
-    if (one.kind === 'parked' || one.kind === 'given_up')
-      all.push({level: 'problem', actor: one, text: `${nameOf(one)} has crashed too often, and ${one.kind === 'parked' ? 'rests' : 'stays down'}`,
-                advice: `Mend the cause${one.kind === 'parked' ? '; it is tried again by itself' : `, then ${restartOf(one.node, look)}`}.`});
-    if (one.kind === 'blocked' && one.at < model.lookedAt - 1000)
-      all.push({level: 'note', actor: one, text: `${nameOf(one)} blocks its thread`, advice: 'Others go on, but its own messages wait.'});
+/** Lists the problems, followed by the notes. @param {import('./model.js').Model} model @param {ClusterReport} report @returns {Attention[]} */
+export function attentionOf(model, report) {
+  const since = model.updatedAt - recentMs, notices = [...report.attention];
+  const restarted = [...model.nodeRestarts].filter(([, time]) => time > since).map(([id]) => id);
+  if (restarted.length > 0)
+    notices.push({level: 'note', text: `${listed(restarted)} ${restarted.length > 1 ? 'were' : 'was'} restarted`, advice: 'If the restart was not planned, check the node log for the cause.'});
+  for (const event of model.conditions.values()) {
+    if (event.kind === 'parked' || event.kind === 'given_up')
+      notices.push({level: 'problem', actor: event, text: `${nameOf(event)} has crashed too often, and ${event.kind === 'parked' ? 'is parked' : 'stays down'}`,
+                    advice: `Fix the cause${event.kind === 'parked' ? '; the actor will be restarted automatically' : `, then ${restartAdvice(event.node, report)}`}.`});
+    if (event.kind === 'blocked' && event.at < model.updatedAt - 1000)
+      notices.push({level: 'note', actor: event, text: `${nameOf(event)} blocks its thread`, advice: 'Other actors keep running, but messages to this actor are delayed.'});
   }
-  const crashed = [...model.ends.values()].filter(one => one.latest[0].at > since).reverse();
-  if (crashed.length <= stormActors) all.push(...crashed.map(ofActor));
-  else all.push({level: 'problem', text: `Many actors crash, on ${listed([...new Set(crashed.map(one => one.place.node))].sort(byName))}`,
-                 advice: 'Look for a cause that they share, such as a database. Their reasons stand under Events.'});
-  for (const one of model.jobs.kinds)
-    if (one.put_aside > 0)
-      all.push({level: 'note', text: `${counted(one.put_aside, 'job')} of the kind ${one.kind} failed on every try`, advice: 'Mend the cause, then retry. The reasons stand under Jobs.'});
-  return all.sort((a, b) => Number(a.level === 'note') - Number(b.level === 'note'));
+  const crashed = [...model.exits.values()].filter(history => history.latest[0].at > since).reverse();
+  if (crashed.length <= stormActors) notices.push(...crashed.map(crashNotice));
+  else notices.push({level: 'problem', text: `Many actors are crashing on ${listed([...new Set(crashed.map(history => history.address.node))].sort(byName))}`,
+                     advice: 'Look for a common cause, such as a database outage. The exit reasons are listed under Events.'});
+  for (const counts of model.jobs.kinds)
+    if (counts.put_aside > 0)
+      notices.push({level: 'note', text: `${counted(counts.put_aside, 'job')} of the kind ${counts.kind} failed on every attempt`, advice: 'Fix the cause, then retry. The errors are listed under Jobs.'});
+  return notices.sort((a, b) => Number(a.level === 'note') - Number(b.level === 'note'));
 }
 
-/** Advice is the program's own, and has commands between backticks. @param {string} advice @param {Look | null} look */
-const withCommands = (advice, look) => advice.split('`').map((part, at) => at % 2 ? h('code', {}, part.replace(/^bulwark /, `${look?.program ?? 'bulwark'} `)) : part);
+/** Formats the commands between backticks. Use it only for text that the program wrote. @param {string} advice @param {ClusterReport | null} report */
+const withCommands = (advice, report) => advice.split('`').map((part, index) => index % 2 ? h('code', {}, part.replace(/^bulwark /, `${report?.program ?? 'bulwark'} `)) : part);
 
-/** @param {Look} look @param {Attention[]} all @returns {['good' | 'warn' | 'bad', string]} */
-export function verdictOf(look, all) {
-  if (look.verdict === 'no_quorum') return ['bad', 'The cluster cannot decide'];
-  return all[0]?.level === 'problem' ? ['warn', 'Serving, but needs attention'] : ['good', 'All is well'];
+/** @param {ClusterReport | null} report @param {Attention[]} notices @param {boolean} isDisconnected @returns {['good' | 'warn' | 'bad' | 'off', string]} */
+function verdictOf(report, notices, isDisconnected) {
+  if (isDisconnected) return ['bad', 'No node answers'];
+  if (!report) return ['off', 'Loading…'];
+  if (report.verdict === 'no_quorum') return ['bad', 'The cluster has no quorum'];
+  return notices[0]?.level === 'problem' ? ['warn', 'Serving, but needs attention'] : ['good', 'Healthy'];
 }
 
-/** @param {import('./model.js').Model} model @param {Look | null} look @param {boolean} isLost @param {Controls} controls */
-export function attentionView(model, look, isLost, controls) {
-  const all = look && !isLost ? attentionOf(model, look) : [];
-  const [tone, verdict] = isLost ? /** @type {const} */ (['bad', 'No node answers']) : look ? verdictOf(look, all) : /** @type {const} */ (['off', 'Looking…']);
-  const facts = isLost ? `${look ? `This is how it was at ${timeOfDay(model.lookedAt)}. ` : ''}The page keeps asking${look?.has_commands ? '; `bulwark ps` tells what runs' : ''}.`
-    : look ? `${look.leader ? `${look.leader} leads` : 'Nobody leads'}. ${look.votes} of ${counted(look.voters, 'voter')} answer, and it takes ${look.quorum}.` : '';
+/** @param {import('./model.js').Model} model @param {ClusterReport | null} report @param {boolean} isDisconnected */
+function summaryOf(model, report, isDisconnected) {
+  if (isDisconnected) {
+    const lastUpdate = report ? `Last updated at ${timeOfDay(model.updatedAt)}. ` : '';
+    return `${lastUpdate}The dashboard keeps retrying${report?.has_commands ? '; `bulwark ps` shows which nodes are running' : ''}.`;
+  }
+  if (!report) return '';
+  return `${report.leader ? `${report.leader} is the leader` : 'There is no leader'}. ${report.votes} of ${counted(report.voters, 'voter')} up, ${report.quorum} needed.`;
+}
+
+/** @param {import('./model.js').Model} model @param {ClusterReport | null} report @param {boolean} isDisconnected @param {Controls} controls */
+export function attentionView(model, report, isDisconnected, controls) {
+  const notices = report && !isDisconnected ? attentionOf(model, report) : [];
+  const [tone, verdict] = verdictOf(report, notices, isDisconnected), summary = summaryOf(model, report, isDisconnected);
+  const problemTone = tone === 'bad' ? 'bad' : 'warn';
   return h('section.attention', {key: 'attention', id: 'attention', class: tone, 'aria-label': 'Verdict'},
-    h('div.verdict', {role: 'status'}, sign(tone), h('h2', {}, verdict), h('p', {}, withCommands(facts, look))),
-    all.length > 0 && h('ul', {}, all.slice(0, linesMax).map(one => h('li', {key: one.actor ? nameOf(one.actor) + one.level : one.text},
-      sign(one.level === 'problem' ? (tone === 'bad' ? 'bad' : 'warn') : 'off'),
-      h('p', {}, h('strong', {}, one.text.slice(0, 300).replace(/[^.!?]$/, '$&.')), ' ', h('span', {}, withCommands(one.advice, look))),
-      one.actor && h('button', {'aria-label': `Show ${nameOf(one.actor)}`, onclick: () => one.actor && controls.show(one.actor)}, 'Show'))),
-    all.length > linesMax && h('li.more', {}, `and ${all.length - linesMax} more`)));
+    h('div.verdict', {role: 'status'}, statusIcon(tone), h('h2', {}, verdict), h('p', {}, withCommands(summary, report))),
+    notices.length > 0 && h('ul', {}, notices.slice(0, linesMax).map(notice => h('li', {key: notice.actor ? nameOf(notice.actor) + notice.level : notice.text},
+      statusIcon(notice.level === 'problem' ? problemTone : 'off'),
+      h('p', {}, h('strong', {}, notice.text.slice(0, 300).replace(/[^.!?]$/, '$&.')), ' ', h('span', {}, withCommands(notice.advice, report))),
+      notice.actor && h('button', {'aria-label': `Show ${nameOf(notice.actor)}`, onclick: () => notice.actor && controls.show(notice.actor)}, 'Show'))),
+    notices.length > linesMax && h('li.more', {}, `and ${notices.length - linesMax} more`)));
 }

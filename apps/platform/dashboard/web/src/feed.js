@@ -1,72 +1,75 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Asks one node after the other until one answers, and stays with it.
+// Polls one node, and fails over to the other nodes when it stops responding.
 
-/** A node that has not answered by then is not given up, but the next one is asked as well. */
-const headStartMs = 340, answerLimitMs = 8000;
+/** If a node has not responded after the hedge delay, its request stays open and the next node is asked as well. */
+const hedgeDelayMs = 340, responseTimeoutMs = 8000;
 
-export const pause = (/** @type {number} */ ms) => new Promise(then => setTimeout(then, ms));
+export const pause = (/** @type {number} */ ms) => new Promise(resolve => setTimeout(resolve, ms));
 
 export class Feed {
-  door = location.origin;
-  /** By node. @type {Map<string, string>} */ #doors = new Map();
+  origin = location.origin;
+  /** Maps node IDs to their origins. @type {Map<string, string>} */ #origins = new Map();
   /** @type {string | null} */ #cluster = null;
-  /** @type {string | null} */ #better = null;
-  #turn = 0;
+  /** @type {string | null} */ #preferredOrigin = null;
+  #rotation = 0;
 
-  /** Null if no node answers. @param {Question} question @returns {Promise<Look | null>} */
-  async look(question) {
-    const others = [...new Set([location.origin, ...this.#doors.values()])].filter(one => one !== this.door);
-    const start = this.#turn++ % (others.length || 1), inTurn = [...others.slice(start), ...others.slice(0, start)];
-    const found = await this.#firstOf([this.door, ...inTurn.slice(0, 4)], question);
+  /** Returns null if no node answers. @param {ReportQuery} query @returns {Promise<ClusterReport | null>} */
+  async poll(query) {
+    const others = [...new Set([location.origin, ...this.#origins.values()])].filter(origin => origin !== this.origin);
+    const start = this.#rotation++ % (others.length || 1), fallbacks = [...others.slice(start), ...others.slice(0, start)];
+    const found = await this.#firstResponse([this.origin, ...fallbacks.slice(0, 4)], query);
     if (!found) return null;
-    this.door = this.#better ?? found.door;
-    this.#better = null;
-    if (found.look.verdict === 'no_quorum' && inTurn.length > 0) this.#compare(inTurn[0], question, found.look.votes);
-    this.#cluster = found.look.cluster;
-    this.#doors = new Map(found.look.nodes.map(one => [one.id, one.door ?? this.#doors.get(one.id) ?? location.origin]));
-    return found.look;
+    this.origin = this.#preferredOrigin ?? found.origin;
+    this.#preferredOrigin = null;
+    if (found.report.verdict === 'no_quorum' && fallbacks.length > 0) this.#compare(fallbacks[0], query, found.report.votes);
+    this.#cluster = found.report.cluster;
+    this.#origins = new Map(found.report.nodes.map(node => [node.id, node.door ?? this.#origins.get(node.id) ?? location.origin]));
+    return found.report;
   }
 
-  /** What went wrong; empty if nothing. It is never sent twice. @param {Order} order @param {string} token */
-  async change(order, token) {
+  /** Sends an action without retrying it. Returns the error, or '' on success. @param {Action} action @param {string} token */
+  async change(action, token) {
     try {
-      const answer = await fetch(`${this.door}/change`, {method: 'POST', body: JSON.stringify(order), headers: {Authorization: `Bearer ${token}`}});
-      return /** @type {Refusal} */ (await answer.json()).error ?? '';
+      const response = await fetch(`${this.origin}/change`, {method: 'POST', body: JSON.stringify(action), headers: {Authorization: `Bearer ${token}`}});
+      return /** @type {ActionResult} */ (await response.json()).error ?? '';
     } catch {
-      return 'the node has not answered; that may have been done or not';
+      return 'the node has not answered; the action may or may not have been carried out';
     }
   }
 
-  /** A node that is cut off knows little of the others. Nobody waits for this. @param {string} door @param {Question} question @param {number} votes */
-  async #compare(door, question, votes) {
-    const other = await this.#firstOf([door], question, 2500);
-    if (other && other.look.votes > votes) this.#better = door;
+  /**
+   * Checks in the background whether another node reaches more voters, because a partitioned node knows little about the cluster.
+   * @param {string} origin @param {ReportQuery} query @param {number} votes
+   */
+  async #compare(origin, query, votes) {
+    const other = await this.#firstResponse([origin], query, 2500);
+    if (other && other.report.votes > votes) this.#preferredOrigin = origin;
   }
 
-  /** @param {string[]} doors @param {Question} question */
-  async #firstOf(doors, question, limitMs = answerLimitMs) {
-    const end = new AbortController(), timer = setTimeout(() => end.abort(), limitMs);
-    let turn = Promise.resolve();
-    const tries = doors.map(door => {
-      const mine = turn, asked = mine.then(() => this.#ask(door, question, end.signal));
-      turn = mine.then(() => Promise.race([pause(headStartMs), asked.then(() => pause(headStartMs), () => {})]));
-      return asked;
+  /** @param {string[]} origins @param {ReportQuery} query */
+  async #firstResponse(origins, query, timeoutMs = responseTimeoutMs) {
+    const controller = new AbortController(), timer = setTimeout(() => controller.abort(), timeoutMs);
+    let nextStart = Promise.resolve();
+    const attempts = origins.map(origin => {
+      const start = nextStart, response = start.then(() => this.#fetchReport(origin, query, controller.signal));
+      nextStart = start.then(() => Promise.race([pause(hedgeDelayMs), response.then(() => pause(hedgeDelayMs), () => {})]));
+      return response;
     });
     try {
-      return await Promise.any(tries);
+      return await Promise.any(attempts);
     } catch {
       return null;
     } finally {
       clearTimeout(timer);
-      end.abort();
+      controller.abort();
     }
   }
 
-  /** @param {string} door @param {Question} question @param {AbortSignal} signal */
-  async #ask(door, question, signal) {
-    const answer = await fetch(`${door}/look`, {method: 'POST', body: JSON.stringify(question), signal});
-    const look = /** @type {Look} */ (await answer.json());
-    if (!answer.ok || look.cluster !== (this.#cluster ?? look.cluster)) throw new Error('no node of this cluster');
-    return {door, look};
+  /** @param {string} origin @param {ReportQuery} query @param {AbortSignal} signal */
+  async #fetchReport(origin, query, signal) {
+    const response = await fetch(`${origin}/look`, {method: 'POST', body: JSON.stringify(query), signal});
+    const report = /** @type {ClusterReport} */ (await response.json());
+    if (!response.ok || report.cluster !== (this.#cluster ?? report.cluster)) throw new Error('the response is not from a node of this cluster');
+    return {origin, report};
   }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What /look answers (docs/control-sockets.md#the-page), and what the page keeps of it.
+// Declares the responses of /look (docs/protocol.md#dashboard-api) and the dashboard's own state.
 
-interface Attention { level: 'problem' | 'note'; text: string; advice: string; actor?: Place }
-interface Place { node: string; path: string }
+interface Attention { level: 'problem' | 'note'; text: string; advice: string; actor?: ActorAddress }
+interface ActorAddress { node: string; path: string }
 interface Sample { number: number; ago_ms: number; ms: number; commands: number; waits: number[] }
-interface Refusal { error?: string }
+interface ActionResult { error?: string }
 
 interface TreeEvent {
   kind: string; path: string; ago_ms: number;
@@ -27,8 +27,8 @@ interface Router {
   workers: { name: string; load: number; done: number; failed: number; state: string }[];
 }
 
-/** Of a node that does not answer: `id`, `state` and no peers. */
-interface NodeLook {
+/** A node that does not respond has only `id`, `state` and an empty list of peers. */
+interface NodeReport {
   id: string; state: string; peers: { id: string; state: string; rtt_ms: number }[];
   life?: string; is_restart?: boolean; role?: string | null; chosen?: number | null; applied?: number | null; uptime_s?: number;
   connections?: number; door?: string | null; cpu?: number; memory_mib?: number;
@@ -39,36 +39,36 @@ interface NodeLook {
 interface JobKind { kind: string; paused: boolean; waiting: number; ready: number; running: number; put_aside: number; done: number; retries: number }
 interface Job { id: string; kind: string; tries: number; problem: string }
 
-interface Look {
+interface ClusterReport {
   cluster: string; by: string; program: string; has_commands?: boolean; is_supervised?: boolean; verdict: string; leader: string | null; votes: number; voters: number; quorum: number;
-  takes_tokens: boolean; attention: Attention[]; nodes: NodeLook[]; names: { name: string; owner: string }[]; wait_bounds: number[];
+  takes_tokens: boolean; attention: Attention[]; nodes: NodeReport[]; names: { name: string; owner: string }[]; wait_bounds?: number[] | null;
   job_counts?: { kinds?: JobKind[] }; jobs_put_aside?: { jobs?: Job[]; next?: string };
 }
 
-interface Seen { life: string; events: number; samples: number }
-interface Question { seen: Record<string, Seen>; node: string; tree: boolean; routers: true; actor?: string; jobs: boolean; jobs_after?: string }
-interface Order { do: 'kill' | 'drain' | 'move_leader' | 'retry_job'; node?: string; actor?: string; job?: string }
+interface Cursor { life: string; events: number; samples: number }
+interface ReportQuery { seen: Record<string, Cursor>; node: string; tree: boolean; routers: true; actor?: string; jobs: boolean; jobs_after?: string }
+interface Action { do: 'kill' | 'drain' | 'move_leader' | 'retry_job'; node?: string; actor?: string; job?: string }
 
-/** Times are those of the browser, in milliseconds since 1970. */
-interface Happening extends TreeEvent { number: number; node: string; at: number }
+/** Times use the browser's clock, in milliseconds since 1970. */
+interface TimedEvent extends TreeEvent { number: number; node: string; at: number }
 interface Bin { traffic: Map<string, { commands: number; ms: number }>; waits: number[]; restarts: number }
 
-/** How an actor has ended lately. */
-interface Ends { place: Place; count: number; latest: Happening[]; back?: Happening }
+/** Records the recent exits of an actor, and the restart after the latest exit. */
+interface ExitHistory { address: ActorAddress; count: number; latest: TimedEvent[]; restart?: TimedEvent }
 
-/** What the user has chosen. */
-interface Choice {
+/** Holds the user's selections and settings. */
+interface ViewState {
   node: string; actor: string | null; filter: string; shown: Map<string, number>; withRoutine: boolean;
   isPaused: boolean; isDark: boolean; mayChange: boolean;
-  question: { order: Order; title: string; text: string; yes: string } | null; outcome: string;
+  confirmation: { action: Action; title: string; text: string; confirmLabel: string } | null; outcome: string;
 }
 
-/** What a view may do. */
+/** Views call these functions to handle user input. */
 interface Controls {
-  choose(change: Partial<Choice>): void;
-  show(place: Place): void;
-  carryOut(order: Order): void;
+  choose(change: Partial<ViewState>): void;
+  show(address: ActorAddress): void;
+  execute(action: Action): void;
 }
 
-interface Shape { tag: string; attributes: Record<string, unknown>; children: (Shape | string)[] }
-type Content = Shape | string | number | false | null | undefined | Content[];
+interface VNode { tag: string; attributes: Record<string, unknown>; children: (VNode | string)[] }
+type Content = VNode | string | number | false | null | undefined | Content[];

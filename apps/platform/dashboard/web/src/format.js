@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Formats numbers, times and lists for display.
+
+const exactFormat = new Intl.NumberFormat('en'), compactFormat = new Intl.NumberFormat('en', {notation: 'compact', maximumSignificantDigits: 3});
+const clock = new Intl.DateTimeFormat('en-GB', {timeStyle: 'medium'});
+
+export const byName = new Intl.Collator('en', {numeric: true}).compare;
+export const exact = (/** @type {number} */ number) => exactFormat.format(number);
+export const compact = (/** @type {number} */ number) => compactFormat.format(number);
+export const timeOfDay = (/** @type {number} */ time) => clock.format(time);
+export const counted = (/** @type {number} */ count, /** @type {string} */ noun) => `${exact(count)} ${noun}${count === 1 ? '' : 's'}`;
+
+/** @param {number} ms */
+export function duration(ms) {
+  if (ms < 10) return `${Number(ms.toPrecision(2))} ms`;
+  if (ms < 1000) return `${Math.round(ms)} ms`;
+  const seconds = ms / 1000;
+  if (seconds < 120) return `${Math.floor(seconds)} s`;
+  if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
+  return seconds < 172800 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86400)} days`;
+}
+
+/** Lists the first few names and counts the rest. @param {string[]} names */
+export const listed = (names, limit = 6) => names.slice(0, limit).join(', ') + (names.length > limit ? ` and ${names.length - limit} more` : '');
+
+/** Returns the exit reason of an event. @param {TreeEvent} event */
+export const reasonOf = event => event.reason?.text || event.reason?.kind || '';
