@@ -8,7 +8,7 @@
 
 namespace bulwark {
 
-/// Stands for one value of a message on its way to another release.
+/// Replaces one value of a message that is sent to another release.
 struct encoded_value {
   std::string type{};
   std::string schema{};

@@ -19,109 +19,118 @@ BULWARK_DETAIL_COMMON_ANSWERS()
 
 namespace {
 
-/// The tries of one start of later::retry().
-struct tries : std::enable_shared_from_this<tries> {
-  tries(asking on_behalf, const retry_options& rules) : around{std::move(on_behalf)}, options{rules} {}
+/// Runs the attempts for one start of later::retry().
+struct retry_loop : std::enable_shared_from_this<retry_loop> {
+  retry_loop(asking caller, const retry_options& settings) : context{std::move(caller)}, options{settings} {}
 
   void next() {
-    one_try([self = shared_from_this()](const caf::error* problem) {
+    attempt([self = shared_from_this()](const caf::error* problem) {
       if (problem) self->failed(*problem);
     });
   }
 
   void failed(const caf::error& latest) {
     const auto outcome = outcome_of(latest);
-    why = detail::graver_of(std::move(why), latest);
-    const auto now = around.self->clock().now();
-    const auto seed = around.self->id() + static_cast<std::uint64_t>(now.time_since_epoch().count());
+    error = detail::graver_of(std::move(error), latest);
+    const auto now = context.self->clock().now();
+    const auto seed = context.self->id() + static_cast<std::uint64_t>(now.time_since_epoch().count());
     const auto delay = delays.next(random_stream{seed}.next01());
     const bool may_help = outcome == request_outcome::not_done ||
                           (outcome == request_outcome::unknown && options.is_repeatable);
-    const auto left = detail::time_for_step(around, duration::max());
-    if (!may_help || ++made >= options.tries || !left || *left <= delay) return give_up(why);
-    detail::wait_then(around.self, delay, [self = shared_from_this()] { self->next(); });
+    const auto remaining = detail::time_for_step(context, duration::max());
+    if (!may_help || ++attempts >= options.tries || !remaining || *remaining <= delay) return give_up(error);
+    detail::wait_then(context.self, delay, [self = shared_from_this()] { self->next(); });
   }
 
-  const asking around;
+  const asking context;
   const retry_options options;
   backoff delays{options.delays};
-  std::function<void(detail::attempt_callback)> one_try;
+  std::function<void(detail::attempt_callback)> attempt;
   std::function<void(caf::error)> give_up;
-  std::uint32_t made = 0;
-  caf::error why;
+  std::uint32_t attempts = 0;
+  caf::error error;
 };
 
 }  // namespace
 
-caf::error detail::after_a_change(caf::error why) {
-  if (outcome_of(why) != request_outcome::not_done) return why;
+caf::error detail::after_a_change(caf::error error) {
+  if (outcome_of(error) != request_outcome::not_done) return error;
   return caf::make_error(service_error::partly_done,
-                         "a step was done, and another not: " + error_sentence(why));
+                         "one step was executed, but another was not: " + error_sentence(error));
 }
 
 caf::error detail::graver_of(caf::error earlier, caf::error latest) {
-  const bool stays = earlier && outcome_of(earlier) == request_outcome::unknown &&
-                     outcome_of(latest) != request_outcome::unknown;
-  return stays ? std::move(earlier) : std::move(latest);
+  const bool keeps_earlier = earlier && outcome_of(earlier) == request_outcome::unknown &&
+                             outcome_of(latest) != request_outcome::unknown;
+  return keeps_earlier ? std::move(earlier) : std::move(latest);
 }
 
-caf::expected<duration> detail::time_for_step(const asking& around, duration limit) {
-  if (around.above && around.above->is_abandoned())
-    return caf::make_error(service_error::expired, std::string{"whoever asked has ended"});
-  // CAF adds it to the time of day, and takes zero for no limit.
+caf::expected<duration> detail::time_for_step(const asking& context, duration timeout) {
+  if (context.above && context.above->is_abandoned())
+    return caf::make_error(service_error::expired, std::string{"the requester has exited"});
+  // CAF adds the timeout to the current time, which must not overflow, and treats zero as no timeout.
   constexpr duration longest = std::chrono::hours{24 * 365};
-  limit = std::min(limit, longest);
-  const auto deadline = around.above ? std::min(around.deadline, around.above->deadline) : around.deadline;
-  if (deadline != instant::max()) limit = std::min(limit, deadline - around.self->clock().now());
-  if (limit <= duration::zero())
-    return caf::make_error(service_error::expired, std::string{"no time was left to ask"});
-  return std::max<duration>(limit, std::chrono::microseconds{1});
+  timeout = std::min(timeout, longest);
+  const auto deadline =
+      context.above ? std::min(context.deadline, context.above->deadline) : context.deadline;
+  if (deadline != instant::max()) timeout = std::min(timeout, deadline - context.self->clock().now());
+  if (timeout <= duration::zero())
+    return caf::make_error(service_error::expired,
+                           std::string{"the deadline passed before the request was sent"});
+  return std::max<duration>(timeout, std::chrono::microseconds{1});
 }
 
-request_context_registration detail::note_next_request(const asking& around, duration limit) {
-  // The note must be there before the request is, so its id is needed beforehand: CAF counts them.
-  const auto last = around.self->new_request_id(caf::message_priority::normal);
-  const auto self = around.self->address();
+request_context_registration detail::note_next_request(const asking& context, duration timeout) {
+  // The context must be registered before the request is sent. CAF's ids are sequential, so the next id is
+  // predictable.
+  const auto last = context.self->new_request_id(caf::message_priority::normal);
+  const auto self = context.self->address();
   return {self, caf::message_id{last.integer_value() + 1},
           std::make_shared<const request_context>(
-              request_context{around.self->clock().now() + limit, self, around.above})};
+              request_context{context.self->clock().now() + timeout, self, context.above})};
 }
 
 asking detail::for_present_request(service_actor* self) {
   const auto& request = *self->current_mailbox_element();
-  auto above = errand_of(request.sender, request.mid);
-  if (!above && request.sender && request.mid.is_request())
-    above = std::make_shared<const request_context>(
+  auto parent = errand_of(request.sender, request.mid);
+  if (!parent && request.sender && request.mid.is_request())
+    parent = std::make_shared<const request_context>(
         request_context{.asker = caf::actor_cast<caf::actor_addr>(request.sender)});
-  return {.self = self, .above = std::move(above)};
+  return {.self = self, .above = std::move(parent)};
 }
 
-/// A request that nobody answers is the one timer with a function that both CAFs have. Its receiver lives as
-/// long as that function.
-void detail::wait_then(service_actor* self, duration length, std::function<void()> then) {
-  const auto nobody = make_relay(self->home_system(), [](const letter&) {});
-  self->request(nobody, *time_for_step({self}, std::max(length, duration{1})), true)
-      .then([] {}, [nobody, then = std::move(then)](const caf::error&) { then(); });
+/// An unanswered request is the only timer with a callback that both versions of CAF offer. The callback
+/// keeps the receiver alive.
+void detail::wait_then(service_actor* self, duration delay, std::function<void()> callback) {
+  const auto silent_receiver = make_relay(self->home_system(), [](const letter&) {});
+  self->request(silent_receiver, *time_for_step({self}, std::max(delay, duration{1})), true)
+      .then([] {}, [silent_receiver, callback = std::move(callback)](const caf::error&) { callback(); });
 }
 
-void detail::try_until_done(const asking& around, const retry_options& options,
-                            std::function<void(attempt_callback)> one_try,
+void detail::try_until_done(const asking& context, const retry_options& options,
+                            std::function<void(attempt_callback)> attempt,
                             std::function<void(caf::error)> give_up) {
   if (auto problem = options.delays.validate(); !problem.empty())
     return give_up(caf::make_error(caf::sec::invalid_argument, "retry: " + problem));
-  const auto all = std::make_shared<tries>(around, options);
-  all->one_try = std::move(one_try);
-  all->give_up = std::move(give_up);
-  all->next();
+  const auto loop = std::make_shared<retry_loop>(context, options);
+  loop->attempt = std::move(attempt);
+  loop->give_up = std::move(give_up);
+  loop->next();
 }
 
-later<done> wait_for(duration length) {
-  auto wait = [length](const asking& around, const later<done>::taker& take) {
-    auto left = detail::time_for_step(around, duration::max());
-    if (!left) return take(std::move(left.error()));
-    detail::wait_then(around.self, std::min(length, *left), [take, is_cut = length > *left] {
-      is_cut ? take(caf::make_error(service_error::expired, std::string{"no time was left"})) : take(done{});
-    });
+later<done> wait_for(duration delay) {
+  auto wait = [delay](const asking& context, const later<done>::taker& callback) {
+    auto remaining = detail::time_for_step(context, duration::max());
+    if (!remaining) return callback(std::move(remaining.error()));
+    detail::wait_then(
+        context.self, std::min(delay, *remaining), [callback, exceeds_deadline = delay > *remaining] {
+          if (exceeds_deadline) {
+            callback(
+                caf::make_error(service_error::expired, std::string{"the deadline passed while waiting"}));
+          } else {
+            callback(done{});
+          }
+        });
   };
   return later<done>{std::move(wait), false};
 }

@@ -15,54 +15,54 @@ namespace bulwark {
 
 namespace {
 
-using errand_key = std::pair<const void*, std::uint64_t>;
+using request_key = std::pair<const void*, std::uint64_t>;
 
-struct hash_of_errand_key {
-  std::size_t operator()(const errand_key& one) const noexcept {
-    return (std::hash<const void*>{}(one.first) ^ one.second) * 0x9e3779b97f4a7c15;
+struct request_key_hash {
+  std::size_t operator()(const request_key& key) const noexcept {
+    return (std::hash<const void*>{}(key.first) ^ key.second) * 0x9e3779b97f4a7c15;
   }
 };
 
-/// A part of all errands of the process, so that threads seldom wait for each other.
-struct alignas(64) errand_drawer {
-  struct noted {
-    caf::actor_addr sender;  ///< keeps its address from being another's
-    request_context_ptr what;
+/// Holds a share of the process's request contexts. Sharding reduces lock contention.
+struct alignas(64) context_shard {
+  struct entry {
+    caf::actor_addr sender;  ///< This reference prevents another actor from reusing the address.
+    request_context_ptr context;
   };
   static constexpr std::size_t given_up_max = 128;
 
   std::mutex mutex;
-  std::unordered_map<errand_key, noted, hash_of_errand_key> all;
-  std::deque<errand_key> given_up;
+  std::unordered_map<request_key, entry, request_key_hash> entries;
+  std::deque<request_key> given_up;
 };
 
-/// Never destroyed, as threads may still ask while the process ends.
-errand_drawer& drawer_of(const errand_key& one) {
-  static auto& all = *new std::array<errand_drawer, 64>;
-  return all[hash_of_errand_key{}(one) >> 58];
+/// The shards are never destroyed, because threads may still send requests while the process exits.
+context_shard& context_shard_of(const request_key& key) {
+  static auto& shards = *new std::array<context_shard, 64>;
+  return shards[request_key_hash{}(key) >> 58];
 }
 
-/// The same for all attempts of a router.
-std::uint64_t errand_number(caf::message_id request) {
+/// Returns a number that is the same for all delivery attempts of a router.
+std::uint64_t request_number(caf::message_id request) {
   return request.integer_value() & ((std::uint64_t{1} << pending_table<bool>::number_bits) - 1);
 }
 
 }  // namespace
 
 bool request_context::is_abandoned() const {
-  for (const auto* one = this; one; one = one->above.get()) {
-    const auto held = caf::actor_cast<caf::strong_actor_ptr>(one->asker);
-    if (!held || held->get()->getf(has_ended_flags)) return true;
+  for (const auto* context = this; context; context = context->above.get()) {
+    const auto requester = caf::actor_cast<caf::strong_actor_ptr>(context->asker);
+    if (!requester || requester->get()->getf(has_ended_flags)) return true;
   }
   return false;
 }
 
 request_context_registration::request_context_registration(caf::actor_addr sender, caf::message_id request,
-                                                           request_context_ptr what)
-    : sender_{caf::actor_cast<caf::actor_control_block*>(sender)}, number_{errand_number(request)} {
-  auto& its = drawer_of({sender_, number_});
-  const std::lock_guard guard{its.mutex};
-  its.all.try_emplace({sender_, number_}, errand_drawer::noted{std::move(sender), std::move(what)});
+                                                           request_context_ptr context)
+    : sender_{caf::actor_cast<caf::actor_control_block*>(sender)}, number_{request_number(request)} {
+  auto& shard = context_shard_of({sender_, number_});
+  const std::lock_guard guard{shard.mutex};
+  shard.entries.try_emplace({sender_, number_}, context_shard::entry{std::move(sender), std::move(context)});
 }
 
 request_context_registration::request_context_registration(request_context_registration&& other) noexcept
@@ -77,28 +77,28 @@ request_context_registration& request_context_registration::operator=(
 
 request_context_registration::~request_context_registration() {
   if (!sender_) return;
-  auto& its = drawer_of({sender_, number_});
-  const std::lock_guard guard{its.mutex};
-  its.all.erase({sender_, number_});
+  auto& shard = context_shard_of({sender_, number_});
+  const std::lock_guard guard{shard.mutex};
+  shard.entries.erase({sender_, number_});
 }
 
 void request_context_registration::give_up() {
   if (!sender_) return;
-  auto& its = drawer_of({sender_, number_});
-  const std::lock_guard guard{its.mutex};
-  its.given_up.emplace_back(std::exchange(sender_, nullptr), number_);
-  if (its.given_up.size() <= errand_drawer::given_up_max) return;
-  its.all.erase(its.given_up.front());
-  its.given_up.pop_front();
+  auto& shard = context_shard_of({sender_, number_});
+  const std::lock_guard guard{shard.mutex};
+  shard.given_up.emplace_back(std::exchange(sender_, nullptr), number_);
+  if (shard.given_up.size() <= context_shard::given_up_max) return;
+  shard.entries.erase(shard.given_up.front());
+  shard.given_up.pop_front();
 }
 
 request_context_ptr errand_of(const caf::strong_actor_ptr& sender, caf::message_id request) {
   if (!sender || !request.is_request()) return nullptr;
-  const errand_key key{sender.get(), errand_number(request)};
-  auto& its = drawer_of(key);
-  const std::lock_guard guard{its.mutex};
-  const auto found = its.all.find(key);
-  return found == its.all.end() ? nullptr : found->second.what;
+  const request_key key{sender.get(), request_number(request)};
+  auto& shard = context_shard_of(key);
+  const std::lock_guard guard{shard.mutex};
+  const auto found = shard.entries.find(key);
+  return found == shard.entries.end() ? nullptr : found->second.context;
 }
 
 }  // namespace bulwark

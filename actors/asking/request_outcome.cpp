@@ -11,15 +11,15 @@ namespace bulwark {
 
 namespace {
 
-struct told_outcomes {
+struct outcome_registry {
   std::mutex mutex;
   std::map<error_category, request_outcome (*)(std::uint8_t)> by_category;
 };
 
-/// Never destroyed, as threads may still ask while the process ends.
-told_outcomes& all_told() {
-  static auto& all = *new told_outcomes;
-  return all;
+/// The registry is never destroyed, because threads may still use it while the process exits.
+outcome_registry& registered_outcomes() {
+  static auto& registry = *new outcome_registry;
+  return registry;
 }
 
 request_outcome outcome_of_service(service_error code) {
@@ -35,28 +35,28 @@ request_outcome outcome_of_service(service_error code) {
 
 }  // namespace
 
-request_outcome outcome_of(const caf::error& why) {
-  if (!why || why.category() == category_of<caf::exit_reason>) return request_outcome::unknown;
-  if (why.category() == category_of<service_error>) return outcome_of_service(service_error{why.code()});
-  if (why.category() == category_of<caf::sec>) {
-    const bool is_final = why == caf::sec::invalid_argument || why == caf::sec::unexpected_message ||
-                          why == caf::sec::unknown_type;
+request_outcome outcome_of(const caf::error& error) {
+  if (!error || error.category() == category_of<caf::exit_reason>) return request_outcome::unknown;
+  if (error.category() == category_of<service_error>) return outcome_of_service(service_error{error.code()});
+  if (error.category() == category_of<caf::sec>) {
+    const bool is_final = error == caf::sec::invalid_argument || error == caf::sec::unexpected_message ||
+                          error == caf::sec::unknown_type;
     return is_final ? request_outcome::refused : request_outcome::unknown;
   }
-  auto& all = all_told();
-  const std::lock_guard guard{all.mutex};
-  const auto found = all.by_category.find(why.category());
-  return found == all.by_category.end() ? request_outcome::refused : found->second(why.code());
+  auto& registry = registered_outcomes();
+  const std::lock_guard guard{registry.mutex};
+  const auto found = registry.by_category.find(error.category());
+  return found == registry.by_category.end() ? request_outcome::refused : found->second(error.code());
 }
 
-void tell_outcomes(error_category category, request_outcome (*of_code)(std::uint8_t code)) {
-  auto& all = all_told();
-  const std::lock_guard guard{all.mutex};
-  all.by_category[category] = of_code;
+void tell_outcomes(error_category category, request_outcome (*classify)(std::uint8_t code)) {
+  auto& registry = registered_outcomes();
+  const std::lock_guard guard{registry.mutex};
+  registry.by_category[category] = classify;
 }
 
-const char* to_string(request_outcome what) noexcept {
-  switch (what) {
+const char* to_string(request_outcome outcome) noexcept {
+  switch (outcome) {
     case request_outcome::not_done: return "not_done";
     case request_outcome::refused: return "refused";
     case request_outcome::unknown: break;

@@ -13,37 +13,37 @@ namespace bulwark {
 
 namespace {
 
-struct all_complaints {
+struct warning_limiter {
   std::mutex mutex;
   complaint_log log;
 };
 
-/// Never destroyed, as threads may still complain while the process ends.
-all_complaints& of_process() {
-  static auto& all = *new all_complaints;
-  return all;
+/// The limiter is never destroyed, because threads may still log while the process exits.
+warning_limiter& process_warning_limiter() {
+  static auto& limiter = *new warning_limiter;
+  return limiter;
 }
 
 }  // namespace
 
-void complain(const std::string& matter, const std::string& text) {
-  std::optional<std::uint64_t> left_out;
+void complain(const std::string& topic, const std::string& text) {
+  std::optional<std::uint64_t> suppressed;
   {
-    auto& all = of_process();
-    const std::lock_guard guard{all.mutex};
-    left_out = all.log.note(matter, std::chrono::steady_clock::now());
+    auto& limiter = process_warning_limiter();
+    const std::lock_guard guard{limiter.mutex};
+    suppressed = limiter.log.note(topic, std::chrono::steady_clock::now());
   }
-  if (!left_out) return;
-  if (*left_out == 0)
+  if (!suppressed) return;
+  if (*suppressed == 0)
     spdlog::warn("{}", one_line(text));
   else
-    spdlog::warn("{} ({} more since the last such line)", one_line(text), *left_out);
+    spdlog::warn("{} ({} more since the last such line)", one_line(text), *suppressed);
 }
 
-std::string complain_of_throw(const std::string& whose, const std::exception_ptr& thrown) {
-  auto what = error_text(error_of_exception(thrown));
-  complain(whose, whose + " threw " + what);
-  return what;
+std::string complain_of_throw(const std::string& source, const std::exception_ptr& exception) {
+  auto description = error_text(error_of_exception(exception));
+  complain(source, source + " threw " + description);
+  return description;
 }
 
 }  // namespace bulwark

@@ -5,11 +5,11 @@
 
 namespace bulwark {
 
-bool node_warnings::warn(node_warning what) {
+bool node_warnings::warn(node_warning warning) {
   const std::lock_guard guard{mutex_};
-  auto& known = warnings_[what.about];
-  if (known == what) return false;
-  known = std::move(what);
+  auto& known = warnings_[warning.about];
+  if (known == warning) return false;
+  known = std::move(warning);
   return true;
 }
 
@@ -22,13 +22,14 @@ std::vector<node_warning> node_warnings::all() const {
   const std::lock_guard guard{mutex_};
   std::vector<node_warning> list;
   list.reserve(warnings_.size());
-  for (const auto& [about, one] : warnings_) list.push_back(one);
+  for (const auto& [about, warning] : warnings_) list.push_back(warning);
   return list;
 }
 
 node_warnings& process_warnings() {
-  static auto& of_process = *new node_warnings;  // threads may still warn while the process ends
-  return of_process;
+  // It is never destroyed, because threads may still warn while the process exits.
+  static auto& warnings = *new node_warnings;
+  return warnings;
 }
 
 }  // namespace bulwark

@@ -18,11 +18,11 @@ class locked_pass {
   locked_pass() noexcept : outer_{std::exchange(open_, this)} {}
   ~locked_pass() {
     open_ = outer_;
-    for (auto& errand : errands_)
+    for (auto& action : errands_)
       if (outer_)
-        outer_->errands_.push_back(std::move(errand));
+        outer_->errands_.push_back(std::move(action));
       else
-        errand();
+        action();
   }
   locked_pass(const locked_pass&) = delete;
   locked_pass& operator=(const locked_pass&) = delete;
@@ -30,7 +30,7 @@ class locked_pass {
   /// Whether this thread is within one.
   [[nodiscard]] static bool is_open() noexcept { return open_ != nullptr; }
   /// While it is.
-  static void put_off(std::function<void()> errand) { open_->errands_.push_back(std::move(errand)); }
+  static void put_off(std::function<void()> action) { open_->errands_.push_back(std::move(action)); }
 
  private:
   static inline constinit thread_local locked_pass* open_ = nullptr;

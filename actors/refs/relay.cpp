@@ -12,35 +12,35 @@ namespace {
 
 class relay final : public proxy_actor {
  public:
-  relay(caf::actor_config& config, std::function<void(letter)> take)
-      : proxy_actor{config}, take_{std::move(take)} {}
+  relay(caf::actor_config& config, std::function<void(letter)> callback)
+      : proxy_actor{config}, callback_{std::move(callback)} {}
 
   using proxy_actor::enqueue;
 
   void enqueue(caf::mailbox_element_ptr element, actor_host) override {
     if (element->mid.is_response()) name_loss_plainly(*element);
-    take_({std::move(element->sender), element->mid, take_content(*element)});
+    callback_({std::move(element->sender), element->mid, take_content(*element)});
   }
 
   const char* name() const override { return "bulwark.relay"; }
 
  private:
-  const std::function<void(letter)> take_;
+  const std::function<void(letter)> callback_;
 };
 
 }  // namespace
 
-caf::actor make_relay(caf::actor_system& system, std::function<void(letter)> take) {
-  return make_proxy<relay>(system, std::move(take));
+caf::actor make_relay(caf::actor_system& system, std::function<void(letter)> callback) {
+  return make_proxy<relay>(system, std::move(callback));
 }
 
-void post_letter(const caf::actor& to, letter what) {
-  hand_on(to, new_element(std::move(what.sender), what.id, std::move(what.content)), nullptr);
+void post_letter(const caf::actor& receiver, letter message) {
+  hand_on(receiver, new_element(std::move(message.sender), message.id, std::move(message.content)), nullptr);
 }
 
-void answer_letter(const letter& what, caf::message with) {
-  if (what.sender && what.id.is_request())
-    hand_on(what.sender, new_element(nullptr, what.id.response_id(), std::move(with)), nullptr);
+void answer_letter(const letter& message, caf::message response) {
+  if (message.sender && message.id.is_request())
+    hand_on(message.sender, new_element(nullptr, message.id.response_id(), std::move(response)), nullptr);
 }
 
 }  // namespace bulwark

@@ -17,10 +17,10 @@ namespace bulwark {
 
 namespace {
 
-class answer_way final : public stand_in {
+class reply_route final : public stand_in {
  public:
-  answer_way(caf::actor_config& config, caf::strong_actor_ptr asker, std::optional<delivery_id> name)
-      : stand_in{config, std::move(asker)}, delivery{std::move(name)} {}
+  reply_route(caf::actor_config& config, caf::strong_actor_ptr requester, std::optional<delivery_id> name)
+      : stand_in{config, std::move(requester)}, delivery{std::move(name)} {}
 
   using stand_in::enqueue;
 
@@ -41,7 +41,7 @@ class answer_way final : public stand_in {
   const char* name() const override { return "bulwark.answer_way"; }
 
   const std::optional<delivery_id> delivery;
-  request_context_registration note;
+  request_context_registration registration;
   bool attaches_schemas = false;
 };
 
@@ -50,23 +50,24 @@ class answer_way final : public stand_in {
 void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name,
                   bool attaches_schemas) {
   if (!request.mid.is_request() || !request.sender) return;
-  const auto limit = limited_id::limit_in(request.mid.integer_value());
-  if (!name && !limit && request.sender->node() == system.node()) return;
-  const auto way = make_proxy<answer_way>(system, std::move(request.sender), std::move(name));
-  auto& its = proxy_behind<answer_way>(way);
-  its.attaches_schemas = attaches_schemas;
-  its.follow_original();
-  if (limit) {
-    const request_context from_afar{system.clock().now() + *limit,
-                                    caf::actor_cast<caf::actor_addr>(its.original())};
-    its.note = {way.address(), request.mid, std::make_shared<const request_context>(from_afar)};
+  const auto timeout = limited_id::limit_in(request.mid.integer_value());
+  if (!name && !timeout && request.sender->node() == system.node()) return;
+  const auto proxy = make_proxy<reply_route>(system, std::move(request.sender), std::move(name));
+  auto& route = proxy_behind<reply_route>(proxy);
+  route.attaches_schemas = attaches_schemas;
+  route.follow_original();
+  if (timeout) {
+    const request_context remote_context{system.clock().now() + *timeout,
+                                         caf::actor_cast<caf::actor_addr>(route.original())};
+    route.registration = {proxy.address(), request.mid,
+                          std::make_shared<const request_context>(remote_context)};
   }
-  request.sender = caf::actor_cast<caf::strong_actor_ptr>(way);
+  request.sender = caf::actor_cast<caf::strong_actor_ptr>(proxy);
 }
 
 std::optional<delivery_id> name_of_delivery(const caf::strong_actor_ptr& sender) {
-  const auto* way = sender ? dynamic_cast<const answer_way*>(sender->get()) : nullptr;
-  return way ? way->delivery : std::nullopt;
+  const auto* proxy = sender ? dynamic_cast<const reply_route*>(sender->get()) : nullptr;
+  return proxy ? proxy->delivery : std::nullopt;
 }
 
 }  // namespace bulwark

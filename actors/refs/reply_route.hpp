@@ -9,16 +9,16 @@
 
 namespace bulwark {
 
-/// Has the answer to a request from another node go by way of this one, which notices when its type is not
-/// registered: CAF would drop it, and who asked would wait until its time is over. Then that gets an error.
-/// If its id tells how long that waits, it gets an request_context.
+/// Routes the answer to a remote request through a local proxy, which replaces an answer of an unregistered
+/// type with an error. CAF would drop such an answer, and the requester would wait until its timeout. If the
+/// request id encodes a timeout, the request also gets a request_context.
 ///
-/// `name`: what a router called the request. A gate sends it in a name of its own, by which nobody could tell
-/// that it comes again.
+/// `name` is the delivery id that a router gave the request. A gate forwards requests under its own ids,
+/// which would not reveal a redelivery.
 void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name,
                   bool attaches_schemas = false);
 
-/// The name that was given to watch_answer(), by the sender that the request has had since.
+/// Returns the delivery id that was passed to watch_answer(), given the request's new sender.
 [[nodiscard]] std::optional<delivery_id> name_of_delivery(const caf::strong_actor_ptr& sender);
 
 }  // namespace bulwark

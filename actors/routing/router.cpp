@@ -98,9 +98,9 @@ std::string validate(const router_options& options) {
   if (options.policy.kind == routing_kind::consistent_hash && !options.key_of)
     return "consistent_hash needs key_of";
   if (!(options.remote_weight > 0 && options.remote_weight <= 1))
-    return "remote_weight is above 0 and at most 1";
-  if (options.attempts_max < 1 || options.attempts_max > 15) return "attempts_max is between 1 and 15";
-  if (options.answer_limit <= duration::zero()) return "answer_limit is above 0";
+    return "remote_weight must be above 0 and at most 1";
+  if (options.attempts_max < 1 || options.attempts_max > 15) return "attempts_max must be between 1 and 15";
+  if (options.answer_limit <= duration::zero()) return "answer_limit must be above 0";
   return {};
 }
 

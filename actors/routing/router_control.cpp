@@ -29,9 +29,10 @@ router_report report_about(const router_hub& hub) {
 }
 
 caf::error apply(router_hub& hub, const change_worker& order) {
-  if (!order.worker) return caf::make_error(caf::sec::invalid_argument, std::string{"which worker?"});
+  if (!order.worker)
+    return caf::make_error(caf::sec::invalid_argument, std::string{"no worker was specified"});
   if (order.what == worker_change::join && order.weight_percent == 0)
-    return caf::make_error(caf::sec::invalid_argument, std::string{"a weight is above 0"});
+    return caf::make_error(caf::sec::invalid_argument, std::string{"a weight must be above 0"});
   switch (order.what) {
     case worker_change::join: hub.add(order.worker, order.weight_percent / 100.0); break;
     case worker_change::leave: hub.remove(order.worker); break;
@@ -42,16 +43,17 @@ caf::error apply(router_hub& hub, const change_worker& order) {
 }
 
 caf::error apply(router_hub& hub, const prefer_worker& order) {
-  if (!order.worker) return caf::make_error(caf::sec::invalid_argument, std::string{"which worker?"});
+  if (!order.worker)
+    return caf::make_error(caf::sec::invalid_argument, std::string{"no worker was specified"});
   if (order.percent < 1 || order.percent > 100)
-    return caf::make_error(caf::sec::invalid_argument, std::string{"a preference is 1 to 100 percent"});
+    return caf::make_error(caf::sec::invalid_argument, std::string{"a preference must be 1 to 100 percent"});
   hub.prefer(order.worker, order.percent / 100.0);
   return {};
 }
 
 caf::error apply(router_hub& hub, const set_router_policy& order) {
   const auto policy = parse_policy(order.policy);
-  if (!policy) return caf::make_error(caf::sec::invalid_argument, "no policy: " + order.policy);
+  if (!policy) return caf::make_error(caf::sec::invalid_argument, "unknown routing policy: " + order.policy);
   if (policy->kind == routing_kind::consistent_hash && !hub.options().key_of)
     return caf::make_error(caf::sec::invalid_argument, std::string{"consistent_hash needs key_of"});
   hub.choose_by(make_chooser(*policy), policy->kind);

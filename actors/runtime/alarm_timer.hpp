@@ -13,21 +13,21 @@
 
 namespace bulwark {
 
-/// Wakes one thread at a time that others may change. Unlike a condition variable it does not wake the thread
-/// to tell it the new time. Thread-safe.
+/// Wakes one thread at a time that other threads may change. Unlike with a condition variable, changing the
+/// time does not wake the thread. This class is thread-safe.
 class alarm_timer {
  public:
   /// Throws std::system_error.
   alarm_timer() : descriptor_{::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC)} {
-    if (descriptor_ < 0) throw std::system_error{errno, std::generic_category(), "cannot make a timer"};
+    if (descriptor_ < 0) throw std::system_error{errno, std::generic_category(), "cannot create a timer"};
   }
   ~alarm_timer() { ::close(descriptor_); }
   alarm_timer(const alarm_timer&) = delete;
   alarm_timer& operator=(const alarm_timer&) = delete;
 
-  /// Replaces the time that was set, even if that has come and nobody has noticed yet.
+  /// Replaces the previous time, even if that has already expired unnoticed.
   void ring_in(duration delay) const {
-    delay = std::max(delay, duration{1});  // zero means never
+    delay = std::max(delay, duration{1});  // Zero would disarm the timer.
     constexpr std::chrono::seconds second{1};
     itimerspec when{};
     when.it_value.tv_sec = delay / second;
@@ -41,8 +41,8 @@ class alarm_timer {
   }
 
   void wait() const {
-    std::uint64_t rings = 0;
-    while (::read(descriptor_, &rings, sizeof rings) < 0 && errno == EINTR) {
+    std::uint64_t expirations = 0;
+    while (::read(descriptor_, &expirations, sizeof expirations) < 0 && errno == EINTR) {
     }
   }
 

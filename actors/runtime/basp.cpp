@@ -15,16 +15,16 @@ namespace bulwark {
 
 namespace {
 
-/// Who listens greets with the version of BASP, who dials only with the id of its node.
-struct release_of_caf {
+/// The server's handshake contains the BASP version. The client's handshake contains only its node id.
+struct caf_release {
   std::string_view name;
   std::uint64_t basp_version;
   std::uint32_t node_id_bytes;
 };
-constexpr std::array releases_of_caf{release_of_caf{"0.17", 3, 32}, release_of_caf{"1", 8, 25}};
-constexpr const auto& own_release = releases_of_caf[CAF_MAJOR_VERSION];
+constexpr std::array caf_releases{caf_release{"0.17", 3, 32}, caf_release{"1", 8, 25}};
+constexpr const auto& own_release = caf_releases[CAF_MAJOR_VERSION];
 
-/// Where in a header the length of the payload stands.
+/// These offsets delimit the payload length in a header.
 constexpr std::size_t length_begin = 4;
 constexpr std::size_t length_end = 8;
 
@@ -49,31 +49,31 @@ bool is_same_but_for_length(std::string_view header, std::string_view other) {
 
 std::optional<caf::io::connection_handle> connection_to(const caf::node_id& node, const caf::actor& basp) {
   auto* const broker = dynamic_cast<caf::io::basp_broker*>(caf::actor_cast<caf::abstract_actor*>(basp));
-  constexpr auto over = caf::abstract_actor::is_shutting_down_flag | caf::abstract_actor::is_terminated_flag;
-  if (!broker || broker->getf(over)) return std::nullopt;
+  constexpr auto exit_flags =
+      caf::abstract_actor::is_shutting_down_flag | caf::abstract_actor::is_terminated_flag;
+  if (!broker || broker->getf(exit_flags)) return std::nullopt;
   const auto found = broker->instance.tbl().lookup_direct(node);
   return found ? std::optional{*found} : std::nullopt;
 }
 
 std::string objection_to_greeting(std::string_view header) {
-  constexpr std::uint8_t of_listener = 0;
-  constexpr std::uint8_t of_dialler = 1;
+  constexpr std::uint8_t server_handshake = 0;
+  constexpr std::uint8_t client_handshake = 1;
   std::uint32_t kind_and_flags = 0;
   std::uint32_t length = 0;
   std::uint64_t version = 0;
   using plain_bytes::take;
   if (!take(header, kind_and_flags) || !take(header, length) || !take(header, version)) return {};
   const auto kind = kind_and_flags >> 24;
-  const auto other = std::ranges::find_if(releases_of_caf, [&](const release_of_caf& one) {
-    return kind == of_listener ? version == one.basp_version
-                               : kind == of_dialler && length == one.node_id_bytes;
+  const auto other = std::ranges::find_if(caf_releases, [&](const caf_release& release) {
+    return kind == server_handshake ? version == release.basp_version
+                                    : kind == client_handshake && length == release.node_id_bytes;
   });
-  if (other == releases_of_caf.end() || other->name == own_release.name) return {};
+  if (other == caf_releases.end() || other->name == own_release.name) return {};
   return "it is built on CAF " + std::string{other->name} + " and this node on CAF " +
          std::string{own_release.name} +
-         ", which cannot talk to each other. Build all nodes on the same one; to change it, stop them all "
-         "and "
-         "start them on their data, or on a backup";
+         ", which cannot talk to each other. Build all nodes on the same CAF version; to change it, stop "
+         "all nodes and restart them from their data or from a backup";
 }
 
 #if CAF_MAJOR_VERSION == 0

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// What links need of BASP, which is CAF's protocol between nodes.
+// This header gives links access to BASP, which is CAF's protocol between nodes.
 
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
@@ -15,22 +15,22 @@
 
 namespace bulwark {
 
-/// What CAF's connections read into and write from.
+/// The buffer type of CAF's connections.
 using network_bytes = std::remove_reference_t<decltype(std::declval<caf::io::scribe&>().wr_buf())>;
 
-/// CAF's actor for connections between nodes.
+/// Returns the CAF actor that manages connections between nodes.
 [[nodiscard]] caf::actor basp_of(caf::actor_system& system);
 
-/// The connection to a node; none if there is none. For the network's thread, which alone may look it up.
+/// Returns the connection to a node, if there is one. Only the network thread may call this.
 [[nodiscard]] std::optional<caf::io::connection_handle> connection_to(const caf::node_id& node,
                                                                       const caf::actor& basp);
 
-/// A frame is a header, which tells the length of the payload, and that.
+/// A frame consists of a header, which contains the payload length, and the payload.
 inline constexpr std::size_t frame_header_bytes = caf::io::basp::header_size;
 
-/// @pre of these three: a header is whole
+/// @pre the header is complete; this also applies to the next two functions
 [[nodiscard]] std::size_t payload_bytes_of(std::string_view header);
-/// Has its header tell the length that the frame has.
+/// Updates the payload length in the header to match the size of the frame.
 void set_payload_bytes(std::string& frame);
 [[nodiscard]] bool is_same_but_for_length(std::string_view header, std::string_view other);
 
@@ -38,8 +38,8 @@ void set_payload_bytes(std::string& frame);
 void append_frame(caf::actor_system& system, network_bytes& out, caf::actor_id from, caf::actor_id to,
                   const caf::message& content);
 
-/// Of the first bytes that come by a connection: if a node with another CAF sent them, which one that is and
-/// the way out; else empty. Neither CAF would say why it understands nothing.
+/// Checks the first bytes of a connection. If the peer uses another version of CAF, it returns a message with
+/// that version and the remedy, and otherwise an empty string. CAF itself would fail without an explanation.
 [[nodiscard]] std::string objection_to_greeting(std::string_view header);
 
 }  // namespace bulwark

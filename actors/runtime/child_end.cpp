@@ -15,13 +15,14 @@ namespace {
 
 #if CAF_MAJOR_VERSION == 0
 
-/// A down_msg in one allocation, known by its type.
-class end_element final : public caf::mailbox_element,
-                          public caf::detail::tuple_vals_impl<caf::type_erased_tuple, caf::down_msg> {
+/// Holds a down_msg in a single allocation. The element is recognized by its type.
+class down_element final : public caf::mailbox_element,
+                           public caf::detail::tuple_vals_impl<caf::type_erased_tuple, caf::down_msg> {
  public:
-  end_element(caf::strong_actor_ptr child, caf::down_msg what)
-      : mailbox_element{std::move(child), caf::make_message_id(), {}}, tuple_vals_impl{std::move(what)} {}
-  [[gnu::hot]] ~end_element() override = default;
+  down_element(caf::strong_actor_ptr child, caf::down_msg notification)
+      : mailbox_element{std::move(child), caf::make_message_id(), {}},
+        tuple_vals_impl{std::move(notification)} {}
+  [[gnu::hot]] ~down_element() override = default;
 
   caf::type_erased_tuple& content() override { return *this; }
   [[nodiscard]] const caf::type_erased_tuple& content() const override { return *this; }
@@ -31,47 +32,48 @@ class end_element final : public caf::mailbox_element,
   [[nodiscard]] const caf::down_msg& down() const noexcept { return std::get<0>(data()); }
 };
 
-caf::mailbox_element_ptr telling_end(caf::strong_actor_ptr child, caf::down_msg what) {
-  return caf::mailbox_element_ptr{new end_element{std::move(child), std::move(what)}};
+caf::mailbox_element_ptr make_down_element(caf::strong_actor_ptr child, caf::down_msg notification) {
+  return caf::mailbox_element_ptr{new down_element{std::move(child), std::move(notification)}};
 }
 
-const caf::down_msg* told_end(const caf::mailbox_element& element) noexcept {
-  // By address, as the class is final and ours: `==` would compare the names for every other message.
-  return &typeid(element) == &typeid(end_element) ? &static_cast<const end_element&>(element).down()
-                                                  : nullptr;
+const caf::down_msg* down_message_in(const caf::mailbox_element& element) noexcept {
+  // Comparing addresses is safe for our own final class. `==` would compare type names for all other
+  // messages.
+  return &typeid(element) == &typeid(down_element) ? &static_cast<const down_element&>(element).down()
+                                                   : nullptr;
 }
 
 #else
 
-/// A down_msg that is known by its id, which says that it was answered.
-caf::mailbox_element_ptr telling_end(caf::strong_actor_ptr child, caf::down_msg what) {
+/// Creates a down_msg that is recognized by the "answered" flag in its message id.
+caf::mailbox_element_ptr make_down_element(caf::strong_actor_ptr child, caf::down_msg notification) {
   return caf::make_mailbox_element(std::move(child),
                                    caf::message_id{caf::message_id::answered_flag_mask}.with_category(
                                        caf::message_id::normal_message_category),
-                                   std::move(what));
+                                   std::move(notification));
 }
 
-const caf::down_msg* told_end(const caf::mailbox_element& element) noexcept {
+const caf::down_msg* down_message_in(const caf::mailbox_element& element) noexcept {
   const bool is_end = element.mid.is_answered() && element.payload.match_elements<caf::down_msg>();
   return is_end ? &element.payload.get_as<caf::down_msg>(0) : nullptr;
 }
 
 #endif
 
-class end_watch final : public caf::attachable {
+class exit_monitor final : public caf::attachable {
  public:
-  end_watch(caf::actor_addr child, caf::actor_addr supervisor)
+  exit_monitor(caf::actor_addr child, caf::actor_addr supervisor)
       : child_{std::move(child)}, supervisor_{std::move(supervisor)} {}
-  [[gnu::hot]] ~end_watch() override = default;
+  [[gnu::hot]] ~exit_monitor() override = default;
 
   [[gnu::hot]] void actor_exited(const caf::error& reason, detail::host_of_caf* host) override {
     const auto supervisor = caf::actor_cast<caf::strong_actor_ptr>(supervisor_);
     if (!supervisor) return;
-    const bool was_gone = reason == caf::exit_reason::unknown && child_.node() != supervisor->node();
+    const bool was_unreachable = reason == caf::exit_reason::unknown && child_.node() != supervisor->node();
     auto sender = caf::actor_cast<caf::strong_actor_ptr>(child_);
     caf::down_msg down{std::move(child_),
-                       was_gone ? caf::make_error(caf::exit_reason::remote_link_unreachable) : reason};
-    supervisor->get()->enqueue(telling_end(std::move(sender), std::move(down)), host);
+                       was_unreachable ? caf::make_error(caf::exit_reason::remote_link_unreachable) : reason};
+    supervisor->get()->enqueue(make_down_element(std::move(sender), std::move(down)), host);
   }
 
  private:
@@ -82,11 +84,11 @@ class end_watch final : public caf::attachable {
 }  // namespace
 
 [[gnu::hot]] void watch_end(const caf::actor& child, caf::actor_addr supervisor) {
-  child->attach(std::make_unique<end_watch>(child.address(), std::move(supervisor)));
+  child->attach(std::make_unique<exit_monitor>(child.address(), std::move(supervisor)));
 }
 
 [[gnu::hot]] const caf::down_msg* end_told_by(const caf::mailbox_element& element) noexcept {
-  return told_end(element);
+  return down_message_in(element);
 }
 
 }  // namespace bulwark

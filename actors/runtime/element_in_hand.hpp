@@ -3,11 +3,11 @@
 
 #include <caf/config.hpp>
 
-// How a service_actor holds the message that it is at. Both have:
+// A service_actor accesses its current message through these names, which exist for both versions of CAF:
 //
-//   with_receipt(element, arguments...)   the element with a work_receipt, which ends with it
-//   element_in_hand                       stands around the handling of any element
-//   hear_answer(actor, answer, consume)   has `consume` take an answer, and notices that no handler takes it
+//   with_receipt(element, arguments...)   attaches a work_receipt, which is destroyed with the element
+//   element_in_hand                       is a scope around the handling of any element
+//   hear_answer(actor, answer, consume)   passes an answer to `consume`, and detects if no handler accepts it
 #if CAF_MAJOR_VERSION == 0
 #include "caf_0_17/element_in_hand.hpp"
 #else

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// Makes elements of mailboxes, and takes them apart.
+// These functions create and inspect mailbox elements.
 
 #include <caf/all.hpp>
 #include <cstddef>
@@ -12,7 +12,7 @@
 
 namespace bulwark {
 
-/// The actors that an answer has to pass on its way back, where they are composed; CAF 1 has none.
+/// Lists the composed actors that an answer must pass through. The list is always empty with CAF 1.
 using answer_stages = std::vector<caf::strong_actor_ptr>;
 
 #if CAF_MAJOR_VERSION == 0
@@ -24,8 +24,8 @@ using answer_stages = std::vector<caf::strong_actor_ptr>;
 [[nodiscard]] inline answer_stages stages_of(const caf::mailbox_element& element) { return element.stages; }
 inline answer_stages take_stages(caf::mailbox_element& element) { return std::exchange(element.stages, {}); }
 
-[[nodiscard]] inline bulwark::detail::part_type type_at(const message_content& content, std::size_t at) {
-  return content.type(at);
+[[nodiscard]] inline bulwark::detail::part_type type_at(const message_content& content, std::size_t index) {
+  return content.type(index);
 }
 [[nodiscard]] inline bulwark::detail::part_type first_type(const message_content& content) {
   return content.empty() ? caf::make_rtti_pair<caf::unit_t>() : content.type(0);
@@ -34,18 +34,17 @@ template <class T>
 [[nodiscard]] bool begins_with(const message_content& content) {
   return !content.empty() && content.match_element<T>(0);
 }
-/// Others hold it as well: to change it takes a copy.
+/// Returns whether the content has other owners, so that modifying it requires a copy.
 [[nodiscard]] inline bool is_shared(const message_content& content) { return content.shared(); }
 [[nodiscard]] inline caf::message without_first(const caf::message& content) { return content.drop(1); }
 [[nodiscard]] inline caf::message value_at(const caf::message& content, std::size_t index) {
   return content.slice(index, 1);
 }
-/// What CAF has an actor do, as opposed to what it tells it.
-[[nodiscard]] inline bool is_errand(const message_content& content) {
+/// Returns whether the message is an internal instruction from CAF, such as a timeout.
+[[nodiscard]] inline bool is_runtime_message(const message_content& content) {
   return content.match_elements<caf::timeout_msg>();
 }
-/// Where an answer says in whichever words that who was asked has ended or is out of reach, it then says
-/// `request_receiver_down`.
+/// Replaces any error that means that the receiver has exited or is unreachable with `request_receiver_down`.
 inline void name_loss_plainly(caf::mailbox_element&) {}
 
 #else
@@ -57,8 +56,8 @@ inline void name_loss_plainly(caf::mailbox_element&) {}
 [[nodiscard]] inline answer_stages stages_of(const caf::mailbox_element&) { return {}; }
 inline answer_stages take_stages(caf::mailbox_element&) { return {}; }
 
-[[nodiscard]] inline bulwark::detail::part_type type_at(const message_content& content, std::size_t at) {
-  return content.type_at(at);
+[[nodiscard]] inline bulwark::detail::part_type type_at(const message_content& content, std::size_t index) {
+  return content.type_at(index);
 }
 [[nodiscard]] inline bulwark::detail::part_type first_type(const message_content& content) {
   return !content || content.empty() ? caf::type_id_v<caf::unit_t> : content.type_at(0);
@@ -74,7 +73,7 @@ template <class T>
 [[nodiscard]] inline caf::message value_at(const caf::message& content, std::size_t index) {
   return caf::message_builder{}.append_from(content, index, 1).move_to_message();
 }
-[[nodiscard]] inline bool is_errand(const message_content& content) {
+[[nodiscard]] inline bool is_runtime_message(const message_content& content) {
   return content.match_elements<caf::timeout_msg>() || content.match_elements<caf::action>();
 }
 inline void name_loss_plainly(caf::mailbox_element& answer) {
@@ -87,16 +86,17 @@ inline void name_loss_plainly(caf::mailbox_element& answer) {
 
 #endif
 
-/// From the same sender, with the same way back; takes that from `like`.
-[[nodiscard]] inline caf::mailbox_element_ptr with_content(caf::mailbox_element& like, caf::message content) {
-  return new_element(std::move(like.sender), like.mid, std::move(content), take_stages(like));
+/// Creates an element with new content. The sender, id and stages are moved from `original`.
+[[nodiscard]] inline caf::mailbox_element_ptr with_content(caf::mailbox_element& original,
+                                                           caf::message content) {
+  return new_element(std::move(original.sender), original.mid, std::move(content), take_stages(original));
 }
 
-/// Answers a request straight to who asked, in the name of `by`.
-inline void send_error(const caf::strong_actor_ptr& asker, caf::message_id request, caf::error problem,
-                       caf::strong_actor_ptr by = nullptr) {
-  asker->enqueue(new_element(std::move(by), request.response_id(), caf::make_message(std::move(problem))),
-                 nullptr);
+/// Sends an error response directly to the requester, on behalf of `sender`.
+inline void send_error(const caf::strong_actor_ptr& requester, caf::message_id request, caf::error problem,
+                       caf::strong_actor_ptr sender = nullptr) {
+  requester->enqueue(
+      new_element(std::move(sender), request.response_id(), caf::make_message(std::move(problem))), nullptr);
 }
 
 }  // namespace bulwark

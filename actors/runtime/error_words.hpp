@@ -8,13 +8,13 @@
 
 namespace bulwark {
 
-/// See explain_errors(); empty if nobody has said.
+/// Returns the description of a code, or an empty string if it has none. See explain_errors().
 [[nodiscard]] std::string meaning_of_code(error_category category, std::uint8_t code);
 
-/// Whether somebody has said what its codes mean.
+/// Returns whether the codes of the category have descriptions.
 [[nodiscard]] bool is_explained(error_category category);
 
-/// Where CAF can be told how to put errors into words: by error_sentence().
+/// Makes CAF print the category with error_sentence(), if this version of CAF supports error renderers.
 void render_by_sentence(caf::actor_system_config& config, error_category category);
 
 }  // namespace bulwark

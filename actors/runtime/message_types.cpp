@@ -11,9 +11,9 @@ namespace bulwark {
 std::string types_text(const message_content& content) {
   if (content.empty()) return "a message without content, or of a type that is not registered here";
   std::string text;
-  for (std::size_t at = 0; at < content.size(); ++at) {
-    if (at > 0) text += ", ";
-    text += part_type_text(type_at(content, at));
+  for (std::size_t index = 0; index < content.size(); ++index) {
+    if (index > 0) text += ", ";
+    text += part_type_text(type_at(content, index));
   }
   return text;
 }
@@ -21,13 +21,13 @@ std::string types_text(const message_content& content) {
 // NOLINTNEXTLINE(misc-no-recursion)
 std::string find_unregistered(const caf::actor_system& system, const message_content& content) {
   std::string found;
-  for (std::size_t at = 0; at < content.size() && found.empty(); ++at) {
-    if (content.match_element<caf::message>(at))
-      found = find_unregistered(system, content.get_as<caf::message>(at));
-    else if (content.match_element<caf::error>(at) && content.get_as<caf::error>(at))
-      found = find_unregistered(system, content.get_as<caf::error>(at).context());
-    else if (!can_travel(system, type_at(content, at)))
-      found = part_type_text(type_at(content, at));
+  for (std::size_t index = 0; index < content.size() && found.empty(); ++index) {
+    if (content.match_element<caf::message>(index))
+      found = find_unregistered(system, content.get_as<caf::message>(index));
+    else if (content.match_element<caf::error>(index) && content.get_as<caf::error>(index))
+      found = find_unregistered(system, content.get_as<caf::error>(index).context());
+    else if (!can_travel(system, type_at(content, index)))
+      found = part_type_text(type_at(content, index));
   }
   return found;
 }

@@ -7,20 +7,20 @@
 
 namespace bulwark {
 
-/// The type of one part of a message as it is written in C++.
+/// Returns the C++ name of the type of one value of a message.
 [[nodiscard]] std::string part_type_text(detail::part_type type);
 
-/// The types of a message as they are written in C++: "shop::order, int".
+/// Returns the C++ names of the types of a message, such as "shop::order, int".
 [[nodiscard]] std::string types_text(const message_content& content);
 
-/// The name of the first type in a message that keeps it from going to another node, as nobody registered
-/// it; empty if it can go. Looks into the messages and errors that it contains, too.
+/// Returns the name of the first unregistered type in a message, or an empty string if the message can be
+/// sent to another node. It also checks nested messages and errors.
 [[nodiscard]] std::string find_unregistered(const caf::actor_system& system, const message_content& content);
 
-/// Of one part of a message, without looking into it.
+/// Returns whether the type can be sent to another node. It does not check nested values.
 [[nodiscard]] bool can_travel(const caf::actor_system& system, detail::part_type type);
 
-/// `sec::unknown_type`, with the name of the type and what to do about it.
+/// Returns `sec::unknown_type` with the name of the type and the remedy.
 [[nodiscard]] caf::error unregistered_error(const std::string& type);
 
 }  // namespace bulwark

@@ -31,17 +31,18 @@ namespace {
 std::string service_meaning(std::uint8_t code) {
   switch (static_cast<service_error>(code)) {
     case service_error::none: break;
-    case service_error::overloaded: return "more wait for it than there is room for; ask again later";
-    case service_error::no_worker: return "there is nobody to do it at the moment; ask again later";
-    case service_error::expired: return "it waited too long for somebody to do it, and was not handled";
-    case service_error::poisoned: return "everybody who got it ended, so it is given to nobody else";
+    case service_error::overloaded: return "the service's queue is full; retry later";
+    case service_error::no_worker: return "no worker is available; retry later";
+    case service_error::expired: return "the request waited too long for a worker and was not handled";
+    case service_error::poisoned:
+      return "every worker that received the message exited, so it is not delivered again";
     case service_error::not_handled:
-      return "whoever was to handle it ended before it began; asking again is safe";
+      return "the receiver exited before it handled the request; it is safe to retry";
     case service_error::fenced:
-      return "its node may not serve it any more, and did not handle it; asking again is safe";
+      return "the node may no longer run the service and did not handle the request; it is safe to retry";
     case service_error::hung:
-      return "its handler did not return in time, and was given up; it may have been done, or may be yet";
-    case service_error::partly_done: return "some of its steps were done, and one was not";
+      return "the handler timed out and was abandoned; the request may have taken effect, or still may";
+    case service_error::partly_done: return "some steps of the request were executed, but one was not";
   }
   return {};
 }

@@ -15,7 +15,7 @@ namespace bulwark {
 
 namespace {
 
-caf::resumable* actor_of(worker_pool::job what) { return static_cast<caf::resumable*>(what); }
+caf::resumable* actor_of(worker_pool::job task) { return static_cast<caf::resumable*>(task); }
 
 }  // namespace
 
@@ -27,32 +27,32 @@ void actor_threads::make_pool(actor_host host, const worker_pool_options& option
 
 void actor_threads::start_threads(std::function<void()> run_clock) {
   pool_->start();
-  timer_ = std::thread{[this, life = std::move(run_clock)] { host_thread("bulwark.clock", life); }};
+  timer_ = std::thread{[this, body = std::move(run_clock)] { host_thread("bulwark.clock", body); }};
 }
 
-[[gnu::hot]] bool actor_threads::run(worker_pool::job what) {
-  forget_quiet_logger(home_);
-  return actor_of(what)->resume(host_, throughput_) == caf::resumable::resume_later;
+[[gnu::hot]] bool actor_threads::run(worker_pool::job task) {
+  forget_quiet_logger(actor_system_);
+  return actor_of(task)->resume(host_, throughput_) == caf::resumable::resume_later;
 }
 
-[[gnu::hot]] void actor_threads::release(worker_pool::job what) {
-  caf::intrusive_ptr_release(actor_of(what));
+[[gnu::hot]] void actor_threads::release(worker_pool::job task) {
+  caf::intrusive_ptr_release(actor_of(task));
 }
 
-void actor_threads::takes_long(worker_pool::job what) {
-  if (auto* service = dynamic_cast<service_actor*>(actor_of(what)))
+void actor_threads::takes_long(worker_pool::job task) {
+  if (auto* service = dynamic_cast<service_actor*>(actor_of(task)))
     service->handler_watch().report_if_blocked();
 }
 
-void actor_threads::lacks_threads(const std::string& why) {
-  complain("threads", "actors wait, as handlers block their threads and " + why);
+void actor_threads::lacks_threads(const std::string& reason) {
+  complain("threads", "actors are waiting because handlers block their threads and " + reason);
 }
 
-void actor_threads::host_thread(const char* name, const std::function<void()>& life) {
+void actor_threads::host_thread(const char* name, const std::function<void()>& body) {
   caf::detail::set_thread_name(name);
-  announce_thread(home_);
-  life();
-  home_.thread_terminates();
+  announce_thread(actor_system_);
+  body();
+  actor_system_.thread_terminates();
 }
 
 [[gnu::hot]] short_turn::short_turn() noexcept { ++actor_threads::short_turns; }
@@ -65,8 +65,8 @@ void actor_threads::host_thread(const char* name, const std::function<void()>& l
 [[gnu::hot]] long_stretch::~long_stretch() { actor_threads::short_turns = turns_around_; }
 
 scheduler_stats scheduler_stats_of(caf::actor_system& system) {
-  const auto* own = dynamic_cast<const actor_threads*>(&system.scheduler());
-  return own ? own->stats() : scheduler_stats{};
+  const auto* threads = dynamic_cast<const actor_threads*>(&system.scheduler());
+  return threads ? threads->stats() : scheduler_stats{};
 }
 
 }  // namespace bulwark

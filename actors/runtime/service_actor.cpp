@@ -29,7 +29,7 @@ unknown_result refuse_unknown(caf::scheduled_actor* self, unknown_message&) {
   if (content.size() == 1 && content.match_element<packets_taken>(0)) return caf::message{};
   const auto what =
       static_cast<service_actor*>(self)->label() + " does not understand " + types_text(content);
-  complain(what, what + ": none of its handlers takes that");
+  complain(what, what + ": none of its handlers accepts that type");
   if (self->current_message_id().is_request()) return caf::make_error(caf::sec::unexpected_message, what);
   return caf::delegated<caf::message>{};  // no answer; caf::drop would send an error to the sender and may
                                           // kill it
@@ -207,7 +207,7 @@ bool service_actor::admit_tallied(caf::mailbox_element& element) {
   try {
     return mailbox_actor::resume(host, throughput);
   } catch (...) {
-    complain_of_throw("the end of " + label(), std::current_exception());
+    complain_of_throw("the exit handler of " + label(), std::current_exception());
     if (!getf(is_shutting_down_flag)) fail_state_ = error_of_exception(std::current_exception());
     bhvr_stack_.clear();
     bhvr_stack_.cleanup();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What a service_actor leaves when it ends.
+// This file deals with the unhandled messages of a service_actor that exits.
 #include <caf/all.hpp>
 #include <utility>
 
@@ -16,29 +16,29 @@ bool service_actor::is_mail(const caf::mailbox_element& element) {
   const auto& content = element.content();
   return (!element.mid.is_response() || is_tallied(element.mid)) &&
          !content.match_elements<caf::exit_msg>() && !content.match_elements<caf::down_msg>() &&
-         !is_errand(content);
+         !is_runtime_message(content);
 }
 
 bool service_actor::leave_mail_to(mail_heir heir, bool with_poison) {
   keeps_poison_.store(with_poison, std::memory_order_relaxed);
   will_.store(std::make_shared<const will>(will{std::move(heir), with_poison}));
-  return !ending_.load();  // cleanup() looks in the other order, so that one of the two notices the other
+  return !ending_.load();  // cleanup() uses the opposite order, so at least one side sees the other.
 }
 
-/// A copy: CAF destroys the element on its way out.
+/// Keeps a copy, because CAF destroys the element while the actor exits.
 void service_actor::keep_poison(caf::mailbox_element& element, const element_in_hand& in_hand) {
   const auto last_will = will_.load();
   if (!last_will || !last_will->with_poison || !is_mail(element)) return;
   failed_on_ = new_element(element.sender, element.mid, in_hand.content(), stages_of(element));
-  element.mid.mark_as_answered();  // the heir answers
+  element.mid.mark_as_answered();  // The receiver of the remaining mail will answer.
 }
 
-/// That of one that is given up stays open, as CAF reads on in it if the handler ever returns.
+/// The mailbox of an abandoned actor stays open, because CAF reads from it again if the handler ever returns.
 service_actor::last_mail service_actor::close_mailbox() {
-  last_mail left{is_given_up_ ? nullptr : std::move(failed_on_), take_mail(is_mail, !is_given_up_)};
-  for (auto& element : left.waiting)  // whoever handles it, it is not this actor
+  last_mail remaining{is_given_up_ ? nullptr : std::move(failed_on_), take_mail(is_mail, !is_given_up_)};
+  for (auto& element : remaining.waiting)  // This actor will not handle these messages.
     if (is_tallied(element->mid)) element = tally_for_->tracked(std::move(element));
-  return left;
+  return remaining;
 }
 
 void service_actor::give_up_as_hung() {

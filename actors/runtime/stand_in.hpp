@@ -11,36 +11,37 @@
 
 namespace bulwark {
 
-/// A proxy in the place of an actor that waits for one answer. Whoever monitors it or links to it watches
-/// that actor.
+/// A proxy for an actor that waits for one answer. Monitors and links on the proxy apply to that actor.
 class stand_in : public proxy_actor {
  public:
   [[nodiscard]] const caf::strong_actor_ptr& original() const { return original_; }
 
 #if CAF_MAJOR_VERSION == 0
 
-  void attach(caf::attachable_ptr what) override {
-    if (is_watch(*what))
-      original_->get()->attach(std::move(what));
+  void attach(caf::attachable_ptr attachment) override {
+    if (is_monitor_or_link(*attachment))
+      original_->get()->attach(std::move(attachment));
     else
-      proxy_actor::attach(std::move(what));
+      proxy_actor::attach(std::move(attachment));
   }
-  std::size_t detach(const caf::attachable::token& what) override {
-    return original_->get()->detach(what) + proxy_actor::detach(what);
+  std::size_t detach(const caf::attachable::token& key) override {
+    return original_->get()->detach(key) + proxy_actor::detach(key);
   }
 
-  /// Once, when it was made.
+  /// Call this once, after construction.
   void follow_original() {}
 
  protected:
-  /// CAF keeps an actor that other nodes know until it ends, and this one may have been passed on to some.
+  /// CAF keeps an actor that other nodes know alive until it exits, and this proxy may have been sent to
+  /// other nodes.
   void has_answered(actor_host host) { cleanup({}, host); }
   void on_unreachable() override { end({}); }
 
 #else
 
-  /// Nobody is told when it is watched. So it ends with the original, or else leaves its watchers to that.
-  void follow_original() { original_->get()->attach(std::make_unique<end_with_original>(address())); }
+  /// CAF 1 has no hook for new monitors. The proxy therefore exits with the original actor, or transfers its
+  /// monitors to that actor if the proxy is released first.
+  void follow_original() { original_->get()->attach(std::make_unique<exit_forwarder>(address())); }
 
  protected:
   void has_answered(actor_host) { home_system().registry().erase(id()); }
@@ -48,26 +49,27 @@ class stand_in : public proxy_actor {
   void on_unreachable() override {
     original_->get()->detach({caf::attachable::token::anonymous, ctrl()});
     auto next = exclusive_critical_section([this] { return std::move(attachables_head_); });
-    while (auto one = std::move(next)) {
-      next = std::move(one->next);
-      (is_watch(*one) ? original_->get() : this)->attach(std::move(one));
+    while (auto attachment = std::move(next)) {
+      next = std::move(attachment->next);
+      auto* const owner = is_monitor_or_link(*attachment) ? original_->get() : this;
+      owner->attach(std::move(attachment));
     }
     end({});
   }
 
  private:
-  class end_with_original final : public caf::attachable {
+  class exit_forwarder final : public caf::attachable {
    public:
-    explicit end_with_original(caf::actor_addr whom) : whom_{std::move(whom)} {}
+    explicit exit_forwarder(caf::actor_addr proxy) : proxy_{std::move(proxy)} {}
     void actor_exited(const caf::error& reason, caf::scheduler* host) override {
-      if (const auto held = caf::actor_cast<caf::actor>(whom_)) held->cleanup(caf::error{reason}, host);
+      if (const auto strong = caf::actor_cast<caf::actor>(proxy_)) strong->cleanup(caf::error{reason}, host);
     }
-    bool matches(const token& what) override {
-      return what.ptr == caf::actor_cast<caf::actor_control_block*>(whom_);
+    bool matches(const token& key) override {
+      return key.ptr == caf::actor_cast<caf::actor_control_block*>(proxy_);
     }
 
    private:
-    caf::actor_addr whom_;
+    caf::actor_addr proxy_;
   };
 
 #endif
@@ -77,8 +79,8 @@ class stand_in : public proxy_actor {
       : proxy_actor{config}, original_{std::move(original)} {}
 
  private:
-  static bool is_watch(const caf::attachable& what) {
-    return dynamic_cast<const caf::default_attachable*>(&what) != nullptr;
+  static bool is_monitor_or_link(const caf::attachable& attachment) {
+    return dynamic_cast<const caf::default_attachable*>(&attachment) != nullptr;
   }
 
   const caf::strong_actor_ptr original_;

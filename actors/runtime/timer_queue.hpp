@@ -9,47 +9,51 @@
 
 namespace bulwark {
 
-/// What the node_clock of either CAF builds on: timers in the order of their times, and one thread that is
-/// woken only when the first is due. Thread-safe.
+/// The base class of both versions of node_clock. It keeps timers sorted by time, and wakes one thread only
+/// when the first timer is due. It is thread-safe.
 template <class Timer>
 class timer_queue {
  public:
   void stop() {
     const std::lock_guard guard{mutex_};
-    stops_ = true;
+    stopping_ = true;
     alarm_.ring_in({});
   }
 
  protected:
-  /// Never destroyed under the lock: one may hold the last handle of an actor, whose end comes here again.
+  /// Never destroy a timer under the lock. It may hold the last handle of an actor, whose exit calls the
+  /// clock again.
   using timers = std::multimap<instant, Timer>;
 
-  /// Until stop(): calls `serve_due`, without the lock, whenever the first timer is due.
+  /// Calls `serve_due` without the lock whenever the first timer is due, until stop() is called.
   template <class Serve>
   void serve_until_stopped(Serve serve_due) {
     for (;;) {
       alarm_.wait();
       serve_due();
       const std::lock_guard guard{mutex_};
-      if (stops_) return;
-      rings_at_ = timers_.empty() ? instant::max() : timers_.begin()->first;
-      if (!timers_.empty()) alarm_.ring_at(rings_at_);
+      if (stopping_) return;
+      wake_at_ = timers_.empty() ? instant::max() : timers_.begin()->first;
+      if (!timers_.empty()) alarm_.ring_at(wake_at_);
     }
   }
 
   /// @pre the lock is held
-  typename timers::iterator insert(instant when, Timer&& what) {
-    if (when < rings_at_) alarm_.ring_at(rings_at_ = when);
-    return timers_.emplace(when, std::move(what));
+  typename timers::iterator insert(instant when, Timer&& timer) {
+    if (when < wake_at_) {
+      wake_at_ = when;
+      alarm_.ring_at(when);
+    }
+    return timers_.emplace(when, std::move(timer));
   }
 
   std::mutex mutex_;
   timers timers_;
-  bool stops_ = false;
+  bool stopping_ = false;
 
  private:
   alarm_timer alarm_;
-  instant rings_at_ = instant::max();  ///< in the past while the thread is at work
+  instant wake_at_ = instant::max();  ///< This is in the past while the thread serves timers.
 };
 
 }  // namespace bulwark

@@ -10,30 +10,30 @@
 
 namespace bulwark {
 
-/// Predicts whether a turn ends soon after it has set another job in motion, from the last turns of the same
-/// job. Jobs may share a place in the table: a wrong guess costs time, nothing else. Thread-safe.
+/// Predicts from a job's recent turns whether its turn finishes soon after it has scheduled another job. Jobs
+/// may share a slot of the table, because a wrong prediction only costs time. This class is thread-safe.
 class turn_history {
  public:
   [[nodiscard]] bool ends_soon(const void* job) const {
-    return doubts_[place_of(job)].load(std::memory_order_relaxed) == 0;
+    return penalties_[slot_of(job)].load(std::memory_order_relaxed) == 0;
   }
 
-  void note(const void* job, duration went_on_for) {
-    auto& doubt = doubts_[place_of(job)];
-    if (went_on_for > soon)
-      doubt.store(turns_in_doubt, std::memory_order_relaxed);
-    else if (const auto left = doubt.load(std::memory_order_relaxed); left > 0)
-      doubt.store(left - 1, std::memory_order_relaxed);
+  void note(const void* job, duration time_after_push) {
+    auto& penalty = penalties_[slot_of(job)];
+    if (time_after_push > soon)
+      penalty.store(penalty_turns, std::memory_order_relaxed);
+    else if (const auto remaining = penalty.load(std::memory_order_relaxed); remaining > 0)
+      penalty.store(remaining - 1, std::memory_order_relaxed);
   }
 
  private:
-  static constexpr std::chrono::microseconds soon{50};  ///< a thread that is woken needs about as long
-  static constexpr std::uint8_t turns_in_doubt = 8;
-  static constexpr std::size_t places = 4093;  ///< prime, as addresses are multiples of something
+  static constexpr std::chrono::microseconds soon{50};  ///< Waking a thread takes about this long.
+  static constexpr std::uint8_t penalty_turns = 8;
+  static constexpr std::size_t slots = 4093;  ///< The size is prime because addresses are aligned.
 
-  static std::size_t place_of(const void* job) { return reinterpret_cast<std::uintptr_t>(job) % places; }
+  static std::size_t slot_of(const void* job) { return reinterpret_cast<std::uintptr_t>(job) % slots; }
 
-  std::array<std::atomic<std::uint8_t>, places> doubts_{};
+  std::array<std::atomic<std::uint8_t>, slots> penalties_{};
 };
 
 }  // namespace bulwark

@@ -16,15 +16,16 @@ namespace bulwark {
 
 namespace {
 
-constexpr std::chrono::milliseconds blocked_from{20};
-constexpr std::chrono::milliseconds reported_from{100};
+constexpr std::chrono::milliseconds blocking_threshold{20};
+constexpr std::chrono::milliseconds report_threshold{100};
 constexpr std::chrono::minutes report_pause{1};
 
-/// Of a clock that moves once a tick, and takes a fifth of the time to read: it is read twice a message.
-duration coarse(int (*ask)(clockid_t, timespec*)) {
-  timespec told{};
-  ask(CLOCK_MONOTONIC_COARSE, &told);
-  return std::chrono::seconds{told.tv_sec} + std::chrono::nanoseconds{told.tv_nsec};
+/// Queries the coarse clock, which advances once per kernel tick and is five times faster to read. That
+/// matters because it is read twice per message.
+duration coarse(int (*query)(clockid_t, timespec*)) {
+  timespec value{};
+  query(CLOCK_MONOTONIC_COARSE, &value);
+  return std::chrono::seconds{value.tv_sec} + std::chrono::nanoseconds{value.tv_nsec};
 }
 duration coarse_now() { return coarse(::clock_gettime); }
 duration coarse_tick() { return coarse(::clock_getres); }
@@ -38,10 +39,11 @@ duration coarse_tick() { return coarse(::clock_getres); }
   longest_ms = std::max(longest_ms, earlier.longest_ms);
 }
 
-/// Keeps the actor within its handler, if it is in one.
+/// Prevents the actor from leaving its handler, if it is in one.
 class watched_handler::pin {
  public:
-  explicit pin(watched_handler& of) : phase_{of.phase_}, holds_{move_on(phase_, phase::pinned)} {}
+  explicit pin(watched_handler& handler)
+      : phase_{handler.phase_}, holds_{transition(phase_, phase::pinned)} {}
   ~pin() {
     if (holds_) phase_.store(phase::inside, std::memory_order_release);
   }
@@ -50,11 +52,12 @@ class watched_handler::pin {
 
   explicit operator bool() const { return holds_; }
 
-  /// From inside, once nobody has pinned it. False if it is outside.
-  static bool move_on(std::atomic<phase>& now, phase next) {
+  /// Waits until the handler is not pinned, and changes `inside` to `next`. Returns false if the actor is
+  /// outside a handler.
+  static bool transition(std::atomic<phase>& state, phase next) {
     for (;; std::this_thread::yield()) {
       auto found = phase::inside;
-      if (now.compare_exchange_strong(found, next)) return true;
+      if (state.compare_exchange_strong(found, next)) return true;
       if (found == phase::outside) return false;
     }
   }
@@ -65,8 +68,8 @@ class watched_handler::pin {
 };
 
 [[gnu::hot]] void watched_handler::enter(const caf::mailbox_element& element, bool is_timed) noexcept {
-  if (phase_.load(std::memory_order_relaxed) != phase::outside) return;  // a handler has called consume()
-  if (element.mid.is_request()) asker_ = {element.sender, element.mid};  // a handler may take them away
+  if (phase_.load(std::memory_order_relaxed) != phase::outside) return;  // A handler has called consume().
+  if (element.mid.is_request()) asker_ = {element.sender, element.mid};  // The handler may move these away.
   if (is_timed) {
     type_ = first_type(element.content());
     is_answer_ = element.mid.is_response();
@@ -76,21 +79,21 @@ class watched_handler::pin {
 }
 
 [[gnu::hot]] void watched_handler::leave() {
-  if (!pin::move_on(phase_, phase::outside)) return;
+  if (!pin::transition(phase_, phase::outside)) return;
   asker_.who.reset();
   const auto length = elapsed();
-  if (length < blocked_from) return;
+  if (length < blocking_threshold) return;
   {
     const std::lock_guard guard{mutex_};
     if (!past_) past_ = std::make_unique<blocking_stats>();
-    past_->add(this_message(length));
+    past_->add(current_message_stats(length));
   }
   if (!std::exchange(is_reported_, false)) return;
   reported_ = length;
   report(length, true);
 }
 
-// -- how long it takes ------------------------------------------------------------------------------------
+// -- timing -----------------------------------------------------------------------------------------------
 
 duration watched_handler::elapsed() const {
   return began_ == duration{} ? duration{} : coarse_now() - began_;
@@ -100,7 +103,7 @@ std::string watched_handler::message_text() const {
   return (is_answer_ ? "the answer " : "") + part_type_text(type_);
 }
 
-blocking_stats watched_handler::this_message(duration length) const {
+blocking_stats watched_handler::current_message_stats(duration length) const {
   const auto ms = static_cast<std::uint64_t>(length / std::chrono::milliseconds{1});
   return {.times = 1, .total_ms = ms, .longest_ms = ms, .now_ms = ms, .message = message_text()};
 }
@@ -113,10 +116,10 @@ duration watched_handler::busy_for() {
 [[gnu::hot]] blocking_stats watched_handler::blocking() {
   const pin inside{*this};
   const auto length = inside ? elapsed() : duration{};
-  auto all = length < blocked_from ? blocking_stats{} : this_message(length);
+  auto stats = length < blocking_threshold ? blocking_stats{} : current_message_stats(length);
   const std::lock_guard guard{mutex_};
-  if (past_) all.add(*past_);
-  return all;
+  if (past_) stats.add(*past_);
+  return stats;
 }
 
 [[gnu::hot]] void watched_handler::report_to(caf::actor_addr supervisor) {
@@ -128,7 +131,7 @@ void watched_handler::report_if_blocked() {
   const pin inside{*this};
   if (!inside || is_reported_) return;
   const auto length = elapsed();
-  if (length < reported_from || (coarse_now() < quiet_until_ && length < 2 * reported_)) return;
+  if (length < report_threshold || (coarse_now() < quiet_until_ && length < 2 * reported_)) return;
   is_reported_ = true;
   quiet_until_ = coarse_now() + report_pause;
   report(length, false);
@@ -138,38 +141,40 @@ void watched_handler::report(duration length, bool is_over) {
   std::unique_lock guard{mutex_};
   const auto supervisor = caf::actor_cast<caf::actor>(supervisor_);
   guard.unlock();
-  const auto what = message_text();
+  const auto message_type = message_text();
   if (supervisor)
-    caf::anon_send(supervisor, handler_blocked{actor_.address(), what, length, is_over});
+    caf::anon_send(supervisor, handler_blocked{actor_.address(), message_type, length, is_over});
   else if (is_over)
-    complain("blocked by " + what, actor_.label() + " blocked its thread for " +
-                                       std::to_string(this_message(length).now_ms) + " ms at " + what);
+    complain("blocked by " + message_type, actor_.label() + " blocked its thread for " +
+                                               std::to_string(current_message_stats(length).now_ms) +
+                                               " ms at " + message_type);
 }
 
-// -- who waits for it -------------------------------------------------------------------------------------
+// -- pending requests -------------------------------------------------------------------------------------
 
-watched_handler::promise_note watched_handler::note_promise(asker to) {
+watched_handler::promise_note watched_handler::note_promise(asker requester) {
   const std::lock_guard guard{mutex_};
-  return promises_.insert(promises_.end(), std::move(to));
+  return promises_.insert(promises_.end(), std::move(requester));
 }
 
-void watched_handler::forget_promise(promise_note which) {
+void watched_handler::forget_promise(promise_note promise) {
   const std::lock_guard guard{mutex_};
-  promises_.erase(which);  // the promise still holds who asked
+  promises_.erase(promise);  // The promise still holds a reference to the requester.
 }
 
-void watched_handler::fail_askers(const caf::error& problem, const std::function<void()>& meanwhile) {
+void watched_handler::fail_askers(const caf::error& problem, const std::function<void()>& while_pinned) {
   const pin inside{*this};
   if (!inside) return;
   std::unique_lock guard{mutex_};
-  auto all = promises_;
+  auto requesters = promises_;
   guard.unlock();
-  const auto is_present = [this](const asker& one) {
-    return one.who == asker_.who && one.request.request_id() == asker_.request.request_id();
+  const auto is_current = [this](const asker& requester) {
+    return requester.who == asker_.who && requester.request.request_id() == asker_.request.request_id();
   };
-  if (asker_.who && std::ranges::none_of(all, is_present)) all.push_back(asker_);
-  meanwhile();  // first, so that whoever asks again at once comes behind those who waited
-  for (const auto& one : all) send_error(one.who, one.request, problem);
+  if (asker_.who && std::ranges::none_of(requesters, is_current)) requesters.push_back(asker_);
+  // This runs first, so that an immediate retry is queued after the messages that were waiting.
+  while_pinned();
+  for (const auto& requester : requesters) send_error(requester.who, requester.request, problem);
 }
 
 }  // namespace bulwark

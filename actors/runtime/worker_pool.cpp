@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// How jobs come to threads.
+// This file assigns jobs to threads.
 #include "worker_pool.hpp"
 
 #include <unistd.h>
@@ -19,39 +19,40 @@ void worker_pool::start() {
   monitor_ = std::thread{[this] { client_.host_thread("bulwark.monitor", [this] { monitor(); }); }};
 }
 
-/// It is held for some ten nanoseconds: to try again is cheaper than to sleep and be woken.
-[[gnu::hot]] worker_pool::held_lock worker_pool::lock() {
-  held_lock held{mutex_, std::try_to_lock};
-  for (int tries = 0; !held && tries < 100; ++tries) (void)held.try_lock();
-  if (!held) held.lock();
-  return held;
+/// The lock is held for tens of nanoseconds, so spinning is cheaper than sleeping and being woken.
+[[gnu::hot]] worker_pool::pool_lock worker_pool::lock() {
+  pool_lock guard{mutex_, std::try_to_lock};
+  for (int attempts = 0; !guard && attempts < 100; ++attempts) (void)guard.try_lock();
+  if (!guard) guard.lock();
+  return guard;
 }
 
 void worker_pool::add_worker() {
-  std::list<worker> made(1);
-  auto& one = made.front();
-  one.pool = this;
-  one.thread = std::thread{[this, &one] { client_.host_thread("bulwark.worker", [&] { work(one); }); }};
-  workers_.splice(workers_.end(), made);
+  std::list<worker> added(1);
+  auto& runner = added.front();
+  runner.pool = this;
+  runner.thread =
+      std::thread{[this, &runner] { client_.host_thread("bulwark.worker", [&] { work(runner); }); }};
+  workers_.splice(workers_.end(), added);
 }
 
-// -- jobs come --------------------------------------------------------------------------------------------
+// -- queueing ---------------------------------------------------------------------------------------------
 
-[[gnu::hot]] void worker_pool::push(job what, lane to, bool turn_ends) {
+[[gnu::hot]] void worker_pool::push(job task, lane to, bool turn_ends) {
   auto* const self = this_worker && this_worker->pool == this ? this_worker : nullptr;
   if (self && may_hand_over(*self, to, turn_ends)) {
-    // The monitor goes the other way round before it sleeps, so one of the two sees the other.
-    self->handed_over[to].store(what);
-    if (!looks_soon_.load()) dispatch(lock(), true);
+    // The monitor uses the opposite order before it sleeps, so at least one side sees the other.
+    self->handed_over[to].store(task);
+    if (!check_pending_.load()) dispatch(lock(), true);
   } else if (this_gathering && (!this_gathering->pool_ || this_gathering->pool_ == this)) {
-    const auto held = lock();
-    line_up(what, to);
+    const auto guard = lock();
+    enqueue(task, to);
     this_gathering->pool_ = this;
   } else {
-    auto held = lock();
-    if (self) line_up_handed_over(*self);
-    line_up(what, to);
-    dispatch(std::move(held), to == user_lane);
+    auto guard = lock();
+    if (self) enqueue_handed_over(*self);
+    enqueue(task, to);
+    dispatch(std::move(guard), to == user_lane);
   }
   if (self && !std::exchange(self->has_pushed, true) && !turn_ends)
     self->pushed_at = std::chrono::steady_clock::now();
@@ -65,27 +66,28 @@ worker_pool::gathering::~gathering() {
 [[gnu::hot]] bool worker_pool::may_hand_over(const worker& self, lane to, bool turn_ends) const {
   if (self.has_pushed || lanes_[to].has_jobs.load(std::memory_order_relaxed)) return false;
   if (turn_ends) return true;
-  if (self.serves == user_lane && to == system_lane) return false;  // never on a guess about a user's code
+  // System jobs must not depend on a prediction about user code.
+  if (self.active_lane == user_lane && to == system_lane) return false;
   return history_.ends_soon(self.current.load(std::memory_order_relaxed));
 }
 
 [[gnu::hot]] void worker_pool::expect_long_turn() {
   auto* const self = this_worker;
   if (!self || (!self->handed_over[system_lane].load() && !self->handed_over[user_lane].load())) return;
-  auto held = self->pool->lock();
-  self->pool->line_up_handed_over(*self);
-  self->pool->dispatch(std::move(held), false);
+  auto guard = self->pool->lock();
+  self->pool->enqueue_handed_over(*self);
+  self->pool->dispatch(std::move(guard), false);
 }
 
-[[gnu::hot]] void worker_pool::line_up(job what, lane to) {
-  lanes_[to].jobs.push_back(what);
+[[gnu::hot]] void worker_pool::enqueue(job task, lane to) {
+  lanes_[to].jobs.push_back(task);
   lanes_[to].has_jobs.store(true, std::memory_order_relaxed);
 }
 
-[[gnu::hot]] void worker_pool::line_up_handed_over(worker& of) {
+[[gnu::hot]] void worker_pool::enqueue_handed_over(worker& runner) {
   for (const auto to : all_lanes)
-    if (of.handed_over[to].load())
-      if (const auto what = of.handed_over[to].exchange(nullptr)) line_up(what, to);
+    if (runner.handed_over[to].load())
+      if (const auto task = runner.handed_over[to].exchange(nullptr)) enqueue(task, to);
 }
 
 [[gnu::hot]] worker_pool::job worker_pool::take_first(lane from) {
@@ -97,124 +99,126 @@ worker_pool::gathering::~gathering() {
 }
 
 [[gnu::hot]] std::optional<worker_pool::lane> worker_pool::next_lane() const {
-  for (const auto which : all_lanes) {
-    const auto& one = lanes_[which];
-    if (!one.jobs.empty() && one.budget.may_begin() && (!stops_ || one.last_turns > 0)) return which;
+  for (const auto lane_id : all_lanes) {
+    const auto& state = lanes_[lane_id];
+    if (!state.jobs.empty() && state.budget.may_begin() && (!stopping_ || state.last_turns > 0))
+      return lane_id;
   }
   return std::nullopt;
 }
 
-/// Jobs wait, and would not if the turns that run were blocked.
-[[gnu::hot]] bool worker_pool::is_held_up(lane which) const {
-  const auto& one = lanes_[which];
-  return !one.jobs.empty() && !one.budget.may_begin() && !one.budget.is_spent();
+/// Returns whether jobs are waiting that could start if the running turns were marked as blocked.
+[[gnu::hot]] bool worker_pool::is_starved(lane lane_id) const {
+  const auto& state = lanes_[lane_id];
+  return !state.jobs.empty() && !state.budget.may_begin() && !state.budget.is_spent();
 }
 
 /// Restores both invariants after any change, and releases the lock before the system calls that this takes.
-[[gnu::hot]] void worker_pool::dispatch(held_lock held, bool needs_look) {
-  worker* whom = nullptr;
-  if (!called_ && !idle_.empty() && next_lane()) {
-    whom = called_ = idle_.back();
+[[gnu::hot]] void worker_pool::dispatch(pool_lock guard, bool needs_check) {
+  worker* to_wake = nullptr;
+  if (!waking_ && !idle_.empty() && next_lane()) {
+    to_wake = waking_ = idle_.back();
     idle_.pop_back();
     ++wakeups_;
   }
-  const bool sets_alarm = !looks_soon_ && (needs_look || is_held_up(system_lane) || is_held_up(user_lane));
-  if (sets_alarm) looks_soon_ = true;
-  held.unlock();
-  if (whom) whom->spot.call();
-  if (sets_alarm) alarm_.ring_in(look_interval);  // while the other thread wakes
+  const bool sets_alarm =
+      !check_pending_ && (needs_check || is_starved(system_lane) || is_starved(user_lane));
+  if (sets_alarm) check_pending_ = true;
+  guard.unlock();
+  if (to_wake) to_wake->spot.call();
+  if (sets_alarm) alarm_.ring_in(check_interval);  // This overlaps with the other thread's wake-up.
 }
 
-// -- threads run them -------------------------------------------------------------------------------------
+// -- worker threads ---------------------------------------------------------------------------------------
 
 [[gnu::hot]] void worker_pool::work(worker& self) {
   this_worker = &self;
-  auto held = lock();
+  auto guard = lock();
   self.id = ::gettid();
-  while (const auto first = await_job(self, std::exchange(held, {}))) {
+  while (const auto first = await_job(self, std::exchange(guard, {}))) {
     const auto unfinished = run_turns(self, first);
-    held = lock();
-    const auto from = *std::exchange(self.serves, std::nullopt);
+    guard = lock();
+    const auto from = *std::exchange(self.active_lane, std::nullopt);
     lanes_[from].budget.end(self.is_blocked);
     self.is_blocked.store(false, std::memory_order_relaxed);
-    line_up_handed_over(self);
-    if (unfinished) line_up(unfinished, from);
+    enqueue_handed_over(self);
+    if (unfinished) enqueue(unfinished, from);
   }
   this_worker = nullptr;
 }
 
-/// Null: the thread is to end.
-[[gnu::hot]] worker_pool::job worker_pool::await_job(worker& self, held_lock held) {
+/// Returns null if the thread must exit.
+[[gnu::hot]] worker_pool::job worker_pool::await_job(worker& self, pool_lock guard) {
   while (!self.is_dismissed) {
     if (const auto from = next_lane()) {
-      if (stops_) --lanes_[*from].last_turns;
+      if (stopping_) --lanes_[*from].last_turns;
       lanes_[*from].budget.begin();
-      self.serves = from;
+      self.active_lane = from;
       const auto first = take_first(*from);
-      dispatch(std::move(held), from == user_lane);
+      dispatch(std::move(guard), from == user_lane);
       return first;
     }
-    if (stops_) break;
+    if (stopping_) break;
     idle_.push_back(&self);
-    dispatch(std::move(held), false);
+    dispatch(std::move(guard), false);
     self.spot.wait();
-    held = lock();
-    if (called_ == &self) called_ = nullptr;
+    guard = lock();
+    if (waking_ == &self) waking_ = nullptr;
   }
   return nullptr;
 }
 
-/// Goes from job to job without the lock as long as each hands over to the next, and nobody waits in their
-/// lane. Returns the last one if that wants another turn.
+/// Runs jobs without the lock as long as each hands over to the next and no job waits in their lane. Returns
+/// the last job if it needs another turn.
 [[gnu::hot]] worker_pool::job worker_pool::run_turns(worker& self, job first) {
-  const auto own = *self.serves;
-  for (auto what = first; what; what = self.handed_over[own].exchange(nullptr)) {
-    self.current.store(what, std::memory_order_release);
-    const bool wants_more = client_.run(what);
-    self.current.store(nullptr);  // visit() goes the other way round
-    while (self.is_visited.load()) std::this_thread::yield();
-    if (!wants_more) client_.release(what);
+  const auto own_lane = *self.active_lane;
+  for (auto task = first; task; task = self.handed_over[own_lane].exchange(nullptr)) {
+    self.current.store(task, std::memory_order_release);
+    const bool wants_more = client_.run(task);
+    self.current.store(nullptr);  // inspect_turn() uses the opposite order.
+    while (self.is_inspected.load()) std::this_thread::yield();
+    if (!wants_more) client_.release(task);
     self.turns.store(self.turns.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
-    if (self.pushed_at) history_.note(what, std::chrono::steady_clock::now() - *self.pushed_at);
+    if (self.pushed_at) history_.note(task, std::chrono::steady_clock::now() - *self.pushed_at);
     self.pushed_at.reset();
     self.has_pushed = false;
-    if (wants_more) return what;
-    if (self.is_blocked || lanes_[own].has_jobs || stops_) break;
+    if (wants_more) return task;
+    if (self.is_blocked || lanes_[own_lane].has_jobs || stopping_) break;
   }
   return nullptr;
 }
 
-// -- the end ----------------------------------------------------------------------------------------------
+// -- shutdown ---------------------------------------------------------------------------------------------
 
 void worker_pool::stop() {
   {
-    const auto held = lock();
-    if (stops_.exchange(true)) return;
-    for (auto& one : lanes_) one.last_turns = one.jobs.size();
-    for (auto* one : std::exchange(idle_, {})) one->spot.call();
+    const auto guard = lock();
+    if (stopping_.exchange(true)) return;
+    for (auto& state : lanes_) state.last_turns = state.jobs.size();
+    for (auto* runner : std::exchange(idle_, {})) runner->spot.call();
     alarm_.ring_in({});
   }
   if (monitor_.joinable()) monitor_.join();
-  for (auto& one : workers_) one.thread.join();
+  for (auto& runner : workers_) runner.thread.join();
 }
 
 worker_pool::job worker_pool::take_leftover() {
-  const auto held = lock();
+  const auto guard = lock();
   for (const auto from : all_lanes)
     if (!lanes_[from].jobs.empty()) return take_first(from);
   return nullptr;
 }
 
 scheduler_stats worker_pool::stats() {
-  const auto held = lock();
-  scheduler_stats all{.replaced = replaced_, .wakeups = wakeups_, .width = options_.width};
-  for (const auto& one : lanes_) {
-    all.threads += options_.width + one.budget.spares();
-    all.spare += one.budget.spares();
-    all.blocked += one.budget.blocked();
-    all.waiting += one.jobs.size();
+  const auto guard = lock();
+  scheduler_stats result{.replaced = replaced_, .wakeups = wakeups_, .width = options_.width};
+  for (const auto& state : lanes_) {
+    result.threads += options_.width + state.budget.spares();
+    result.spare += state.budget.spares();
+    result.blocked += state.budget.blocked();
+    result.waiting += state.jobs.size();
   }
-  return all;
+  return result;
 }
 
 }  // namespace bulwark

@@ -77,7 +77,7 @@ void add_more(event_line& line, const supervision_event& event) {
       break;
     case event_kind::crash_storm:
       line << "generation " << event.generation << ", restarts: " << event.restarts << "; " << event.ends
-           << " ends within " << event.within << ", the last: ";
+           << " exits within " << event.within << ", the last: ";
       line.quote(event.reason.text);
       break;
     case event_kind::blocked:

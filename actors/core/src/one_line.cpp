@@ -14,13 +14,15 @@ bool is_plain(char c) { return c >= 0x20 && c < 0x7f; }
 
 struct code_point {
   std::uint32_t value = 0;
-  std::size_t bytes = 0;  ///< 0: the text does not begin with valid UTF-8
+  std::size_t bytes = 0;  ///< This is 0 if the text does not begin with valid UTF-8.
 };
 
-code_point first_of(std::string_view text) {
+code_point first_code_point(std::string_view text) {
   const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
   if (byte(0) < 0x80) return {byte(0), 1};
-  const std::size_t size = byte(0) >= 0xf0 ? 4 : byte(0) >= 0xe0 ? 3 : 2;
+  std::size_t size = 2;
+  if (byte(0) >= 0xe0) size = 3;
+  if (byte(0) >= 0xf0) size = 4;
   if (byte(0) < 0xc2 || byte(0) > 0xf4 || text.size() < size) return {};
   std::uint32_t value = byte(0) & (0x7fU >> size);
   for (std::size_t i = 1; i < size; ++i) {
@@ -32,13 +34,13 @@ code_point first_of(std::string_view text) {
   return is_overlong || !is_character ? code_point{} : code_point{value, size};
 }
 
-/// Controls, line and paragraph separators, and what turns the direction of writing.
-bool acts(std::uint32_t c) {
+/// Matches control characters, line and paragraph separators, and bidirectional formatting characters.
+bool needs_escape(std::uint32_t c) {
   return c < 0x20 || (c >= 0x7f && c < 0xa0) || c == 0x200e || c == 0x200f || (c >= 0x2028 && c <= 0x202e) ||
          (c >= 0x2066 && c <= 0x2069);
 }
 
-void write_out(std::string& out, std::uint32_t c) {
+void append_escape(std::string& out, std::uint32_t c) {
   switch (c) {
     case '\n': out += "\\n"; return;
     case '\r': out += "\\r"; return;
@@ -58,11 +60,11 @@ void append_one_line(std::string& out, std::string_view text, std::string_view k
     out += text.substr(0, plain);
     text.remove_prefix(plain);
     if (text.empty()) return;
-    const auto [value, bytes] = first_of(text);
+    const auto [value, bytes] = first_code_point(text);
     if (bytes == 0)
-      write_out(out, static_cast<unsigned char>(text.front()));
-    else if (acts(value) && kept.find(text.front()) == std::string_view::npos)
-      write_out(out, value);
+      append_escape(out, static_cast<unsigned char>(text.front()));
+    else if (needs_escape(value) && kept.find(text.front()) == std::string_view::npos)
+      append_escape(out, value);
     else
       out += text.substr(0, bytes);
     text.remove_prefix(std::max<std::size_t>(bytes, 1));

@@ -315,17 +315,17 @@ routing_counts routing_table::totals() const {
 
 std::string validate(const routing_rules& rules) {
   const auto& [bounds, slow, eject, report] = rules;
-  if (bounds.per_worker < 0 || bounds.in_flight < 0) return "bounds are 0 (none) or above";
-  if (bounds.waiting_max == 0) return "waiting_max is at least 1";
-  if (bounds.waiting_limit <= duration::zero()) return "waiting_limit is above 0";
-  if (slow.window < duration::zero()) return "the window of a slow start is 0 (none) or above";
-  if (!(slow.aggression > 0) || !std::isfinite(slow.aggression)) return "aggression is above 0";
-  if (!(slow.floor > 0 && slow.floor <= 1)) return "the floor of a slow start is above 0 and at most 1";
+  if (bounds.per_worker < 0 || bounds.in_flight < 0) return "bounds must be 0 (none) or above";
+  if (bounds.waiting_max == 0) return "waiting_max must be at least 1";
+  if (bounds.waiting_limit <= duration::zero()) return "waiting_limit must be above 0";
+  if (slow.window < duration::zero()) return "the window of a slow start must be 0 (none) or above";
+  if (!(slow.aggression > 0) || !std::isfinite(slow.aggression)) return "aggression must be above 0";
+  if (!(slow.floor > 0 && slow.floor <= 1)) return "the floor of a slow start must be above 0 and at most 1";
   if (eject.failures > 0 && (eject.time <= duration::zero() || eject.time_max < eject.time))
-    return "the time of an ejection is above 0 and at most time_max";
-  if (!(eject.fraction_max >= 0 && eject.fraction_max <= 1)) return "fraction_max is between 0 and 1";
-  if (!(eject.panic_below >= 0 && eject.panic_below <= 1)) return "panic_below is between 0 and 1";
-  if (report <= duration::zero()) return "report_limit is above 0";
+    return "the time of an ejection must be above 0 and at most time_max";
+  if (!(eject.fraction_max >= 0 && eject.fraction_max <= 1)) return "fraction_max must be between 0 and 1";
+  if (!(eject.panic_below >= 0 && eject.panic_below <= 1)) return "panic_below must be between 0 and 1";
+  if (report <= duration::zero()) return "report_limit must be above 0";
   return {};
 }
 

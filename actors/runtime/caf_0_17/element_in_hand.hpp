@@ -12,7 +12,7 @@
 
 namespace bulwark {
 
-/// A message around another one: says the same to the same.
+/// Wraps a mailbox element to attach a receipt. The sender, id and content stay the same.
 class tracked_element final : public caf::mailbox_element {
  public:
   template <class... Arguments>
@@ -26,7 +26,7 @@ class tracked_element final : public caf::mailbox_element {
   caf::message move_content_to_message() override { return inner_->move_content_to_message(); }
   caf::message copy_content_to_message() const override { return inner_->copy_content_to_message(); }
 
-  work_receipt receipt;  ///< ends after the content
+  work_receipt receipt;  ///< The receipt is destroyed after the content.
 
  private:
   caf::mailbox_element_ptr inner_;
@@ -41,31 +41,32 @@ template <class... Arguments>
 
 class element_in_hand {
  public:
-  /// The flag: whether content() may be asked for.
+  /// The flag says whether content() may be called.
   element_in_hand(caf::mailbox_element& element, bool) : element_{element} {}
 
-  /// Null if it has none.
+  /// Returns null if the element has no receipt.
   [[nodiscard]] work_receipt* receipt() const {
-    // By address, as the class is final and ours: `==` would compare the names for every other message.
+    // Comparing addresses is safe for our own final class. `==` would compare type names for all other
+    // messages.
     return &typeid(element_) == &typeid(tracked_element) ? &static_cast<tracked_element&>(element_).receipt
                                                          : nullptr;
   }
-  /// After its handler has thrown: as that left it.
+  /// Returns the content in the state in which a throwing handler left it.
   [[nodiscard]] caf::message content() const { return copy_content(element_); }
 
  private:
   caf::mailbox_element& element_;
 };
 
-/// Stands around an answer while its actor handles it, and notices that no handler takes its type: only then
-/// does CAF move the content out, to put it into the error `unexpected_response`.
-class heard_answer final : public caf::mailbox_element {
+/// Wraps an answer while its actor handles it, to detect that no handler accepts its type. Only then does CAF
+/// move the content out, to put it into the error `unexpected_response`.
+class observed_answer final : public caf::mailbox_element {
  public:
-  heard_answer(caf::mailbox_element& inner, std::string& unexpected)
+  observed_answer(caf::mailbox_element& inner, std::string& unexpected)
       : caf::mailbox_element{std::move(inner.sender), inner.mid, std::move(inner.stages)},
         inner_{inner},
         unexpected_{unexpected} {}
-  ~heard_answer() override {
+  ~observed_answer() override {
     inner_.sender = std::move(sender);
     inner_.stages = std::move(stages);
   }
@@ -83,14 +84,14 @@ class heard_answer final : public caf::mailbox_element {
   std::string& unexpected_;
 };
 
-/// `unexpected`: gets the types of the answer if no handler took them.
+/// `unexpected` receives the type names of the answer if no handler accepted it.
 template <class Consume>
 caf::invoke_message_result hear_answer(caf::local_actor& self, caf::mailbox_element& answer,
                                        std::string& unexpected, Consume consume) {
   // CAF would keep the timeout until it is due, and then wake the actor for nothing.
   if (self.getf(has_set_timeouts_flag)) self.clock().cancel_request_timeout(&self, answer.mid);
-  heard_answer heard{answer, unexpected};
-  return consume(heard);
+  observed_answer observed{answer, unexpected};
+  return consume(observed);
 }
 
 }  // namespace bulwark

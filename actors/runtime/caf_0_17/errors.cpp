@@ -10,15 +10,15 @@ namespace bulwark {
 
 namespace {
 
-struct learnt_errors {
+struct renderer_registry {
   std::mutex mutex;
   std::map<error_category, caf::actor_system_config::error_renderer> renderers;
 };
 
-/// Never destroyed, as threads may still log while the process ends.
-learnt_errors& all_learnt() {
-  static auto& all = *new learnt_errors;
-  return all;
+/// The registry is never destroyed, because threads may still log while the process exits.
+renderer_registry& registered_renderers() {
+  static auto& registry = *new renderer_registry;
+  return registry;
 }
 
 std::string render_error(std::uint8_t code, error_category category, const caf::message& context) {
@@ -27,7 +27,7 @@ std::string render_error(std::uint8_t code, error_category category, const caf::
 
 }  // namespace
 
-/// CAF spells an atom out letter by letter; nearly all failures are of its own category.
+/// CAF decodes an atom letter by letter. Nearly all errors are in the system category, which has a fast path.
 [[gnu::hot, gnu::flatten]] std::string category_text(error_category category) {
   return category == category_of<caf::sec> ? std::string{"system"} : caf::to_string(category);
 }
@@ -38,11 +38,11 @@ void render_by_sentence(caf::actor_system_config& config, error_category categor
 
 void learn_errors_of(const caf::actor_system_config& config) {
   for (const auto& [category, renderer] : config.error_renderers) {
-    const auto* plain = renderer.target<decltype(&render_error)>();
-    const bool is_ours = plain && *plain == &render_error;  // it would ask for itself
+    const auto* function = renderer.target<decltype(&render_error)>();
+    const bool is_ours = function && *function == &render_error;  // Our own renderer would recurse.
     if (is_ours || is_explained(category)) continue;
-    const std::lock_guard guard{all_learnt().mutex};
-    all_learnt().renderers[category] = renderer;
+    const std::lock_guard guard{registered_renderers().mutex};
+    registered_renderers().renderers[category] = renderer;
   }
 }
 
@@ -50,9 +50,9 @@ std::string learnt_error_text(const caf::error& reason) {
   if (!reason) return {};
   caf::actor_system_config::error_renderer renderer;
   {
-    auto& all = all_learnt();
-    const std::lock_guard guard{all.mutex};
-    if (const auto found = all.renderers.find(reason.category()); found != all.renderers.end())
+    auto& registry = registered_renderers();
+    const std::lock_guard guard{registry.mutex};
+    if (const auto found = registry.renderers.find(reason.category()); found != registry.renderers.end())
       renderer = found->second;
   }
   return renderer ? renderer(reason.code(), reason.category(), reason.context()) : std::string{};
@@ -60,17 +60,21 @@ std::string learnt_error_text(const caf::error& reason) {
 
 }  // namespace bulwark
 
-/// What `to_string(error)` of CAF 0.17 calls, which asks no actor system and so tells errors of all
-/// categories but its own by their numbers. The linker prefers this one to that of the shared library; where
-/// CAF is linked statically its own remains, as this one is weak.
+/// In CAF 0.17, `to_string(error)` calls this function. CAF's version consults no actor system, so it prints
+/// custom errors as numbers. The linker prefers this definition to that of the shared library. It is weak, so
+/// a statically linked CAF keeps its own.
 [[gnu::weak]] std::string caf::actor_system_config::render(const caf::error& reason) {
   using bulwark::category_of;
   if (!reason) return "none";
   const auto category = reason.category();
-  const auto render_code = category == category_of<sec>           ? render_sec
-                           : category == category_of<exit_reason> ? render_exit_reason
-                           : category == category_of<pec>         ? render_pec
-                                                                  : nullptr;
+  decltype(&render_sec) render_code = nullptr;
+  if (category == category_of<sec>) {
+    render_code = render_sec;
+  } else if (category == category_of<exit_reason>) {
+    render_code = render_exit_reason;
+  } else if (category == category_of<pec>) {
+    render_code = render_pec;
+  }
   if (!render_code) return bulwark::error_sentence(reason);
   auto text = render_code(reason.code(), category, reason.context());
   const auto meaning = reason.context().empty() ? bulwark::meaning_of_code(category, reason.code()) : "";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Built without the check of downcasts: the headers of CAF's mailbox cast the end of an empty list to an
-// element that they never read.
+// This file is built without the sanitizer's downcast check, because CAF's mailbox headers cast the end of an
+// empty list to an element that they never read.
 #include <caf/all.hpp>
 #include <utility>
 
@@ -9,16 +9,18 @@
 namespace bulwark::detail {
 
 std::vector<caf::mailbox_element_ptr> mailbox_actor::take_mail(bool (*is_wanted)(const caf::mailbox_element&),
-                                                               bool for_good) {
-  if (for_good)
+                                                               bool is_final) {
+  if (is_final)
     mailbox().close();
   else
     mailbox().fetch_more();
   std::vector<caf::mailbox_element_ptr> wanted;
   const auto take_from = [&](auto& queue) {
     std::vector<caf::mailbox_element_ptr> rest;
-    while (auto element = queue.take_front())
-      (is_wanted(*element) ? wanted : rest).push_back(std::move(element));
+    while (auto element = queue.take_front()) {
+      auto& destination = is_wanted(*element) ? wanted : rest;
+      destination.push_back(std::move(element));
+    }
     for (auto& element : rest) queue.push_back(std::move(element));
   };
   take_from(get_urgent_queue());

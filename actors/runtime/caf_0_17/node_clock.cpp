@@ -17,8 +17,9 @@ caf::mailbox_element_ptr timeout_message(caf::abstract_actor& self, caf::atom_va
   return caf::make_mailbox_element(self.ctrl(), caf::make_message_id(), {}, caf::timeout_msg{type, id});
 }
 
-/// Other actors may run any code as they get a message, and so may one that has ended as it is let go.
-bool is_quickly_served(const caf::strong_actor_ptr& receiver) {
+/// Only live system actors qualify. Other actors may run arbitrary code in enqueue(), and so may a terminated
+/// actor when it is released.
+bool has_fast_enqueue(const caf::strong_actor_ptr& receiver) {
   return receiver && receiver->get()->getf(is_system_actor_flag) &&
          !receiver->get()->getf(caf::abstract_actor::is_terminated_flag);
 }
@@ -27,41 +28,41 @@ bool is_quickly_served(const caf::strong_actor_ptr& receiver) {
 
 void node_clock::run() {
   serve_until_stopped([this] {
-    std::optional<worker_pool::gathering> ticks;
+    std::optional<worker_pool::gathering> batch;
     while (const auto due = take_due()) {
-      if (!is_quickly_served(due.mapped().receiver))
-        ticks.reset();
-      else if (!ticks)
-        ticks.emplace();
+      if (!has_fast_enqueue(due.mapped().receiver))
+        batch.reset();
+      else if (!batch)
+        batch.emplace();
       deliver(due.mapped());
     }
   });
 }
 
 node_clock::timers::node_type node_clock::take_due() {
-  const auto present = now();
+  const auto current_time = now();
   const std::lock_guard guard{mutex_};
-  if (timers_.empty() || timers_.begin()->first > present) return {};
+  if (timers_.empty() || timers_.begin()->first > current_time) return {};
   if (const auto& key = timers_.begin()->second.key) timeouts_.erase(*key);
   return timers_.extract(timers_.begin());
 }
 
-void node_clock::deliver(clock_timer& what) {
-  if (!what.message)
-    what.message = caf::make_mailbox_element(what.receiver, caf::make_message_id(*what.key->id), {},
-                                             caf::make_error(caf::sec::request_timeout));
-  if (what.receiver)
-    what.receiver->enqueue(std::move(what.message), nullptr);
-  else if (what.group)
-    what.group.get()->enqueue(what.message->sender, what.message->mid,
-                              what.message->move_content_to_message(), nullptr);
+void node_clock::deliver(clock_timer& timer) {
+  if (!timer.message)
+    timer.message = caf::make_mailbox_element(timer.receiver, caf::make_message_id(*timer.key->id), {},
+                                              caf::make_error(caf::sec::request_timeout));
+  if (timer.receiver)
+    timer.receiver->enqueue(std::move(timer.message), nullptr);
+  else if (timer.group)
+    timer.group.get()->enqueue(timer.message->sender, timer.message->mid,
+                               timer.message->move_content_to_message(), nullptr);
 }
 
-void node_clock::add(time_point when, clock_timer what) {
+void node_clock::add(time_point when, clock_timer timer) {
   timers::node_type replaced;
   const std::lock_guard guard{mutex_};
-  if (stops_) return;
-  const auto added = insert(when, std::move(what));
+  if (stopping_) return;
+  const auto added = insert(when, std::move(timer));
   if (const auto& key = added->second.key) {
     const auto [known, is_new] = timeouts_.try_emplace(*key, added);
     if (!is_new) replaced = timers_.extract(std::exchange(known->second, added));
@@ -106,9 +107,9 @@ void node_clock::cancel_request_timeout(caf::abstract_actor* self, caf::message_
   if (!self->getf(has_set_timeouts_flag)) return;
   timers cancelled;
   const std::lock_guard guard{mutex_};
-  auto its = timeouts_.lower_bound({self->id()});
-  for (; its != timeouts_.end() && its->first.actor == self->id(); its = timeouts_.erase(its))
-    cancelled.insert(timers_.extract(its->second));
+  auto entry = timeouts_.lower_bound({self->id()});
+  for (; entry != timeouts_.end() && entry->first.actor == self->id(); entry = timeouts_.erase(entry))
+    cancelled.insert(timers_.extract(entry->second));
 }
 
 void node_clock::schedule_message(time_point when, caf::strong_actor_ptr receiver,

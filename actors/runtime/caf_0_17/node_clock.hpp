@@ -13,11 +13,11 @@
 
 namespace bulwark {
 
-/// By which a timeout is cancelled or replaced.
+/// Identifies a timeout, so that it can be cancelled or replaced.
 struct timeout_key {
   caf::actor_id actor = 0;
-  caf::atom_value type{};             ///< none: of a request
-  std::optional<std::uint64_t> id{};  ///< none: an actor has only one of this type
+  caf::atom_value type{};             ///< This is empty for a request timeout.
+  std::optional<std::uint64_t> id{};  ///< This is empty if an actor has only one timeout of the type.
   friend bool operator<(const timeout_key& a, const timeout_key& b) {
     return std::tie(a.actor, a.type, a.id) < std::tie(b.actor, b.type, b.id);
   }
@@ -25,16 +25,16 @@ struct timeout_key {
 
 struct clock_timer {
   caf::strong_actor_ptr receiver{};
-  caf::mailbox_element_ptr message{};  ///< null: the timeout of a request, which seldom comes
+  caf::mailbox_element_ptr message{};  ///< This is null for a request timeout, which rarely fires.
   std::optional<timeout_key> key{};
-  caf::group group{};  ///< instead of the receiver
+  caf::group group{};  ///< The group is used if there is no receiver.
 };
 
-/// Timeouts and delayed messages. CAF's own clock wakes its thread for each one that is set or cancelled,
-/// and for each actor that ends; this one wakes it only when something is due. Thread-safe.
+/// Delivers timeouts and delayed messages. CAF's own clock wakes its thread whenever a timer is set or
+/// cancelled, and whenever an actor exits. This clock wakes it only when a timer is due. It is thread-safe.
 class node_clock final : public caf::actor_clock, public timer_queue<clock_timer> {
  public:
-  /// Delivers what is due, in the calling thread, until stop().
+  /// Delivers due timers in the calling thread until stop() is called.
   void run();
 
   void set_ordinary_timeout(time_point when, caf::abstract_actor* self, caf::atom_value type,
@@ -54,10 +54,10 @@ class node_clock final : public caf::actor_clock, public timer_queue<clock_timer
  private:
   void set_timeout(time_point when, caf::abstract_actor& self, const timeout_key& key,
                    caf::mailbox_element_ptr message);
-  void add(time_point when, clock_timer what);
+  void add(time_point when, clock_timer timer);
   void cancel(const timeout_key& key);
   [[nodiscard]] timers::node_type take_due();
-  static void deliver(clock_timer& what);
+  static void deliver(clock_timer& timer);
 
   std::map<timeout_key, timers::iterator> timeouts_;
 };

@@ -39,10 +39,10 @@ class node_scheduler final : public caf::scheduler::abstract_coordinator, public
     clock_.stop();
     join_clock();
     clock_.cancel_all();
-    while (auto* const left = take_leftover()) cleanup_and_release(left);
+    while (auto* const leftover = take_leftover()) cleanup_and_release(leftover);
   }
 
-  [[gnu::hot]] void enqueue(caf::resumable* what) override { push(what); }
+  [[gnu::hot]] void enqueue(caf::resumable* job) override { push(job); }
   [[gnu::hot]] caf::actor_clock& clock() noexcept override { return clock_; }
 
  private:

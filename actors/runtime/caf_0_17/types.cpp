@@ -13,7 +13,7 @@ namespace bulwark {
 
 namespace {
 
-/// CAF numbers the types that it knows by itself, and tells their names in a notation of its own.
+/// CAF identifies its built-in types by number, and does not use their C++ names.
 std::string builtin_text(std::uint16_t number) {
   using named = std::pair<std::uint16_t, std::string_view>;
   static constexpr std::array names{

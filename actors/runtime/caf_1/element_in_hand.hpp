@@ -11,9 +11,10 @@
 
 namespace bulwark {
 
-/// Elements cannot be derived from, so the receipt goes in the place of the content, which goes with it.
+/// CAF 1 does not allow subclasses of mailbox elements, so this wrapper replaces the content to carry the
+/// receipt.
 struct tracked_content {
-  std::shared_ptr<work_receipt> receipt;  ///< ends after the content
+  std::shared_ptr<work_receipt> receipt;  ///< The receipt is destroyed after the content.
   caf::message content;
 };
 
@@ -31,44 +32,45 @@ template <class... Arguments>
   return element;
 }
 
-/// Gives the element its true content, and returns what was around that; nothing if it has no receipt.
+/// Restores the original content of the element. Returns the wrapper, or an empty message if there is no
+/// receipt.
 [[nodiscard]] inline caf::message unwrap_receipt(caf::mailbox_element& element) {
   if (!element.payload.match_elements<tracked_content>()) return {};
-  auto around = std::move(element.payload);
-  element.payload = std::move(around.get_mutable_as<tracked_content>(0).content);
-  return around;
+  auto wrapper = std::move(element.payload);
+  element.payload = std::move(wrapper.get_mutable_as<tracked_content>(0).content);
+  return wrapper;
 }
 
-inline void wrap_again(caf::mailbox_element& element, caf::message around) {
-  if (!around) return;
-  around.get_mutable_as<tracked_content>(0).content = std::move(element.payload);
-  element.payload = std::move(around);
+inline void wrap_again(caf::mailbox_element& element, caf::message wrapper) {
+  if (!wrapper) return;
+  wrapper.get_mutable_as<tracked_content>(0).content = std::move(element.payload);
+  element.payload = std::move(wrapper);
 }
 
-/// While it lives, the element has its true content.
+/// Exposes the original content of the element during the lifetime of this object.
 class element_in_hand {
  public:
-  /// `keeps`: content() may be asked for. CAF moves what nobody else holds into the arguments of a handler.
-  element_in_hand(caf::mailbox_element& element, bool keeps)
+  /// Set `keeps_content` if content() may be called. CAF moves unshared content into the handler's arguments.
+  element_in_hand(caf::mailbox_element& element, bool keeps_content)
       : element_{element},
-        around_{unwrap_receipt(element)},
-        kept_{keeps ? element.payload : caf::message{}} {}
-  ~element_in_hand() { wrap_again(element_, std::move(around_)); }
+        wrapper_{unwrap_receipt(element)},
+        kept_{keeps_content ? element.payload : caf::message{}} {}
+  ~element_in_hand() { wrap_again(element_, std::move(wrapper_)); }
   element_in_hand(const element_in_hand&) = delete;
   element_in_hand& operator=(const element_in_hand&) = delete;
 
   [[nodiscard]] work_receipt* receipt() const {
-    return around_ ? around_.get_as<tracked_content>(0).receipt.get() : nullptr;
+    return wrapper_ ? wrapper_.get_as<tracked_content>(0).receipt.get() : nullptr;
   }
   [[nodiscard]] caf::message content() const { return kept_ ? kept_ : element_.payload; }
 
  private:
   caf::mailbox_element& element_;
-  caf::message around_;
+  caf::message wrapper_;
   caf::message kept_;
 };
 
-/// Only if no handler takes it does CAF move the content out, to put it into the error `unexpected_response`.
+/// CAF moves the content out only if no handler accepts it, to put it into the error `unexpected_response`.
 template <class Consume>
 caf::invoke_message_result hear_answer(caf::local_actor&, caf::mailbox_element& answer,
                                        std::string& unexpected, Consume consume) {

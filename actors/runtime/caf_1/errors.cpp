@@ -17,35 +17,35 @@ struct category_names {
                                                    {category_of<caf::pec>, "parser"}};
 };
 
-/// Never destroyed, as threads may still log while the process ends.
-category_names& all_categories() {
-  static auto& all = *new category_names;
-  return all;
+/// The registry is never destroyed, because threads may still log while the process exits.
+category_names& registered_categories() {
+  static auto& registry = *new category_names;
+  return registry;
 }
 
 }  // namespace
 
 void detail::name_category(error_category category, std::string_view name) {
   if (name.empty()) return;
-  const std::lock_guard guard{all_categories().mutex};
-  all_categories().names[category] = name;
+  const std::lock_guard guard{registered_categories().mutex};
+  registered_categories().names[category] = name;
 }
 
 std::string category_text(error_category category) {
-  auto& all = all_categories();
-  const std::lock_guard guard{all.mutex};
-  const auto found = all.names.find(category);
-  return std::string{found == all.names.end() ? caf::query_type_name(category) : found->second};
+  auto& registry = registered_categories();
+  const std::lock_guard guard{registry.mutex};
+  const auto found = registry.names.find(category);
+  return std::string{found == registry.names.end() ? caf::query_type_name(category) : found->second};
 }
 
-// A configuration of CAF 1 knows nothing of errors: the `to_string` of their enum tells them.
+// A CAF 1 configuration has no error renderers. Errors are printed by the `to_string` of their enum.
 void render_by_sentence(caf::actor_system_config&, error_category) {}
 void learn_errors_of(const caf::actor_system_config&) {}
 
 std::string learnt_error_text(const caf::error& reason) {
   if (!reason || reason.category() < caf::first_custom_type_id) return {};
   const auto* type = caf::detail::global_meta_object_or_null(reason.category());
-  // Only a peer with other types could name one here that is no enum.
+  // The category can only be a non-enum type if the error came from a peer with different types.
   if (!type || type->simple_size != 1 || is_explained(reason.category())) return {};
   const auto code = reason.code();
   std::string text;

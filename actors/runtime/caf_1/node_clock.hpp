@@ -9,18 +9,19 @@
 
 namespace bulwark {
 
-/// Timeouts and delayed messages. CAF's own clock wakes its thread for each one that is set, and then looks
-/// through all of them; this one wakes it only when something is due. Thread-safe.
+/// Delivers timeouts and delayed messages. CAF's own clock wakes its thread whenever a timer is set, and then
+/// scans all timers. This clock wakes it only when a timer is due. It is thread-safe.
 ///
-/// Bounds: nobody tells it of one that is cancelled. It looks for those whenever it has twice as many.
+/// Bounds: The clock is not notified of cancellations. It removes cancelled timers whenever the number of
+///         timers has doubled.
 class node_clock final : public caf::actor_clock, public timer_queue<caf::action> {
  public:
-  /// Does what is due, in the calling thread, until stop().
+  /// Runs due actions in the calling thread until stop() is called.
   void run();
   void cancel_all();
 
   using caf::actor_clock::schedule;
-  caf::disposable schedule(time_point when, caf::action what) override;
+  caf::disposable schedule(time_point when, caf::action action) override;
 
  private:
   static constexpr std::size_t first_sweep_at = 256;

@@ -20,12 +20,12 @@ class node_scheduler final : public caf::scheduler, public actor_threads {
   /// The system keeps the clock until after stop().
   node_scheduler(caf::actor_system& system, node_clock& clock) : actor_threads{system}, clock_{clock} {
     const auto& settings = system.config();
-    const node_config_options usual;
+    const node_config_options defaults;
     make_pool(this,
               {.width = std::max<std::size_t>(
                    1, caf::get_or(settings, "caf.scheduler.max-threads", std::size_t{2})),
-               .spares_max = caf::get_or(settings, spare_threads_setting, usual.spare_threads)},
-              caf::get_or(settings, "caf.scheduler.max-throughput", usual.throughput));
+               .spares_max = caf::get_or(settings, spare_threads_setting, defaults.spare_threads)},
+              caf::get_or(settings, "caf.scheduler.max-throughput", defaults.throughput));
   }
 
   void start() override {
@@ -37,17 +37,17 @@ class node_scheduler final : public caf::scheduler, public actor_threads {
     clock_.stop();
     join_clock();
     clock_.cancel_all();
-    while (auto* const left = take_leftover()) caf::detail::cleanup_and_release(left);
+    while (auto* const leftover = take_leftover()) caf::detail::cleanup_and_release(leftover);
   }
 
-  void schedule(caf::resumable* what) override { push(what); }
-  void delay(caf::resumable* what) override { push(what); }
+  void schedule(caf::resumable* job) override { push(job); }
+  void delay(caf::resumable* job) override { push(job); }
 
  private:
   node_clock& clock_;
 };
 
-/// A system asks the hooks of its configuration before it makes a clock and a scheduler of its own.
+/// An actor system initializes its thread hooks before it creates its default clock and scheduler.
 class scheduler_hook final : public caf::thread_hook {
  public:
   void init(caf::actor_system& system) override {
@@ -67,8 +67,8 @@ void use_node_scheduler(caf::actor_system_config& config) { config.add_thread_ho
 actor_host host_of(caf::actor_system& system) { return &system.scheduler(); }
 
 std::size_t throughput_of(caf::actor_system& system) {
-  const auto* own = dynamic_cast<const node_scheduler*>(&system.scheduler());
-  return own ? own->throughput() : node_config_options{}.throughput;
+  const auto* scheduler = dynamic_cast<const node_scheduler*>(&system.scheduler());
+  return scheduler ? scheduler->throughput() : node_config_options{}.throughput;
 }
 
 void schedule_turn(caf::actor_system& system, caf::resumable* job) { system.scheduler().schedule(job); }

@@ -12,14 +12,14 @@ namespace bulwark {
 
 namespace {
 
-// Between bulwark's own blocks and those of applications.
+// Local ids lie between bulwark's own blocks and those of applications.
 constexpr caf::type_id_t first_local_id = caf::first_custom_type_id + 200;
 constexpr caf::type_id_t local_ids_end = caf::first_custom_type_id + 1000;
-/// As far as the blocks of applications usually reach.
+/// The blocks of applications usually stay below this id.
 constexpr caf::type_id_t guarded_ids_end = 4096;
 
-/// CAF calls the functions of a type without asking whether it has any.
-[[noreturn]] void end_for_unknown_type() noexcept {
+/// CAF calls the functions of a type without checking that the type is registered.
+[[noreturn]] void abort_for_unknown_type() noexcept {
   std::fputs(
       "bulwark: a message was made of a type whose block of type ids was not added. Call "
       "bulwark::add_messages<caf::id_block::NAME>(config) before the actor system is made\n",
@@ -33,13 +33,13 @@ bool detail::learn_types_of_caf() {
   static const bool done = [] {
     caf::core::init_global_meta_objects();
     caf::io::middleman::init_global_meta_objects();
-    // Now, as the table moves when it grows, and a local type may come while actors run.
+    // The table is resized now, because growing moves it, and local types may be added while actors run.
     const auto known = caf::detail::global_meta_objects().size();
     if (known >= guarded_ids_end) return true;
     for (auto& type : caf::detail::resize_global_meta_objects(guarded_ids_end).subspan(known)) {
       type = {};
-      type.destroy = [](void*) noexcept { end_for_unknown_type(); };
-      type.copy_construct = [](void*, const void*) { end_for_unknown_type(); };
+      type.destroy = [](void*) noexcept { abort_for_unknown_type(); };
+      type.copy_construct = [](void*, const void*) { abort_for_unknown_type(); };
     }
     return true;
   }();

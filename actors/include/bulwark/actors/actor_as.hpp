@@ -8,18 +8,19 @@
 
 namespace bulwark {
 
-/// What stands behind a handle, as long as that is held. Null if it is of another type or process, or none.
+/// Returns the object that a handle refers to. The pointer is valid as long as the handle is held. Returns
+/// null if the handle is empty, or if the actor has another type or runs in another process.
 template <class Type>
 [[nodiscard]] Type* actor_as(const caf::actor& handle) noexcept {
   if (!handle) return nullptr;
   auto* const actor = caf::actor_cast<caf::abstract_actor*>(handle);
   if constexpr (requires { static_cast<Type*>(actor); })
     if (&typeid(*actor) == &typeid(Type))
-      return static_cast<Type*>(actor);  // spares a walk through its bases
+      return static_cast<Type*>(actor);  // This avoids a search through the base classes.
   return dynamic_cast<Type*>(actor);
 }
 
-/// A handle that is about to go may be the last.
+/// A temporary handle may be the last reference, which would leave the pointer dangling.
 template <class Type>
 Type* actor_as(caf::actor&&) = delete;
 

@@ -28,57 +28,58 @@ struct answer_to<Message> : brought<typename Message::answer> {};
 template <class... Types>
 concept declared = ((sendable<Types> || std::is_same_v<Types, done>)&&...);
 
-template <class... Words>
-using last_word = std::tuple_element_t<sizeof...(Words), std::tuple<done, Words...>>;
+template <class... Arguments>
+using last_word = std::tuple_element_t<sizeof...(Arguments), std::tuple<done, Arguments...>>;
 
-template <class Given, class... Words>
+template <class Given, class... Arguments>
 using answer_awaited =
-    std::conditional_t<std::is_void_v<Given>, typename answer_to<last_word<Words...>>::type, Given>;
+    std::conditional_t<std::is_void_v<Given>, typename answer_to<last_word<Arguments...>>::type, Given>;
 
-/// How long the next step may wait; an error if it is not to be taken any more.
-[[nodiscard]] caf::expected<duration> time_for_step(const asking& around, duration limit);
+/// Returns how long the next step may wait, or an error if the step must not start.
+[[nodiscard]] caf::expected<duration> time_for_step(const asking& context, duration timeout);
 
-/// Of the request that the actor sends next, and for which it waits so long.
-[[nodiscard]] request_context_registration note_next_request(const asking& around, duration limit);
+/// Registers the context of the next request that the actor sends, with the given timeout.
+[[nodiscard]] request_context_registration note_next_request(const asking& context, duration timeout);
 
-/// On behalf of whoever has sent the message that the actor is at.
+/// Returns a context for requests on behalf of the sender of the actor's current message.
 [[nodiscard]] asking for_present_request(service_actor* self);
 
 template <class Answer>
-later<Answer> ask_with(caf::expected<caf::actor> whom, duration limit, const caf::message& what) {
-  if (!whom) return std::move(whom.error());
+later<Answer> ask_with(caf::expected<caf::actor> receiver, duration timeout, const caf::message& request) {
+  if (!receiver) return std::move(receiver.error());
   using taker = typename later<Answer>::taker;
-  return later<Answer>{[to = *whom, limit, what](const asking& around, taker take) {
-    auto left = time_for_step(around, limit);
-    if (!left) return take(std::move(left.error()));
-    const auto open = std::make_shared<std::pair<taker, request_context_registration>>(
-        std::move(take), note_next_request(around, *left));
-    const auto fail = [open](caf::error& why) {
-      if (why == caf::sec::request_timeout) open->second.give_up();
-      open->first(std::move(why));
+  return later<Answer>{[target = *receiver, timeout, request](const asking& context, taker callback) {
+    auto remaining = time_for_step(context, timeout);
+    if (!remaining) return callback(std::move(remaining.error()));
+    const auto pending = std::make_shared<std::pair<taker, request_context_registration>>(
+        std::move(callback), note_next_request(context, *remaining));
+    const auto fail = [pending](caf::error& error) {
+      if (error == caf::sec::request_timeout) pending->second.give_up();
+      pending->first(std::move(error));
     };
-    auto sent = around.self->request(to, *left, what);
+    auto response = context.self->request(target, *remaining, request);
     if constexpr (std::is_same_v<Answer, done>)
-      sent.then([open] { open->first(done{}); }, fail);
+      response.then([pending] { pending->first(done{}); }, fail);
     else
-      sent.then([open](Answer& value) { open->first(std::move(value)); }, fail);
+      response.then([pending](Answer& value) { pending->first(std::move(value)); }, fail);
   }};
 }
 
-/// The values of several that run side by side.
+/// Collects the values of concurrent tasks.
 template <class Values>
 struct gathering : std::enable_shared_from_this<gathering<Values>> {
-  gathering(Values room, std::size_t count, bool changes, typename later<Values>::taker whole)
-      : values{std::move(room)}, open{count}, may_change{changes}, take{std::move(whole)} {}
+  gathering(Values initial, std::size_t count, bool changes, typename later<Values>::taker callback)
+      : values{std::move(initial)}, open{count}, may_change{changes}, take{std::move(callback)} {}
 
-  /// `put(values, value)`. Nothing is started once one has failed.
-  template <class T, class Put>
-  void start(const asking& around, const later<T>& one, Put put) {
+  /// Starts a task unless another has already failed. Its value is passed to `store(values, value)`.
+  template <class T, class Store>
+  void start(const asking& context, const later<T>& task, Store store) {
     if (!take) return;
-    one.start(around, [this, held = this->shared_from_this(), put](caf::expected<T> got) {
+    task.start(context, [this, keep_alive = this->shared_from_this(), store](caf::expected<T> result) {
       if (!take) return;
-      if (!got) return std::exchange(take, nullptr)(may_change ? after_a_change(got.error()) : got.error());
-      put(values, std::move(*got));
+      if (!result)
+        return std::exchange(take, nullptr)(may_change ? after_a_change(result.error()) : result.error());
+      store(values, std::move(*result));
       if (--open == 0) take(std::move(values));
     });
   }
@@ -89,7 +90,8 @@ struct gathering : std::enable_shared_from_this<gathering<Values>> {
   typename later<Values>::taker take;
 };
 
-/// Of two errors of the same request, the one that leaves most in doubt; else the later.
+/// Chooses between two errors of the same request. Returns `earlier` if only that leaves the outcome unknown,
+/// and otherwise `latest`.
 [[nodiscard]] caf::error graver_of(caf::error earlier, caf::error latest);
 
 }  // namespace detail
@@ -99,7 +101,7 @@ struct gathering : std::enable_shared_from_this<gathering<Values>> {
 #define BULWARK_DETAIL_ANSWER(linkage, Type)                                               \
   linkage template later<Type>::later(recipe, bool);                                       \
   linkage template later<Type>::later(caf::expected<Type>);                                \
-  linkage template later<Type>::taker later<Type>::behind(bool, taker);                    \
+  linkage template later<Type>::taker later<Type>::wrap_after_change(bool, taker);         \
   linkage template later<Type> detail::ask_with<Type>(caf::expected<caf::actor>, duration, \
                                                       const caf::message&);
 // NOLINTEND(bugprone-macro-parentheses)
@@ -112,77 +114,81 @@ struct gathering : std::enable_shared_from_this<gathering<Values>> {
 
 BULWARK_DETAIL_COMMON_ANSWERS(extern)
 
-/// What a message says of itself by `using answer = ...;`, or else `done`.
+/// The type that a message declares with `using answer = ...;`, or `done` if it declares none.
 template <class Message>
 using answer_to = typename detail::answer_to<Message>::type;
 
-/// A request and its answer, which is of the type that the last word names; `ask<int>(...)` for those that
-/// name none. `whom` may be what services::whereis() or router() returns.
-template <class Answer = void, class... Words>
-auto ask(caf::expected<caf::actor> whom, duration limit, Words... words) {
-  return detail::ask_with<detail::answer_awaited<Answer, Words...>>(std::move(whom), limit,
-                                                                    caf::make_message(std::move(words)...));
+/// Creates a request. Its result has the `answer` type of the last argument. Write `ask<int>(...)` for a
+/// message that declares no such type. `receiver` may be the result of services::whereis() or router().
+template <class Answer = void, class... Arguments>
+auto ask(caf::expected<caf::actor> receiver, duration timeout, Arguments... arguments) {
+  return detail::ask_with<detail::answer_awaited<Answer, Arguments...>>(
+      std::move(receiver), timeout, caf::make_message(std::move(arguments)...));
 }
 
 // Unlike a static_assert, an overload that is unavailable is reported at the caller's line, and first.
 // NOLINTBEGIN(performance-unnecessary-value-param): the parameters are those of the other overload
-template <class Answer = void, class... Words>
-requires(!detail::declared<detail::answer_awaited<Answer, Words...>, Words...>)
+template <class Answer = void, class... Arguments>
+requires(!detail::declared<detail::answer_awaited<Answer, Arguments...>, Arguments...>)
     [[gnu::unavailable("the message or its answer is not declared: name it in BULWARK_MESSAGES")]] auto ask(
-        caf::expected<caf::actor>, duration, Words...) {
-  return later<detail::answer_awaited<Answer, Words...>>{caf::error{}};
+        caf::expected<caf::actor>, duration, Arguments...) {
+  return later<detail::answer_awaited<Answer, Arguments...>>{caf::error{}};
 }
 // NOLINTEND(performance-unnecessary-value-param)
 
-/// All at once. Their values in their order, or the first error; the others are not called back then.
+/// Runs all tasks concurrently. Yields their values in order, or the first error. An error does not cancel
+/// the tasks that have already started.
 template <class T>
-later<std::vector<T>> when_all(std::vector<later<T>> all) {
-  using whole = later<std::vector<T>>;
-  if (all.empty()) return std::vector<T>{};
-  const bool may_change = std::ranges::any_of(all, &later<T>::may_change);
-  auto start_all = [all = std::move(all), may_change](const asking& around, typename whole::taker take) {
-    const auto so_far = std::make_shared<detail::gathering<std::vector<T>>>(
-        std::vector<T>(all.size()), all.size(), may_change, std::move(take));
-    for (std::size_t at = 0; at < all.size(); ++at)
-      so_far->start(around, all[at], [at](std::vector<T>& values, T one) { values[at] = std::move(one); });
+later<std::vector<T>> when_all(std::vector<later<T>> tasks) {
+  using combined = later<std::vector<T>>;
+  if (tasks.empty()) return std::vector<T>{};
+  const bool may_change = std::ranges::any_of(tasks, &later<T>::may_change);
+  auto start_all = [tasks = std::move(tasks), may_change](const asking& context,
+                                                          typename combined::taker callback) {
+    const auto state = std::make_shared<detail::gathering<std::vector<T>>>(
+        std::vector<T>(tasks.size()), tasks.size(), may_change, std::move(callback));
+    for (std::size_t index = 0; index < tasks.size(); ++index)
+      state->start(context, tasks[index],
+                   [index](std::vector<T>& values, T value) { values[index] = std::move(value); });
   };
-  return whole{std::move(start_all), may_change};
+  return combined{std::move(start_all), may_change};
 }
 
-/// The same for answers of several types; then() takes one parameter for each.
-template <class... Each>
-later<std::tuple<Each...>> when_all(later<Each>... each) {
-  using values = std::tuple<Each...>;
-  const bool may_change = (each.may_change() || ...);
-  auto start_all = [each..., may_change](const asking& around, typename later<values>::taker take) {
-    const auto so_far =
-        std::make_shared<detail::gathering<values>>(values{}, sizeof...(Each), may_change, std::move(take));
-    const auto start_one = [&]<class T>(const later<T>& one, T& place) {
-      so_far->start(around, one, [&place](values&, T got) { place = std::move(got); });
+/// Does the same for tasks of different types. The function passed to then() takes one parameter per task.
+template <class... Types>
+later<std::tuple<Types...>> when_all(later<Types>... tasks) {
+  using values = std::tuple<Types...>;
+  const bool may_change = (tasks.may_change() || ...);
+  auto start_all = [tasks..., may_change](const asking& context, typename later<values>::taker callback) {
+    const auto state = std::make_shared<detail::gathering<values>>(values{}, sizeof...(Types), may_change,
+                                                                   std::move(callback));
+    const auto start_task = [&]<class T>(const later<T>& task, T& slot) {
+      state->start(context, task, [&slot](values&, T value) { slot = std::move(value); });
     };
-    std::apply([&](auto&... places) { (start_one(each, places), ...); }, so_far->values);
+    std::apply([&](auto&... slots) { (start_task(tasks, slots), ...); }, state->values);
   };
   return later<values>{std::move(start_all), may_change};
 }
 
-/// All at once. The first value that comes; an error only if all fail.
+/// Runs all tasks concurrently and yields the first value. It fails only if all tasks fail.
 template <class T>
-later<T> when_first(std::vector<later<T>> all) {
-  if (all.empty()) return caf::make_error(caf::sec::invalid_argument, std::string{"when_first() got none"});
-  const bool may_change = std::ranges::any_of(all, &later<T>::may_change);
+later<T> when_first(std::vector<later<T>> tasks) {
+  if (tasks.empty())
+    return caf::make_error(caf::sec::invalid_argument, std::string{"when_first() needs at least one task"});
+  const bool may_change = std::ranges::any_of(tasks, &later<T>::may_change);
   struct race {
-    std::size_t open;
-    std::optional<typename later<T>::taker> take;
-    caf::error why{};
+    std::size_t pending;
+    std::optional<typename later<T>::taker> callback;
+    caf::error error{};
   };
-  auto start_all = [all = std::move(all)](const asking& around, typename later<T>::taker take) {
-    const auto so_far = std::make_shared<race>(race{all.size(), std::move(take)});
-    for (auto one = all.begin(); one != all.end() && so_far->take; ++one)
-      one->start(around, [so_far](caf::expected<T> got) {
-        if (!so_far->take) return;
-        if (got) return (*std::exchange(so_far->take, std::nullopt))(std::move(got));
-        so_far->why = detail::graver_of(std::move(so_far->why), std::move(got.error()));
-        if (--so_far->open == 0) (*so_far->take)(so_far->why);
+  auto start_all = [tasks = std::move(tasks)](const asking& context, typename later<T>::taker callback) {
+    const auto state = std::make_shared<race>(race{tasks.size(), std::move(callback)});
+    for (auto task = tasks.begin(); task != tasks.end() && state->callback; ++task)
+      task->start(context, [state](caf::expected<T> result) {
+        if (!state->callback) return;
+        if (result) return (*std::exchange(state->callback, std::nullopt))(std::move(result));
+        state->error = detail::graver_of(std::move(state->error), std::move(result.error()));
+        if (--state->pending == 0) (*state->callback)(state->error);
       });
   };
   return later<T>{std::move(start_all), may_change};

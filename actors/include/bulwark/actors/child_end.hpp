@@ -8,14 +8,15 @@
 
 namespace bulwark {
 
-/// What `monitor()` does, by a shorter way: the supervisor gets one down_msg when the child has ended, at
-/// once if it has already. It is to take that with end_told_by() before CAF looks at it.
+/// Works like `monitor()`, but is faster. The supervisor receives one down_msg when the child exits, or
+/// immediately if the child has already exited. It must extract that message with end_told_by() before CAF
+/// processes it.
 ///
-/// Of a child in another process that was out of reach before it could be watched, CAF says that it does not
-/// know. What is known, and told, is that the connection was lost.
+/// If a remote child was unreachable before it could be monitored, CAF reports an unknown exit reason. This
+/// function reports a lost connection instead.
 void watch_end(const caf::actor& child, caf::actor_addr supervisor);
 
-/// Null if the message is another.
+/// Returns the down_msg sent by watch_end(), or null for any other message.
 [[nodiscard]] const caf::down_msg* end_told_by(const caf::mailbox_element& element) noexcept;
 
 }  // namespace bulwark

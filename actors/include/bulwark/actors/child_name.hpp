@@ -5,8 +5,8 @@
 
 namespace bulwark {
 
-/// The id of the child whose start function runs in this thread; empty if none does. Supervisors set it, so
-/// that what is made in there can say in the log whose it is.
+/// The id of the child whose start function is running in this thread, or an empty string. Supervisors set it
+/// so that objects created by that function can name their owner in the log.
 inline constinit thread_local std::string_view child_being_started{};
 
 }  // namespace bulwark

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// What differs between CAF 0.17 and CAF 1, under names that are the same for both; docs/caf.md lists them.
+// What differs between CAF 0.17 and CAF 1, under names that are the same for both; see docs/library.md.
 // Outside of this header, its two halves and actors/runtime nothing asks which one it is.
 
 #include <caf/config.hpp>

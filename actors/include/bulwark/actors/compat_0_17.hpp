@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// The half of compat.hpp for CAF 0.17. What both halves have is explained here.
+// This is the implementation of compat.hpp for CAF 0.17. It also documents the names shared with CAF 1.
 
 #include <caf/actor_system_config.hpp>
 #include <caf/binary_deserializer.hpp>
@@ -26,12 +26,12 @@
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types
 
-/// Declares how CAF reads and writes a type, which it must know of messages, replicated states and recovery
-/// points; stands in the namespace of the type: `BULWARK_OBJECT(peer_packet, BULWARK_FIELD(peer),
-/// BULWARK_FIELD(bytes))`.
+/// Declares how CAF serializes a type. Messages, replicated states and recovery points need that. Use it in
+/// the namespace of the type:
+/// `BULWARK_OBJECT(peer_packet, BULWARK_FIELD(peer), BULWARK_FIELD(bytes))`.
 ///
-/// A later version of a program may have more fields, behind these and with a value for those that did not
-/// have them; docs/versions.md says what else that takes.
+/// A later release of a program may append fields that have default values. See docs/versions.md for the
+/// other rules.
 #define BULWARK_OBJECT(Type, ...)                                              \
   template <class Inspector>                                                   \
   typename Inspector::result_type inspect(Inspector& f, Type& x) {             \
@@ -43,22 +43,22 @@
       return f(::caf::meta::type_name(#Type), __VA_ARGS__);                    \
   }
 
-/// One field within BULWARK_OBJECT.
+/// Names one field within BULWARK_OBJECT.
 #define BULWARK_FIELD(name) x.name
 
-/// The same for a message type without fields.
+/// Replaces BULWARK_OBJECT for a message type without fields.
 #define BULWARK_EMPTY_OBJECT(Type)                               \
   template <class Inspector>                                     \
   typename Inspector::result_type inspect(Inspector& f, Type&) { \
     return f(::caf::meta::type_name(#Type));                     \
   }
 
-/// Makes a caf::error of each enumerator but 0. The enum takes one byte and has a type id; `name` has ten
-/// letters at most. Stands in no namespace.
+/// Makes each enumerator except 0 convertible to a caf::error. The enum must be one byte wide and have a type
+/// id. `name` has at most ten letters. Use the macro in the global namespace.
 #define BULWARK_ERROR_CODES(Enum, name) CAF_ERROR_CODE_ENUM(Enum, name)
 
-/// For a type id block of bulwark's own, behind it and in one source file: its types can be sent within a
-/// process before anybody has added them.
+/// These macros let the types of one of bulwark's own type id blocks be sent within a process before they are
+/// registered. Put the first after the block, and the second in one source file.
 #define BULWARK_DECLARE_BLOCK(name)
 #define BULWARK_DEFINE_BLOCK(name)
 
@@ -73,20 +73,21 @@ template <class Block>
 void add_message_schemas();
 }  // namespace detail
 
-/// The thread that brings a message or runs an actor; may be null.
+/// The execution context that delivers a message or runs an actor. It may be null.
 using actor_host = caf::execution_unit*;
-/// What `mailbox_element::content()` gives.
+/// The result type of `mailbox_element::content()`.
 using message_content = caf::type_erased_tuple;
-/// What `error::category()` gives.
+/// The result type of `error::category()`.
 using error_category = caf::atom_value;
-/// What a default handler takes and returns.
+/// The parameter and result types of a default handler.
 using unknown_message = caf::message_view;
 using unknown_result = caf::result<caf::message>;
-/// One message of a caf::typed_actor.
-template <class Reply, class... Words>
-using replies_with = typename caf::replies_to<Words...>::template with<Reply>;
+/// The signature of one message of a caf::typed_actor.
+template <class Reply, class... Arguments>
+using replies_with = typename caf::replies_to<Arguments...>::template with<Reply>;
 
-/// Lets the types of a type id block travel between nodes; call it before the actor system is made.
+/// Registers a type id block, so that its types can be sent between nodes. Call it before the actor system is
+/// created.
 template <class Block>
 void add_messages(caf::actor_system_config& config) {
   config.add_message_types<Block>();
@@ -99,13 +100,13 @@ void set_option(caf::actor_system_config& config, const std::string& name, Value
   config.set(name, std::move(value));
 }
 
-/// The state of a caf::stateful_actor.
+/// Returns the state of a caf::stateful_actor.
 template <class Actor>
 auto& state_of(Actor* self) {
   return self->state;
 }
 
-/// Sends in the name of `sender`.
+/// Sends a message on behalf of `sender`.
 template <class... Values>
 void send_from(const caf::actor& sender, const caf::actor& receiver, Values&&... values) {
   caf::send_as(sender, receiver, std::forward<Values>(values)...);
@@ -120,7 +121,7 @@ inline constexpr error_category category_of<caf::exit_reason> = caf::atom("exit"
 template <>
 inline constexpr error_category category_of<caf::pec> = caf::atom("parser");
 
-/// An error with just this context.
+/// Creates an error with exactly this context.
 template <class Enum>
 [[nodiscard]] caf::error error_with(Enum code, caf::message context) {
   return {static_cast<std::uint8_t>(code), category_of<Enum>, std::move(context)};
@@ -133,7 +134,7 @@ template <class Enum>
   return element.move_content_to_message();
 }
 
-/// The token tells nearly all other messages apart, at the cost of one look.
+/// The type token rules out nearly all other messages with a single comparison.
 [[nodiscard]] inline bool is_exit(const message_content& content) {
   return content.type_token() == caf::make_type_token<caf::exit_msg>() &&
          content.match_elements<caf::exit_msg>();
@@ -141,25 +142,26 @@ template <class Enum>
 
 namespace detail {
 
-/// What CAF's own functions take a pointer to in the place of an actor_host.
+/// The CAF class that an actor_host points to.
 using host_of_caf = caf::execution_unit;
 /// The type of one part of a message.
 using part_type = caf::rtti_pair;
 
 // -- actors -----------------------------------------------------------------------------------------------
 
-/// What service_actor builds on: enqueue(), consume(), cleanup() and resume() can be overridden. An actor
-/// ends by on_exit() and then cleanup(), which closes the mailbox and then tells those who watch.
+/// The base class of service_actor. Subclasses can override enqueue(), consume(), cleanup() and resume(). An
+/// exiting actor runs on_exit() and then cleanup(), which closes the mailbox before it notifies monitors.
 class mailbox_actor : public caf::event_based_actor {
  protected:
   using caf::event_based_actor::event_based_actor;
 
-  /// What waits and is wanted, the urgent ones first. `for_good`: none that come later will be handled.
+  /// Removes and returns the queued messages that match `is_wanted`, urgent messages first. If `is_final` is
+  /// set, no message that arrives later will be handled.
   [[nodiscard]] std::vector<caf::mailbox_element_ptr> take_mail(
-      bool (*is_wanted)(const caf::mailbox_element&), bool for_good);
+      bool (*is_wanted)(const caf::mailbox_element&), bool is_final);
 };
 
-/// What proxy_actor builds on.
+/// The base class of proxy_actor.
 class actor_without_mailbox : public caf::monitorable_actor {
  public:
   void on_destroy() final {
@@ -175,7 +177,7 @@ class actor_without_mailbox : public caf::monitorable_actor {
 
 // -- objects ----------------------------------------------------------------------------------------------
 
-/// The first field must be there; those that are missing at the end keep their values.
+/// The first field is required. Fields that are missing at the end keep their values.
 template <class Source, class First, class... Others>
 caf::error read_fields(Source& in, First& first, Others&... others) {
   const object_being_read object;
@@ -188,22 +190,21 @@ caf::error read_fields(Source& in, First& first, Others&... others) {
   return problem;
 }
 
-/// What `inspect` returns, and how the name of a type is held.
+/// The result type of `inspect`, and the string type of type names.
 template <class Inspector>
 using inspect_result = typename Inspector::result_type;
 using type_name_text = const char*;
 
-/// The body of an `inspect` for these fields of `x`, as BULWARK_OBJECT writes it. `Names::of(n)` is the name
-/// of the nth.
+/// Implements `inspect` for the given fields, as BULWARK_OBJECT does. `Names::of(n)` is the name of field n.
 template <class Names, class Inspector, class T, class... Fields>
-inspect_result<Inspector> inspect_fields(Inspector& f, T&, type_name_text name, Fields&... all) {
-  if constexpr (std::is_same_v<Inspector, caf::deserializer> && sizeof...(all) > 0)
-    return read_fields(f, all...);
+inspect_result<Inspector> inspect_fields(Inspector& f, T&, type_name_text name, Fields&... fields) {
+  if constexpr (std::is_same_v<Inspector, caf::deserializer> && sizeof...(fields) > 0)
+    return read_fields(f, fields...);
   else
-    return f(caf::meta::type_name(name), all...);
+    return f(caf::meta::type_name(name), fields...);
 }
 
-/// What CAF expects of whoever is given to an `inspect`. `bool Self::take(x)` gets one field after the other.
+/// Implements the inspector interface of CAF. It calls `bool Self::take(x)` for each field in order.
 template <class Self, bool Loads>
 class field_visitor {
  public:
@@ -222,7 +223,7 @@ class field_visitor {
   [[nodiscard]] caf::execution_unit* context() const { return nullptr; }
 
  protected:
-  /// False if its `inspect` or take() has failed.
+  /// Returns false if the object's `inspect` or a call of take() fails.
   template <class T>
   bool take_fields_of(T& object) {  // NOLINT(misc-no-recursion)
     return !inspect(static_cast<Self&>(*this), object);
@@ -242,23 +243,24 @@ class field_visitor {
   }
 };
 
-/// It tells CAF how it is written by other means than `inspect`.
+/// This is true if T defines its CAF serialization by other means than `inspect`.
 template <class T>
 inline constexpr bool is_written_by_itself = caf::detail::has_serialize<T>::value;
 
-/// For what only CAF knows the bytes of. `system` may be null unless it holds actors or messages.
+/// Encodes a value that only CAF can serialize. `system` may be null unless the value contains actors or
+/// messages.
 template <class T>
-bool append_by_caf(caf::actor_system* system, std::string& out, T& what) {
+bool append_by_caf(caf::actor_system* system, std::string& out, T& value) {
   std::vector<char> bytes;
   caf::binary_serializer sink{system ? system->dummy_execution_unit() : nullptr, bytes};
-  if (sink(what)) return false;
+  if (sink(value)) return false;
   out.append(bytes.data(), bytes.size());
   return true;
 }
 template <class T>
-bool take_by_caf(caf::actor_system* system, std::string_view& in, T& what) {
+bool take_by_caf(caf::actor_system* system, std::string_view& in, T& value) {
   caf::binary_deserializer source{system ? system->dummy_execution_unit() : nullptr, in.data(), in.size()};
-  if (source(what)) return false;
+  if (source(value)) return false;
   in.remove_prefix(in.size() - source.remaining());
   return true;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// The half of compat.hpp for CAF 1. What both halves have is explained in compat_0_17.hpp.
+// This is the implementation of compat.hpp for CAF 1. The shared names are documented in compat_0_17.hpp.
 
 #include <caf/actor_registry.hpp>
 #include <caf/all.hpp>
@@ -60,7 +60,7 @@ template <class Block>
 void add_message_schemas();
 }  // namespace detail
 
-/// A class of its own, so that what overrides enqueue() with it need not return anything.
+/// This is a distinct class, so that an enqueue() that takes it is a separate overload and can return void.
 class actor_host {
  public:
   actor_host(caf::scheduler* scheduler) noexcept : scheduler_{scheduler} {}
@@ -74,10 +74,10 @@ using message_content = caf::message;
 using error_category = caf::type_id_t;
 using unknown_message = caf::message;
 using unknown_result = caf::skippable_result;
-template <class Reply, class... Words>
-using replies_with = caf::result<Reply>(Words...);
+template <class Reply, class... Arguments>
+using replies_with = caf::result<Reply>(Arguments...);
 
-/// CAF 1 knows types for the whole process, and needs that also for those that stay within it.
+/// CAF 1 registers types for the whole process, and requires that even for types that are only sent locally.
 template <class Block>
 void add_messages(caf::actor_system_config&) {
   detail::learn_block<Block>();
@@ -123,13 +123,13 @@ namespace detail {
 using host_of_caf = caf::scheduler;
 using part_type = caf::type_id_t;
 
-/// By which has_virtual_time() knows a system that a test runs.
+/// has_virtual_time() recognizes the actor system of a test by this clock type.
 class virtual_clock : public caf::actor_clock {};
 
 // -- actors -----------------------------------------------------------------------------------------------
 
-/// CAF 1 lets nobody override how a message is taken, and tells of an actor's end before its on_exit(). So
-/// this one takes its turns by itself.
+/// CAF 1 offers no way to override how a message is consumed, and it notifies monitors before on_exit(). This
+/// class therefore runs its own message loop.
 class mailbox_actor : public caf::event_based_actor {
  public:
   virtual void enqueue(caf::mailbox_element_ptr element, actor_host host);
@@ -147,14 +147,14 @@ class mailbox_actor : public caf::event_based_actor {
   void on_unreachable() final;
 
   [[nodiscard]] std::vector<caf::mailbox_element_ptr> take_mail(
-      bool (*is_wanted)(const caf::mailbox_element&), bool for_good);
+      bool (*is_wanted)(const caf::mailbox_element&), bool is_final);
 
  private:
   void begin();
-  /// False if nobody was interested, or not yet.
+  /// Returns false if the message was dropped or skipped.
   bool handle(caf::mailbox_element_ptr& element);
-  void take_back_skipped();
-  bool ends_if_done();
+  void requeue_skipped();
+  bool exit_if_done();
   void exit_once();
 
   std::vector<caf::mailbox_element_ptr> skipped_;
@@ -184,8 +184,8 @@ class actor_without_mailbox : public caf::abstract_actor {
 template <class First, class... Others>
 bool read_fields(caf::binary_deserializer& in, First first, Others... others) {
   const object_being_read object;
-  [[maybe_unused]] const auto is_over = [&] { return object.is_outermost() && in.remaining() == 0; };
-  return first(in) && ((is_over() || others(in)) && ...);
+  [[maybe_unused]] const auto is_at_end = [&] { return object.is_outermost() && in.remaining() == 0; };
+  return first(in) && ((is_at_end() || others(in)) && ...);
 }
 
 template <class Inspector>
@@ -193,61 +193,61 @@ using inspect_result = bool;
 using type_name_text = std::string_view;
 
 template <class Names, class Inspector, class T, class... Fields>
-bool inspect_fields(Inspector& f, T& x, type_name_text name, Fields&... all) {
-  return [&]<std::size_t... Each>(std::index_sequence<Each...>) {
-    if constexpr (std::is_same_v<Inspector, caf::binary_deserializer> && sizeof...(all) > 0)
-      return read_fields(f, f.field(Names::of(Each), all)...);
+bool inspect_fields(Inspector& f, T& x, type_name_text name, Fields&... fields) {
+  return [&]<std::size_t... Index>(std::index_sequence<Index...>) {
+    if constexpr (std::is_same_v<Inspector, caf::binary_deserializer> && sizeof...(fields) > 0)
+      return read_fields(f, f.field(Names::of(Index), fields)...);
     else
-      return f.object(x).pretty_name(name).fields(f.field(Names::of(Each), all)...);
+      return f.object(x).pretty_name(name).fields(f.field(Names::of(Index), fields)...);
   }
   (std::index_sequence_for<Fields...>{});
 }
 
-/// Of all that an `inspect` of CAF 1 may say, it understands object(), pretty_name(), on_load(), on_save(),
-/// fields(), value(), errors, and field() and apply() of a member or of a pair of functions.
+/// Supports this subset of the inspector interface of CAF 1: object(), pretty_name(), on_load(), on_save(),
+/// fields(), value(), errors, and field() and apply() with a member or with a getter and a setter.
 template <class Self, bool Loads>
 class field_visitor : public custom_encoding_calls<Self> {
-  template <class Afterwards>
-  struct object_of {
-    field_visitor& by;
-    Afterwards afterwards;
+  template <class Callback>
+  struct object_builder {
+    field_visitor& visitor;
+    Callback callback;
 
-    object_of&& pretty_name(std::string_view) && { return std::move(*this); }
+    object_builder&& pretty_name(std::string_view) && { return std::move(*this); }
     template <class Function>
-    auto on_load(Function then) && {
-      return with_callback<Loads>(std::move(then));
+    auto on_load(Function function) && {
+      return with_callback<Loads>(std::move(function));
     }
     template <class Function>
-    auto on_save(Function then) && {
-      return with_callback<!Loads>(std::move(then));
+    auto on_save(Function function) && {
+      return with_callback<!Loads>(std::move(function));
     }
     template <bool Applies, class Function>
-    auto with_callback([[maybe_unused]] Function then) {
+    auto with_callback([[maybe_unused]] Function function) {
       if constexpr (Applies)
-        return object_of<Function>{by, std::move(then)};
+        return object_builder<Function>{visitor, std::move(function)};
       else
         return *this;
     }
     template <class... Fields>
-    bool fields(Fields... each) {  // NOLINT(misc-no-recursion)
-      return (each(by) && ...) && went_well(afterwards);
+    bool fields(Fields... members) {  // NOLINT(misc-no-recursion)
+      return (members(visitor) && ...) && succeeds(callback);
     }
   };
 
   /// Every field is written, so a fallback is never needed. Invariants are not checked.
   template <class Visit>
-  struct field_of : Visit {
+  struct field_builder : Visit {
     template <class Value>
-    field_of fallback(const Value&) const {
+    field_builder fallback(const Value&) const {
       return *this;
     }
     template <class Predicate>
-    field_of invariant(const Predicate&) const {
+    field_builder invariant(const Predicate&) const {
       return *this;
     }
   };
   template <class Visit>
-  static field_of<Visit> make_field(Visit visit) {
+  static field_builder<Visit> make_field(Visit visit) {
     return {std::move(visit)};
   }
 
@@ -257,21 +257,21 @@ class field_visitor : public custom_encoding_calls<Self> {
 
   template <class T>
   auto object(T&) {
-    return object_of<bool (*)()>{*this, [] { return true; }};
+    return object_builder<bool (*)()>{*this, [] { return true; }};
   }
   template <class T>
   static auto field(std::string_view, T& member) {
     // NOLINTNEXTLINE(misc-no-recursion)
-    return make_field([&member](field_visitor& by) { return by.apply(member); });
+    return make_field([&member](field_visitor& visitor) { return visitor.apply(member); });
   }
   template <class Get, class Set>
   static auto field(std::string_view, Get get, Set set) {
-    return make_field([get, set](field_visitor& by) { return by.apply(get, set); });
+    return make_field([get, set](field_visitor& visitor) { return visitor.apply(get, set); });
   }
   auto virtual_object(std::string_view) { return object(*this); }
   /// An optional field that is given by functions.
   static auto field(std::string_view, auto&&, auto&&, auto&&, auto&&) {
-    return make_field([](field_visitor& by) { return by.visit_mark(); });
+    return make_field([](field_visitor& visitor) { return visitor.visit_mark(); });
   }
   template <class T>
   bool value(T&& content) {
@@ -298,7 +298,7 @@ class field_visitor : public custom_encoding_calls<Self> {
   template <class Get, class Set>
   bool apply(Get get, Set set) {
     auto copy = get();
-    return apply(copy) && (!Loads || went_well([&] { return set(std::move(copy)); }));
+    return apply(copy) && (!Loads || succeeds([&] { return set(std::move(copy)); }));
   }
 
  protected:
@@ -308,15 +308,17 @@ class field_visitor : public custom_encoding_calls<Self> {
   }
 
  private:
-  /// Of a function that returns nothing, true, or an empty error if it did.
+  /// Calls the function. It has succeeded if it returns void, true or an empty error.
   template <class Function>
-  static bool went_well(Function&& call) {
-    if constexpr (std::is_void_v<decltype(call())>)
-      return call(), true;
-    else if constexpr (std::is_same_v<decltype(call()), bool>)
+  static bool succeeds(Function&& call) {
+    if constexpr (std::is_void_v<decltype(call())>) {
+      call();
+      return true;
+    } else if constexpr (std::is_same_v<decltype(call()), bool>) {
       return call();
-    else
+    } else {
       return !call();
+    }
   }
 };
 
@@ -324,17 +326,17 @@ template <class T>
 inline constexpr bool is_written_by_itself = caf::detail::is_complete<caf::inspector_access<T>>;
 
 template <class T>
-bool append_by_caf(caf::actor_system*, std::string& out, T& what) {
+bool append_by_caf(caf::actor_system*, std::string& out, T& value) {
   caf::byte_buffer bytes;
-  if (!caf::binary_serializer{bytes}.apply(what)) return false;
+  if (!caf::binary_serializer{bytes}.apply(value)) return false;
   out.append(reinterpret_cast<const char*>(bytes.data()), bytes.size());
   return true;
 }
 template <class T>
-bool take_by_caf(caf::actor_system* system, std::string_view& in, T& what) {
+bool take_by_caf(caf::actor_system* system, std::string_view& in, T& value) {
   auto source = system ? caf::binary_deserializer{*system, in.data(), in.size()}
                        : caf::binary_deserializer{in.data(), in.size()};
-  if (!source.apply(what)) return false;
+  if (!source.apply(value)) return false;
   in.remove_prefix(in.size() - source.remaining());
   return true;
 }

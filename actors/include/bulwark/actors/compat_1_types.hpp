@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// What CAF 0.17 does with types by itself, and CAF 1 is taught here: enums and times are written as their
-// numbers, and a type with CAF_ALLOW_UNSAFE_MESSAGE_TYPE needs no id.
+// This header gives CAF 1 two features of CAF 0.17: enums and time points are serialized as numbers, and a
+// type with CAF_ALLOW_UNSAFE_MESSAGE_TYPE needs no id.
 
 #include <caf/all.hpp>
 #include <chrono>
@@ -15,11 +15,11 @@
 
 namespace bulwark::detail {
 
-/// Makes CAF's own types known, once; true.
+/// Registers CAF's own types on the first call. Always returns true.
 bool learn_types_of_caf();
 inline const bool knows_types_of_caf = learn_types_of_caf();
 
-/// Before a block is added that ends here.
+/// Grows CAF's type table. Call it before adding a block whose ids reach up to `end`.
 void make_room_for_types(caf::type_id_t end);
 void name_category(caf::type_id_t category, std::string_view name);
 
@@ -29,20 +29,21 @@ inline constexpr std::string_view category_name{};
 
 template <class Block>
 bool learn_block() {
-  static const bool done = []<std::size_t... Each>(std::index_sequence<Each...>) {
+  static const bool done = []<std::size_t... Index>(std::index_sequence<Index...>) {
     make_room_for_types(Block::end);
     caf::init_global_meta_objects<Block>();
-    (name_category(Block::begin + Each, category_name<caf::type_by_id_t<Block::begin + Each>>), ...);
+    (name_category(Block::begin + Index, category_name<caf::type_by_id_t<Block::begin + Index>>), ...);
     return true;
   }
   (std::make_index_sequence<Block::end - Block::begin>{});
   return done;
 }
 
-/// A number that means this type in this process, and nothing in others.
+/// Assigns the type an id that is valid only in this process.
 caf::type_id_t add_local_type(const caf::detail::meta_object& type);
 
-/// Stands where CAF expects a constant. It is asked as the program starts, for each message that it has.
+/// Replaces the constant that CAF expects as a type id. It is evaluated at startup for each message of the
+/// program.
 template <class T>
 struct local_type_id {
   operator caf::type_id_t() const {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// Includes the half of compat.hpp that fits the installed CAF.
+// Includes the implementation of compat.hpp for the installed version of CAF.
 
 #include <caf/config.hpp>
 
@@ -10,5 +10,5 @@
 #elif CAF_MAJOR_VERSION == 1 && CAF_MINOR_VERSION >= 1
 #include "bulwark/actors/compat_1.hpp"
 #else
-#error "bulwark needs CAF 0.17, or CAF 1 from 1.1 on"
+#error "bulwark needs CAF 0.17, or CAF 1.1 or a later 1.x"
 #endif

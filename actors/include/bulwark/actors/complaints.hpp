@@ -9,39 +9,38 @@
 
 namespace bulwark {
 
-/// A warning in the log, on one line: the first about each matter at once, then one a minute, which tells how
-/// many were left out. Thread-safe.
-void complain(const std::string& matter, const std::string& text);
+/// Logs a rate-limited warning on one line. The first warning on each topic is logged immediately. After
+/// that, one per minute is logged, with the number of suppressed warnings. This function is thread-safe.
+void complain(const std::string& topic, const std::string& text);
 
-/// Logs what a function of somebody else's threw, as complain() does, and returns its type and text.
-std::string complain_of_throw(const std::string& whose, const std::exception_ptr& thrown);
+/// Logs an exception from a user callback through complain(), and returns the exception's type and text.
+std::string complain_of_throw(const std::string& source, const std::exception_ptr& exception);
 
-/// Calls a function of somebody else's that may not stop the caller. What it throws ends here and is logged.
-/// Returns type and text of that; empty: it threw nothing. `whose`: the beginning of the line of the log, as
-/// in "the event sink".
+/// Calls a user callback, and catches and logs any exception. Returns the exception's type and text, or an
+/// empty string if nothing was thrown. `source` starts the log line, as in "the event sink".
 template <class Function>
-std::string contain(const char* whose, Function&& call) {
+std::string contain(const char* source, Function&& call) {
   try {
     std::forward<Function>(call)();
     return {};
   } catch (...) {
-    return complain_of_throw(whose, std::current_exception());
+    return complain_of_throw(source, std::current_exception());
   }
 }
 
-/// A function that does the same but lets nothing out, as contain(); where it is to give a value it gives an
-/// empty one instead. An empty function stays so.
-template <class Value, class... Words>
-[[nodiscard]] std::function<Value(Words...)> contained(std::function<Value(Words...)> call,
-                                                       const char* whose) {
+/// Wraps a function in contain(). After an exception, the wrapper returns a value-initialized result. An
+/// empty function stays empty.
+template <class Value, class... Arguments>
+[[nodiscard]] std::function<Value(Arguments...)> contained(std::function<Value(Arguments...)> call,
+                                                           const char* source) {
   if (!call) return call;
-  return [call = std::move(call), whose](Words... words) -> Value {
+  return [call = std::move(call), source](Arguments... arguments) -> Value {
     if constexpr (std::is_void_v<Value>) {
-      contain(whose, [&] { call(std::forward<Words>(words)...); });
+      contain(source, [&] { call(std::forward<Arguments>(arguments)...); });
     } else {
-      Value answer{};
-      contain(whose, [&] { answer = call(std::forward<Words>(words)...); });
-      return answer;
+      Value result{};
+      contain(source, [&] { result = call(std::forward<Arguments>(arguments)...); });
+      return result;
     }
   };
 }

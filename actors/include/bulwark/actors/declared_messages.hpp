@@ -2,6 +2,7 @@
 #pragma once
 
 #include <caf/type_id.hpp>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,17 +18,17 @@
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types and namespaces
 
-/// Declares the messages of a namespace, which are plain structs: how they are read and written, their type
-/// ids, the names of their fields, and that every node_config has them.
+/// Declares the messages of a namespace, which are plain structs. It defines their serialization, type ids
+/// and field names, and registers them with every node_config.
 ///
 ///     namespace shop {
 ///     struct quote { using answer = int; int pieces = 0; };
 ///     }
 ///     BULWARK_MESSAGES(shop, 1000, quote, std::vector<quote>)
 ///
-/// Stands once for a namespace and outside of it, behind the structs and before what uses them. Ids count
-/// from `first`, 1000 to 3800, by the place in the list: new types go to its end. New fields go to the end of
-/// their struct, see docs/versions.md.
+/// Use it once per namespace, at global scope, after the structs and before any code that uses them. Ids are
+/// assigned in list order from `first`, which must be 1000 to 3800, so append new types to the list.
+/// Likewise, append new fields to their struct; see docs/versions.md.
 #define BULWARK_MESSAGES(ns, first, ...)                                                               \
   static_assert((first) >= 1000 && (first) <= 3800, "BULWARK_MESSAGES: the first id is 1000 to 3800"); \
   BULWARK_MESSAGES_UNREGISTERED(ns, first, __VA_ARGS__)                                                \
@@ -35,8 +36,8 @@
   inline const bool knows_bulwark_messages = ::bulwark::detail::declare_block<bulwark_messages>(#ns);  \
   }
 
-/// The same for a plain struct that is no message, such as a state or a part of a message. Stands in its
-/// namespace.
+/// Declares the serialization and field names of a plain struct that is not a message itself, such as a state
+/// or a part of a message. Use it in the namespace of the struct.
 #define BULWARK_FIELDS(Type)                                                    \
   [[maybe_unused]] inline void bulwark_knows_fields(const Type*) {}             \
   template <class Inspector>                                                    \
@@ -44,7 +45,8 @@
     return ::bulwark::detail::inspect_plain(f, x);                              \
   }
 
-/// For libraries, which call declare_block() in one source file and so spare their users compiling that.
+/// This variant is for libraries. They call declare_block() in one source file, so that their users need not
+/// compile the registration.
 #define BULWARK_MESSAGES_UNREGISTERED(ns, first, ...)                                                        \
   namespace ns {                                                                                             \
   using bulwark_messages = ::bulwark::detail::message_block<first, __VA_ARGS__>;                             \
@@ -79,25 +81,25 @@
 
 namespace bulwark {
 
-/// Declared by BULWARK_MESSAGES or BULWARK_FIELDS.
+/// Matches types declared with BULWARK_MESSAGES or BULWARK_FIELDS.
 template <class T>
-concept has_named_fields = requires(const T* one) {
-  bulwark_knows_fields(one);
+concept has_named_fields = requires(const T* object) {
+  bulwark_knows_fields(object);
 };
 
-/// It can be sent: CAF knows it, or it was declared in one of the ways.
+/// Matches types that can be sent: those built into CAF, and those declared as messages in any way.
 template <class T>
 concept sendable = std::is_arithmetic_v<T> || caf::allowed_unsafe_message_type<T>::value || requires {
   caf::type_id<T>::value;
 } || detail::is_of_caf<T>();
 
-/// Adds all that BULWARK_MESSAGES has declared in this program; part of add_actors_messages(). Throws
-/// std::invalid_argument if the ids of two namespaces overlap.
+/// Registers all types that this program declares with BULWARK_MESSAGES. add_actors_messages() calls it.
+/// Throws std::invalid_argument if the ids of two namespaces overlap.
 void add_declared_messages(caf::actor_system_config& config);
 
 namespace detail {
 
-/// Types numbered by their places: what CAF calls a type id block.
+/// Numbers types by their positions, like a type id block of CAF.
 template <caf::type_id_t First, class... Types>
 struct message_block {
   static constexpr caf::type_id_t begin = caf::first_custom_type_id + First;
@@ -107,7 +109,7 @@ struct message_block {
   static constexpr bool has = (std::is_same_v<T, Types> || ...);
   template <caf::type_id_t Id>
   static constexpr bool has_id = Id >= begin&& Id < end;
-  /// Others, such as lists, only need an id.
+  /// Only structs need a generated `inspect`. Other types, such as lists, only need an id.
   template <class T>
   static constexpr bool describes = has<T>&& std::is_aggregate_v<T> && !equal_parts<T>::value;
   template <caf::type_id_t Id>
@@ -117,7 +119,10 @@ struct message_block {
   static consteval caf::type_id_t id_of() {
     static_assert((0 + ... + std::is_same_v<T, Types>) == 1, "BULWARK_MESSAGES names this type twice");
     caf::type_id_t id = begin;
-    static_cast<void>(((std::is_same_v<T, Types> || (++id, false)) || ...));
+    for (const bool matches : {std::is_same_v<T, Types>...}) {
+      if (matches) break;
+      ++id;
+    }
     return id;
   }
 };
@@ -129,18 +134,18 @@ struct declared_block {
   void (*add)(caf::actor_system_config&) = nullptr;
 };
 
-/// While the program starts; true.
-bool note_block(const declared_block& one);
+/// Records a block during static initialization. Always returns true.
+bool note_block(const declared_block& block);
 
-/// Empty if they have no id in common, else what is wrong.
-[[nodiscard]] std::string find_overlap(const declared_block& one, const declared_block& other);
+/// Returns an error message if the two blocks share an id, and otherwise an empty string.
+[[nodiscard]] std::string find_overlap(const declared_block& block, const declared_block& other);
 
 template <class Block>
 bool declare_block(std::string_view name) {
   return note_block({name, Block::begin, Block::end, &add_messages<Block>});
 }
 
-/// Of CAF's types and those with an `inspect` it is believed.
+/// CAF's own types and types with an `inspect` are assumed to be serializable.
 template <class Field>
 consteval bool is_writable() {
   using type = std::remove_const_t<Field>;
@@ -150,28 +155,28 @@ consteval bool is_writable() {
   else if constexpr (kind == '{')
     return is_writable<std::remove_cvref_t<decltype(std::declval<type&>()[0])>>();
   else if constexpr (kind == '<')
-    return []<std::size_t... Each>(std::index_sequence<Each...>) {
-      return (is_writable<std::tuple_element_t<Each, type>>() && ...);
+    return []<std::size_t... Index>(std::index_sequence<Index...>) {
+      return (is_writable<std::tuple_element_t<Index, type>>() && ...);
     }
   (std::make_index_sequence<std::tuple_size_v<type>>{});
   else return kind != 'x' || is_of_caf<type>() || is_written_by_itself<type>;
 }
 
-/// The compiler names both types above the text.
+/// The template parameters make the compiler name both types above the error message.
 template <class Struct, class Field>
 struct check_field {
   static constexpr bool value = is_writable<Field>();
   static_assert(value,
                 "a field of this type cannot be read and written: name a struct in BULWARK_MESSAGES or "
-                "BULWARK_FIELDS; pointers, std::optional and std::variant are no fields");
+                "BULWARK_FIELDS; pointers, std::optional and std::variant are not supported");
 };
 
 template <class Inspector, class T>
 inspect_result<Inspector> inspect_plain(Inspector& f, T& x) {
   if constexpr (std::is_same_v<Inspector, form_teller>) f.schema.name_fields(&field_names<T>::of);
-  return with_fields(x, [&]<class... Fields>(Fields&... all) -> inspect_result<Inspector> {
+  return with_fields(x, [&]<class... Fields>(Fields&... fields) -> inspect_result<Inspector> {
     if constexpr (std::conjunction_v<check_field<T, Fields>...>)
-      return inspect_fields<field_names<T>>(f, x, ended_name_of_type<T>.data(), all...);
+      return inspect_fields<field_names<T>>(f, x, ended_name_of_type<T>.data(), fields...);
     else
       return inspect_result<Inspector>();
   });

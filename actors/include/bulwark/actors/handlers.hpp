@@ -22,11 +22,11 @@ inline constexpr bool is_later<later<T>> = true;
 
 template <class Signature>
 struct handler_facts;
-template <class Result, class... Words>
-struct handler_facts<std::function<Result(Words...)>> {
-  using message = last_word<std::decay_t<Words>...>;
+template <class Result, class... Arguments>
+struct handler_facts<std::function<Result(Arguments...)>> {
+  using message = last_word<std::decay_t<Arguments>...>;
   using returned = typename brought<Result>::type;
-  static constexpr bool is_declared = declared<returned, std::decay_t<Words>...>;
+  static constexpr bool is_declared = declared<returned, std::decay_t<Arguments>...>;
   static constexpr bool answers_as_named = !requires { typename message::answer; }
   || std::is_same_v<bulwark::answer_to<message>, returned> || std::is_same_v<returned, caf::error>;
 };
@@ -38,26 +38,26 @@ concept all_declared = (handler_facts<signature_of<Handlers>>::is_declared && ..
 template <class... Handlers>
 concept all_answer_as_named = (handler_facts<signature_of<Handlers>>::answers_as_named && ...);
 
-/// Has it answer the request that the actor is at.
+/// Starts the task, and answers the actor's current request with its result.
 template <class T>
-caf::delegated<caf::message> answer_with(service_actor* self, const later<T>& what) {
-  const auto around = for_present_request(self);
-  what.start(around, [promise = reply_promise{self}](caf::expected<T> got) mutable {
-    if (!got)
-      promise.deliver(std::move(got.error()));
+caf::delegated<caf::message> answer_with(service_actor* self, const later<T>& task) {
+  const auto context = for_present_request(self);
+  task.start(context, [promise = reply_promise{self}](caf::expected<T> result) mutable {
+    if (!result)
+      promise.deliver(std::move(result.error()));
     else if constexpr (std::is_same_v<T, done>)
       promise.deliver(caf::unit);
     else
-      promise.deliver(std::move(*got));
+      promise.deliver(std::move(*result));
   });
   return reply_promise::later();
 }
 
-template <class Handler, class Result, class... Words>
-auto answering(service_actor* self, Handler handler, std::function<Result(Words...)>*) {
+template <class Handler, class Result, class... Arguments>
+auto answering(service_actor* self, Handler handler, std::function<Result(Arguments...)>*) {
   if constexpr (is_later<Result>)
-    return [self, handler](Words... words) mutable {
-      return answer_with(self, handler(std::forward<Words>(words)...));
+    return [self, handler](Arguments... arguments) mutable {
+      return answer_with(self, handler(std::forward<Arguments>(arguments)...));
     };
   else
     return handler;
@@ -65,25 +65,25 @@ auto answering(service_actor* self, Handler handler, std::function<Result(Words.
 
 }  // namespace detail
 
-/// A behaviour whose handlers may return a later<>, and are checked when they are compiled: each takes
-/// declared messages, and returns what those name as their `answer`.
+/// Creates a behaviour whose handlers may return a later<>. It checks at compile time that each handler takes
+/// declared messages and returns their `answer` type.
 ///
-///     return handlers(self, [=](const order& what) {
-///       return ask(pricers, 5s, quote{what.pieces}).then([](int cents) { return receipt{cents}; });
+///     return handlers(self, [=](const order& request) {
+///       return ask(pricers, 5s, quote{request.pieces}).then([](int cents) { return receipt{cents}; });
 ///     });
 template <class... Handlers>
-[[nodiscard]] caf::behavior handlers(service_actor* self, Handlers... each) {
-  return {detail::answering(self, each, static_cast<detail::signature_of<Handlers>*>(nullptr))...};
+[[nodiscard]] caf::behavior handlers(service_actor* self, Handlers... functions) {
+  return {detail::answering(self, functions, static_cast<detail::signature_of<Handlers>*>(nullptr))...};
 }
 
 template <class... Handlers>
 requires(!detail::all_declared<Handlers...>) [[gnu::unavailable(
-    "what a handler takes or returns is not declared: name it in BULWARK_MESSAGES")]] caf::behavior
-    handlers(service_actor* self, Handlers... each);
+    "a handler's parameter or result type is not declared: name it in BULWARK_MESSAGES")]] caf::behavior
+    handlers(service_actor* self, Handlers... functions);
 
 template <class... Handlers>
-requires(detail::all_declared<Handlers...> && !detail::all_answer_as_named<Handlers...>)
-    [[gnu::unavailable("a handler returns another type than its message names as `answer`")]] caf::behavior
-    handlers(service_actor* self, Handlers... each);
+requires(detail::all_declared<Handlers...> && !detail::all_answer_as_named<Handlers...>) [[gnu::unavailable(
+    "a handler's result type differs from the `answer` type of its message")]] caf::behavior
+    handlers(service_actor* self, Handlers... functions);
 
 }  // namespace bulwark

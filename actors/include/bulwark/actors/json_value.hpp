@@ -14,7 +14,7 @@
 #include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/later.hpp"
 
-/// Declared messages as JSON, by the names of their fields. Text is read and written by the fronts.
+/// Converts declared messages to and from JSON values, by field name. The frontends parse and print the text.
 namespace bulwark {
 
 struct json_member;
@@ -30,7 +30,7 @@ struct json_member {
   json_value value;
 };
 
-/// A value that is not what its place takes.
+/// Reports a JSON value that does not match the expected type.
 class json_mismatch : public std::exception {
  public:
   explicit json_mismatch(std::string problem) : problem_{std::move(problem)}, text_{problem_} {}
@@ -38,9 +38,9 @@ class json_mismatch : public std::exception {
     within(field);
   }
 
-  /// The place is within this field, or this element of a list.
+  /// Prepends an enclosing field name or list index to the path.
   void within(std::string_view outer);
-  /// "items[2].name" from the outermost value on; empty for that itself.
+  /// Returns the path from the root value, such as "items[2].name". The root itself has an empty path.
   [[nodiscard]] const std::string& field() const noexcept { return field_; }
   [[nodiscard]] const char* what() const noexcept override { return text_.c_str(); }
 
@@ -58,132 +58,136 @@ concept text_map = std::is_same_v<typename T::key_type, std::string> && requires
 };
 
 template <class T>
-concept clearable_list = list_of_values<T> && requires(T all) {
-  all.insert(all.end(), std::declval<typename T::value_type>());
+concept clearable_list = list_of_values<T> && requires(T list) {
+  list.insert(list.end(), std::declval<typename T::value_type>());
 };
 
 template <class T>
 concept plain_duration = std::is_same_v<T, std::chrono::duration<typename T::rep, typename T::period>>;
 
 template <class Part>
-const Part& expect_json(const json_value& from, const char* expected) {
-  if (const auto* found = std::get_if<Part>(&from.is)) return *found;
+const Part& expect_json(const json_value& json, const char* expected) {
+  if (const auto* found = std::get_if<Part>(&json.is)) return *found;
   throw json_mismatch{std::string{"expected "} + expected};
 }
 
-/// In two's complement. Throws json_mismatch.
-std::uint64_t whole_number_in(const json_value& from, std::int64_t least, std::uint64_t most);
-double number_in(const json_value& from, double most);
+/// Returns the integer in two's complement. Throws json_mismatch.
+std::uint64_t whole_number_in(const json_value& json, std::int64_t min, std::uint64_t max);
+double number_in(const json_value& json, double max);
 [[noreturn]] void no_json_for(std::string_view type);
-[[nodiscard]] json_value schema_with(const char* type, json_value::object more = {});
+[[nodiscard]] json_value schema_with(const char* type, json_value::object keywords = {});
 
 }  // namespace detail
 
 // NOLINTBEGIN(misc-no-recursion): as deep as the value
 
-/// Enums and durations are their numbers, maps with texts as keys are objects. Throws std::invalid_argument
-/// for a type that has no such form.
+/// Enums and durations become numbers, and maps with string keys become objects. Throws std::invalid_argument
+/// for a type that has no JSON representation.
 template <class T>
-[[nodiscard]] json_value as_json(const T& what) {
+[[nodiscard]] json_value as_json(const T& value) {
   if constexpr (std::is_same_v<T, done>) {
     return {};
   } else if constexpr (std::is_same_v<T, bool> || std::is_same_v<T, std::string>) {
-    return {what};
+    return {value};
   } else if constexpr (std::is_enum_v<T>) {
-    return as_json(static_cast<std::underlying_type_t<T>>(what));
+    return as_json(static_cast<std::underlying_type_t<T>>(value));
   } else if constexpr (std::is_floating_point_v<T>) {
-    return {static_cast<double>(what)};
+    return {static_cast<double>(value)};
   } else if constexpr (std::is_integral_v<T>) {
-    return {std::conditional_t<std::is_signed_v<T>, std::int64_t, std::uint64_t>{what}};
+    return {std::conditional_t<std::is_signed_v<T>, std::int64_t, std::uint64_t>{value}};
   } else if constexpr (detail::plain_duration<T>) {
-    return as_json(what.count());
+    return as_json(value.count());
   } else if constexpr (has_named_fields<T>) {
-    json_value::object all;
-    detail::with_fields(what, [&](const auto&... each) {
-      (all.push_back({std::string{detail::field_names<T>::of(all.size())}, as_json(each)}), ...);
+    json_value::object members;
+    detail::with_fields(value, [&](const auto&... fields) {
+      (members.push_back({std::string{detail::field_names<T>::of(members.size())}, as_json(fields)}), ...);
     });
-    return {std::move(all)};
+    return {std::move(members)};
   } else if constexpr (detail::text_map<T>) {
-    json_value::object all;
-    for (const auto& [name, one] : what) all.push_back({name, as_json(one)});
-    return {std::move(all)};
+    json_value::object members;
+    for (const auto& [name, element] : value) members.push_back({name, as_json(element)});
+    return {std::move(members)};
   } else if constexpr (detail::clearable_list<T>) {
-    json_value::list all;
-    for (const auto& one : what) all.push_back(as_json<typename T::value_type>(one));
-    return {std::move(all)};
+    json_value::list elements;
+    for (const auto& element : value) elements.push_back(as_json<typename T::value_type>(element));
+    return {std::move(elements)};
   } else {
     detail::no_json_for(detail::name_of_type<T>());
   }
 }
 
 template <class T>
-[[nodiscard]] T from_json(const json_value& from);
+[[nodiscard]] T from_json(const json_value& json);
 
 namespace detail {
 
 template <class T>
-T from_json_within(std::string_view place, const json_value& from) try {
-  return from_json<T>(from);
+T from_json_within(std::string_view field, const json_value& json) try {
+  return from_json<T>(json);
 } catch (json_mismatch& problem) {
-  problem.within(place);
+  problem.within(field);
   throw;
 }
 
 template <class T>
-void take_member(const json_member& one, T& into) {
-  [[maybe_unused]] std::size_t at = 0;
-  const auto take = [&]<class... Fields>(Fields&... each) {
-    return ((field_names<T>::of(at++) == one.name &&
-             (each = from_json_within<Fields>(one.name, one.value), true)) ||
-            ...);
+void take_member(const json_member& member, T& object) {
+  std::size_t index = 0;
+  [[maybe_unused]] const auto assign_if_named = [&]<class Field>(Field& field) {
+    if (field_names<T>::of(index++) != member.name) return false;
+    field = from_json_within<Field>(member.name, member.value);
+    return true;
   };
-  if (with_fields(into, take)) return;
+  if (with_fields(object, [&](auto&... fields) { return (assign_if_named(fields) || ...); })) return;
   std::string known;
-  for (at = 0; !field_names<T>::of(at).empty(); ++at) (known += at > 0 ? ", " : "") += field_names<T>::of(at);
-  throw json_mismatch{one.name, "there is no such field; expected " + (known.empty() ? "none" : known)};
+  for (index = 0; !field_names<T>::of(index).empty(); ++index) {
+    if (index > 0) known += ", ";
+    known += field_names<T>::of(index);
+  }
+  throw json_mismatch{member.name, "there is no such field; expected " + (known.empty() ? "none" : known)};
 }
 
 }  // namespace detail
 
 /// Fields that are left out keep their defaults. Throws json_mismatch, also for a field that T does not have.
 template <class T>
-T from_json(const json_value& from) {
+T from_json(const json_value& json) {
   if constexpr (std::is_same_v<T, bool>) {
-    return detail::expect_json<bool>(from, "true or false");
+    return detail::expect_json<bool>(json, "true or false");
   } else if constexpr (std::is_same_v<T, std::string>) {
-    return detail::expect_json<std::string>(from, "a text");
+    return detail::expect_json<std::string>(json, "a string");
   } else if constexpr (std::is_enum_v<T>) {
-    return static_cast<T>(from_json<std::underlying_type_t<T>>(from));
+    return static_cast<T>(from_json<std::underlying_type_t<T>>(json));
   } else if constexpr (std::is_floating_point_v<T>) {
-    return static_cast<T>(detail::number_in(from, static_cast<double>(std::numeric_limits<T>::max())));
+    return static_cast<T>(detail::number_in(json, static_cast<double>(std::numeric_limits<T>::max())));
   } else if constexpr (std::is_integral_v<T>) {
     return static_cast<T>(
-        detail::whole_number_in(from, std::numeric_limits<T>::min(), std::numeric_limits<T>::max()));
+        detail::whole_number_in(json, std::numeric_limits<T>::min(), std::numeric_limits<T>::max()));
   } else if constexpr (detail::plain_duration<T>) {
-    return T{from_json<typename T::rep>(from)};
+    return T{from_json<typename T::rep>(json)};
   } else if constexpr (has_named_fields<T>) {
-    T made{};
-    for (const auto& one : detail::expect_json<json_value::object>(from, "an object"))
-      detail::take_member(one, made);
-    return made;
+    T result{};
+    for (const auto& member : detail::expect_json<json_value::object>(json, "an object"))
+      detail::take_member(member, result);
+    return result;
   } else if constexpr (detail::text_map<T>) {
-    T made;
-    for (const auto& [name, one] : detail::expect_json<json_value::object>(from, "an object"))
-      made[name] = detail::from_json_within<typename T::mapped_type>(name, one);
-    return made;
+    T result;
+    for (const auto& [name, element] : detail::expect_json<json_value::object>(json, "an object"))
+      result[name] = detail::from_json_within<typename T::mapped_type>(name, element);
+    return result;
   } else if constexpr (detail::clearable_list<T>) {
-    T made;
-    std::size_t at = 0;
-    for (const auto& one : detail::expect_json<json_value::list>(from, "a list"))
-      made.insert(made.end(),
-                  detail::from_json_within<typename T::value_type>('[' + std::to_string(at++) + ']', one));
-    return made;
+    T result;
+    std::size_t index = 0;
+    for (const auto& element : detail::expect_json<json_value::list>(json, "a list"))
+      result.insert(result.end(), detail::from_json_within<typename T::value_type>(
+                                      '[' + std::to_string(index++) + ']', element));
+    return result;
   } else {
     detail::no_json_for(detail::name_of_type<T>());
   }
 }
 
-/// As JSON Schema describes it; a type that contains itself, to some depth. Throws as as_json() does.
+/// Returns the JSON Schema of T. Nested and recursive types are described down to `depth`. Throws like
+/// as_json().
 template <class T>
 [[nodiscard]] json_value json_schema(int depth = 6) {
   if (depth < 0) return {json_value::object{}};
@@ -201,13 +205,14 @@ template <class T>
   } else if constexpr (detail::plain_duration<T>) {
     return json_schema<typename T::rep>();
   } else if constexpr (has_named_fields<T>) {
-    json_value::object all;
-    const T one{};
-    detail::with_fields(one, [&]<class... Fields>(const Fields&...) {
-      (all.push_back({std::string{detail::field_names<T>::of(all.size())}, json_schema<Fields>(depth - 1)}),
+    json_value::object members;
+    const T sample{};
+    detail::with_fields(sample, [&]<class... Fields>(const Fields&...) {
+      (members.push_back(
+           {std::string{detail::field_names<T>::of(members.size())}, json_schema<Fields>(depth - 1)}),
        ...);
     });
-    return detail::schema_with("object", {{"properties", {all}}, {"additionalProperties", {false}}});
+    return detail::schema_with("object", {{"properties", {members}}, {"additionalProperties", {false}}});
   } else if constexpr (detail::text_map<T>) {
     return detail::schema_with("object",
                                {{"additionalProperties", json_schema<typename T::mapped_type>(depth - 1)}});

@@ -13,7 +13,7 @@
 /// functions are thread-safe.
 namespace bulwark {
 
-/// Parses a schema and remembers it. Returns null if the text is none.
+/// Parses a schema and caches it. Returns null if the text is invalid.
 form_ptr learn_schema(std::string_view text);
 void learn_schemas(const std::vector<std::string>& texts);
 

@@ -19,20 +19,21 @@
 
 namespace bulwark {
 
-/// What a later<> has if it has no value: an empty answer.
+/// The value of a later<> whose answer is empty.
 struct done {};
 
-/// On whose behalf something is asked; each step hands it to the next.
+/// Identifies on whose behalf a request is made. Each step passes this context to the next.
 struct asking {
   service_actor* self = nullptr;
   instant deadline = instant::max();
-  request_context_ptr above{};  ///< once that is over nothing more is asked; may be null
+  /// The parent request, or null. Once it expires or is abandoned, no further requests are sent.
+  request_context_ptr above{};
 };
 
 struct retry_options {
-  std::uint32_t tries = 5;  ///< the first one included
+  std::uint32_t tries = 5;  ///< The maximum number of attempts, including the first.
   backoff_options delays{.initial = std::chrono::milliseconds{20}, .max = std::chrono::seconds{1}};
-  /// Doing it twice is as good as once. Then it is also repeated where nobody knows whether it was done.
+  /// Set this if the request is idempotent. It is then retried even if its outcome is unknown.
   bool is_repeatable = false;
 };
 
@@ -41,7 +42,7 @@ class later;
 
 namespace detail {
 
-/// What a function brings in the end, whether it returns a T, a later<T>, a caf::expected<T> or nothing.
+/// Extracts the value type from a result of type T, later<T>, caf::expected<T> or void.
 template <class Result>
 struct brought {
   using type = Result;
@@ -63,14 +64,16 @@ concept fixed_size = requires {
 template <class Function, class... Arguments>
 auto call_for_later(Function& function, Arguments&&... arguments) {
   using result = std::invoke_result_t<Function&, Arguments...>;
-  using made = later<typename brought<result>::type>;
-  if constexpr (std::is_void_v<result>)
-    return function(std::forward<Arguments>(arguments)...), made{done{}};
-  else
-    return made{function(std::forward<Arguments>(arguments)...)};
+  using task = later<typename brought<result>::type>;
+  if constexpr (std::is_void_v<result>) {
+    function(std::forward<Arguments>(arguments)...);
+    return task{done{}};
+  } else {
+    return task{function(std::forward<Arguments>(arguments)...)};
+  }
 }
 
-/// Calls it with the value, with the parts of a tuple, or for `done` with nothing.
+/// Calls the function with the value, with the elements of a tuple, or without arguments for `done`.
 template <class Function, class T>
 auto go_on_with(Function& function, T&& value) {
   if constexpr (std::is_invocable_v<Function&, T>)
@@ -78,165 +81,169 @@ auto go_on_with(Function& function, T&& value) {
   else if constexpr (std::is_same_v<T, done>)
     return call_for_later(function);
   else if constexpr (fixed_size<T>)
-    return std::apply([&](auto&... all) { return call_for_later(function, std::move(all)...); }, value);
+    return std::apply([&](auto&... elements) { return call_for_later(function, std::move(elements)...); },
+                      value);
   else
-    static_assert(sizeof(T) == 0, "the function given to then() does not take the answer that comes");
+    static_assert(sizeof(T) == 0, "the function given to then() does not accept the type of the answer");
 }
 
-/// Of a step that follows one which may have changed something: "not done" is no longer true of the whole.
-[[nodiscard]] caf::error after_a_change(caf::error why);
+/// Converts a `not_done` error to `partly_done`. It applies when an earlier step may have changed something.
+[[nodiscard]] caf::error after_a_change(caf::error error);
 
-/// Calls `then` within the actor, after that time.
-void wait_then(service_actor* self, duration length, std::function<void()> then);
+/// Calls `callback` in the actor after the delay.
+void wait_then(service_actor* self, duration delay, std::function<void()> callback);
 
-/// Gets null if a try went well.
+/// Receives the error of an attempt, or null if the attempt succeeded.
 using attempt_callback = std::function<void(const caf::error*)>;
 using try_taker = attempt_callback;  ///< Release 0.2.0 used this name.
-/// Runs `one_try` until it goes well; else `give_up` gets why.
-void try_until_done(const asking& around, const retry_options& options,
-                    std::function<void(attempt_callback)> one_try, std::function<void(caf::error)> give_up);
+/// Repeats `attempt` until it succeeds. If no further retry is allowed, `give_up` receives the error.
+void try_until_done(const asking& context, const retry_options& options,
+                    std::function<void(attempt_callback)> attempt, std::function<void(caf::error)> give_up);
 
 }  // namespace detail
 
-/// A value or an error that comes later, and how to get it: ask() makes one. Nothing is sent until it is
-/// returned from one of handlers(), or start() is called; each start runs it anew. An error skips all then()
-/// and reaches whoever asked.
+/// A lazy future: a task that yields a value or an error. ask() creates one. Nothing is sent until the task
+/// is returned from a handler in handlers(), or start() is called. Each start runs the task again. An error
+/// skips all then() steps and reaches the requester.
 ///
-/// Threads: all its functions run within the actor that started it, which handles other messages in between.
-///          One that throws ends that actor, as a handler does
+/// Threads: All callbacks run in the actor that started the task, and the actor handles other messages in
+///          between. An exception from a callback terminates the actor, like an exception from a handler.
 template <class T>
 class [[nodiscard]] later {
  public:
   using value_type = T;
   using taker = std::function<void(caf::expected<T>)>;
-  /// Calls the taker once.
+  /// Starts the work, and calls the callback exactly once.
   using recipe = std::function<void(const asking&, taker)>;
 
-  explicit later(recipe how, bool may_change = true);
-  // NOLINTBEGIN(google-explicit-constructor): what is known at once stands for itself
+  explicit later(recipe launch, bool may_change = true);
+  // NOLINTBEGIN(google-explicit-constructor): an immediate result converts to a task
   later(caf::expected<T> known);
-  later(caf::error why) : later{caf::expected<T>{std::move(why)}} {}
+  later(caf::error error) : later{caf::expected<T>{std::move(error)}} {}
   later(T value) : later{caf::expected<T>{std::move(value)}} {}
   later(const char* text) requires std::is_same_v<T, std::string> : later{T{text}} {}
   // NOLINTEND(google-explicit-constructor)
 
-  /// `next` gets the value and returns the next one, at once or later.
+  /// Adds a step. `next` receives the value, and returns the next value or another later<>.
   template <class Next>
   auto then(Next next) const {
     using result = decltype(detail::go_on_with(next, std::declval<T>()));
-    auto whole = [first = *this, next](const asking& around, typename result::taker take) {
-      first.start(around, [around, next, take = std::move(take),
-                           changed = first.may_change_](caf::expected<T> got) mutable {
-        if (!got) return take(std::move(got.error()));
-        detail::go_on_with(next, std::move(*got)).start(around, result::behind(changed, std::move(take)));
+    auto combined = [first = *this, next](const asking& context, typename result::taker callback) {
+      first.start(context, [context, next, callback = std::move(callback),
+                            changed = first.may_change_](caf::expected<T> outcome) mutable {
+        if (!outcome) return callback(std::move(outcome.error()));
+        detail::go_on_with(next, std::move(*outcome))
+            .start(context, result::wrap_after_change(changed, std::move(callback)));
       });
     };
-    return result{std::move(whole)};
+    return result{std::move(combined)};
   }
 
-  /// `instead` gets the error and returns a value, or an error again.
-  later otherwise(std::function<later(const caf::error&)> instead) const {
-    return later{[first = *this, instead = std::move(instead)](const asking& around, taker take) {
-      first.start(around, [around, instead, take = std::move(take),
-                           changed = first.may_change_](caf::expected<T> got) mutable {
-        if (got) return take(std::move(got));
-        const bool is_in_doubt = changed && outcome_of(got.error()) == request_outcome::unknown;
-        instead(got.error()).start(around, behind(is_in_doubt, std::move(take)));
+  /// Handles an error. `fallback` receives the error, and returns a value or another error.
+  later otherwise(std::function<later(const caf::error&)> fallback) const {
+    return later{[first = *this, fallback = std::move(fallback)](const asking& context, taker callback) {
+      first.start(context, [context, fallback, callback = std::move(callback),
+                            changed = first.may_change_](caf::expected<T> outcome) mutable {
+        if (outcome) return callback(std::move(outcome));
+        const bool is_in_doubt = changed && outcome_of(outcome.error()) == request_outcome::unknown;
+        fallback(outcome.error()).start(context, wrap_after_change(is_in_doubt, std::move(callback)));
       });
     }};
   }
 
-  /// Starts it anew, after growing delays, as long as it was certainly not done; see outcome_of().
+  /// Retries the task with growing delays, as long as its error shows that it was not executed. See
+  /// outcome_of() and retry_options::is_repeatable.
   later retry(const retry_options& options = {}) const {
-    auto whole = [once = *this, options](const asking& around, const taker& take) {
-      const auto one_try = [once, around, take](const detail::attempt_callback& told) {
-        once.start(around, [told, take](caf::expected<T> got) {
-          told(got ? nullptr : &got.error());
-          if (got) take(std::move(got));
+    auto combined = [task = *this, options](const asking& context, const taker& callback) {
+      const auto attempt = [task, context, callback](const detail::attempt_callback& report) {
+        task.start(context, [report, callback](caf::expected<T> outcome) {
+          report(outcome ? nullptr : &outcome.error());
+          if (outcome) callback(std::move(outcome));
         });
       };
-      auto rules = options;
-      rules.is_repeatable = rules.is_repeatable || !once.may_change_;
-      detail::try_until_done(around, rules, one_try, take);
+      auto effective = options;
+      effective.is_repeatable = effective.is_repeatable || !task.may_change_;
+      detail::try_until_done(context, effective, attempt, callback);
     };
-    return later{std::move(whole), may_change_};
+    return later{std::move(combined), may_change_};
   }
 
-  /// One limit for all its steps together: each waits only for what is left of it.
-  later within(duration limit) const {
-    return adjusted([limit](asking& around) {
-      const auto now = around.self->clock().now();
-      if (limit < around.deadline - now) around.deadline = now + limit;
+  /// Sets one timeout for all steps together. Each step waits at most for the remaining time.
+  later within(duration timeout) const {
+    return adjusted([timeout](asking& context) {
+      const auto now = context.self->clock().now();
+      if (timeout < context.deadline - now) context.deadline = now + timeout;
     });
   }
 
-  /// Its steps are taken also if whoever asked has ended meanwhile, or waits no longer.
+  /// Runs all steps even if the requester has exited or has stopped waiting.
   later to_the_end() const {
-    return adjusted([](asking& around) { around.above = nullptr; });
+    return adjusted([](asking& context) { context.above = nullptr; });
   }
 
-  /// Says that it changes nothing: it is safe to repeat, and if a step behind it is not done, nothing is.
+  /// Declares that the task changes nothing. It is then safe to retry, and a `not_done` error of the next
+  /// step applies to the whole chain.
   later reads_only() const {
-    auto same = *this;
-    same.may_change_ = false;
-    return same;
+    auto copy = *this;
+    copy.may_change_ = false;
+    return copy;
   }
   [[nodiscard]] bool may_change() const noexcept { return may_change_; }
 
-  /// For where no request is to be answered, as in the handler of a timer.
-  void start(service_actor* self, taker take) const { start(asking{self}, std::move(take)); }
-  void start(const asking& around, taker take) const { (*how_)(around, std::move(take)); }
+  /// Starts the task where there is no request to answer, such as in the handler of a timer.
+  void start(service_actor* self, taker callback) const { start(asking{self}, std::move(callback)); }
+  void start(const asking& context, taker callback) const { (*launch_)(context, std::move(callback)); }
 
  private:
   template <class>
   friend class later;
 
-  /// For a step behind one that may have changed something.
-  static taker behind(bool a_change, taker take);
+  /// Wraps the callback so that errors pass through after_a_change(), if `follows_change` is set.
+  static taker wrap_after_change(bool follows_change, taker callback);
 
   template <class Change>
   later adjusted(Change change) const {
-    auto whole = [how = how_, change](asking around, taker take) {
-      change(around);
-      (*how)(around, std::move(take));
+    auto combined = [launch = launch_, change](asking context, taker callback) {
+      change(context);
+      (*launch)(context, std::move(callback));
     };
-    return later{std::move(whole), may_change_};
+    return later{std::move(combined), may_change_};
   }
 
-  std::shared_ptr<const recipe> how_;
+  std::shared_ptr<const recipe> launch_;
   bool may_change_;
 };
 
 // These members are not inline, so that sources can use the library's instantiations (see ask.hpp).
 
 template <class T>
-later<T>::later(recipe how, bool may_change)
-    : how_{std::make_shared<const recipe>(std::move(how))}, may_change_{may_change} {}
+later<T>::later(recipe launch, bool may_change)
+    : launch_{std::make_shared<const recipe>(std::move(launch))}, may_change_{may_change} {}
 
 template <class T>
 later<T>::later(caf::expected<T> known)
-    : later{[known = std::move(known)](const asking&, const taker& take) { take(known); }, false} {}
+    : later{[known = std::move(known)](const asking&, const taker& callback) { callback(known); }, false} {}
 
 template <class T>
-typename later<T>::taker later<T>::behind(bool a_change, taker take) {
-  if (!a_change) return take;
-  return [take = std::move(take)](caf::expected<T> result) {
+typename later<T>::taker later<T>::wrap_after_change(bool follows_change, taker callback) {
+  if (!follows_change) return callback;
+  return [callback = std::move(callback)](caf::expected<T> result) {
     if (result)
-      take(std::move(result));
+      callback(std::move(result));
     else
-      take(detail::after_a_change(std::move(result.error())));
+      callback(detail::after_a_change(std::move(result.error())));
   };
 }
 
-/// Comes after that time; the actor does not wait for it.
-later<done> wait_for(duration length);
+/// Returns a task that completes after the delay. It does not block the actor.
+later<done> wait_for(duration delay);
 
 }  // namespace bulwark
 
-/// CAF asks this of whatever a handler returns.
+/// CAF instantiates this trait for the result type of every handler.
 template <class T>
 struct caf::detail::strip_and_convert<bulwark::later<T>> {
   static_assert(sizeof(T) == 0,
-                "a handler that returns a later<> must stand in bulwark::handlers(self, ...)");
+                "a handler that returns a later<> must be wrapped in bulwark::handlers(self, ...)");
   using type = bool;
 };

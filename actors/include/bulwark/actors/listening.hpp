@@ -8,15 +8,15 @@
 
 namespace bulwark {
 
-/// Sockets that listen at one port.
+/// Holds the sockets that listen on one port.
 struct listening {
-  std::vector<int> sockets;  ///< descriptors, which do not block; whoever gets them closes them
+  std::vector<int> sockets;  ///< The descriptors are non-blocking, and the caller must close them.
   std::uint16_t port = 0;
 };
 
-/// Listens at all addresses that the host stands for, as far as this machine has them: "localhost" is
-/// 127.0.0.1 and ::1. Port 0 picks one that is free at all of them. Errors: throws std::runtime_error that
-/// says why not, and at which address if there are several.
-[[nodiscard]] listening listen_at(const peer_address& where);
+/// Listens on all local addresses that the host name resolves to. For example, "localhost" is 127.0.0.1 and
+/// ::1. Port 0 picks a port that is free on all of them. Throws std::runtime_error with the cause, and with
+/// the failing address if there are several.
+[[nodiscard]] listening listen_at(const peer_address& address);
 
 }  // namespace bulwark

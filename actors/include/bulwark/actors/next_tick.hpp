@@ -9,9 +9,9 @@
 
 namespace bulwark {
 
-/// When periodic work is due again: within `period`, at a multiple of it on the clock. So all such work of a
-/// process falls together and shares one wake-up, which costs more than most of it. In virtual time, where
-/// nothing is woken, after exactly `period`.
+/// Returns when periodic work is next due: at the next multiple of `period` on the clock. The periodic tasks
+/// of a process thus share one wake-up, which costs more than most of the tasks. Virtual time has no
+/// wake-ups, so there the work is due after exactly `period`.
 [[nodiscard]] inline instant next_tick(caf::actor_system& system, duration period) {
   const auto latest = system.clock().now() + period;
   if (has_virtual_time(system) || period <= duration::zero()) return latest;

@@ -14,9 +14,11 @@ struct node_config_options {
   /// many of bulwark's own run beside them. 0: as many as there are processors, but at least 2 and at most 8.
   std::size_t threads = 0;
   /// Messages that one actor handles before another one gets the thread.
+  /// Deprecated: keep the default.
   std::size_t throughput = 300;
   /// CAF's own heartbeats on connections. They are not what detects failures: they only end connections that
   /// would hang for ever. Must be about the same at both ends.
+  /// Both options are deprecated: keep the defaults.
   duration connection_interval = std::chrono::milliseconds{2500};
   duration connection_timeout = std::chrono::seconds{10};
   /// Threads that may be added in the place of those that users' handlers block.

@@ -9,34 +9,33 @@
 namespace bulwark {
 
 enum class warning_level {
-  note,     ///< worth knowing; the node is well
-  problem,  ///< the node is not well: `status` says so with its exit code, too
+  note,     ///< The warning is informational, and the node is healthy.
+  problem,  ///< The node is unhealthy, which `status` also reports in its exit code.
 };
 
-/// What a node cannot do while a warning holds. Each bars those before it as well.
+/// Says what a node cannot do while a warning is active. Each value includes those before it.
 enum class warning_bar { nothing, leading, voting, starting };
 
-/// Something that whoever looks after a node should know, for as long as it holds.
+/// Describes an ongoing condition that the operator of a node should know about.
 struct node_warning {
-  std::string about;  ///< a word per subject, such as "disk" or "certificate"; a label of the metrics
+  std::string about;  ///< A one-word subject, such as "disk" or "certificate". Metrics use it as a label.
   warning_level level = warning_level::problem;
-  std::string
-      text;  ///< a clause without a full stop, which names the cause and, if there is one, the way out
+  /// A clause without a full stop that names the cause and, if there is one, the remedy.
+  std::string text;
   warning_bar bars = warning_bar::nothing;
 
   friend bool operator==(const node_warning&, const node_warning&) = default;
 };
 
-/// What is wrong with a node at the moment. Its `status`, metrics and JSON show it; the log is left to those
-/// who warn. For any thread.
+/// Holds the active warnings of a node, which appear in `status`, metrics and JSON. Callers do their own
+/// logging. This class is thread-safe.
 class node_warnings {
  public:
-  /// Replaces what was said about the same subject. Returns whether that is news, and thus worth a line in
-  /// the log.
-  bool warn(node_warning what);
+  /// Replaces the warning on the same subject. Returns whether it changed, and is therefore worth logging.
+  bool warn(node_warning warning);
   /// Returns whether there was a warning.
   bool clear(const std::string& about);
-  /// In the order of their subjects.
+  /// Returns the warnings, sorted by subject.
   [[nodiscard]] std::vector<node_warning> all() const;
 
  private:
@@ -44,7 +43,7 @@ class node_warnings {
   std::map<std::string, node_warning> warnings_;
 };
 
-/// Those of this process: disks, certificates and logs belong to all that runs in it.
+/// Returns the warnings of this process. Everything in a process shares its disks, certificates and logs.
 node_warnings& process_warnings();
 
 }  // namespace bulwark

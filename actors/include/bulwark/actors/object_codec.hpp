@@ -21,9 +21,9 @@
 #include "bulwark/actors/core/plain_bytes.hpp"
 #include "bulwark/actors/core/schema_changes.hpp"
 
-/// The bytes that are kept of an application's types, which are the same with every CAF. Types are known by
-/// their `inspect`. A form says how many fields each object had, so that one version of a program reads what
-/// another wrote, and writes what that one reads.
+/// Defines the stored encoding of an application's types, which is the same for every version of CAF. Types
+/// are described by their `inspect`. A form records how many fields each object had, so that different
+/// releases of a program can read and write each other's data.
 namespace bulwark {
 
 namespace detail {
@@ -32,15 +32,15 @@ template <class T>
 struct fixed_parts : std::false_type {};
 template <class First, class Second>
 struct fixed_parts<std::pair<First, Second>> : std::true_type {};
-template <class... Each>
-struct fixed_parts<std::tuple<Each...>> : std::true_type {};
+template <class... Types>
+struct fixed_parts<std::tuple<Types...>> : std::true_type {};
 
 template <class T>
 struct equal_parts : std::false_type {};
-template <class Each, std::size_t Size>
-struct equal_parts<std::array<Each, Size>> : std::true_type {};
-template <class Each, std::size_t Size>
-struct equal_parts<Each[Size]> : std::true_type {};
+template <class Element, std::size_t Size>
+struct equal_parts<std::array<Element, Size>> : std::true_type {};
+template <class Element, std::size_t Size>
+struct equal_parts<Element[Size]> : std::true_type {};
 
 template <class T>
 struct time_span : std::false_type {};
@@ -51,7 +51,7 @@ struct time_span<std::chrono::duration<Rep, Period>> : std::true_type {
 template <class Clock, class Duration>
 struct time_span<std::chrono::time_point<Clock, Duration>> : time_span<Duration> {};
 
-/// CAF's own types are read and written by CAF alone: some look different each time.
+/// Only CAF serializes its own types, because the layout of some depends on their value.
 template <class T>
 consteval bool is_of_caf() {
   const std::string_view name = __PRETTY_FUNCTION__;
@@ -64,12 +64,12 @@ concept told_by_inspect = requires(Inspector& f, T& x) {
 };
 
 template <class T>
-concept list_of_values = requires(T& all) {
+concept list_of_values = requires(T& container) {
   typename T::value_type;
-  all.begin() != all.end();
+  container.begin() != container.end();
 };
 
-/// The kind of form_part that a T is written as.
+/// Returns the kind of form_part that a T is written as.
 template <class Inspector, class T>
 consteval char kind_of() {
   if constexpr (std::is_same_v<T, bool>) return '1';
@@ -87,63 +87,66 @@ consteval char kind_of() {
   return 'x';
 }
 
-/// The key in the pairs of a map.
+/// Removes const, which is needed for the keys of map entries.
 template <class T>
-std::remove_const_t<T>& unlocked(T& one) {
-  return const_cast<std::remove_const_t<T>&>(one);
+std::remove_const_t<T>& unlocked(T& value) {
+  return const_cast<std::remove_const_t<T>&>(value);
 }
 
 /// Converts the messages that are fields of an object. See message_schemas.hpp.
 using message_converter = caf::message (*)(caf::actor_system& system, const caf::message& content);
 
-/// Walks through a value and a form side by side. Without a form, through all that the value has.
+/// Traverses a value and a form together. Without a form, it visits all fields of the value.
 template <class Self, bool Loads>
 class form_follower : public field_visitor<Self, Loads> {
  public:
   template <class T>
-  bool take(T& one) {  // NOLINT(misc-no-recursion)
-    const auto at = next_++;
-    if (object_) return at >= object_->parts.size() || follow(one, object_->parts[at]);
-    return (at > 0 && depth_ == 1 && self().is_over()) || follow(one, nullptr);
+  bool take(T& value) {  // NOLINT(misc-no-recursion)
+    const auto index = next_++;
+    if (object_) return index >= object_->parts.size() || follow(value, object_->parts[index]);
+    return (index > 0 && depth_ == 1 && self().is_over()) || follow(value, nullptr);
   }
 
   // NOLINTNEXTLINE(misc-no-recursion): as deep as the value
   template <class T>
-  bool follow(T& one, const form_part* as) {
+  bool follow(T& value, const form_part* form) {
     constexpr char kind = kind_of<Self, T>();
-    if (as && as->kind != kind) return false;
-    [[maybe_unused]] const auto part = [as](std::size_t at) { return as ? as->parts[at] : nullptr; };
+    if (form && form->kind != kind) return false;
+    [[maybe_unused]] const auto part = [form](std::size_t index) {
+      return form ? form->parts[index] : nullptr;
+    };
     if constexpr (kind == '(') {
-      const auto* outer = std::exchange(object_, as);
+      const auto* outer = std::exchange(object_, form);
       const auto outer_next = std::exchange(next_, 0);
       ++depth_;
-      const bool well = this->take_fields_of(one) && (!as || self().pass_rest(*as, next_));
+      const bool succeeded = this->take_fields_of(value) && (!form || self().pass_rest(*form, next_));
       --depth_;
       object_ = outer;
       next_ = outer_next;
-      return well;
+      return succeeded;
     } else if constexpr (kind == '<') {
-      if (as && as->parts.size() != std::tuple_size_v<T>) return false;
-      [[maybe_unused]] std::size_t at = 0;
-      return std::apply([&](auto&... each) { return (follow(unlocked(each), part(at++)) && ...); }, one);
+      if (form && form->parts.size() != std::tuple_size_v<T>) return false;
+      [[maybe_unused]] std::size_t index = 0;
+      return std::apply([&](auto&... members) { return (follow(unlocked(members), part(index++)) && ...); },
+                        value);
     } else if constexpr (kind == '{') {
-      if (as && as->count != std::size(one)) return false;
-      return std::ranges::all_of(one, [&](auto& each) { return follow(each, part(0)); });
+      if (form && form->count != std::size(value)) return false;
+      return std::ranges::all_of(value, [&](auto& element) { return follow(element, part(0)); });
     } else if constexpr (kind == '[') {
-      return self().elements(one, part(0));
+      return self().elements(value, part(0));
     } else if constexpr (kind == 'x' || std::is_same_v<T, long double>) {
-      return self().by_caf(one);
+      return self().by_caf(value);
     } else {
-      return self().plain(one);
+      return self().plain(value);
     }
   }
 
  private:
   Self& self() { return static_cast<Self&>(*this); }
 
-  const form_part* object_ = nullptr;  ///< whose fields come
-  std::size_t next_ = 0;               ///< field of it
-  std::size_t depth_ = 0;              ///< objects around that field
+  const form_part* object_ = nullptr;  ///< The object whose fields are being visited.
+  std::size_t next_ = 0;               ///< The index of its next field.
+  std::size_t depth_ = 0;              ///< The number of objects that enclose that field.
 };
 
 class form_writer : public form_follower<form_writer, false> {
@@ -152,29 +155,29 @@ class form_writer : public form_follower<form_writer, false> {
       : out_{out}, system_{system}, convert_{convert} {}
 
   template <class T>
-  bool plain(const T& one) {
-    return plain_bytes::put(out_, one);
+  bool plain(const T& value) {
+    return plain_bytes::put(out_, value);
   }
   template <class T>
-  bool by_caf(T& one) {
+  bool by_caf(T& value) {
     if constexpr (std::is_same_v<T, caf::message>) {
       if (convert_) {
-        auto converted = convert_(*system_, one);
+        auto converted = convert_(*system_, value);
         return append_by_caf(system_, out_, converted);
       }
     }
-    return append_by_caf(system_, out_, one);
+    return append_by_caf(system_, out_, value);
   }
 
   template <class T>
-  bool elements(T& all, const form_part* each) {  // NOLINT(misc-no-recursion)
-    if (!plain_bytes::put_length(out_, all.size())) return false;
-    for (auto& one : all)
-      if (!follow(unlocked(one), each)) return false;
+  bool elements(T& container, const form_part* element_form) {  // NOLINT(misc-no-recursion)
+    if (!plain_bytes::put_length(out_, container.size())) return false;
+    for (auto& element : container)
+      if (!follow(unlocked(element), element_form)) return false;
     return true;
   }
 
-  static bool pass_rest(const form_part& object, std::size_t from) { return from >= object.parts.size(); }
+  static bool pass_rest(const form_part& object, std::size_t index) { return index >= object.parts.size(); }
   static bool is_over() { return false; }
 
  private:
@@ -189,48 +192,49 @@ class form_reader : public form_follower<form_reader, true> {
       : in_{in}, system_{system}, convert_{convert} {}
 
   template <class T>
-  bool plain(T& one) {
-    return plain_bytes::take(in_, one);
+  bool plain(T& value) {
+    return plain_bytes::take(in_, value);
   }
   template <class T>
-  bool by_caf(T& one) {
-    if (!take_by_caf(system_, in_, one)) return false;
+  bool by_caf(T& value) {
+    if (!take_by_caf(system_, in_, value)) return false;
     if constexpr (std::is_same_v<T, caf::message>) {
-      if (convert_) one = convert_(*system_, one);
+      if (convert_) value = convert_(*system_, value);
     }
     return true;
   }
 
   template <class T>
-  bool elements(T& all, const form_part* each) {  // NOLINT(misc-no-recursion)
+  bool elements(T& container, const form_part* element_form) {  // NOLINT(misc-no-recursion)
     std::size_t size = 0;
     if (!plain_bytes::take_length(in_, size)) return false;
-    all.clear();
-    auto place = std::inserter(all, all.end());
+    container.clear();
+    auto inserter = std::inserter(container, container.end());
     for (; size > 0; --size) {
-      std::remove_const_t<typename T::value_type> one{};  // what the bytes lack keeps the value of a new one
-      if (!follow(one, each)) return false;
-      *place++ = std::move(one);
+      std::remove_const_t<typename T::value_type> element{};  // Missing fields keep their defaults.
+      if (!follow(element, element_form)) return false;
+      *inserter++ = std::move(element);
     }
     return true;
   }
 
-  /// The fields from this one on are unknown here.
-  bool pass_rest(const form_part& object, std::size_t from) {
-    for (; from < object.parts.size(); ++from) {
-      const auto over = pass_over(*object.parts[from], in_);
-      if (!over.is_whole) return false;
-      if (!loses() && !is_default_value(*object.parts[from], in_.substr(0, over.bytes)))
-        lost_field_ = field_label(object, from);
-      in_.remove_prefix(over.bytes);
+  /// Skips the fields from `index` on, which this program does not know.
+  bool pass_rest(const form_part& object, std::size_t index) {
+    for (; index < object.parts.size(); ++index) {
+      const auto skipped = pass_over(*object.parts[index], in_);
+      if (!skipped.is_whole) return false;
+      if (!loses() && !is_default_value(*object.parts[index], in_.substr(0, skipped.bytes)))
+        lost_field_ = field_label(object, index);
+      in_.remove_prefix(skipped.bytes);
     }
     return true;
   }
 
-  /// Then the outermost object keeps the values of the fields that it still has.
+  /// Returns whether the input is exhausted. The remaining fields of the outermost object then keep their
+  /// values.
   [[nodiscard]] bool is_over() const { return in_.empty(); }
   [[nodiscard]] std::string_view rest() const { return in_; }
-  /// A field was skipped that did not have its default value.
+  /// Returns whether a skipped field had a non-default value.
   [[nodiscard]] bool loses() const { return !lost_field_.empty(); }
   [[nodiscard]] const std::string& lost_field() const { return lost_field_; }
 

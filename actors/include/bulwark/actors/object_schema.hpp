@@ -75,11 +75,11 @@ class form_teller : public field_visitor<form_teller, false> {
     std::size_t count = 0;
     if constexpr (kind == '{') count = std::size(value);
     if constexpr (kind == '(') {
-      for (std::size_t up = 0; up < around_.size(); ++up)
-        if (around_[around_.size() - 1 - up] == typeid(T)) return schema.add_recursion(up);
+      for (std::size_t up = 0; up < enclosing_.size(); ++up)
+        if (enclosing_[enclosing_.size() - 1 - up] == typeid(T)) return schema.add_recursion(up);
     }
     schema.begin(kind, type_label<T, kind>(), count);
-    tell_parts<kind>(value);
+    visit_parts<kind>(value);
     if (std::string bytes;
         is_field && !schema.is_opaque() && form_writer{bytes, nullptr}.follow(value, nullptr))
       schema.set_default(std::move(bytes));
@@ -90,13 +90,13 @@ class form_teller : public field_visitor<form_teller, false> {
 
  private:
   template <char Kind, class T>
-  void tell_parts(T& value) {
+  void visit_parts(T& value) {
     if constexpr (Kind == '(') {
-      around_.emplace_back(typeid(T));
+      enclosing_.emplace_back(typeid(T));
       take_fields_of(value);
       if constexpr (requires { schema.undo_renames(T::original_field_names); })
         schema.undo_renames(T::original_field_names);
-      around_.pop_back();
+      enclosing_.pop_back();
     } else if constexpr (Kind == '<') {
       std::apply([this](auto&... parts) { (this->tell(unlocked(parts)), ...); }, value);
     } else if constexpr (Kind == '{') {
@@ -107,14 +107,15 @@ class form_teller : public field_visitor<form_teller, false> {
     }
   }
 
-  std::vector<std::type_index> around_;
+  std::vector<std::type_index> enclosing_;
 };
 
 // NOLINTEND(misc-no-recursion)
 
 }  // namespace detail
 
-/// CAF can read and write a T, and another version of the program its parts.
+/// This is true if T is serializable and not opaque, so that another release of the program can read its
+/// parts.
 template <class T>
 inline constexpr bool has_form = detail::kind_of<detail::form_teller, T>() != 'x';
 
@@ -122,10 +123,10 @@ inline constexpr bool has_form = detail::kind_of<detail::form_teller, T>() != 'x
 template <class T>
 const form_ptr& form_of() {
   static const form_ptr form = [] {
-    detail::form_teller teller;
+    detail::form_teller visitor;
     T value{};
-    teller.tell(value);
-    return teller.schema.finish();
+    visitor.tell(value);
+    return visitor.schema.finish();
   }();
   return form;
 }

@@ -15,18 +15,18 @@ namespace bulwark {
 
 BULWARK_FIELDS(packed)
 
-/// Throws std::length_error if it cannot be written.
+/// Throws std::length_error if the value cannot be serialized.
 template <class T>
-[[nodiscard]] packed pack(const T& what) {
-  static_assert(has_form<T>, "this type cannot be kept: name it in BULWARK_MESSAGES or BULWARK_FIELDS");
-  packed made;
+[[nodiscard]] packed pack(const T& value) {
+  static_assert(has_form<T>, "this type cannot be stored: name it in BULWARK_MESSAGES or BULWARK_FIELDS");
+  packed result;
   if constexpr (has_form<T>) {
     static const auto schema = learn_schema(form_of<T>()->schema());
-    made.form = schema->text();
-    made.schema = schema->fingerprint();
-    if (!write_as(made.bytes, what, nullptr)) throw std::length_error{"a value that cannot be written"};
+    result.form = schema->text();
+    result.schema = schema->fingerprint();
+    if (!write_as(result.bytes, value, nullptr)) throw std::length_error{"the value cannot be serialized"};
   }
-  return made;
+  return result;
 }
 
 /// Says what unpack() does if a field that this program does not know differs from its default.
@@ -35,7 +35,7 @@ enum class unknown_fields { refuse, ignore };
 /// Fields that the value lacks get their defaults. Throws schema_error, which is a std::runtime_error.
 template <class T>
 [[nodiscard]] T unpack(const packed& value, unknown_fields policy = unknown_fields::refuse) {
-  T made{};
+  T result{};
   if constexpr (has_form<T>) {
     const auto& own = *form_of<T>();
     form_ptr written;
@@ -48,16 +48,16 @@ template <class T>
       throw schema_error{"this program cannot read the stored " + std::string{detail::name_of_type<T>()} +
                          ": " + cause};
     };
-    if (!in.follow(made, value.form == own.text() ? nullptr : &written->root()) || !in.is_over())
+    if (!in.follow(result, value.form == own.text() ? nullptr : &written->root()) || !in.is_over())
       refuse("its bytes do not match its schema");
     if (in.loses() && policy == unknown_fields::refuse) refuse("a newer release has set " + in.lost_field());
   }
-  return made;
+  return result;
 }
 
 namespace detail {
 
-/// The same for an answer, which may be empty.
+/// Works like pack(), but also accepts the empty answer `done`.
 template <class T>
 packed pack_result(const T& value) {
   if constexpr (std::is_same_v<T, done>)
@@ -74,10 +74,10 @@ T unpack_result(const packed& value) {
     return unpack<T>(value, unknown_fields::ignore);
 }
 
-/// With an error in place of the exception.
+/// Works like unpack_result(), but returns an error instead of throwing.
 template <class T>
-caf::expected<T> read_result(const packed& got) try {
-  return unpack_result<T>(got);
+caf::expected<T> read_result(const packed& value) try {
+  return unpack_result<T>(value);
 } catch (const std::runtime_error& problem) {
   return caf::make_error(caf::sec::unexpected_response, std::string{problem.what()});
 }

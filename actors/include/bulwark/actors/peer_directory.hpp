@@ -16,24 +16,25 @@ namespace bulwark {
 
 struct peer_list {
   std::map<std::uint32_t, peer_address> addresses{};
-  std::map<std::uint32_t, caf::actor> links{};  ///< stable references
+  std::map<std::uint32_t, caf::actor> links{};  ///< The handles are stable references.
   hearings heard{};
 };
 
-/// The peers of a node whose cluster may grow, shrink and move. Thread-safe, with one writer.
+/// Holds the peers of a node, which may join, leave and change their addresses. It is thread-safe with a
+/// single writer.
 class peer_directory {
  public:
-  explicit peer_directory(peer_list first) { set(std::move(first)); }
+  explicit peer_directory(peer_list initial) { set(std::move(initial)); }
 
-  /// The same pointer as long as nothing has changed.
+  /// Returns the same pointer until the list changes.
   [[nodiscard]] std::shared_ptr<const peer_list> latest() const { return latest_.load(); }
   void set(peer_list next) { latest_.store(std::make_shared<const peer_list>(std::move(next))); }
 
-  /// Null if it is no peer.
+  /// Returns null if the node is not a peer.
   [[nodiscard]] caf::actor link_to(std::uint32_t peer) const {
-    const auto now = latest();
-    const auto found = now->links.find(peer);
-    return found == now->links.end() ? caf::actor{} : found->second;
+    const auto peers = latest();
+    const auto found = peers->links.find(peer);
+    return found == peers->links.end() ? caf::actor{} : found->second;
   }
 
  private:
@@ -41,7 +42,7 @@ class peer_directory {
 };
 using peer_book = peer_directory;  ///< Release 0.2.0 used this name.
 
-/// To a connector: its book has changed.
+/// Notifies a connector that its peer_directory has changed.
 struct peers_changed {};
 
 }  // namespace bulwark

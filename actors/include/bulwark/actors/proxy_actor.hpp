@@ -11,11 +11,11 @@
 
 namespace bulwark {
 
-/// An actor without mailbox and thread that stands for others, such as a stable reference or a router. It
-/// overrides enqueue(), which runs in the thread of each sender, and can be monitored like any actor.
+/// An actor without a mailbox or thread that represents other actors, such as a stable reference or a router.
+/// Subclasses override enqueue(), which runs in the sender's thread. A proxy can be monitored like any actor.
 class proxy_actor : public detail::actor_without_mailbox {
  public:
-  /// Tells whoever monitors it or is linked to it, the first time.
+  /// Terminates the proxy. The first call notifies its monitors and links.
   void end(caf::error reason) {
     let_go();
     cleanup(std::move(reason), nullptr);
@@ -24,9 +24,9 @@ class proxy_actor : public detail::actor_without_mailbox {
  protected:
   explicit proxy_actor(caf::actor_config& config) : actor_without_mailbox{config} {}
 
-  /// Before each end(): gives up what it stands for, and answers those who wait.
+  /// Runs at the start of each end(). It releases the targets and answers pending requests.
   virtual void let_go() {}
-  /// Nobody holds it any more. Must end() it.
+  /// Runs when the last handle is released. An override must call end().
   void on_unreachable() override { end(caf::make_error(caf::exit_reason::unreachable)); }
 };
 
@@ -45,14 +45,16 @@ template <class Proxy>
   return *found;
 }
 
-/// A proxy for one actor, whose end it is told by `target_ended(reason)`: at once if that has ended already.
+/// Creates a proxy for one actor. The proxy's `target_ended(reason)` is called when the target exits, or
+/// immediately if it has already exited.
 template <class Proxy, class... Arguments>
 [[nodiscard]] caf::actor make_proxy_for(caf::actor_system& system, const caf::actor& target,
                                         Arguments&&... arguments) {
   BULWARK_INVARIANT(target);
   auto proxy = make_proxy<Proxy>(system, target, std::forward<Arguments>(arguments)...);
   target->attach_functor([weak = proxy.address()](const caf::error& reason) {
-    if (const auto held = caf::actor_cast<caf::actor>(weak)) proxy_behind<Proxy>(held).target_ended(reason);
+    if (const auto strong = caf::actor_cast<caf::actor>(weak))
+      proxy_behind<Proxy>(strong).target_ended(reason);
   });
   return proxy;
 }

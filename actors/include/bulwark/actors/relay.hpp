@@ -10,20 +10,20 @@
 
 namespace bulwark {
 
-/// A message on its way, with who waits for its answer.
+/// Holds a message in transit, with the sender and id that are needed to answer it.
 struct letter {
   caf::strong_actor_ptr sender{};
   caf::message_id id = caf::make_message_id();
   caf::message content{};
 };
 
-/// A handle that is a function: that is called with all that is sent to it, in the thread of the sender.
-[[nodiscard]] caf::actor make_relay(caf::actor_system& system, std::function<void(letter)> take);
+/// Returns an actor handle that passes every message to `callback`, in the sender's thread.
+[[nodiscard]] caf::actor make_relay(caf::actor_system& system, std::function<void(letter)> callback);
 
-/// Delivers it as it is.
-void post_letter(const caf::actor& to, letter what);
+/// Delivers the message with its original sender and id.
+void post_letter(const caf::actor& receiver, letter message);
 
-/// Answers it in nobody's name, if it is a request.
-void answer_letter(const letter& what, caf::message with);
+/// Sends an anonymous response if the message is a request.
+void answer_letter(const letter& message, caf::message response);
 
 }  // namespace bulwark

@@ -11,34 +11,35 @@
 
 namespace bulwark {
 
-/// What CAF's requests do not carry: until when an answer is of use, and to whom.
+/// Holds the deadline and the requester of a request. CAF's own requests do not carry such a context.
 struct request_context {
   instant deadline = instant::max();
   caf::actor_addr asker{};
-  std::shared_ptr<const request_context> above{};  ///< that the asker is at itself; may be null
+  /// The request that the requester is itself handling, or null.
+  std::shared_ptr<const request_context> above{};
   /// Identifies the handler of a keyed actor that waits for the answer, to detect deadlocks. Only hosts of
   /// keys know its type.
   std::shared_ptr<const void> keyed_turn{};
 
-  /// Its asker has ended, or one above. Thread-safe.
+  /// Returns whether the sender of this request or of a parent request has exited. It is thread-safe.
   [[nodiscard]] bool is_abandoned() const;
 };
 using errand = request_context;  ///< Release 0.2.0 used this name.
 using request_context_ptr = std::shared_ptr<const request_context>;
 using errand_ptr = request_context_ptr;  ///< Release 0.2.0 used this name.
 
-/// While it lives, errand_of() finds the request_context of one request. Kept by whoever sends that in its
-/// own name.
+/// Makes the context of one request available to errand_of() during the lifetime of this object. The sender
+/// of the request owns it.
 class request_context_registration {
  public:
   request_context_registration() = default;
-  request_context_registration(caf::actor_addr sender, caf::message_id request, request_context_ptr what);
+  request_context_registration(caf::actor_addr sender, caf::message_id request, request_context_ptr context);
   request_context_registration(request_context_registration&& other) noexcept;
   request_context_registration& operator=(request_context_registration&& other) noexcept;
   ~request_context_registration();
 
-  /// Its sender waits no longer, but the request may still lie in a mailbox: some thousands of such errands
-  /// are found beyond their notes.
+  /// Call this when the sender stops waiting. The request may still be in a mailbox, so the most recent few
+  /// thousand such contexts stay available after their registrations are destroyed.
   void give_up();
 
  private:
@@ -47,7 +48,8 @@ class request_context_registration {
 };
 using errand_note = request_context_registration;  ///< Release 0.2.0 used this name.
 
-/// Null if none is noted. Any thread, and under any lock.
+/// Returns the context of a request, or null if none is registered. It may be called from any thread and
+/// under any lock.
 [[nodiscard]] request_context_ptr errand_of(const caf::strong_actor_ptr& sender, caf::message_id request);
 
 }  // namespace bulwark

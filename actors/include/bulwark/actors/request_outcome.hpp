@@ -7,19 +7,19 @@
 
 namespace bulwark {
 
-/// What an error says of the request that it answers.
+/// Classifies what an error implies about the request that it answers.
 enum class request_outcome : std::uint8_t {
-  not_done,  ///< nothing happened, for now: asking again is safe, and may help
-  unknown,   ///< it may have been done, as a whole or in part, or may be yet
-  refused,   ///< it was looked at and turned down: asking again gives the same
+  not_done,  ///< The request was not executed. A retry is safe and may succeed.
+  unknown,   ///< The request may have been executed, fully or partly, or may still be executed.
+  refused,   ///< The request was rejected. A retry gives the same result.
 };
 
-/// Errors of an application are `refused`, unless it has said otherwise. Thread-safe.
-[[nodiscard]] request_outcome outcome_of(const caf::error& why);
+/// An application's errors count as `refused` unless it has called tell_outcomes(). This is thread-safe.
+[[nodiscard]] request_outcome outcome_of(const caf::error& error);
 
-/// Says what the codes of a category mean; for libraries and applications with errors of their own.
-void tell_outcomes(error_category category, request_outcome (*of_code)(std::uint8_t code));
+/// Registers the outcomes of the codes of an error category that a library or application defines.
+void tell_outcomes(error_category category, request_outcome (*classify)(std::uint8_t code));
 
-[[nodiscard]] const char* to_string(request_outcome what) noexcept;
+[[nodiscard]] const char* to_string(request_outcome outcome) noexcept;
 
 }  // namespace bulwark

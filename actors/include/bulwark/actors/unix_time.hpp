@@ -6,7 +6,7 @@
 
 namespace bulwark {
 
-/// Milliseconds since 1970, by this machine's clock.
+/// Returns the milliseconds since the Unix epoch, by this machine's clock.
 [[nodiscard]] inline std::int64_t unix_ms() {
   const auto since = std::chrono::system_clock::now().time_since_epoch();
   return std::chrono::floor<std::chrono::milliseconds>(since).count();

@@ -20,67 +20,69 @@ namespace bulwark {
 
 class service_actor;
 
-/// How the handlers of an actor have blocked: taken 20 ms or more for a message, whatever they did. The
-/// message that it is at counts with its time so far. Exact to a tick of the kernel, 1 to 10 ms.
+/// Counts how the handlers of an actor have blocked. A handler blocks if it takes 20 ms or more for a
+/// message, for any reason. The current message counts with its time so far. The resolution is one kernel
+/// tick, 1 to 10 ms.
 struct blocking_stats {
   std::uint64_t times = 0;
   std::uint64_t total_ms = 0;
   std::uint64_t longest_ms = 0;
-  std::uint64_t now_ms = 0;  ///< at the present message; 0 if that does not block
-  std::string message{};     ///< type of the present message if that blocks, or else of the longest
+  std::uint64_t now_ms = 0;  ///< The time spent on the current message, or 0 if it does not block.
+  std::string message{};  ///< The type of the current message if it blocks, or else of the slowest message.
 
-  /// Counts in what is over.
+  /// Adds the statistics of handlers that have finished.
   void add(const blocking_stats& earlier);
 };
 BULWARK_OBJECT(blocking_stats, BULWARK_FIELD(times), BULWARK_FIELD(total_ms), BULWARK_FIELD(longest_ms),
                BULWARK_FIELD(now_ms), BULWARK_FIELD(message))
 
-/// To the supervisor of an actor whose handler holds a thread of the scheduler, and again when it returns.
+/// A supervisor receives this when a child's handler blocks a scheduler thread, and again when it returns.
 struct handler_blocked {
   caf::actor_addr who;
-  std::string message;  ///< its type
+  std::string message;  ///< The type of the message that is being handled.
   duration length{};
   bool is_over = false;
 };
 
-/// The part of a service_actor by which other threads see what its handler is at, and answer for it if it
-/// never returns. While they do, the handler may go on, but not return.
+/// Lets other threads see which message a service_actor is handling, and answer its requests if the handler
+/// never returns. While they do so, the handler keeps running but cannot return.
 ///
-/// Thread-safety: enter() and leave() are for the actor, the rest is for any thread.
+/// Thread-safety: only the actor calls enter(), leave() and present_asker(). The rest is thread-safe.
 class watched_handler {
  public:
-  /// Somebody who waits for an answer.
+  /// Identifies a requester that waits for an answer.
   struct asker {
     caf::strong_actor_ptr who;
     caf::message_id request;
   };
   using promise_note = std::list<asker>::iterator;
 
-  explicit watched_handler(service_actor& of) : actor_{of} {}
+  explicit watched_handler(service_actor& actor) : actor_{actor} {}
 
-  /// `is_timed`: false where time is virtual, or of no interest.
+  /// `is_timed` is false if time is virtual or the duration is not needed.
   void enter(const caf::mailbox_element& element, bool is_timed) noexcept;
   void leave();
 
-  /// Of the request that it is at, whatever its handler has done to that. For the actor.
+  /// Returns the sender of the current request, even if the handler has modified the mailbox element.
   [[nodiscard]] const asker& present_asker() const noexcept { return asker_; }
 
-  /// For reply_promise: one that waits beyond the handler of its request, until it is forgotten.
-  [[nodiscard]] promise_note note_promise(asker to);
-  void forget_promise(promise_note which);
+  /// Tracks a reply_promise, whose requester still waits after the handler returns, until forget_promise().
+  [[nodiscard]] promise_note note_promise(asker requester);
+  void forget_promise(promise_note promise);
 
-  /// How long it has been at its message at least; zero if it is at none.
+  /// Returns a lower bound of the time spent on the current message, or zero if the actor is idle.
   [[nodiscard]] duration busy_for();
   [[nodiscard]] blocking_stats blocking();
 
-  /// Who gets handler_blocked. Without one, it is logged.
+  /// Sets the receiver of handler_blocked. Without a receiver, blocking is logged.
   void report_to(caf::actor_addr supervisor);
-  /// Reports a message that has taken 100 ms; within a minute after that, only one that takes twice as long.
+  /// Reports a message that has taken 100 ms. For a minute after a report, a message is reported only if it
+  /// takes twice as long as the last reported one.
   void report_if_blocked();
 
-  /// If the actor is within a handler: gives `problem` to all who wait for that or for a promise, and calls
-  /// `meanwhile`, which may use the mailbox.
-  void fail_askers(const caf::error& problem, const std::function<void()>& meanwhile);
+  /// Does nothing unless the actor is in a handler. Calls `while_pinned`, which may use the mailbox, and then
+  /// fails the current request and all open promises with `problem`.
+  void fail_askers(const caf::error& problem, const std::function<void()>& while_pinned);
 
  private:
   enum class phase : std::uint8_t { outside, inside, pinned };
@@ -88,25 +90,25 @@ class watched_handler {
 
   [[nodiscard]] duration elapsed() const;
   [[nodiscard]] std::string message_text() const;
-  [[nodiscard]] blocking_stats this_message(duration length) const;
+  [[nodiscard]] blocking_stats current_message_stats(duration length) const;
   void report(duration length, bool is_over);
 
   service_actor& actor_;
   std::atomic<phase> phase_{phase::outside};
 
-  // Of the actor while it is outside, of whoever has pinned it while it is inside:
+  // Outside a handler, the actor owns these members. Inside a handler, the thread that holds the pin does.
   bool is_answer_ = false;
   bool is_reported_ = false;
   asker asker_;
-  detail::part_type type_{};  ///< of the first part of the message
-  duration began_{};          ///< zero: not timed
+  detail::part_type type_{};  ///< The type of the first value of the message.
+  duration began_{};          ///< This is zero if the message is not timed.
   duration quiet_until_{};
-  duration reported_{};  ///< how long the last message took that was
+  duration reported_{};  ///< The duration of the last reported message.
 
   std::mutex mutex_;
   caf::actor_addr supervisor_;
   std::list<asker> promises_;
-  std::unique_ptr<blocking_stats> past_;  ///< null for most
+  std::unique_ptr<blocking_stats> past_;  ///< This is null until a handler has blocked.
 };
 
 }  // namespace bulwark

@@ -9,14 +9,16 @@
 
 #include "bulwark/actors/core/time.hpp"
 
-/// The id of a request to another node may tell how long its asker still waits, in bits that a number of a
-/// pending_table has free unless that holds more than 32 768. A node that does not know this sees only an id.
+/// Encodes the remaining timeout of a request to another node in the request id. It uses bits that the
+/// numbers of a pending_table leave free unless the table has more than 32 768 entries. A node that does not
+/// know this encoding sees an ordinary id.
 namespace bulwark::limited_id {
 
 inline constexpr std::uint64_t marks = std::uint64_t{1} << 59 | std::uint64_t{1} << 23;
 inline constexpr std::uint64_t all_bits = marks | std::uint64_t{0x7} << 56 | std::uint64_t{0xff} << 15;
 
-/// Rounded up to 7 binary digits of milliseconds. The number as it is if that has no room.
+/// Adds the timeout to `number`, in milliseconds rounded up to 7 significant bits. Returns `number` unchanged
+/// if the timeout does not fit.
 [[nodiscard]] constexpr std::uint64_t with_limit(std::uint64_t number, duration limit) noexcept {
   const auto ms = static_cast<std::uint64_t>(
       std::chrono::ceil<std::chrono::milliseconds>(std::max(limit, duration{1})).count() - 1);

@@ -7,15 +7,15 @@
 
 namespace bulwark::detail {
 
-/// As the compiler spells it: "shop::order".
+/// Returns the name of T as the compiler spells it, such as "shop::order".
 template <class T>
 consteval std::string_view name_of_type() {
-  const std::string_view whole = __PRETTY_FUNCTION__;  // "... [with T = shop::order; ...]"
-  const auto from = whole.substr(whole.find("T = ") + 4);
-  return from.substr(0, std::min(from.find(';'), from.size() - 1));
+  const std::string_view signature = __PRETTY_FUNCTION__;  // "... [with T = shop::order; ...]"
+  const auto suffix = signature.substr(signature.find("T = ") + 4);
+  return suffix.substr(0, std::min(suffix.find(';'), suffix.size() - 1));
 }
 
-/// The same, ended by a zero.
+/// Holds the same name as a null-terminated string.
 template <class T>
 inline constexpr auto ended_name_of_type = [] {
   std::array<char, name_of_type<T>().size() + 1> text{};
@@ -23,11 +23,11 @@ inline constexpr auto ended_name_of_type = [] {
   return text;
 }();
 
-/// Without its namespaces: "order".
+/// Returns the name of T without its namespaces, such as "order".
 template <class T>
 consteval std::string_view short_name_of_type() {
-  const auto whole = name_of_type<T>();
-  return whole.substr(whole.rfind(':', whole.find('<')) + 1);
+  const auto name = name_of_type<T>();
+  return name.substr(name.rfind(':', name.find('<')) + 1);
 }
 
 }  // namespace bulwark::detail

@@ -12,25 +12,25 @@
 
 namespace bulwark {
 
-/// Says how the bytes of a value are laid out, so that a program can read what another version of it wrote,
-/// and write what that one reads. As text:
+/// A form describes the byte layout of a value, so that different releases of a program can read and write
+/// each other's data. Its text has this syntax:
 ///
-///     1 2 4 8   a number of so many bytes
-///     s d q     a length, and then as many units of 1, 2 or 4 bytes
-///     b         a length, and then the bits of a vector<bool>
-///     [F]       a length, and then as many F
-///     <FG>      an F and a G, as a pair has them
-///     {N:F}     N times F, as an array has them
-///     (FG)      an object with the fields F and G; a later version may have more of them behind these
-///     ^N        the Nth object around this one, counted from 0 for the innermost: a type that contains
-///     itself x         something whose end only its own type finds
+///     1 2 4 8   a number of that many bytes
+///     s d q     a length, followed by that many units of 1, 2 or 4 bytes
+///     b         a length, followed by the bits of a vector<bool>
+///     [F]       a length, followed by that many F
+///     <FG>      a pair or tuple of an F and a G
+///     {N:F}     an array of N times F
+///     (FG)      an object with the fields F and G; a later release may append fields
+///     ^N        the Nth enclosing object of a recursive type, where 0 is the innermost
+///     x         an opaque value, whose size only its own type can determine
 ///
-/// A length is written as seven bits in each byte, the lowest first; all but the last byte have their eighth
-/// set.
+/// A length is a varint: each byte holds seven bits, the lowest first, and every byte but the last has its
+/// high bit set.
 struct form_part {
   char kind = 'x';
-  std::uint64_t count = 0;              ///< of {N:F}
-  std::vector<const form_part*> parts;  ///< may lead back to an object around it
+  std::uint64_t count = 0;              ///< The N of {N:F}.
+  std::vector<const form_part*> parts;  ///< A part may point back to an enclosing object.
   std::string_view text;
 
   // The labels are empty unless the form was parsed from a schema.
@@ -42,7 +42,7 @@ struct form_part {
 /// The first character of a schema: a form with a label for each of its parts. See docs/protocol.md.
 inline constexpr char schema_mark = '#';
 
-/// The form of a value, read from its text. Immutable, and so for any thread.
+/// Holds the parsed form of a value. It is immutable and therefore thread-safe.
 class object_form {
  public:
   /// Returns null if the text is neither a form nor a schema.
@@ -70,26 +70,26 @@ class object_form {
   std::string schema_;
   std::string_view labels_;
   std::uint64_t fingerprint_ = 0;
-  std::deque<form_part> parts_;  ///< they point to each other
+  std::deque<form_part> parts_;  ///< The parts point to each other, so their addresses must be stable.
   const form_part* root_ = nullptr;
 };
 
 using form_ptr = std::shared_ptr<const object_form>;
 
-/// True if `newer` is `older` with nothing or more fields behind those that each object has: then whoever
-/// knows `newer` reads and writes both.
+/// Returns whether `newer` equals `older`, apart from fields appended to objects. A program that knows
+/// `newer` can then read and write both.
 [[nodiscard]] bool covers(const form_part& newer, const form_part& older);
 
-/// What a program may have written before fields were added to the ends of its objects: the forms that lack a
-/// few of them, those that lack fewest first. An object keeps its first field. At most `forms_max`.
-[[nodiscard]] std::vector<form_ptr> shorter_forms(const form_part& of, std::size_t forms_max = 64);
+/// Returns up to `forms_max` forms that a program may have written before fields were appended to its
+/// objects. The forms that lack the fewest fields come first. Every object keeps its first field.
+[[nodiscard]] std::vector<form_ptr> shorter_forms(const form_part& form, std::size_t forms_max = 64);
 
-/// How far something reaches that the reader has no type for.
+/// Describes the extent of a value that was skipped because the reader has no type for it.
 struct passed_over {
-  bool is_whole = false;  ///< false: the bytes end before, or hold no such thing
-  bool is_blank = true;   ///< nothing but zeros and empty things
+  bool is_whole = false;  ///< This is false if the bytes are truncated or do not match the form.
+  bool is_blank = true;   ///< The value contains only zeros and empty containers.
   std::size_t bytes = 0;
 };
-[[nodiscard]] passed_over pass_over(const form_part& what, std::string_view bytes);
+[[nodiscard]] passed_over pass_over(const form_part& form, std::string_view bytes);
 
 }  // namespace bulwark

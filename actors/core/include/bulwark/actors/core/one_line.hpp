@@ -6,14 +6,14 @@
 
 namespace bulwark {
 
-/// Appends a text of somebody else's with everything written out that would end a line or act on a terminal:
-/// "\n", "\x1b", "\u202e". UTF-8 stays as it is; bytes that are none are written out as well. For names,
-/// reasons and errors, which may say what a user or a client chose. `kept` are ASCII characters that stay.
+/// Appends untrusted text, and escapes everything that would break the line or control a terminal, such as
+/// "\n", "\x1b" and "\u202e". Invalid UTF-8 is escaped too. Use it for names, reasons and errors that may
+/// contain input from a user or client. The ASCII characters in `kept` are not escaped.
 void append_one_line(std::string& out, std::string_view text, std::string_view kept = {});
 
 [[nodiscard]] std::string one_line(std::string_view text);
 
-/// The same, but line breaks and tabs stay.
+/// Works like one_line(), but keeps line breaks and tabs.
 [[nodiscard]] std::string harmless(std::string_view text);
 
 }  // namespace bulwark

@@ -13,24 +13,25 @@
 
 namespace bulwark {
 
-/// Decides which failures of something that is tried again and again get a line of the log: the first one,
-/// each new reason, and then fewer and fewer; and whether it is worth a line that it works again.
+/// Decides which failures of a retried operation are logged: the first failure, each new reason, and
+/// repetitions at growing intervals. It also decides whether the recovery is logged.
 ///
 /// Owner:  anyone; not thread-safe
 /// Time:   the caller passes `now`
-/// Bounds: `reasons_max` reasons are told apart in an outage; further ones wait until a line is due
+/// Bounds: it distinguishes `reasons_max` reasons per outage; further reasons wait until a line is due
 class outage_log {
  public:
   static constexpr duration pause_min = std::chrono::minutes{1};
   static constexpr duration pause_max = std::chrono::hours{1};
   static constexpr std::size_t reasons_max = 8;
 
-  /// It failed. Nothing if this is not to be logged now, else for how long it has been so.
-  [[nodiscard]] std::optional<duration> failed(const std::string& why, instant now) {
+  /// Records a failure. Returns the duration of the outage so far if the failure should be logged now.
+  [[nodiscard]] std::optional<duration> failed(const std::string& reason, instant now) {
     if (!since_) since_ = now;
-    const bool is_new = reasons_.size() < reasons_max && std::ranges::find(reasons_, why) == reasons_.end();
+    const bool is_new =
+        reasons_.size() < reasons_max && std::ranges::find(reasons_, reason) == reasons_.end();
     if (!is_new && now < due_) return std::nullopt;
-    if (is_new) reasons_.push_back(why);
+    if (is_new) reasons_.push_back(reason);
     if (now >= due_) {
       pause_ = std::clamp(4 * pause_, pause_min, pause_max);
       due_ = now + pause_;
@@ -38,7 +39,7 @@ class outage_log {
     return now - *since_;
   }
 
-  /// It works. For how long it did not, if there was an outage.
+  /// Records a success. Returns the duration of the outage, if there was one.
   std::optional<duration> worked(instant now) {
     const auto since = std::exchange(since_, std::nullopt);
     reasons_.clear();
@@ -48,10 +49,10 @@ class outage_log {
   }
 
  private:
-  std::optional<instant> since_;      ///< of the first failure after a success
-  std::vector<std::string> reasons_;  ///< that were logged
+  std::optional<instant> since_;      ///< The time of the first failure after a success.
+  std::vector<std::string> reasons_;  ///< These reasons have been logged.
   duration pause_{};
-  instant due_{};  ///< when a known reason is logged again
+  instant due_{};  ///< A known reason is logged again from this time on.
 };
 
 }  // namespace bulwark

@@ -7,8 +7,8 @@
 
 namespace bulwark {
 
-/// A value of an application as it is kept by who does not know its type. Other versions of the program read
-/// it by its form.
+/// Holds an application's value for code that does not know its type. Other releases of the program use the
+/// form to decode it.
 struct packed {
   std::string form{};
   std::string bytes{};

@@ -10,9 +10,9 @@
 #include <type_traits>
 #include <vector>
 
-/// The bytes of what has no fields, in the states and messages of applications: see form_part for the kinds.
-/// Numbers have their highest byte first; those with a point are IEEE 754, with one zero. Each `take` reads
-/// from the front of `in` and leaves the rest; false if there is not enough.
+/// Encodes the primitive values in the states and messages of applications. See form_part for the kinds.
+/// Numbers are big-endian. Floating-point numbers use IEEE 754, and negative zero is written as zero. Each
+/// `take` consumes the front of `in`, and returns false if the input is too short.
 namespace bulwark::plain_bytes {
 
 template <std::size_t Bytes>
@@ -24,7 +24,7 @@ using bits_of =
 template <class T>
 concept number = std::is_arithmetic_v<T> || std::is_enum_v<T>;
 
-/// Texts and lists of bytes.
+/// Matches strings and byte vectors.
 template <class T>
 concept bytes_in_a_row = std::is_same_v<T, std::string> || std::is_same_v<T, std::vector<char>> ||
     std::is_same_v<T, std::vector<unsigned char>>;
@@ -34,7 +34,7 @@ concept wide_text = std::is_same_v<T, std::u16string> || std::is_same_v<T, std::
 
 inline constexpr std::size_t length_max = 0xffff'ffff;
 
-/// False if it is beyond length_max.
+/// Returns false if the length exceeds length_max.
 inline bool put_length(std::string& out, std::size_t length) {
   if (length > length_max) return false;
   for (; length > 0x7f; length >>= 7) out += static_cast<char>(length | 0x80);
@@ -71,7 +71,7 @@ bool take(std::string_view& in, T& value) {
   return true;
 }
 
-/// Its count, as a double unless that is an integer.
+/// Writes the tick count. A count that is not of an integer type is written as a double.
 template <class Rep, class Period>
 bool put(std::string& out, std::chrono::duration<Rep, Period> value) {
   return put(out, static_cast<std::conditional_t<std::is_integral_v<Rep>, Rep, double>>(value.count()));
@@ -97,50 +97,52 @@ bool take(std::string_view& in, std::chrono::time_point<Clock, Duration>& value)
 }
 
 template <bytes_in_a_row T>
-bool put(std::string& out, const T& all) {
-  if (!put_length(out, all.size())) return false;
-  out.append(std::string_view{reinterpret_cast<const char*>(all.data()), all.size()});
+bool put(std::string& out, const T& values) {
+  if (!put_length(out, values.size())) return false;
+  out.append(std::string_view{reinterpret_cast<const char*>(values.data()), values.size()});
   return true;
 }
 template <bytes_in_a_row T>
-bool take(std::string_view& in, T& all) {
+bool take(std::string_view& in, T& values) {
   std::size_t length = 0;
   if (!take_length(in, length) || length > in.size()) return false;
-  all.assign(in.data(), in.data() + length);
+  values.assign(in.data(), in.data() + length);
   in.remove_prefix(length);
   return true;
 }
 
 template <wide_text T>
-bool put(std::string& out, const T& all) {
-  if (!put_length(out, all.size())) return false;
-  for (const auto unit : all) put(out, unit);
+bool put(std::string& out, const T& values) {
+  if (!put_length(out, values.size())) return false;
+  for (const auto unit : values) put(out, unit);
   return true;
 }
 template <wide_text T>
-bool take(std::string_view& in, T& all) {
+bool take(std::string_view& in, T& values) {
   std::size_t length = 0;
   if (!take_length(in, length) || length > in.size() / sizeof(typename T::value_type)) return false;
-  all.resize(length);
-  for (auto& unit : all) take(in, unit);
+  values.resize(length);
+  for (auto& unit : values) take(in, unit);
   return true;
 }
 
-/// How many there are; unless none, a list of bytes whose lowest bit comes first.
-inline bool put(std::string& out, const std::vector<bool>& all) {
-  if (!put_length(out, all.size())) return false;
-  std::vector<unsigned char> packed((all.size() + 7) / 8);
-  for (std::size_t at = 0; at < all.size(); ++at)
-    if (all[at]) packed[at / 8] |= static_cast<unsigned char>(1U << (at % 8));
-  return all.empty() || put(out, packed);
+/// Writes the number of bits. Unless that is 0, a byte vector follows, with the lowest bit of each byte
+/// first.
+inline bool put(std::string& out, const std::vector<bool>& values) {
+  if (!put_length(out, values.size())) return false;
+  std::vector<unsigned char> packed((values.size() + 7) / 8);
+  for (std::size_t index = 0; index < values.size(); ++index)
+    if (values[index]) packed[index / 8] |= static_cast<unsigned char>(1U << (index % 8));
+  return values.empty() || put(out, packed);
 }
-inline bool take(std::string_view& in, std::vector<bool>& all) {
+inline bool take(std::string_view& in, std::vector<bool>& values) {
   std::size_t length = 0;
   std::vector<unsigned char> packed;
   if (!take_length(in, length) || (length > 0 && !take(in, packed)) || packed.size() != (length + 7) / 8)
     return false;
-  all.resize(length);
-  for (std::size_t at = 0; at < length; ++at) all[at] = (packed[at / 8] >> (at % 8) & 1) != 0;
+  values.resize(length);
+  for (std::size_t index = 0; index < length; ++index)
+    values[index] = (packed[index / 8] >> (index % 8) & 1) != 0;
   return true;
 }
 

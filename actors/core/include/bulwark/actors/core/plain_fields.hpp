@@ -8,15 +8,15 @@
 #include <type_traits>
 #include <utility>
 
-/// The fields of a plain struct and their names, as the compiler knows them. A plain struct is an aggregate
-/// without base classes, C arrays, references and bit fields.
+/// Provides compile-time reflection on the fields of a plain struct and their names. A plain struct is an
+/// aggregate without base classes, C arrays, references and bit fields.
 namespace bulwark::detail {
 
 inline constexpr std::size_t plain_fields_max = 24;
 
 struct any_field {
   template <class T>
-  operator T() const;  // NOLINT: stands for whatever a field is
+  operator T() const;  // NOLINT: it must convert to the type of any field
 };
 
 template <class T, class... Given>
@@ -27,18 +27,18 @@ consteval std::size_t count_fields() {
     return sizeof...(Given);
 }
 
-/// Calls `use` with all fields of `whole`.
-template <class T, class Use>
-constexpr decltype(auto) with_fields(T& whole, Use&& use) {
+/// Calls `visit` with all fields of `object`.
+template <class T, class Visit>
+constexpr decltype(auto) with_fields(T& object, Visit&& visit) {
   constexpr auto count = count_fields<std::remove_const_t<T>>();
   static_assert(count <= plain_fields_max,
-                "this struct has more than 24 fields: gather some in one of their own");
+                "this struct has more than 24 fields: move some of them into a nested struct");
 #define BULWARK_WITH_FIELDS(number, ...) \
   if constexpr (count == (number)) {     \
-    auto& [__VA_ARGS__] = whole;         \
-    return use(__VA_ARGS__);             \
+    auto& [__VA_ARGS__] = object;        \
+    return visit(__VA_ARGS__);           \
   }
-  if constexpr (count == 0 || count > plain_fields_max) return use();
+  if constexpr (count == 0 || count > plain_fields_max) return visit();
   BULWARK_WITH_FIELDS(1, a)
   BULWARK_WITH_FIELDS(2, a, b)
   BULWARK_WITH_FIELDS(3, a, b, c)
@@ -66,7 +66,7 @@ constexpr decltype(auto) with_fields(T& whole, Use&& use) {
 #undef BULWARK_WITH_FIELDS
 }
 
-/// A T that is never made: only the addresses of its fields are used.
+/// Holds a T that is never constructed. Only the addresses of its fields are used.
 template <class T>
 union unmade {
   constexpr unmade() : nothing{} {}
@@ -77,39 +77,40 @@ union unmade {
 template <class T>
 inline constinit const unmade<T> never_made{};
 
-/// clang takes the address of a field as an argument of a template only within a struct.
+/// clang accepts the address of a field as a template argument only if it is wrapped in a struct.
 template <class Field>
 struct field_address {
   const Field* at;
 };
 
-/// The last word of how the compiler spells the address.
+/// Returns the last identifier in the compiler's spelling of the address.
 template <auto Address>
 consteval auto name_of_field() {
-  const std::string_view whole = __PRETTY_FUNCTION__;
-  const auto word = whole.substr(0, whole.find_last_not_of(")}]") + 1);
-  return word.substr(word.find_last_of(":.") + 1);
+  const std::string_view signature = __PRETTY_FUNCTION__;
+  const auto trimmed = signature.substr(0, signature.find_last_not_of(")}]") + 1);
+  return trimmed.substr(trimmed.find_last_of(":.") + 1);
 }
 
-template <class T, std::size_t At>
+template <class T, std::size_t Index>
 consteval auto address_of_field() {
-  return with_fields(never_made<T>.value, [](const auto&... all) {
-    const auto* one = std::get<At>(std::tuple{&all...});
-    return field_address<std::remove_cvref_t<decltype(*one)>>{one};
+  return with_fields(never_made<T>.value, [](const auto&... fields) {
+    const auto* field = std::get<Index>(std::tuple{&fields...});
+    return field_address<std::remove_cvref_t<decltype(*field)>>{field};
   });
 }
 
 template <class T>
 struct field_names {
-  static std::string_view of(std::size_t at) {
-    static constexpr auto all = list(std::make_index_sequence<count_fields<T>()>{});
-    return all[at];
+  static std::string_view of(std::size_t index) {
+    static constexpr auto names = list(std::make_index_sequence<count_fields<T>()>{});
+    return names[index];
   }
 
  private:
-  template <std::size_t... Each>
-  static consteval auto list(std::index_sequence<Each...>) {
-    return std::array<std::string_view, sizeof...(Each) + 1>{name_of_field<address_of_field<T, Each>()>()...};
+  template <std::size_t... Index>
+  static consteval auto list(std::index_sequence<Index...>) {
+    return std::array<std::string_view, sizeof...(Index) + 1>{
+        name_of_field<address_of_field<T, Index>()>()...};
   }
 };
 

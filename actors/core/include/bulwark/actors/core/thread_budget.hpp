@@ -8,8 +8,9 @@
 
 namespace bulwark {
 
-/// Decides how many threads one kind of work may use. `width` turns run side by side. A turn that is found
-/// to be *blocked* does not count towards that any more, but keeps its thread: a spare one takes its place.
+/// Decides how many threads one kind of work may use. Up to `width` turns run in parallel. A turn that is
+/// found to be *blocked* no longer counts towards that limit. It keeps its thread, and a spare thread
+/// replaces it.
 ///
 /// Invariants: (1) turns that are not blocked <= width
 ///             (2) all turns <= width + spares(), so that this work never takes a thread of other work
@@ -20,9 +21,9 @@ class thread_budget {
   thread_budget(std::size_t width, std::size_t spares_max) : width_{width}, spares_max_{spares_max} {}
 
   [[nodiscard]] bool may_begin() const { return running_ < width_ && turns() < width_ + spares_; }
-  /// One more turn could begin if there were a thread for it, and there may be.
+  /// Returns whether another turn could begin with one more thread, and the budget allows that thread.
   [[nodiscard]] bool wants_spare() const { return running_ < width_ && !may_begin() && !is_spent(); }
-  /// Nothing helps but the end of a turn.
+  /// Returns whether the budget is exhausted, so that no turn can begin until another finishes.
   [[nodiscard]] bool is_spent() const { return spares_ == spares_max_ && turns() == width_ + spares_; }
 
   void begin() {
@@ -45,8 +46,8 @@ class thread_budget {
     BULWARK_INVARIANT(spares_ < spares_max_);
     ++spares_;
   }
-  /// Gives up the spare threads that were not needed since the last call, but no more than `at_most`, and
-  /// says how many.
+  /// Releases up to `at_most` spare threads that were not needed since the last call, and returns their
+  /// number.
   [[nodiscard]] std::size_t release_spares(std::size_t at_most) {
     const auto released = std::min(at_most, width_ + spares_ - std::max(peak_, width_));
     spares_ -= released;
@@ -65,7 +66,7 @@ class thread_budget {
   std::size_t running_ = 0;
   std::size_t blocked_ = 0;
   std::size_t spares_ = 0;
-  std::size_t peak_ = 0;  ///< of turns(), since release_spares()
+  std::size_t peak_ = 0;  ///< The maximum of turns() since the last release_spares().
 };
 
 }  // namespace bulwark

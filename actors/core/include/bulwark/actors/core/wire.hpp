@@ -10,7 +10,7 @@
 
 namespace bulwark {
 
-/// Most that can have its length in front.
+/// The maximum size of length-prefixed data.
 inline constexpr std::size_t wire_bytes_max = 0xffff'ffff;
 
 /// Appends little-endian integers and length-prefixed bytes to a string.
@@ -20,41 +20,43 @@ class wire_writer {
 
   template <class Integer>
   void put(Integer number) {
-    const auto little = little_endian(number);
-    out_.append(little.data(), little.size());
+    const auto bytes = little_endian(number);
+    out_.append(bytes.data(), bytes.size());
   }
 
-  /// At most wire_bytes_max: of what is longer, the length would be cut, and nothing behind it found again.
+  /// The size must not exceed wire_bytes_max. A larger length would be truncated, which would make the rest
+  /// of the output unreadable.
   void put_bytes(std::string_view data) {
     put(static_cast<std::uint32_t>(data.size()));
     out_.append(data);
   }
 
-  /// Overwrites a number that was put at this place before it was known.
+  /// Overwrites a placeholder that was written at `offset` before the number was known.
   template <class Integer>
-  void put_at(std::size_t at, Integer number) {
-    const auto little = little_endian(number);
-    out_.replace(at, little.size(), little.data(), little.size());
+  void put_at(std::size_t offset, Integer number) {
+    const auto bytes = little_endian(number);
+    out_.replace(offset, bytes.size(), bytes.data(), bytes.size());
   }
 
-  /// One after the other: integers, enumerators, texts, and what has a `put_fields(wire_writer&, const T&)`.
+  /// Writes the fields in order. It accepts integers, enums, strings, and types that have a
+  /// `put_fields(wire_writer&, const T&)`.
   template <class... Fields>
   void write(const Fields&... fields) {
-    (write_one(fields), ...);
+    (write_field(fields), ...);
   }
 
  private:
   template <class Integer>
   static std::array<char, sizeof(Integer)> little_endian(Integer number) {
     static_assert(std::is_unsigned_v<Integer>);
-    std::array<char, sizeof(Integer)> little;
+    std::array<char, sizeof(Integer)> bytes;
 #pragma GCC unroll 8  // so that it becomes one store
-    for (std::size_t i = 0; i < little.size(); ++i) little[i] = static_cast<char>(number >> (8 * i) & 0xff);
-    return little;
+    for (std::size_t i = 0; i < bytes.size(); ++i) bytes[i] = static_cast<char>(number >> (8 * i) & 0xff);
+    return bytes;
   }
 
   template <class Field>
-  void write_one(const Field& field) {
+  void write_field(const Field& field) {
     if constexpr (std::is_integral_v<Field>)
       put(field);
     else if constexpr (std::is_enum_v<Field>)
@@ -68,9 +70,8 @@ class wire_writer {
   std::string& out_;
 };
 
-/// Reads what wire_writer wrote, from bytes that nobody vouches for: every read says whether there was
-/// enough. After the first short read all further ones fail too, so that a decoder may check once, at its
-/// end.
+/// Reads the format of wire_writer from untrusted bytes. Every read checks its bounds. After one read has
+/// failed, all further reads fail too, so a decoder only needs to check once, at the end.
 class wire_reader {
  public:
   explicit wire_reader(std::string_view in) : in_{in} {}
@@ -94,7 +95,7 @@ class wire_reader {
     return get(size) && get_bytes(data, size);
   }
 
-  /// So many, which have no length in front.
+  /// Reads `size` bytes that have no length prefix.
   bool get_bytes(std::string_view& data, std::size_t size) {
     if (!require(size <= in_.size())) return false;
     data = in_.substr(0, size);
@@ -102,7 +103,8 @@ class wire_reader {
     return true;
   }
 
-  /// An integer, an enumerator of any value, or a std::string; zero or empty if it is not there.
+  /// Reads an integer, an enum (without a range check) or a std::string. Returns zero or an empty string on
+  /// failure.
   template <class Field>
   Field take() {
     if constexpr (std::is_enum_v<Field>) {
@@ -118,20 +120,21 @@ class wire_reader {
     }
   }
 
-  /// Takes one after the other.
+  /// Reads the fields in order.
   template <class... Fields>
   bool read(Fields&... fields) {
     ((fields = take<Fields>()), ...);
     return good_;
   }
 
-  /// The length of a list whose elements take at least so many bytes each: 0 if there are not enough.
+  /// Reads the length of a list. Fails and returns 0 if the remaining input is too short for that many
+  /// elements of `element_bytes_min` bytes.
   std::uint32_t take_count(std::size_t element_bytes_min) {
     const auto count = take<std::uint32_t>();
     return require(std::size_t{count} * element_bytes_min <= left()) ? count : 0;
   }
 
-  /// A byte that is one of the enumerators 0 to `last`.
+  /// Reads a byte that must be one of the enumerators 0 to `last`.
   template <class Enum>
   Enum take_enum(Enum last) {
     const auto number = take<std::uint8_t>();
@@ -140,12 +143,12 @@ class wire_reader {
 
   bool take_flag() { return take_enum(true); }
 
-  /// The bytes are broken unless this holds.
+  /// Marks the input as invalid unless the condition holds.
   bool require(bool condition) { return good_ = good_ && condition; }
   bool fail() { return good_ = false; }
   [[nodiscard]] bool good() const { return good_; }
   [[nodiscard]] std::size_t left() const { return in_.size(); }
-  /// All was read, and nothing is left over.
+  /// Returns whether all reads succeeded and no input is left.
   [[nodiscard]] bool complete() const { return good_ && in_.empty(); }
 
  private:
