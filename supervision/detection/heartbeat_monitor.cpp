@@ -188,7 +188,7 @@ class heartbeat_monitor final : public prompt_actor {
     const auto what = decode_heartbeat(packet.bytes);
     if (link == options_.links.end() || !what || what->node != packet.peer) {
       if (!std::exchange(complained_, true))
-        spdlog::error("heartbeats: something from n{} is no heartbeat of its own", packet.peer);
+        spdlog::error("heartbeats: a packet from n{} is not a valid heartbeat of that node", packet.peer);
       return;
     }
     connected_.insert(packet.peer);

@@ -166,7 +166,7 @@ std::string event_feed::subscribe(caf::actor_system& system, const subscribe_eve
     if (auto problem = order.storms->validate(); !problem.empty()) return problem;
   unsubscribe(order.subscriber);
   const std::lock_guard guard{mutex_};
-  if (closed_) return "the tree has ended";
+  if (closed_) return "the supervision tree has stopped";
   if (subscriptions_.size() == subscribe_events::subscribers_max)
     return "there are " + std::to_string(subscribe_events::subscribers_max) + " subscribers already";
   auto outlet = std::make_shared<event_outlet>(order.capacity);

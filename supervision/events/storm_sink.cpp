@@ -17,7 +17,7 @@ struct storm_sink::state {
     const std::lock_guard guard{mutex};
     told.clear();
     act(filter, told);
-    for (const auto& event : told) contain("what gets the events of a storm sink", [&] { next(event); });
+    for (const auto& event : told) contain("the event callback of a storm sink", [&] { next(event); });
   }
 
   std::mutex mutex;

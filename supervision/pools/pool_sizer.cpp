@@ -44,7 +44,7 @@ pool_sizer::pool_sizer(caf::actor_config& config, caf::actor router, const caf::
       plan_{rules} {}
 
 caf::behavior pool_sizer::make_behavior() {
-  set_down_handler([this](caf::down_msg&) { quit(shutdown_reason("its router has ended")); });
+  set_down_handler([this](caf::down_msg&) { quit(shutdown_reason("its router has exited")); });
   monitor(router_);
   find_workers();
   return {

@@ -54,7 +54,7 @@ std::string encode_recovery_point(std::string_view state, std::uint32_t state_ve
 std::string decode_recovery_point(std::string_view point, std::uint32_t state_version, std::string& state,
                                   std::string* form) {
   if (point.size() < point_header + 4 || !point.starts_with(point_magic))
-    return "it is no recovery point, or cut short";
+    return "it is not a recovery point, or is truncated";
   wire_reader in{point.substr(point_magic.size())};
   const auto format = in.take<std::uint8_t>();
   const auto version = in.take<std::uint32_t>();
@@ -62,13 +62,13 @@ std::string decode_recovery_point(std::string_view point, std::uint32_t state_ve
     return "its format has version " + std::to_string(format) + "; expected " +
            std::to_string(point_with_schema) + " or less";
   const auto body = point.substr(point_header + 4);
-  if (in.take<std::uint64_t>() != body.size()) return "it is cut short";
+  if (in.take<std::uint64_t>() != body.size()) return "it is truncated";
   if (in.take<std::uint32_t>() != checksum(point.substr(0, point_header), body))
     return "its checksum is wrong";
   if (version != state_version)
     return "its state has version " + std::to_string(version) + "; expected " + std::to_string(state_version);
   std::string_view written_form;
-  if (format != plain_point && !in.get_bytes(written_form)) return "the form of its state is cut short";
+  if (format != plain_point && !in.get_bytes(written_form)) return "the schema of its state is truncated";
   if (form) *form = written_form;
   state = point.substr(point.size() - in.left());
   return {};
@@ -142,8 +142,8 @@ recovery::beginning recovery::read_from(recovery_points::beginning next, instant
     std::string form;
     try {
       const auto bytes = options_.store->read(*next.point);
-      problem = bytes ? decode_recovery_point(*bytes, options_.state_version, state, &form)
-                      : "it is not there any more";
+      problem =
+          bytes ? decode_recovery_point(*bytes, options_.state_version, state, &form) : "it no longer exists";
     } catch (const std::exception& trouble) {
       problem = trouble.what();
     }

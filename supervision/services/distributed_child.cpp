@@ -94,7 +94,7 @@ class child_keeper final : public system_actor {
 
   /// It belongs here and does not run. Holds until it does, or belongs elsewhere.
   void warn(const std::string& why) const {
-    const auto text = "this node " + one_line(why) + "; it is tried again";
+    const auto text = "this node " + one_line(why) + "; it will be retried";
     if (process_warnings().warn({.about = name_, .level = warning_level::problem, .text = text}))
       spdlog::error("distributed child {}: {}", options_->name, text);
   }
@@ -231,7 +231,7 @@ class child_keeper final : public system_actor {
       state_->keep_tree(options_->name, tree_);
       return ref;
     } catch (...) {
-      warn("cannot make it: " + error_text(error_of_exception(std::current_exception())));
+      warn("cannot create it: " + error_text(error_of_exception(std::current_exception())));
       caf::anon_send(caf::actor{this}, caf::down_msg{caf::actor_addr{}, {}});
       return {};
     }
@@ -309,7 +309,7 @@ std::string distributed_child_options::validate() const {
     return "its name has " + std::to_string(name.size()) + " bytes; expected 1 to 240";
   if (name.find('/') != std::string::npos) return "its name has a '/'; expected none";
   if (role.size() > 64) return "its role has " + std::to_string(role.size()) + " bytes; expected at most 64";
-  if (!make) return "there is nothing that makes it; expected a function";
+  if (!make) return "`make` is not set; expected a function";
   if (auto problem = runner.validate(); !problem.empty()) return problem;
   return flags.validate();
 }

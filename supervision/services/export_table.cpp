@@ -10,10 +10,10 @@
 
 namespace bulwark {
 
-std::vector<fencing::effect> export_table::step(const fencing::event& what, instant now,
+std::vector<fencing::effect> export_table::step(const fencing::event& event, instant now,
                                                 const node_life& self, const membership_group* group) {
   std::vector<fencing::effect> effects;
-  if (!closed_) core_.step(what, self, group, now, effects);
+  if (!closed_) core_.step(event, self, group, now, effects);
   return effects;
 }
 
@@ -37,67 +37,68 @@ void export_table::look(const node_life& self, const membership_group* group, in
   const auto effects = step(fencing::looked{}, now, self, group);
   guard.unlock();
   for (const auto& effect : effects) {
-    const auto [number, why] = std::get<fencing::fence_off>(effect);
-    const auto level = why == fence_reason::given_up ? spdlog::level::debug : spdlog::level::warn;
-    if (const auto one = fence_off(number); one.fence)
-      spdlog::log(level, "services: {} as of {} is fenced off: {}", one.name, to_string(one.life),
-                  to_string(why));
+    const auto [number, reason] = std::get<fencing::fence_off>(effect);
+    const auto level = reason == fence_reason::given_up ? spdlog::level::debug : spdlog::level::warn;
+    if (const auto entry = fence_off(number); entry.fence)
+      spdlog::log(level, "services: {} as of {} is fenced off: {}", entry.name, to_string(entry.life),
+                  to_string(reason));
   }
 }
 
-void export_table::ended(const caf::actor_addr& who) {
+void export_table::ended(const caf::actor_addr& actor) {
   exported last;
   const std::lock_guard guard{mutex_};
-  const auto found = std::ranges::find_if(open_, [&](const auto& one) { return one.second.fence == who; });
+  const auto found =
+      std::ranges::find_if(open_, [&](const auto& entry) { return entry.second.fence == actor; });
   if (found != open_.end()) last = take(found);
 }
 
-export_table::exported export_table::take(by_number::iterator which) {
-  step(fencing::ended{which->second.name, which->first}, {});
-  return std::move(open_.extract(which).mapped());
+export_table::exported export_table::take(by_number::iterator position) {
+  step(fencing::ended{position->second.name, position->first}, {});
+  return std::move(open_.extract(position).mapped());
 }
 
 export_table::exported export_table::fence_off(std::uint64_t number) {
-  exported one;
+  exported entry;
   caf::actor oldest;
   {
     const std::lock_guard guard{mutex_};
     const auto found = open_.find(number);
-    if (found == open_.end()) return one;
-    one = take(found);
-    fenced_.push_back(one.fence);
+    if (found == open_.end()) return entry;
+    entry = take(found);
+    fenced_.push_back(entry.fence);
     if (fenced_.size() > fenced_max_) {
       oldest = std::move(fenced_.front());
       fenced_.pop_front();
       refused_before_ += refused_by(oldest);
     }
   }
-  bulwark::fence_off(one.fence);
+  bulwark::fence_off(entry.fence);
   if (oldest) end_fence(oldest);
-  return one;
+  return entry;
 }
 
 void export_table::fence_off_all(const std::string& name) {
   std::unique_lock guard{mutex_};
   const auto open = open_;
   guard.unlock();
-  for (const auto& [number, one] : open)
-    if (one.name == name) fence_off(number);
+  for (const auto& [number, entry] : open)
+    if (entry.name == name) fence_off(number);
 }
 
 std::vector<caf::actor> export_table::all() const {
   const std::lock_guard guard{mutex_};
   std::vector<caf::actor> fences;
   fences.reserve(open_.size());
-  for (const auto& [number, one] : open_) fences.push_back(one.fence);
+  for (const auto& [number, entry] : open_) fences.push_back(entry.fence);
   return fences;
 }
 
 std::uint64_t export_table::refused() const {
   const std::lock_guard guard{mutex_};
-  auto all = refused_before_;
-  for (const auto& one : fenced_) all += refused_by(one);
-  return all;
+  auto total = refused_before_;
+  for (const auto& fence : fenced_) total += refused_by(fence);
+  return total;
 }
 
 void export_table::close() {
@@ -108,10 +109,10 @@ void export_table::close() {
     closed_ = true;
     open.swap(open_);
     fenced.swap(fenced_);
-    for (const auto& one : fenced) refused_before_ += refused_by(one);
+    for (const auto& fence : fenced) refused_before_ += refused_by(fence);
   }
-  for (const auto& [number, one] : open) end_fence(one.fence);
-  for (const auto& one : fenced) end_fence(one);
+  for (const auto& [number, entry] : open) end_fence(entry.fence);
+  for (const auto& fence : fenced) end_fence(fence);
 }
 
 }  // namespace bulwark

@@ -14,32 +14,33 @@
 
 namespace bulwark {
 
-/// What a node has shown to others: a fence before each service, which goes up when service_fences says so.
-/// Such a fence stays for a while, so that who comes late is told. Outlives the services actor. Thread-safe.
+/// Tracks the services that a node exports to other nodes. Each is wrapped in a fence, which closes when
+/// service_fences decides so. A closed fence is kept for a while, so that late senders get an error. The
+/// table outlives the services actor and is thread-safe.
 class export_table {
  public:
-  /// `fenced_max`: fences that stay when they are up; beyond, the oldest ends.
+  /// At most `fenced_max` closed fences are kept. Beyond that, the oldest is terminated.
   export_table(caf::actor_system& system, duration serve_on, std::size_t fenced_max)
       : system_{system}, fenced_max_{fenced_max}, core_{serve_on} {}
 
-  /// What another node gets to see of the service; null if this life is over, or after close(). Its end is to
-  /// be told.
+  /// Returns the fence through which other nodes reach the service. Returns null if this incarnation is over,
+  /// or after close(). The caller must report the fence's exit to ended().
   caf::actor show(const std::string& name, const caf::actor& service, const node_life& self,
                   const membership_group* group, instant now);
-  /// This one serves under the name from now on; null: none.
+  /// Records which actor now serves the name. A null handle means that none does.
   void serves(const std::string& name, const caf::actor& service, instant now);
-  /// The group, or time, may have moved on.
+  /// Re-evaluates the fences after the group has changed or time has passed.
   void look(const node_life& self, const membership_group* group, instant now);
-  /// An actor that is monitored has ended.
-  void ended(const caf::actor_addr& who);
-  /// Nothing passes any more to what serves under the name.
+  /// Reports that a monitored actor has exited.
+  void ended(const caf::actor_addr& actor);
+  /// Closes all fences of the service with this name.
   void fence_off_all(const std::string& name);
-  /// Ends all fences.
+  /// Terminates all fences.
   void close();
 
-  /// The fences that let pass.
+  /// Returns the open fences.
   [[nodiscard]] std::vector<caf::actor> all() const;
-  /// Messages that came for what was fenced off.
+  /// Returns the number of messages that closed fences have rejected.
   [[nodiscard]] std::uint64_t refused() const;
 
  private:
@@ -50,21 +51,22 @@ class export_table {
   };
   using by_number = std::map<std::uint64_t, exported>;
 
-  // These two under the lock.
-  exported take(by_number::iterator which);
-  std::vector<fencing::effect> step(const fencing::event& what, instant now, const node_life& self = {},
+  // These two functions require the lock.
+  exported take(by_number::iterator position);
+  std::vector<fencing::effect> step(const fencing::event& event, instant now, const node_life& self = {},
                                     const membership_group* group = nullptr);
-  /// What it stood before; empty if no such fence lets pass.
+  /// Closes a fence and returns its entry. The entry is empty if no open fence has this number.
   exported fence_off(std::uint64_t number);
 
   caf::actor_system& system_;
   const std::size_t fenced_max_;
-  mutable std::mutex mutex_;  ///< fences go up, end and are released without it: that may run anybody's code
+  /// Fences are closed, terminated and released outside this lock, because that may run arbitrary code.
+  mutable std::mutex mutex_;
   service_fences core_;
   bool closed_ = false;
-  by_number open_;                    ///< all that the core knows are among them
-  std::deque<caf::actor> fenced_;     ///< the oldest first
-  std::uint64_t refused_before_ = 0;  ///< by those that are gone
+  by_number open_;                    ///< This includes every fence that the core knows.
+  std::deque<caf::actor> fenced_;     ///< The oldest closed fence comes first.
+  std::uint64_t refused_before_ = 0;  ///< This counts the rejections of fences that were removed.
 };
 
 }  // namespace bulwark

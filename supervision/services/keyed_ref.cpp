@@ -8,9 +8,9 @@
 namespace bulwark {
 
 caf::actor keyed_ref::operator[](std::string key) const {
-  return make_relay(host_->home_system(), [host = host_, key = std::move(key)](const letter& what) {
-    // With the same sender and id, so that whatever refuses it on the way answers who asked.
-    post_letter(host, {what.sender, what.id, caf::make_message(keyed_letter{key, what})});
+  return make_relay(host_->home_system(), [host = host_, key = std::move(key)](const letter& message) {
+    // The sender and id are kept, so that a rejection along the way reaches the requester.
+    post_letter(host, {message.sender, message.id, caf::make_message(keyed_letter{key, message})});
   });
 }
 

@@ -11,32 +11,32 @@
 
 namespace bulwark {
 
-/// Stable references by names that only this node knows. Thread-safe.
+/// Maps node-local names to stable references. This class is thread-safe.
 class local_refs {
  public:
   [[nodiscard]] caf::actor find_or_make(caf::actor_system& system, const std::string& name) {
     const std::lock_guard guard{mutex_};
-    auto& one = all_[name];
-    if (!one) one = make_stable_ref(system, {.name = name});
-    return one;
+    auto& ref = refs_[name];
+    if (!ref) ref = make_stable_ref(system, {.name = name});
+    return ref;
   }
 
-  /// Null if there is none.
+  /// Returns null if the name is unknown.
   [[nodiscard]] caf::actor find(const std::string& name) const {
     const std::lock_guard guard{mutex_};
-    const auto found = all_.find(name);
-    return found == all_.end() ? caf::actor{} : found->second;
+    const auto found = refs_.find(name);
+    return found == refs_.end() ? caf::actor{} : found->second;
   }
 
   void clear() {
-    std::map<std::string, caf::actor> gone;  // they end outside of the lock
+    std::map<std::string, caf::actor> removed;  // The references are destroyed outside the lock.
     const std::lock_guard guard{mutex_};
-    gone.swap(all_);
+    removed.swap(refs_);
   }
 
  private:
   mutable std::mutex mutex_;
-  std::map<std::string, caf::actor> all_;
+  std::map<std::string, caf::actor> refs_;
 };
 
 }  // namespace bulwark

@@ -49,19 +49,19 @@ std::uint64_t services_state::next_start() {
 caf::error services_state::publish(const std::string& name, const caf::actor& service) {
   if (auto problem = objection_to(name)) return problem;
   if (name.starts_with(placement::child_name({})))
-    return wrong("\"" + name + "\" is a name of distributed children; expected one that begins otherwise");
+    return wrong("\"" + name + "\" is reserved for distributed children; use another prefix");
   if (!service || service.node() != system_.node())
     return wrong("\"" + name +
-                 "\" is to be served by an actor of another process, or by none; expected one "
+                 "\" cannot be served by a remote or null actor; expected an actor "
                  "of this process");
   if (options_.everywhere.contains(name))
-    return wrong("\"" + name + "\" is what each node has of its own; expected another name");
+    return wrong("\"" + name + "\" is reserved for a node-local service; expected another name");
   {
     const std::lock_guard guard{mutex_};
     if (closed_) return closed();
     const auto asked_for = references_.find(name);
     if (asked_for != references_.end() && asked_for->second.ref == service)
-      return wrong("\"" + name + "\" is to be served by the reference to it; expected the service itself");
+      return wrong("\"" + name + "\" cannot be served by its own reference; expected the service itself");
     if (retired_) return {};  // it restarts to answer what it has, under no name
     if (!serving_.contains(name) && serving_.size() >= options_.services_max) return too_many();
     serving_[name] = {starts_ += starts_apart, service, true};
@@ -208,10 +208,10 @@ bool services_state::is_empty() const {
 
 caf::error services_state::watch(const std::string& name, const caf::actor& watcher) {
   if (auto problem = objection_to(name)) return problem;
-  if (!watcher) return wrong("nobody is to watch \"" + name + "\"; expected an actor");
+  if (!watcher) return wrong("no watcher was given for \"" + name + "\"; expected an actor");
   if (options_.everywhere.contains(name))
     return wrong("\"" + name +
-                 "\" is what each node has of its own, and ends with it; expected another name");
+                 "\" is a node-local service, which stops with its node; expected another name");
   std::uint64_t number = 0;
   {
     const std::lock_guard guard{mutex_};

@@ -53,17 +53,18 @@ namespace {
 std::string meaning_of_error(std::uint8_t code) {
   switch (static_cast<supervision_error>(code)) {
     case supervision_error::none: break;
-    case supervision_error::invalid_spec: return "the child or the flags cannot work";
+    case supervision_error::invalid_spec:
+      return "the child specification or the supervisor flags are invalid";
     case supervision_error::not_found: return "the supervisor has nothing of that name";
-    case supervision_error::already_started: return "a child of that name runs";
+    case supervision_error::already_started: return "a child of that name is already running";
     case supervision_error::already_present:
       return "there is a child of that name, which does not run; restart it, or delete it first";
     case supervision_error::running: return "the child has to be terminated first";
     case supervision_error::restarting:
       return "the child is about to be started; terminate it first to do something else";
-    case supervision_error::ending: return "the supervisor is about to end";
+    case supervision_error::ending: return "the supervisor is shutting down";
     case supervision_error::simple_one_for_one:
-      return "that cannot be done with a pool, or with nothing but a pool";
+      return "the operation is not supported by this kind of supervisor (pool or non-pool)";
     case supervision_error::start_failed: return "the child did not come up";
     case supervision_error::gave_up: return "its children failed too often";
   }

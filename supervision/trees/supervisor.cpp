@@ -48,7 +48,8 @@ std::string validate_below(const supervisor_flags& flags, const child& one) {
   const bool pool = flags.strategy == restart_strategy::simple_one_for_one;
   if (one.ref && pool) return "the children of a pool cannot share one reference";
   if (one.ref_of_each && !pool)
-    return "child \"" + one.spec.id + "\" is no template of a pool; expected `ref` instead of `ref_of_each`";
+    return "child \"" + one.spec.id +
+           "\" is not the template of a pool; expected `ref` instead of `ref_of_each`";
   if (one.recovery && pool) return "the children of a pool cannot share their recovery points";
   return {};
 }
@@ -76,7 +77,7 @@ caf::actor spawn_sole_supervisor(caf::actor_system& system, supervisor_options o
 child supervisor_child(supervisor_options options) {
   check(options);
   if (options.restart_rate)
-    throw std::invalid_argument{"the restart rate of a tree is a matter of its root, not of \"" +
+    throw std::invalid_argument{"the restart rate of a tree must be set on its root, not on \"" +
                                 options.name + '"'};
   child made;
   made.spec.id = options.name;

@@ -203,7 +203,7 @@ void supervisor_actor::perform_all(const std::vector<plan::effect>& effects) {
 /// Of its parent or of an orphan.
 void supervisor_actor::on_down(const caf::down_msg& down) {
   if (parent_ && down.source == parent_) {
-    last_words_ = shutdown_reason("the parent supervisor ended");
+    last_words_ = shutdown_reason("the parent supervisor exited");
     return take(plan::stop_all{});
   }
   if (const auto orphan = orphans_.extract(down.source)) take(plan::orphan_ended{std::move(orphan.mapped())});

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// The tables of a supervisor: which child an id means, and which incarnation an address.
+// This file maintains a supervisor's tables, which map ids to children and addresses to incarnations.
 #include <caf/default_attachable.hpp>
 #include <utility>
 
@@ -12,8 +12,9 @@ namespace bulwark {
   return found == members_.end() ? nullptr : &found->second;
 }
 
-[[gnu::hot, gnu::flatten]] void supervisor_actor::add_incarnation(const member& of, const std::string& id) {
-  incarnations_.insert_or_assign(of.current.address(), incarnation{id, of.generation});
+[[gnu::hot, gnu::flatten]] void supervisor_actor::add_incarnation(const member& entry,
+                                                                  const std::string& id) {
+  incarnations_.insert_or_assign(entry.current.address(), incarnation{id, entry.generation});
 }
 
 [[gnu::hot, gnu::flatten]] std::optional<supervisor_actor::incarnation> supervisor_actor::take_incarnation(
@@ -21,8 +22,7 @@ namespace bulwark {
   const auto found = incarnations_.find(ended);
   if (found == incarnations_.end()) return std::nullopt;
   std::optional<incarnation> taken{std::move(found->second)};
-  // Of one that is linked an exit_msg comes as well, before its end is told or after; CAF keeps the link
-  // until then.
+  // A linked child also sends an exit_msg, before or after its down_msg. CAF keeps the link until then.
   if (detach(caf::default_attachable::observe_token{ended, caf::default_attachable::link}) == 0)
     incarnations_.erase(found);
   else

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Whom a supervisor tells what: events, functions of its children, and warnings of the process.
+// This file implements a supervisor's notifications: events, child hooks and process warnings.
 #include <string>
 #include <utility>
 
@@ -11,57 +11,58 @@
 namespace bulwark {
 
 void supervisor_actor::tell(const supervision_event& event) const {
-  if (!mandate_->holds()) return;  // its successor tells what is so
+  if (!mandate_->holds()) return;  // The successor reports the current state.
   if (sink_) contain("the event sink of a supervisor", [&] { sink_(event); });
   feed_->publish(event);
 }
 
-/// Tells somebody else's function what became of his child. If that throws, the tree goes on.
-void supervisor_actor::call_hook(const std::string& id, const char* which,
+/// Calls a user's hook for a child. An exception from the hook does not affect the tree.
+void supervisor_actor::call_hook(const std::string& id, const char* hook_name,
                                  const std::function<void()>& call) {
-  const auto whose = "the function `" + std::string{which} + "` of " + path_of(id);
-  const auto thrown = contain(whose.c_str(), call);
+  const auto source = "the function `" + std::string{hook_name} + "` of " + path_of(id);
+  const auto thrown = contain(source.c_str(), call);
   if (thrown.empty()) return;
   supervision_event event;
   event.kind = event_kind::hook_failed;
   event.path = path_of(id);
-  event.reason = {exit_kind::failure, "`" + std::string{which} + "` threw " + thrown};
+  event.reason = {exit_kind::failure, "`" + std::string{hook_name} + "` threw " + thrown};
   event.at = now();
   tell(event);
 }
 
-void supervisor_actor::on_blocked(const handler_blocked& news) {
-  const auto found = incarnations_.find(news.who);
+void supervisor_actor::on_blocked(const handler_blocked& report) {
+  const auto found = incarnations_.find(report.who);
   const auto view = found == incarnations_.end() ? std::nullopt : plan_.find_child(found->second.id);
   if (!view) return;
-  tell({.kind = news.is_over ? event_kind::unblocked : event_kind::blocked,
+  tell({.kind = report.is_over ? event_kind::unblocked : event_kind::blocked,
         .path = path_of(view->id),
-        .reason = {exit_kind::normal, news.message},
+        .reason = {exit_kind::normal, report.message},
         .generation = found->second.generation,
         .restarts = view->restarts,
         .at = now(),
-        .blocked_for = news.length});
+        .blocked_for = report.length});
 }
 
-/// A child that does not serve, and not just for the moment, is something that whoever looks after the
-/// process should know.
-[[gnu::hot]] void supervisor_actor::judge(member& of, const supervision_event& event) {
+/// Raises a warning for the operator if a child is down for longer than an ordinary restart.
+[[gnu::hot]] void supervisor_actor::judge(member& entry, const supervision_event& event) {
   const bool fails = event.kind == event_kind::start_failed || event.kind == event_kind::parked;
-  of.given_up = event.kind == event_kind::given_up || (of.given_up && event.kind != event_kind::started);
-  if (event.kind == event_kind::ready) return stop_warning(of);
+  entry.given_up =
+      event.kind == event_kind::given_up || (entry.given_up && event.kind != event_kind::started);
+  if (event.kind == event_kind::ready) return stop_warning(entry);
   if (!fails && event.kind != event_kind::given_up) return;
   const auto view = plan_.find_child(event.path);
   const bool is_awaited = view && (view->state == child_state::waiting || view->state == child_state::parked);
   if (plan_.ending() || (fails && !is_awaited)) return;
-  of.warning = path_of(event.path);
-  const auto* then = fails ? "; it is tried again" : "; it stays down until it is started by an order";
-  process_warnings().warn({.about = of.warning,
-                           .level = warning_level::problem,
-                           .text = of.warning + " does not run: " + one_line(event.reason.text) + then});
+  entry.warning = path_of(event.path);
+  const auto* next_step = fails ? "; it will be retried" : "; it stays down until it is restarted explicitly";
+  process_warnings().warn(
+      {.about = entry.warning,
+       .level = warning_level::problem,
+       .text = entry.warning + " does not run: " + one_line(event.reason.text) + next_step});
 }
 
-[[gnu::hot]] void supervisor_actor::stop_warning(member& of) {
-  if (!of.warning.empty()) process_warnings().clear(std::exchange(of.warning, {}));
+[[gnu::hot]] void supervisor_actor::stop_warning(member& entry) {
+  if (!entry.warning.empty()) process_warnings().clear(std::exchange(entry.warning, {}));
 }
 
 }  // namespace bulwark

@@ -54,7 +54,7 @@ std::string supervisor_actor::problem_of(const child_spec& spec) const {
   if (auto problem = validate_child(plan_.flags(), spec); !problem.empty()) return problem;
   for (const auto& needed : spec.depends_on)
     if (!plan_.find_child(needed))
-      return "child \"" + spec.id + "\" depends on \"" + needed + "\", which is not there";
+      return "child \"" + spec.id + "\" depends on \"" + needed + "\", which does not exist";
   return {};
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// How a supervisor makes an incarnation of a child.
+// This file implements how a supervisor starts an incarnation of a child.
 #include <algorithm>
 #include <utility>
 
@@ -13,15 +13,16 @@
 
 namespace bulwark {
 
-[[gnu::hot]] start_result supervisor_actor::run_start(const member& of, const std::string& id,
+[[gnu::hot]] start_result supervisor_actor::run_start(const member& entry, const std::string& id,
                                                       std::optional<exit_status>& problem) {
   const auto self = caf::actor_cast<caf::actor>(this);
   const start_scope scope{mandate_, id};
   const long_stretch may_wait;
   try {
-    auto result = of.what->start_with ? of.what->start_with(home_system(), self, of.arguments)
-                                      : of.what->start(home_system(), self);
-    if (!result.handle && !result.ignored) problem = {exit_kind::failure, "its start function gave no actor"};
+    auto result = entry.what->start_with ? entry.what->start_with(home_system(), self, entry.arguments)
+                                         : entry.what->start(home_system(), self);
+    if (!result.handle && !result.ignored)
+      problem = {exit_kind::failure, "its start function returned no actor"};
     return result;
   } catch (...) {
     problem = describe_exit(error_of_exception(std::current_exception()));
@@ -30,24 +31,24 @@ namespace bulwark {
 }
 
 [[gnu::hot]] void supervisor_actor::perform(const plan::start_child& effect) {
-  if (!mandate_->holds()) return;  // its kill is on its way, and a successor may be at work
+  if (!mandate_->holds()) return;  // This supervisor is being killed, and a successor may be running.
   if (sole_ && !sole_->holds()) {
-    exit_status reason{exit_kind::failure, "something that was given up may still act"};
+    exit_status reason{exit_kind::failure, "an abandoned actor may still be running"};
     events_.emplace_back(plan::start_failed{effect.id, effect.generation, std::move(reason)});
     return;
   }
   auto* const found = find_member(effect.id);
   BULWARK_INVARIANT(found);
-  auto& one = *found;
-  if (one.what->recovery) {
-    const auto tell = [sink = sink_, feed = feed_](const supervision_event& event) {
+  auto& entry = *found;
+  if (entry.what->recovery) {
+    const auto publish_event = [sink = sink_, feed = feed_](const supervision_event& event) {
       if (sink) contain("the event sink of a supervisor", [&] { sink(event); });
       feed->publish(event);
     };
-    one.what->recovery->report_to(tell, path_of(effect.id));
+    entry.what->recovery->report_to(publish_event, path_of(effect.id));
   }
   std::optional<exit_status> problem;
-  auto result = run_start(one, effect.id, problem);
+  auto result = run_start(entry, effect.id, problem);
   if (problem) {
     events_.emplace_back(plan::start_failed{effect.id, effect.generation, std::move(*problem)});
     return;
@@ -56,40 +57,40 @@ namespace bulwark {
     events_.emplace_back(plan::start_ignored{effect.id, effect.generation});
     return;
   }
-  one.current = std::move(result.handle);
-  one.service = actor_as<service_actor>(one.current);
-  if (one.service) one.service->handler_watch().report_to(address());
-  one.info = std::move(result.info);
-  one.generation = effect.generation;
-  if (one.what->spec.restart == restart_type::temporary) forget_start(one);
-  add_incarnation(one, effect.id);
-  watch_end(one.current, address());
-  if (!one.what->spec.rules.empty()) pass_over_failures(one, effect.id);
-  if (!one.what->reports_ready) events_.emplace_back(plan::child_ready{effect.id, effect.generation});
+  entry.current = std::move(result.handle);
+  entry.service = actor_as<service_actor>(entry.current);
+  if (entry.service) entry.service->handler_watch().report_to(address());
+  entry.info = std::move(result.info);
+  entry.generation = effect.generation;
+  if (entry.what->spec.restart == restart_type::temporary) forget_start(entry);
+  add_incarnation(entry, effect.id);
+  watch_end(entry.current, address());
+  if (!entry.what->spec.rules.empty()) pass_over_failures(entry, effect.id);
+  if (!entry.what->reports_ready) events_.emplace_back(plan::child_ready{effect.id, effect.generation});
 }
 
-/// A temporary child is never started again. So what its start was given goes as soon as that is done, as in
-/// OTP: there may be many, and they may live long.
-void supervisor_actor::forget_start(member& of) {
-  of.arguments = {};
-  if (template_ || of.initial) return;  // others share it
-  child rest;
-  rest.spec = of.what->spec;
-  rest.ref = of.what->ref;
-  rest.reports_ready = of.what->reports_ready;
-  rest.gone = of.what->gone;
-  rest.abandoned = of.what->abandoned;
-  rest.recovery = of.what->recovery;
-  of.what = std::make_shared<const child>(std::move(rest));
+/// A temporary child is never restarted, so its start function and arguments are released after the start, as
+/// in OTP. There may be many such children, and they may live long.
+void supervisor_actor::forget_start(member& entry) {
+  entry.arguments = {};
+  if (template_ || entry.initial) return;  // The definition is shared.
+  child reduced;
+  reduced.spec = entry.what->spec;
+  reduced.ref = entry.what->ref;
+  reduced.reports_ready = entry.what->reports_ready;
+  reduced.gone = entry.what->gone;
+  reduced.abandoned = entry.what->abandoned;
+  reduced.recovery = entry.what->recovery;
+  entry.what = std::make_shared<const child>(std::move(reduced));
 }
 
-/// Lets the incarnation itself go on after the failures that its rules say so of: only it can.
-void supervisor_actor::pass_over_failures(const member& of, const std::string& id) {
-  const auto& spec = of.what->spec;
+/// Installs the `resume` rules in the child itself, because only the child can continue after a failure.
+void supervisor_actor::pass_over_failures(const member& entry, const std::string& id) {
+  const auto& spec = entry.what->spec;
   const auto resumes = [](const failure_rule& rule) { return rule.then == directive::resume; };
-  if (!of.service || std::ranges::none_of(spec.rules, resumes)) return;
-  of.service->pass_over_failures(
-      [spec, id, generation = of.generation, self = address()](const exit_status& failure) {
+  if (!entry.service || std::ranges::none_of(spec.rules, resumes)) return;
+  entry.service->pass_over_failures(
+      [spec, id, generation = entry.generation, self = address()](const exit_status& failure) {
         if (spec.decide(failure) != directive::resume) return false;
         if (const auto supervisor = caf::actor_cast<caf::actor>(self))
           caf::anon_send(supervisor,

@@ -41,11 +41,11 @@ const char* to_string(membership_error error) noexcept {
     case membership_error::bad_argument:
       return "expected a node and an incarnation of 1 or more, an address of at most 255 bytes, at most 16 "
              "roles of 1 to 64 bytes, and rules that can work";
-    case membership_error::unknown_node: return "this node is no member yet; it has to join first";
+    case membership_error::unknown_node: return "this node is not a member yet; it has to join first";
     case membership_error::fenced:
-      return "this life of the node is over; it has to join with a higher incarnation";
-    case membership_error::subject_gone: return "that life of the node is over already";
-    case membership_error::not_observer: return "this node does not watch that one in the present view";
+      return "this incarnation of the node is over; it has to join with a higher incarnation";
+    case membership_error::subject_gone: return "that incarnation of the node is already over";
+    case membership_error::not_observer: return "this node does not observe that node in the current view";
     case membership_error::stale_round:
       return "this was refuted meanwhile; expected evidence of the present round";
     case membership_error::not_suspect: return "nobody accuses this node";

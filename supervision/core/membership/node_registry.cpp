@@ -8,122 +8,131 @@ namespace bulwark::enrolment {
 
 namespace {
 
-verdict invite(node_registry& all, const command& what) {
-  if (what.terms.uses == 0 || what.terms.may == right::none) return {refusal::malformed};
-  if (what.terms.replaces != 0 && !all.nodes.contains(what.terms.replaces)) return {refusal::unknown};
-  std::erase_if(all.invitations, [&](const auto& one) { return one.second.ends_ms <= what.now_ms; });
-  if (all.invitations.size() >= node_registry::invitations_max && !all.invitations.contains(what.token))
+verdict invite(node_registry& registry, const command& request) {
+  if (request.terms.uses == 0 || request.terms.may == right::none) return {refusal::malformed};
+  if (request.terms.replaces != 0 && !registry.nodes.contains(request.terms.replaces))
+    return {refusal::unknown};
+  std::erase_if(registry.invitations,
+                [&](const auto& entry) { return entry.second.ends_ms <= request.now_ms; });
+  if (registry.invitations.size() >= node_registry::invitations_max &&
+      !registry.invitations.contains(request.token))
     return {refusal::full};
-  all.invitations.emplace(what.token, what.terms);
+  registry.invitations.emplace(request.token, request.terms);
   return {};
 }
 
-verdict admit_node(node_registry& all, const command& what, std::uint32_t replaces) {
-  for (const auto& [number, one] : all.nodes)
-    if (one.at.address == what.at.address && number != replaces) return {refusal::address_taken, number};
-  if (all.nodes.size() >= node_registry::nodes_max) return {refusal::full};
-  all.nodes[++all.highest] = {{0, what.at.address, what.at.zone}, what.key, standing::joining, replaces};
-  return {refusal::none, all.highest};
+verdict admit_node(node_registry& registry, const command& request, std::uint32_t replaces) {
+  for (const auto& [number, enrolled] : registry.nodes)
+    if (enrolled.at.address == request.at.address && number != replaces)
+      return {refusal::address_taken, number};
+  if (registry.nodes.size() >= node_registry::nodes_max) return {refusal::full};
+  registry.nodes[++registry.highest] = {
+      {0, request.at.address, request.at.zone}, request.key, standing::joining, replaces};
+  return {refusal::none, registry.highest};
 }
 
-verdict admit(node_registry& all, const command& what) {
-  const bool is_node = !what.at.address.empty();
-  if (what.key.empty()) return {refusal::malformed};
-  if (const auto known = all.node_with(what.key); is_node && known != 0) return {refusal::none, known};
-  const auto* terms = all.invitation_for(what.token, what.now_ms);
+verdict admit(node_registry& registry, const command& request) {
+  const bool is_node = !request.at.address.empty();
+  if (request.key.empty()) return {refusal::malformed};
+  if (const auto known = registry.node_with(request.key); is_node && known != 0)
+    return {refusal::none, known};
+  const auto* terms = registry.invitation_for(request.token, request.now_ms);
   if (!terms || is_node != (terms->may == right::node)) {
-    const auto has_key = [&](const auto& one) { return one.second.key == what.key; };
-    return {!is_node && std::ranges::any_of(all.persons, has_key) ? refusal::none : refusal::no_such_token};
+    const auto has_key = [&](const auto& entry) { return entry.second.key == request.key; };
+    return {!is_node && std::ranges::any_of(registry.persons, has_key) ? refusal::none
+                                                                       : refusal::no_such_token};
   }
-  verdict made;
+  verdict result;
   if (is_node)
-    made = admit_node(all, what, terms->replaces);
-  else if (all.persons.size() >= node_registry::persons_max && !all.persons.contains(terms->name))
-    made = {refusal::full};
+    result = admit_node(registry, request, terms->replaces);
+  else if (registry.persons.size() >= node_registry::persons_max && !registry.persons.contains(terms->name))
+    result = {refusal::full};
   else
-    all.persons[terms->name] = {what.key, terms->may};
-  if (made.why == refusal::none && --all.invitations.at(what.token).uses == 0)
-    all.invitations.erase(what.token);
-  return made;
+    registry.persons[terms->name] = {request.key, terms->may};
+  if (result.why == refusal::none && --registry.invitations.at(request.token).uses == 0)
+    registry.invitations.erase(request.token);
+  return result;
 }
 
-verdict leave(node_registry& all, enrolled_node& one, bool is_forced) {
-  if (one.is >= standing::leaving) return {};
+verdict leave(node_registry& registry, enrolled_node& enrolled, bool is_forced) {
+  if (enrolled.is >= standing::leaving) return {};
   const auto staying =
-      std::ranges::count(all.nodes, standing::in, [](const auto& any) { return any.second.is; });
-  if (one.is == standing::in && staying == 1) return {refusal::last_node};
-  if (one.is == standing::in && staying == 3 && all.voters != 1 && !is_forced) return {refusal::unsafe};
-  one.is = standing::leaving;
+      std::ranges::count(registry.nodes, standing::in, [](const auto& entry) { return entry.second.is; });
+  if (enrolled.is == standing::in && staying == 1) return {refusal::last_node};
+  if (enrolled.is == standing::in && staying == 3 && registry.voters != 1 && !is_forced)
+    return {refusal::unsafe};
+  enrolled.is = standing::leaving;
   return {};
 }
 
-verdict change_node(node_registry& all, const command& what) {
-  const auto found = all.nodes.find(what.number);
-  if (found == all.nodes.end())
-    return {what.number != 0 && all.is_retired(what.number) ? refusal::none : refusal::unknown};
-  auto& one = found->second;
-  switch (what.what) {
+verdict change_node(node_registry& registry, const command& request) {
+  const auto found = registry.nodes.find(request.number);
+  if (found == registry.nodes.end())
+    return {request.number != 0 && registry.is_retired(request.number) ? refusal::none : refusal::unknown};
+  auto& enrolled = found->second;
+  switch (request.what) {
     case command::kind::announce:
-      if (what.at.version > one.at.version) one.at = what.at;
-      if (one.is == standing::joining) one.is = standing::in;
+      if (request.at.version > enrolled.at.version) enrolled.at = request.at;
+      if (enrolled.is == standing::joining) enrolled.is = standing::in;
       return {};
-    case command::kind::leave: return leave(all, one, what.is_forced);
+    case command::kind::leave: return leave(registry, enrolled, request.is_forced);
     case command::kind::release:
-      if (one.is == standing::leaving || one.is == standing::joining) one.is = standing::released;
+      if (enrolled.is == standing::leaving || enrolled.is == standing::joining)
+        enrolled.is = standing::released;
       return {};
     case command::kind::forget:
-      if (one.is == standing::released) all.nodes.erase(found);
+      if (enrolled.is == standing::released) registry.nodes.erase(found);
       return {};
-    case command::kind::settle: one.replaces = 0; return {};
+    case command::kind::settle: enrolled.replaces = 0; return {};
     default: return {refusal::malformed};
   }
 }
 
-verdict change(node_registry& all, const command& what) {
-  switch (what.what) {
-    case command::kind::invite: return invite(all, what);
-    case command::kind::admit: return admit(all, what);
+verdict change(node_registry& registry, const command& request) {
+  switch (request.what) {
+    case command::kind::invite: return invite(registry, request);
+    case command::kind::admit: return admit(registry, request);
     case command::kind::set_voters:
-      if (what.number > 5 || (what.number != 0 && what.number % 2 == 0)) return {refusal::malformed};
-      all.voters = what.number;
+      if (request.number > 5 || (request.number != 0 && request.number % 2 == 0)) return {refusal::malformed};
+      registry.voters = request.number;
       return {};
     case command::kind::set_client_tls:
-      all.has_client_tls = what.number != 0;
-      all.client_hosts = all.has_client_tls ? what.key : "";
+      registry.has_client_tls = request.number != 0;
+      registry.client_hosts = registry.has_client_tls ? request.key : "";
       return {};
     case command::kind::revoke: {
-      const auto is_theirs = [&](const auto& one) { return one.second.name == what.terms.name; };
-      return {all.persons.erase(what.terms.name) + std::erase_if(all.invitations, is_theirs) > 0
-                  ? refusal::none
-                  : refusal::unknown};
+      const auto is_for_user = [&](const auto& entry) { return entry.second.name == request.terms.name; };
+      const auto removed =
+          registry.persons.erase(request.terms.name) + std::erase_if(registry.invitations, is_for_user);
+      return {removed > 0 ? refusal::none : refusal::unknown};
     }
-    default: return change_node(all, what);
+    default: return change_node(registry, request);
   }
 }
 
 }  // namespace
 
-void node_registry::found(node_registry with) {
-  if (revision != 0 || with.nodes.empty()) return;
-  *this = std::move(with);
+void node_registry::found(node_registry initial) {
+  if (revision != 0 || initial.nodes.empty()) return;
+  *this = std::move(initial);
   ++revision;
   highest = std::max(highest, nodes.rbegin()->first);
 }
 
-verdict node_registry::apply(const command& what) {
+verdict node_registry::apply(const command& request) {
   if (revision == 0) return {refusal::not_founded};
   const auto before = *this;
-  const auto made = change(*this, what);
+  const auto result = change(*this, request);
   if (*this != before) ++revision;
-  return made;
+  return result;
 }
 
 void node_registry::take_in(const node_registry& other) {
   const auto earlier = other.revision > revision ? std::exchange(*this, other) : other;
-  for (auto& [number, one] : nodes)
-    if (const auto said = earlier.nodes.find(number);
-        said != earlier.nodes.end() && said->second.at.version > one.at.version)
-      one.at = said->second.at;
+  for (auto& [number, enrolled] : nodes)
+    if (const auto previous = earlier.nodes.find(number);
+        previous != earlier.nodes.end() && previous->second.at.version > enrolled.at.version)
+      enrolled.at = previous->second.at;
 }
 
 bool node_registry::has_ended(std::uint32_t node) const {
@@ -132,7 +141,7 @@ bool node_registry::has_ended(std::uint32_t node) const {
 }
 
 std::uint32_t node_registry::node_with(const std::string& key) const {
-  const auto found = std::ranges::find(nodes, key, [](const auto& one) { return one.second.key; });
+  const auto found = std::ranges::find(nodes, key, [](const auto& entry) { return entry.second.key; });
   return key.empty() || found == nodes.end() ? 0 : found->first;
 }
 

@@ -125,9 +125,9 @@ const char* to_string(registry_error error) noexcept {
   switch (error) {
     case registry_error::none: return "no error";
     case registry_error::bad_argument: return "expected a name of 1 to 255 bytes and a start of 1 or more";
-    case registry_error::unknown_node: return "the owner is no member; it has to join first";
+    case registry_error::unknown_node: return "the owner is not a member; it has to join first";
     case registry_error::fenced:
-      return "this life of the owner is over; it has to join with a higher incarnation";
+      return "this incarnation of the owner is over; it has to join with a higher incarnation";
     case registry_error::taken: return "the name has a live owner";
     case registry_error::unknown_name: return "nobody holds the name";
     case registry_error::stale_token: return "the name was given to somebody else meanwhile";

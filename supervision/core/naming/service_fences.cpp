@@ -92,8 +92,8 @@ std::optional<fence_reason> service_fences::review(const std::string& name, fenc
 
 const char* to_string(fence_reason why) noexcept {
   switch (why) {
-    case fence_reason::life_over: return "this life of its node is over";
-    case fence_reason::taken: return "its name belongs to another life";
+    case fence_reason::life_over: return "this incarnation of its node is over";
+    case fence_reason::taken: return "its name belongs to another incarnation";
     case fence_reason::given_up: break;
   }
   return "its name was given up";

@@ -226,8 +226,8 @@ const char* to_string(placement_error error) noexcept {
     case placement_error::none: return "no error";
     case placement_error::bad_argument:
       return "expected a name of 1 to 240 bytes, a role of at most 64 bytes, a load of at most 1000";
-    case placement_error::unknown_node: return "this node is no member yet; it has to join first";
-    case placement_error::fenced: return "this life of the node is over";
+    case placement_error::unknown_node: return "this node is not a member yet; it has to join first";
+    case placement_error::fenced: return "this incarnation of the node is over";
     case placement_error::unknown_child: return "nothing is placed under this name";
     case placement_error::full: break;
   }

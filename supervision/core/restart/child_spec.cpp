@@ -22,7 +22,7 @@ std::string problem_of_policies(const child_spec& spec) {
   if (spec.start_timeout < duration::zero()) return "the start timeout must not be negative";
   if (spec.progress_limit < duration::zero()) return "the progress limit must not be negative";
   if (spec.significant && spec.restart == restart_type::permanent)
-    return "a significant child must be transient or temporary, as a permanent one never ends for good";
+    return "a significant child must be transient or temporary, as a permanent one is always restarted";
   if (spec.exceeded.how == exceeded_policy::manner::park && spec.exceeded.pause <= duration::zero())
     return "the pause of a parked child must be above zero";
   if (auto problem = spec.mail.validate(); !problem.empty()) return problem;
@@ -50,7 +50,7 @@ std::string child_spec::validate() const {
 
 std::string supervisor_flags::validate() const {
   if (auto problem = problem_of_limit({intensity, period}); !problem.empty()) return problem;
-  if (kill_limit <= duration::zero()) return "the time that a killed child has to end must be above zero";
+  if (kill_limit <= duration::zero()) return "the time that a killed child has to exit must be above zero";
   if (start_width == 0) return "at least one child must be allowed to start at a time";
   return {};
 }
@@ -66,13 +66,13 @@ std::string validate(const supervisor_flags& flags, const std::vector<child_spec
   if (auto problem = flags.validate(); !problem.empty()) return problem;
   const bool pool = flags.strategy == restart_strategy::simple_one_for_one;
   if (pool && (children.size() != 1 || !children.front().depends_on.empty()))
-    return "simple_one_for_one needs exactly one child, the template, and it depends on nobody";
+    return "simple_one_for_one needs exactly one child, the template, without dependencies";
   std::unordered_set<std::string> seen;
   for (const auto& spec : children) {
     if (auto problem = validate_child(flags, spec); !problem.empty()) return problem;
     for (const auto& needed : spec.depends_on) {
       if (!seen.contains(needed))
-        return "child \"" + spec.id + "\" depends on \"" + needed + "\", which does not stand before it";
+        return "child \"" + spec.id + "\" depends on \"" + needed + "\", which is not listed before it";
     }
     if (!seen.insert(spec.id).second) return "two children have the id \"" + spec.id + '"';
   }

@@ -211,7 +211,7 @@ plan_error restart_plan::delete_child(std::string_view id, std::vector<plan::eff
 }
 
 std::string restart_plan::change(const supervisor_flags& flags, std::vector<child_spec> specs) {
-  if (ending()) return "the supervisor ends";
+  if (ending()) return "the supervisor is shutting down";
   if ((flags.strategy == restart_strategy::simple_one_for_one) != is_pool())
     return "a supervisor cannot become simple_one_for_one, or cease to be it";
   const auto all = is_pool() ? specs : in_order(which_children(), specs);

@@ -76,7 +76,7 @@ bool restart_plan::retries_first_start(const entry& child) const {
   const auto rule = is_orderly(reason.kind) ? directive::restart : child.spec->decide(reason);
   if (rule == directive::escalate) {
     finish_start(now);
-    give_up("child \"" + child.id + "\" failed in a way to be escalated: " + reason.text, now);
+    give_up("child \"" + child.id + "\" failed, and its rules escalate the failure: " + reason.text, now);
   } else if (rule == directive::stop) {
     ended_for_good(child, now);
   }

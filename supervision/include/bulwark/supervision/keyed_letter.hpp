@@ -8,7 +8,7 @@
 
 namespace bulwark {
 
-/// What was sent to the actor of a key, on its way to the host of this node.
+/// Carries a message for a keyed actor to this node's host of the keyed service.
 struct keyed_letter {
   std::string key;
   letter what;

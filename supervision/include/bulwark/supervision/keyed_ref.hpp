@@ -7,15 +7,16 @@
 
 namespace bulwark {
 
-/// The actors of a keyed service; see services::keyed(). A handle: cheap to copy, thread-safe.
+/// Refers to the actors of a keyed service; see services::keyed(). It is cheap to copy and thread-safe.
 class keyed_ref {
  public:
   explicit keyed_ref(caf::actor host) : host_{std::move(host)} {}
 
-  /// Stands for the actor of this key, wherever and whether it runs. Making one starts nothing.
+  /// Returns a handle for the actor of this key, which may run on any node or not at all. Creating the handle
+  /// does not activate the actor.
   [[nodiscard]] caf::actor operator[](std::string key) const;
 
-  /// Of the host of such a service among services::local().
+  /// Returns the name of the service's host in services::local().
   [[nodiscard]] static std::string host_name(const std::string& service) { return "keyed/" + service; }
 
  private:

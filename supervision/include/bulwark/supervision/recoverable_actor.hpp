@@ -88,7 +88,7 @@ class recoverable_actor : public recoverable_base {
   caf::error load_state(const std::string& saved) override {
     if (read_unmarked(saved, state, &this->system())) return {};
     return caf::make_error(caf::sec::runtime_error,
-                           std::string{"it is none of this program or an earlier one"});
+                           std::string{"it was not written by this or an earlier release"});
   }
 
   [[nodiscard]] std::string_view state_form() const override { return form_of<State>()->schema(); }

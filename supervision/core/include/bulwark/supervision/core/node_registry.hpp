@@ -7,37 +7,37 @@
 #include <string>
 #include <variant>
 
-/// Which machines and people belong to a cluster that can grow, and who is invited. Unlike the membership,
-/// which tells who is up, it changes only when somebody comes, moves or goes. Keys and tokens are
-/// fingerprints.
+/// Records the nodes, users and invitations of a cluster that can grow. The membership tracks which nodes are
+/// up, whereas this registry changes only when a node or user joins, moves or leaves. Keys and tokens are
+/// stored as fingerprints.
 namespace bulwark::enrolment {
 
-/// What a node says of itself.
+/// Holds the contact details that a node announces.
 struct contact {
-  std::uint64_t version = 0;  ///< counted by that node; 0: it has said nothing yet
-  std::string address{};      ///< "host:port" of its links
+  std::uint64_t version = 0;  ///< The node increments this. It is 0 before the first announcement.
+  std::string address{};      ///< The "host:port" of the node's links.
   std::string zone{};
 
   friend bool operator==(const contact&, const contact&) = default;
 };
 
 enum class standing : std::uint8_t {
-  joining,  ///< it has its number, and has not been heard of since
+  joining,  ///< The node has a number, but has not announced itself yet.
   in,
-  leaving,   ///< it is to lose its vote
-  released,  ///< it has none, and is to stop
+  leaving,   ///< The node is about to lose its vote.
+  released,  ///< The node has no vote and must stop.
 };
 
 struct enrolled_node {
   contact at{};
-  std::string key{};  ///< empty: whichever the authority vouches for
+  std::string key{};  ///< If this is empty, any key certified by the CA is accepted.
   standing is = standing::in;
-  std::uint32_t replaces = 0;  ///< that node leaves if it is down when this one is ready
+  std::uint32_t replaces = 0;  ///< The replaced node leaves if it is down when this node is ready.
 
   friend bool operator==(const enrolled_node&, const enrolled_node&) = default;
 };
 
-/// Each includes those before it.
+/// Each right includes those before it.
 enum class right : std::uint8_t { none, read, operate, node };
 
 struct person {
@@ -48,16 +48,16 @@ struct person {
 };
 
 struct invitation {
-  std::int64_t ends_ms = 0;  ///< since 1970
+  std::int64_t ends_ms = 0;  ///< The expiry time, in milliseconds since the Unix epoch.
   std::uint32_t uses = 1;
   right may = right::node;
-  std::string name{};  ///< of a person
+  std::string name{};  ///< The name of the invited user.
   std::uint32_t replaces = 0;
 
   friend bool operator==(const invitation&, const invitation&) = default;
 };
 
-/// Each has the effect of one if it is repeated at once.
+/// Repeating a command immediately has no further effect.
 struct command {
   enum class kind : std::uint8_t {
     none,
@@ -73,13 +73,13 @@ struct command {
     set_client_tls  ///< `number` is 1 or 0, and `key` holds the further host names.
   };
   kind what = kind::none;
-  std::uint32_t number = 0;  ///< of the node, or of the voters
-  std::string token{};       ///< invite, admit
-  invitation terms{};        ///< invite; revoke has the name
-  std::string key{};         ///< admit
-  contact at{};              ///< admit of a node, announce
-  std::int64_t now_ms = 0;   ///< invite, admit
-  bool is_forced = false;    ///< leave: also if only one would vote then
+  std::uint32_t number = 0;  ///< The node's number, or the number of voters.
+  std::string token{};       ///< `invite` and `admit` use this.
+  invitation terms{};        ///< `invite` uses this, and `revoke` uses its name.
+  std::string key{};         ///< `admit` uses this.
+  contact at{};              ///< `announce` uses this, and so does `admit` for a node.
+  std::int64_t now_ms = 0;   ///< `invite` and `admit` use this.
+  bool is_forced = false;    ///< This permits `leave` even if only one voter would remain.
 };
 
 enum class refusal : std::uint8_t {
@@ -96,39 +96,39 @@ enum class refusal : std::uint8_t {
 
 struct verdict {
   refusal why = refusal::none;
-  std::uint32_t node = 0;  ///< that was admitted, or has the address
+  std::uint32_t node = 0;  ///< The node that was admitted, or that already has the address.
 };
 
-/// A state machine: deterministic, not thread-safe. A number is given once; one up to `highest` that is not
-/// among the nodes is retired for good.
+/// This state machine is deterministic and not thread-safe. Node numbers are never reused: a number up to
+/// `highest` that is missing from `nodes` is permanently retired.
 struct node_registry {
   static constexpr std::size_t nodes_max = 32;
   static constexpr std::size_t invitations_max = 64;
   static constexpr std::size_t persons_max = 128;
 
-  std::uint64_t revision = 0;  ///< 0: it is not in the log yet
+  std::uint64_t revision = 0;  ///< This is 0 until the registry is in the log.
   std::uint32_t highest = 0;
-  std::uint32_t voters = 0;  ///< at most so many vote: 1, 3 or 5; 0: people choose them
+  std::uint32_t voters = 0;  ///< The maximum number of voters: 1, 3 or 5. With 0, operators choose them.
   std::map<std::uint32_t, enrolled_node> nodes{};
-  std::map<std::string, invitation> invitations{};  ///< by token
-  std::map<std::string, person> persons{};          ///< by name
+  std::map<std::string, invitation> invitations{};  ///< The key is the token.
+  std::map<std::string, person> persons{};          ///< The key is the user's name.
   bool has_client_tls = false;  ///< The nodes serve other machines, with certificates of the cluster's CA.
   std::string client_hosts{};   ///< Further names for those certificates, with commas.
 
-  /// No effect unless its revision is 0.
-  void found(node_registry with);
-  verdict apply(const command& what);
+  /// Initializes the registry. It has no effect unless `revision` is 0.
+  void found(node_registry initial);
+  verdict apply(const command& request);
 
-  /// For the copy that a node keeps beside the log, from the log or from another node: takes the later of the
-  /// two, and of each node what that has said last.
+  /// Merges a registry from the log or from another node into a node's local copy. It keeps the higher
+  /// revision, and the latest contact details of each node.
   void take_in(const node_registry& other);
 
   [[nodiscard]] bool is_retired(std::uint32_t node) const { return node <= highest && !nodes.contains(node); }
-  /// It is retired or released: it is to stop for good.
+  /// Returns whether the node is retired or released, and must therefore stop permanently.
   [[nodiscard]] bool has_ended(std::uint32_t node) const;
-  /// 0 if none has it.
+  /// Returns the node with this key, or 0 if there is none.
   [[nodiscard]] std::uint32_t node_with(const std::string& key) const;
-  /// Null if there is none, or it has ended.
+  /// Returns null if the invitation does not exist or has expired.
   [[nodiscard]] const invitation* invitation_for(const std::string& token, std::int64_t now_ms) const;
 
   friend bool operator==(const node_registry&, const node_registry&) = default;

@@ -13,14 +13,14 @@
 
 namespace bulwark::enrolment {
 
-/// One thing for the leader to do.
+/// Describes one action for the leader.
 struct controller_step {
   enum class kind : std::uint8_t {
-    take_in,    ///< `node` is to learn in the group
-    assign,     ///< `voters` are to vote
-    hand_over,  ///< `node` is to lead
-    take_out,   ///< `node` is to leave the group
-    tell,       ///< the register gets `told`
+    take_in,    ///< Add `node` to the group as a learner.
+    assign,     ///< Make `voters` the voters.
+    hand_over,  ///< Transfer the leadership to `node`.
+    take_out,   ///< Remove `node` from the group.
+    tell,       ///< Submit the command `told` to the registry.
   };
   kind what = kind::tell;
   std::uint32_t node = 0;
@@ -29,44 +29,45 @@ struct controller_step {
 };
 using keeper_step = controller_step;  ///< Release 0.2.0 used this name.
 
-/// Makes the group follow the register: newcomers learn, an odd number votes, spread over the zones, and
-/// whoever leaves loses its vote before it stops. Each step follows from how things are, so another leader
-/// goes on where one was lost. A failure never lowers the number of voters.
+/// Reconciles the group with the node registry. New nodes become learners, an odd number of voters is spread
+/// over the zones, and a leaving node loses its vote before it stops. Each step is derived from the current
+/// state, so a new leader continues where the previous leader stopped. A failure never lowers the number of
+/// voters.
 ///
-/// Pure; asked by the node that leads. Not thread-safe.
+/// The class is pure and not thread-safe. Only the leader asks it for steps.
 class registry_controller {
  public:
   using health = voter_keeper::node_health;
 
-  /// A node gets a vote only after it has been up for so long.
+  /// A node becomes a voter only after it has been up for this long.
   static constexpr duration settling_time = std::chrono::seconds{2};
 
-  /// `patience`: a voter that is down for so long gives its vote to a node that is up; after ten times that a
-  /// node that never came is given up. 0: neither.
-  explicit registry_controller(duration patience) : patience_{patience} {}
+  /// A voter that is down for `down_timeout` loses its vote to a node that is up. A node that never finished
+  /// joining is released after ten times that long. A timeout of 0 disables both.
+  explicit registry_controller(duration down_timeout) : down_timeout_{down_timeout} {}
 
-  /// Nodes that `group` does not name are down; the leader is up, whatever that says.
-  std::optional<controller_step> next(const node_registry& known, const voter_keeper::situation& group,
+  /// Nodes that are missing from `group` count as down. The leader always counts as up.
+  std::optional<controller_step> next(const node_registry& registry, const voter_keeper::situation& group,
                                       std::uint32_t leader, instant now);
-  /// This node does not lead: whoever does counts for itself.
+  /// Call this while the node is not the leader. Each leader measures uptimes and downtimes from scratch.
   void rest() { seen_.clear(); }
 
  private:
   struct seen_node {
-    health is = health::down;
+    health state = health::down;
     instant since{};
-    duration so_long{};
+    duration elapsed{};
   };
 
-  [[nodiscard]] bool has_been(std::uint32_t node, health how, duration length) const;
-  [[nodiscard]] std::optional<controller_step> see_to(std::uint32_t node, const node_registry& known,
-                                                      const voter_keeper::situation& group) const;
-  /// Ascending; empty if nothing can be chosen now.
-  [[nodiscard]] std::vector<std::uint32_t> choose(const node_registry& known,
-                                                  const voter_keeper::situation& group,
-                                                  std::uint32_t leader) const;
+  [[nodiscard]] bool has_been(std::uint32_t node, health state, duration length) const;
+  [[nodiscard]] std::optional<controller_step> step_for(std::uint32_t node, const node_registry& registry,
+                                                        const voter_keeper::situation& group) const;
+  /// Returns the voters in ascending order, or an empty list if none can be chosen now.
+  [[nodiscard]] std::vector<std::uint32_t> choose_voters(const node_registry& registry,
+                                                         const voter_keeper::situation& group,
+                                                         std::uint32_t leader) const;
 
-  duration patience_;
+  duration down_timeout_;
   std::map<std::uint32_t, seen_node> seen_;
 };
 using register_keeper = registry_controller;  ///< Release 0.2.0 used this name.

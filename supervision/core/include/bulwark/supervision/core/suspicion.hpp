@@ -17,13 +17,20 @@
 namespace bulwark {
 
 struct suspicion_options {
-  std::uint32_t helpers = 3;                                ///< asked to reach a silent node; 0 asks nobody
-  duration probe_timeout = std::chrono::milliseconds{200};  ///< for their answers
-  duration reprobe_after = std::chrono::seconds{1};  ///< that a helper reached a node which stays silent here
-  duration reaccuse_after = std::chrono::milliseconds{500};  ///< a refutation; twice as long each time, to 16
-  duration repeat_after = std::chrono::milliseconds{500};    ///< when the group shows no effect of a command
-  std::uint32_t doubts_max = 3;  ///< probes that no helper answers, before it accuses nevertheless
-  std::uint32_t score_max = 8;   ///< of local_health
+  std::uint32_t helpers = 3;  ///< asked to reach a silent node; 0 asks nobody
+  /// Deprecated: keep the default. The time that helpers have to answer a probe.
+  duration probe_timeout = std::chrono::milliseconds{200};
+  /// Deprecated: keep the default. The delay before the next probe of a node that a helper
+  /// reached, but that stays silent here.
+  duration reprobe_after = std::chrono::seconds{1};
+  /// Deprecated: keep the default. The delay before a refuted accusation is repeated. It doubles
+  /// each time, up to a factor of 16.
+  duration reaccuse_after = std::chrono::milliseconds{500};
+  duration repeat_after = std::chrono::milliseconds{500};  ///< when the group shows no effect of a command
+  /// Deprecated: keep the default. After this many probes that no helper answers, the node is
+  /// accused anyway.
+  std::uint32_t doubts_max = 3;
+  std::uint32_t score_max = 8;                         ///< of local_health
   duration patience = std::chrono::milliseconds{100};  ///< added to each silence, times the score
   duration tick = std::chrono::milliseconds{50};       ///< how often tick comes
   duration stall = std::chrono::milliseconds{200};     ///< a tick later than this means that it stood still
