@@ -86,7 +86,8 @@ running_frontend::running_frontend(const std::function<application_part(front_op
   actor_ = make_part({.port = port_, .request_bytes_max = 2048})
                .children(services{system, options})
                .at(0)
-               .start(system, {});
+               .start(system, {})
+               .handle;
 }
 
 std::string running_frontend::exchange(std::string_view bytes) const {

@@ -18,6 +18,17 @@ prepare_copy() {
     -D CMAKE_CXX_COMPILER_LAUNCHER="$PWD/cmake/compile" -D BULWARK_CORES_ONLY=ON -D BULWARK_BUILD_APPS=OFF >"$log" || { cat "$log" && exit 1; }
 }
 
+# prepare_copy_with_actors: does the same for the whole tree, in folders of its own. The preset lets the compiler cache supply most files.
+prepare_copy_with_actors() {
+  copy=$PWD/build/mutants/actors
+  tree=$copy/build/release
+  planted=$copy.planted
+  mkdir -p "$copy"
+  git ls-files -z | tar --null -c -T - | tar -x -C "$copy"
+  if [[ -f $planted ]]; then (cd "$copy" && xargs -r touch -c) <"$planted"; fi
+  cmake --preset release -S "$copy" -D BULWARK_NO_UNITY=bulwark_durable >"$log" || { cat "$log" && exit 1; }
+}
+
 # plan_to_change FILE...: to be called before a file of the copy is changed.
 plan_to_change() { printf '%s\n' "$@" >>"$planted"; }
 

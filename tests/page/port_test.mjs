@@ -68,10 +68,12 @@ test('alerts and the dashboard ask for metrics and labels that exist', async t =
   const metrics = (await call('metrics', '', {}, 'GET')).body, program = readFileSync(`${bin}/bulwark`);
   const onlyInTrouble = {bulwark_warning: 'node about level', bulwark_handler_blocking_seconds: 'node child'};
   const targets = JSON.parse(readFileSync(`${folder}dashboard.json`)).panels.flatMap(one => one.targets);
-  const asked = [...targets.map(one => `${one.expr} ${one.legendFormat}`), ...readFileSync(`${folder}alerts.yml`, 'utf8').split('- alert:').slice(1)];
+  const alerts = readFileSync(`${folder}alerts.yml`, 'utf8');
+  const asked = [...targets.map(one => `${one.expr} ${one.legendFormat}`), ...alerts.split(/- (?:alert|record):/).slice(1)];
   assert.ok(asked.length > 15);
   for (const one of asked) {
-    const known = [...one.matchAll(/bulwark_\w+/g)].map(([name]) =>
+    for (const [name] of one.matchAll(/job:bulwark_[\w:]+/g)) assert.ok(alerts.includes(`record: ${name}\n`), `no rule records ${name}`);
+    const known = [...one.matchAll(/(?<!job:)bulwark_\w+/g)].map(([name]) =>
       program.includes(`${name}\0`) && onlyInTrouble[name] || metrics.match(new RegExp(`^${name}\\{.*`, 'm'))?.[0] || assert.fail(`there is no ${name}`));
     for (const [, label] of one.matchAll(/(?:\{\{|\$labels\.)(\w+)/g)) assert.match(`job instance ${known}`, new RegExp(`\\b${label}\\b`), one);
   }

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -27,6 +28,7 @@ class virtual_nodes : public testing::Test {
 
   consensus::node_ties ties(std::uint32_t node) {
     const auto cable = make_relay(world.system(), [this, node](letter what) {
+      if (intercept) intercept(what.content);
       if (replies_lost.contains(node))
         what.sender =
             caf::actor_cast<caf::strong_actor_ptr>(make_relay(world.system(), [](const letter&) {}));
@@ -67,6 +69,7 @@ class virtual_nodes : public testing::Test {
 
   testkit::deterministic_system world;
   const caf::actor state = consensus::spawn_unreplicated<State>(world.system());
+  std::function<void(caf::message&)> intercept;  ///< Sees each command on its way, and may change it.
   std::set<std::uint32_t> cut_off;
   std::set<std::uint32_t> replies_lost;  ///< Their commands still reach the state.
   std::set<std::uint32_t> draining;

@@ -120,7 +120,11 @@ class Machines(unittest.TestCase):
         return until(is_so, f"{count} vote", 40)
 
     def await_healthy(self, machine):
-        until(lambda: self.told(machine, "status").get("verdict") == "healthy", "the cluster is healthy", 40)
+        try:
+            until(lambda: self.told(machine, "status").get("verdict") == "healthy", "the cluster is healthy", 40)
+        except AssertionError:
+            print(self.typed(machine, "status", code=None))
+            raise
 
     def leader(self, machine):
         return int(until(lambda: self.told(machine, "status").get("leader"), "somebody leads")[1:])
