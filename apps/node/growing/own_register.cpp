@@ -37,8 +37,18 @@ std::optional<enrolment::command> own_register::announcement() const {
   const auto logged = applied_.nodes.find(file_->id);
   if (file_->is_retired || logged == applied_.nodes.end()) return std::nullopt;
   const auto& at = file_->known.nodes.at(file_->id).at;
-  if (logged->second.at.version >= at.version) return std::nullopt;
-  return enrolment::command{.what = enrolment::command::kind::announce, .number = file_->id, .at = at};
+  constexpr auto announce = enrolment::command::kind::announce;
+  if (logged->second.at.version < at.version)
+    return enrolment::command{.what = announce, .number = file_->id, .at = at};
+  // A clone may have told this node its address and then stopped. The original corrects that once it is in
+  // the log.
+  for (const auto& [node, entry] : applied_.nodes) {
+    const auto heard = file_->known.nodes.find(node);
+    if (entry.is == enrolment::standing::in && heard != file_->known.nodes.end() &&
+        heard->second.at.version > entry.at.version)
+      return enrolment::command{.what = announce, .number = node, .at = heard->second.at};
+  }
+  return std::nullopt;
 }
 
 void own_register::apply(const enrolment::node_register& from_log) {
