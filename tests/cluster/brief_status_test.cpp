@@ -29,7 +29,7 @@ TEST(control_socket, leaves_out_of_a_brief_status_what_no_look_reads) {
   };
   const auto brief = ask(R"({"do":"status","brief":true})");
   const auto whole = ask(R"({"do":"status"})");
-  EXPECT_EQ(fields_in(whole, brief), (names{"routers", "scheduler", "store"}));
+  EXPECT_EQ(fields_in(whole, brief), (names{"resources", "routers", "scheduler", "store"}));
   const auto& peer = brief.at("peers").at(0);
   EXPECT_EQ(fields_in(peer), (names{"id", "state", "rtt_ms", "cpu", "memory_mib", "anomaly", "anomaly_of"}));
   EXPECT_EQ(fields_in(whole.at("peers").at(0), peer), (names{"status", "incarnation", "uptime_s", "silent_ms",

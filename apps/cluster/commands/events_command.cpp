@@ -95,6 +95,8 @@ exit_code run_events(const common_options& common, const std::string& node, std:
     std::this_thread::sleep_for(between_questions);
     print_new(common, nodes, lines);
   }
+  if (answered == 0 && !node.empty())
+    throw failure(exit_code::unreachable, node + " does not answer", "see `bulwark status`");
   if (answered == 0) throw nobody_answers(directory);
   return answered == nodes.size() ? exit_code::ok : exit_code::unhealthy;
 }

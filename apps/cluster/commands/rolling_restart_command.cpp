@@ -74,7 +74,8 @@ class rolling_restart {
     if (nodes < 3)
       throw failure(exit_code::usage,
                     "a cluster of " + std::to_string(nodes) + " cannot serve without one of its nodes",
-                    "`bulwark restart NODE` restarts one, with a pause");
+                    has_launcher(directory_) ? "`bulwark restart NODE` restarts one, with a pause"
+                                             : "restart each node on its machine; requests fail meanwhile");
     for (const auto& node : await_whole().nodes)
       if (!is_here(directory_, node.id) &&
           !directory_.contact()->require(node.id, {{"do", "status"}}).value("supervised", false))

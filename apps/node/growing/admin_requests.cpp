@@ -71,10 +71,6 @@ std::string objection_to_newcomer(const growing_parts& parts, const json& what,
   if (const auto own = processor_architecture(); what.value("architecture", own) != own)
     return "the cluster runs on " + own +
            ", and this machine has another processor architecture, whose results would differ";
-  // Releases that do not name their architecture would replay the log under older rules.
-  if (const auto group = parts.branches->board()->latest();
-      group && !what.contains("architecture") && member_without(third_rules_role, *group).empty())
-    return "this machine runs an older release than all nodes of the cluster: upgrade it first";
   const auto apart = what.at("now_ms").get<std::int64_t>() / 1000 - unix_ms() / 1000;
   if (std::abs(apart) > clocks_apart_max_s)
     return "this machine's clock is " + std::to_string(std::abs(apart) / 60) + " min " +
@@ -86,6 +82,10 @@ std::string objection_to_newcomer(const growing_parts& parts, const json& what,
     return "other machines cannot reach " + at.address + ": give --address as they see it";
   if (!std::filesystem::exists(key_of_authority(parts)))
     return parts.facts->id + " has no ca.key beside its ca.crt, and so can let no node in";
+  // Releases that do not name their architecture would replay the log under older rules.
+  if (const auto group = parts.branches->board()->latest();
+      group && !what.contains("architecture") && member_without(third_rules_role, *group).empty())
+    return "this machine runs an older release than all nodes of the cluster: upgrade it first";
   const auto obstacle = cluster::obstacle_to(address, std::chrono::seconds{3});
   return obstacle.empty() ? ""
                           : parts.facts->id + " cannot reach " + at.address + " (" + obstacle +
@@ -288,7 +288,7 @@ json answer_admin(const growing_parts& parts, const json& what) {
                      tell_register(parts, {.what = command::kind::set_voters, .number = what.at("count")}));
   }
   if (verb == "drain" || verb == "restart") return end_or_restart(parts, verb == "restart");
-  return verb.ends_with("_state") ? on_state(parts, verb, what) : json{};
+  return verb.ends_with("_state") && verb != "drop_state" ? on_state(parts, verb, what) : json{};
 }
 
 }  // namespace bulwark::node

@@ -178,6 +178,19 @@ class FromAfar(Machines):
 class OfAnApplication(Machines):
     program = os.environ["PARTS"]
 
+    def test_the_state_of_a_removed_part_is_dropped_remotely(self):
+        self.found(1, "--lines-port", 7400)
+        data = self.data(1)
+        say(Door(self.network.places[1], 7400), ["K k"])
+        self.stop(1)
+        self.program = os.environ["BULWARK"]
+        self.start(1, "node", "--data", data)
+        self.await_ready(1)
+        self.typed(EVA, *self.invitation(1, "--person", "eva", "--may", "operate", "--dir", data))
+        name = until(lambda: self.told(EVA, "states").get("states"), "a state is unclaimed")[0]["name"]
+        self.typed(EVA, "states", "drop", name)
+        until(lambda: name not in self.typed(EVA, "states"), "the state is gone")
+
     def test_keys_spread_to_nodes_that_join_and_metrics_tell_of_all_parts(self):
         self.found(1, "--lines-port", 7400)
         keys = [f"K k{one}" for one in range(200)]

@@ -47,8 +47,10 @@ TEST(front_transactions, are_described_as_such) {
   front_rig rig;
   loopback_client client{rig.port()};
   EXPECT_THAT(client.ask("command docs watch"), HasSubstr("transactions"));
-  EXPECT_THAT(client.ask("command info watch exec transaction"),
-              StartsWith("*3\r\n*10\r\n$5\r\nwatch\r\n:-2\r\n*1\r\n+fast\r\n:1\r\n:-1\r\n:1\r\n"));
+  EXPECT_THAT(
+      client.ask("command info watch exec transaction"),
+      StartsWith("*3\r\n*10\r\n$5\r\nwatch\r\n:-2\r\n"
+                 "*5\r\n+noscript\r\n+loading\r\n+stale\r\n+fast\r\n+allow_busy\r\n:1\r\n:-1\r\n:1\r\n"));
 }
 
 }  // namespace
