@@ -6,6 +6,8 @@
 #include <thread>
 
 #include "bulwark/actors/part_metrics.hpp"
+#include "bulwark/consensus/cluster_node.hpp"
+#include "bulwark/consensus/node_in_memory.hpp"
 #include "keyed/lease_watchdog.hpp"
 #include "keyed_accounts.hpp"
 
@@ -166,6 +168,71 @@ TEST_F(key_host_test, an_older_table_remembers_16_requests_for_a_day) {
   world.advance(24h);
   start_nodes(1);
   EXPECT_EQ(stored_bytes(), 0U);
+}
+
+TEST_F(key_host_test, a_table_that_is_exactly_at_its_limit_is_full) {
+  start_nodes(1);
+  once("a");
+  const auto exchanges = record_exchanges();
+  world.advance(1s);
+  const auto usage = await(ask(state, 1s, exchanges->back())).value.value().usage;
+  stop_all();
+  options.bytes_max = usage.key_bytes;
+  options.request_bytes_max = usage.request_bytes;
+  start_nodes(1);
+  EXPECT_TRUE(send("other")->error);
+  EXPECT_EQ(once("b").error.value(), service_error::overloaded);
+}
+
+TEST_F(key_host_test, a_call_that_has_timed_out_is_no_part_of_a_cycle) {
+  start_nodes(1);
+  const auto waiting = send("b", accounts::pass_on{"a"});
+  send("a", accounts::knock{"b"});
+  world.advance(3s);
+  EXPECT_EQ(waiting->value, 0);
+}
+
+TEST_F(key_host_test, requests_for_an_actor_that_cannot_be_stopped_are_rejected) {
+  auto kind = keyed_kind_of("account", keyed_options{.turn_limit = 1s}, keep_account, &shared, 1U);
+  kind.spawn = [](caf::actor_system& system, const key_start&) {
+    return make_relay(system, [](const letter&) {});
+  };
+  auto host =
+      consensus::key_host_child(ties(1), kind, [this](std::uint32_t node) { return shared.hosts.at(node); });
+  host.ref = shared.hosts[1] = make_stable_ref(world.system());
+  start(1, host);
+  const auto hung = send("k"), queued = send("k");
+  world.advance(3s);
+  EXPECT_EQ(hung->error.value(), service_error::hung);
+  EXPECT_EQ(queued->error.value(), service_error::not_handled);
+  EXPECT_EQ(send("k")->error.value(), service_error::not_handled);
+}
+
+TEST(keyed_names, a_renamed_service_answers_under_all_its_names) {
+  testkit::deterministic_system world{consensus::add_cluster_messages};
+  const keyed_options options{.former_names = {"wallet", "purse"}};
+  bank shared;
+  const auto kind = [&](const services&) {
+    return keyed_kind_of("account", options, keep_account, &shared, 1U);
+  };
+  const consensus::node_in_memory node{world.system(), {consensus::keyed_part("account", kind, options)}};
+  testkit::observed_tree tree{world, node.tree()};
+  int deposits = 0;
+  for (const auto* name : {"wallet", "purse", "account"}) {
+    const auto reply = testkit::started(world.system(), ask(node.names().keyed(name)["k"], 5s, deposit{}));
+    tree.advance(1s);
+    EXPECT_EQ(reply->value, ++deposits);
+  }
+}
+
+TEST(key_lease_watchdog, is_armed_by_the_first_handler) {
+  const auto run = [] {
+    consensus::lease_watchdog watchdog;
+    const auto start = std::chrono::steady_clock::now();
+    watchdog.extend(start + 1ms);
+    if (watchdog.enter(start)) std::this_thread::sleep_for(5s);
+  };
+  EXPECT_EXIT(run(), testing::KilledBySignal(SIGKILL), "");
 }
 
 TEST(key_lease_watchdog, kills_only_a_process_whose_handler_outlasts_the_lease) {

@@ -35,10 +35,15 @@ struct schedule {
   std::string reminder{};
 };
 struct close_account {};
+/// Asks another key, stops waiting for it after 10 ms, and stays busy for two seconds.
+struct knock {
+  using answer = int;
+  std::string key{};
+};
 
 }  // namespace accounts
 
-BULWARK_MESSAGES(accounts, 1450, deposit, statement, pass_on, schedule, close_account)
+BULWARK_MESSAGES(accounts, 1450, deposit, statement, pass_on, schedule, close_account, knock)
 
 namespace bulwark::test::banking {
 
@@ -70,6 +75,10 @@ inline caf::behavior keep_account(keyed_actor<accounts::account>* self, bank* sh
           return ask(keyed_ref{shared->hosts.at(node)}[request.route.substr(0, 1)], 30s,
                      accounts::pass_on{request.route.substr(1)});
         });
+      },
+      [=](const accounts::knock& request) {
+        return ask(keyed_ref{shared->hosts.at(node)}[request.key], 10ms, deposit{0})
+            .otherwise([](const caf::error&) { return wait_for(2s).then([] { return 0; }); });
       },
       [=](const accounts::schedule& request) { self->remind(request.reminder, 2s); },
       [=](accounts::close_account) {

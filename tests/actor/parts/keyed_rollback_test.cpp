@@ -35,6 +35,12 @@ struct cart_with_gift {
 };
 BULWARK_FIELDS(cart_with_gift)
 
+struct incompatible_cart {
+  std::string owner{};
+  std::vector<old_line> lines{};
+};
+BULWARK_FIELDS(incompatible_cart)
+
 inline int serial_number = 0;
 struct numbered_cart {
   std::vector<old_line> lines{old_line{++serial_number}};
@@ -132,6 +138,35 @@ TEST_F(keyed_rollback_test, a_new_default_is_a_named_problem_if_keys_were_reset_
   EXPECT_THAT(process_warnings().all(), warns);
   deploy<cart_with_gift>({.accepts_new_default = true});
   EXPECT_EQ(call("absent", "count"), 2);
+  EXPECT_THAT(process_warnings().all(), testing::Not(warns));
+}
+
+TEST_F(keyed_rollback_test, a_rollback_to_fewer_fields_is_no_new_default) {
+  for (const std::uint64_t turn : {1, 2})
+    await(ask(state, std::chrono::seconds{1},
+              consensus::keys::exchange{.host = {9, 9, turn}, .leaves = turn == 2}));
+  deploy<new_cart>();
+  EXPECT_EQ(call("absent", "count"), 0);
+  deploy<old_cart>();
+  EXPECT_EQ(call("absent", "count"), 0);
+  EXPECT_THAT(process_warnings().all(),
+              testing::Not(testing::Contains(testing::Field(&node_warning::about, "changed-default/cart"))));
+}
+
+TEST_F(keyed_rollback_test, an_unreadable_state_fails_every_waiting_request_and_is_reported_for_a_while) {
+  deploy<old_cart>();
+  call("k", "add");
+  deploy<incompatible_cart>();
+  const auto request = ask<int>(keyed_ref{host}["k"], std::chrono::seconds{30}, std::string{"count"});
+  cut_off = {1};
+  const auto replies = {testkit::started(world.system(), request), testkit::started(world.system(), request)};
+  world.drain();
+  cut_off = {};
+  world.advance(std::chrono::seconds{5});
+  for (const auto& reply : replies) EXPECT_EQ(reply->error.value(), caf::sec::unexpected_message);
+  const auto warns = testing::Contains(testing::Field(&node_warning::about, "key-schema/cart"));
+  EXPECT_THAT(process_warnings().all(), warns);
+  world.advance(std::chrono::minutes{6});
   EXPECT_THAT(process_warnings().all(), testing::Not(warns));
 }
 

@@ -208,6 +208,15 @@ TEST_F(keyed_test, refuses_what_is_beyond_its_bounds) {
   world.advance(3s);
 }
 
+TEST_F(keyed_test, crashed_actors_do_not_count_as_awake) {
+  rules.awake_max = 1;
+  start_node(1);
+  await(at(1, "k", {.fails = true}));
+  await(at(1, "k"));
+  world.advance(1s);
+  EXPECT_EQ(book.alive, 1);
+}
+
 TEST_F(keyed_test, a_named_request_is_handled_once_wherever_it_is_repeated) {
   start_node(1);
   const auto once = [this](std::uint32_t node, const std::string& name, int by) {
