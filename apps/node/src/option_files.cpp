@@ -55,15 +55,16 @@ argument_list arguments_of_file(const CLI::App& parser, const std::string& path,
     if (name == "config" && !is_saved)
       throw options_exit{exit_usage, path + ": a configuration file cannot name another one"};
     if (value.is_table())
-      throw options_exit{exit_usage,
-                         path + ": [" + name + "] is a table; expected only lines of the form name = value"};
+      throw options_exit{
+          exit_usage,
+          (path + ": [").append(name).append("] is a table; expected only lines of the form name = value")};
     const auto* option = parser.get_option_no_throw("--" + name);
     const auto text = value_text(value);
     if (!option && is_saved)  // An upgrade of the application may have removed it.
       std::fprintf(stderr, "%s: this program has no option %s; remove that line\n", path.c_str(),
                    name.c_str());
     else if (!text.empty() || !option || option->get_group() == application_group)
-      arguments.push_back("--" + name + "=" + text);
+      arguments.push_back(("--" + name).append("=").append(text));
   }
   return arguments;
 }
