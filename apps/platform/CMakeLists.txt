@@ -47,6 +47,7 @@ bulwark_library(os COLD
     os/plain_text.cpp
     os/port_locker.cpp
     os/program_name.cpp
+    os/spawn_process.cpp
     os/table.cpp
     os/terminal.cpp
     os/whole_file.cpp)

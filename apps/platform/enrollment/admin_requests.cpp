@@ -36,7 +36,7 @@ json answer_to(const enrollment_context& parts, const std::optional<enrolment::v
   const auto node = cluster::name_of_node(made->node);
   switch (made->why) {
     case refusal::none: return {{"ok", true}};
-    case refusal::not_founded: return failure("the cluster cannot grow yet: " + obstacle_to_founding(parts));
+    case refusal::not_founded: return failure("the cluster cannot grow yet: " + connection_error_for_founding(parts));
     case refusal::no_such_token: return nullptr;
     case refusal::address_taken:
       return failure("that is the address of " + node +
@@ -71,10 +71,6 @@ std::string objection_to_newcomer(const enrollment_context& parts, const json& w
   if (const auto own = processor_architecture(); what.value("architecture", own) != own)
     return "the cluster runs on " + own +
            ", and this machine has another processor architecture, whose results would differ";
-  // Releases that do not name their architecture would replay the log under older rules.
-  if (const auto group = parts.branches->board()->latest();
-      group && !what.contains("architecture") && member_without(third_rules_role, *group).empty())
-    return "this machine runs an older release than all nodes of the cluster: upgrade it first";
   const auto apart = what.at("now_ms").get<std::int64_t>() / 1000 - unix_ms() / 1000;
   if (std::abs(apart) > clocks_apart_max_s)
     return "this machine's clock is " + std::to_string(std::abs(apart) / 60) + " min " +
@@ -86,7 +82,11 @@ std::string objection_to_newcomer(const enrollment_context& parts, const json& w
     return "other machines cannot reach " + at.address + ": give --address as they see it";
   if (!std::filesystem::exists(key_of_authority(parts)))
     return parts.facts->id + " has no ca.key beside its ca.crt, and so can let no node in";
-  const auto obstacle = cluster::connection_error_for(address, std::chrono::seconds{3});
+  // Releases that do not name their architecture would replay the log under older rules.
+  if (const auto group = parts.branches->board()->latest();
+      group && !what.contains("architecture") && member_without(third_rules_role, *group).empty())
+    return "this machine runs an older release than all nodes of the cluster: upgrade it first";
+  const auto obstacle = cluster::obstacle_to(address, std::chrono::seconds{3});
   return obstacle.empty() ? ""
                           : parts.facts->id + " cannot reach " + at.address + " (" + obstacle +
                                 "): open the port, or give --address as others see it";
@@ -289,7 +289,7 @@ json answer_admin(const enrollment_context& parts, const json& what) {
         parts, submit_to_registry(parts, {.what = command::kind::set_voters, .number = what.at("count")}));
   }
   if (verb == "drain" || verb == "restart") return end_or_restart(parts, verb == "restart");
-  return verb.ends_with("_state") ? on_state(parts, verb, what) : json{};
+  return verb.ends_with("_state") && verb != "drop_state" ? on_state(parts, verb, what) : json{};
 }
 
 }  // namespace bulwark::node
