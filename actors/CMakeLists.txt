@@ -1,4 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
+# Helpers for system calls that libraries without CAF share. They are not installed.
+add_library(bulwark_posix INTERFACE)
+target_include_directories(bulwark_posix INTERFACE posix/include)
+
 add_subdirectory(core)
 if(BULWARK_CORES_ONLY)
   return()

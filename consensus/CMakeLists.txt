@@ -6,7 +6,7 @@ find_package(Threads REQUIRED)
 # The log on disk knows nothing of CAF, so that it is tested like the cores, also by the thread sanitizer.
 bulwark_library(consensus_store
   DEPENDS bulwark::consensus_core
-  PRIVATE_DEPENDS Threads::Threads
+  PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> Threads::Threads
   HEADERS
     include/bulwark/consensus/crc32c.hpp
     include/bulwark/consensus/data_directory.hpp

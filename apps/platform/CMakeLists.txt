@@ -11,7 +11,7 @@ find_package(tomlplusplus REQUIRED)
 # The program and the tests link this to include the private headers, as "folder/name.hpp".
 add_library(bulwark_platform_internals INTERFACE)
 target_include_directories(bulwark_platform_internals INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}")
-target_link_libraries(bulwark_platform_internals INTERFACE Boost::headers CLI11::CLI11 nlohmann_json::nlohmann_json)
+target_link_libraries(bulwark_platform_internals INTERFACE bulwark_posix Boost::headers CLI11::CLI11 nlohmann_json::nlohmann_json)
 set(internals $<BUILD_INTERFACE:bulwark_platform_internals>)
 
 bulwark_library(os COLD

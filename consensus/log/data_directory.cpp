@@ -16,10 +16,10 @@
 #include <system_error>
 #include <utility>
 
+#include "bulwark/actors/errno_error.hpp"
 #include "bulwark/consensus/file_layer.hpp"
 #include "checked_text.hpp"
 #include "disk_identity_store.hpp"
-#include "errno_error.hpp"
 #include "log_files.hpp"
 
 namespace bulwark::consensus {

@@ -9,7 +9,7 @@
 #include <cerrno>
 #include <system_error>
 
-#include "errno_error.hpp"
+#include "bulwark/actors/errno_error.hpp"
 #include "overwritten_file.hpp"
 
 namespace bulwark::consensus {

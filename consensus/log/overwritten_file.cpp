@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "all_zero.hpp"
-#include "errno_error.hpp"
+#include "bulwark/actors/errno_error.hpp"
 
 namespace bulwark::consensus {
 namespace {

@@ -34,7 +34,7 @@ test('with no node left it says so, and goes on when they are back', async t => 
   await cluster.run('down');
   await page.shows('#attention', /No node answers/);
   await cluster.run('up', '--detach');
-  await page.shows('#attention', /All is well/);
+  await page.shows('#attention', /Healthy/);
 });
 
 test('commands of clients show as throughput and latency, also those from before it was opened', async t => {
@@ -54,14 +54,14 @@ test('a token lets it change things, each asked once more and logged', async t =
   assert.doesNotMatch(cluster.log('n1'), /page: /);
   await press(page, /^Kill: /);
   await press(page, 'Kill it');
-  await page.shows('#events', /n1\/speaker is back/);
+  await page.shows('#events', /n1\/speaker restarted in/);
   assert.match(cluster.log('n1'), /page: \S+ at 127.0.0.1 asks for .*"speaker".*"kill"/);
 
   const follower = page.locator('.node', {hasText: 'follower'}).last(), id = (await follower.getAttribute('id')).slice(-2);
   await follower.click();
-  await press(page, /^Let it lead/);
+  await press(page, /^Make leader/);
   await press(page, 'Move the leader');
-  await page.shows('#attention', new RegExp(`${id} leads`));
+  await page.shows('#attention', new RegExp(`${id} is the leader`));
 
   for (const [node, outcome] of [['n1', /Drain n1: (done|the node has not answered)/], ['n2', /Drain n2: .*without n2/]]) {
     await page.locator(`#node-${node}`).click();
@@ -82,7 +82,7 @@ test('jobs, services and reasons show as text, and a job can be retried', async 
   const cluster = await officeFor(t), id = '<img/src=x/onerror=alert(1)>`&amp;"';
   await until(async () => /^(OK|KNOWN)/.test(await say(cluster.base + 111, `SUBMIT ${id} poison x`)), 'a job is taken');
   const page = await pageFor(t, await cluster.run('page', '--operate'));
-  await page.shows('#services', /schedulerone in the clustern\d.*countsinstancesn1, n2, n3/);
+  await page.shows('#services', /schedulercluster singletonn\d.*countsinstancesn1, n2, n3/);
   await page.shows('#attention', /1 job of the kind task failed/);
   await page.shows('#jobs', /cannot digest/);
   for (const part of ['#jobs', '#events']) assert.ok((await page.locator(part).textContent()).includes(`cannot digest ${id}`), part);
@@ -98,7 +98,7 @@ test('routers show their workers, and keyed services where they live', async t =
   await until(async () => (await fetch(`http://127.0.0.1:${cluster.base + 121}/services/pricer/quote`, {method: 'POST', body: '{"pieces": 4}'})).ok, 'a quote');
   const page = await pageFor(t, await cluster.run('page'));
   await page.shows('#routers', /pricer 1 done.*pricer\/\S*1.*pricer\/\S*2.*pricer\/\S*3/);
-  await page.shows('#services', /cartan actor for each keyn1, n2, n3/);
+  await page.shows('#services', /cartkeyed actorsn1, n2, n3/);
 });
 
 test('the keyboard reaches an actor and kills it, and keeps its place meanwhile', async t => {
@@ -113,7 +113,7 @@ test('the keyboard reaches an actor and kills it, and keeps its place meanwhile'
   await keys('Escape');
   await page.waitForSelector('dialog:empty', {state: 'attached'});
   await keys('Enter', 'Tab', 'Enter');
-  await page.shows('#events', /clients\/front is back/);
+  await page.shows('#events', /clients\/front restarted in/);
   assert.equal(await focused(), 'Kill: Kill n1/clients/front?');
 });
 
@@ -127,7 +127,7 @@ test('no rule of accessibility is broken, in any theme or width', async t => {
       const page = await pageFor(t, address, {colorScheme, reducedMotion: 'reduce', viewport: {width, height: 800}});
       await cluster.run('kill', 'n1/front');
       await page.locator('.fresh[data-path="clients/front"]').click();
-      await page.shows('#jobs', /Put asidej1/);
+      await page.shows('#jobs', /Dead-letteredj1/);
       await press(page, 'Pause');
       assert.equal(await page.evaluate(() => getComputedStyle(document.querySelector('.fresh')).animationName), 'none');
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
@@ -142,7 +142,7 @@ test('of a crowd it draws a bounded part, and finds the rest', async t => {
   const standIn = await crowd(), page = await pageFor(t, standIn.address);
   t.after(standIn.end);
   assert.equal(await page.locator('.node').count(), 100);
-  await page.shows('#attention', /needs attention.*Many actors crash/);
+  await page.shows('#attention', /needs attention.*Many actors are crashing/);
   assert.ok(await page.locator('*').count() < 5000);
   await page.getByRole('searchbox').fill('pool7/worker999');
   await page.shows('.tree', /^root.*pool7[^\d]*worker999[^\d]*$/);

@@ -3,7 +3,7 @@
 import {setTimeout as sleep} from 'node:timers/promises';
 import {cabled, launched, openPage} from './rig.mjs';
 
-const isWell = page => page.shows('#attention', /^All is well.*3 of 3/);
+const isWell = page => page.shows('#attention', /^Healthy.*3 of 3/);
 
 async function timed(page, cause, selector, pattern) {
   await sleep(400 * Math.random());  // at any moment between two looks
@@ -41,19 +41,19 @@ export const faults = {
     const took = await timed(page, () => cluster.run('kill', 'n2/session1'), '#attention', /n2\/clients\/sessions\/session1 has crashed/);
     await page.getByRole('button', {name: 'Show n2/clients/sessions/session1'}).click();
     await page.shows('[data-path="clients/sessions/session1"]', /back in|1 restart/);
-    await page.shows('#actor', /up for.*Restarts1Waiting for it.*permanent.*Last ends.*kill/);
+    await page.shows('#actor', /up for.*Restarts1Mailbox.*permanent.*Recent exits.*kill/);
     await page.shows('#restarts', /1 in five minutes/);
     return took;
   }),
   'a partition': scene(cabled, 1, async (cluster, page) => {
-    const took = await timed(page, () => cluster.cut(3), '#attention', /needs attention.*n3|cannot decide/);
-    await page.shows('#links', /n3 is not heard by n1, n2/);
-    await page.shows('#attention', /needs attention.*n[12] leads.*n3 is out of reach/);
+    const took = await timed(page, () => cluster.cut(3), '#attention', /needs attention.*n3|has no quorum/);
+    await page.shows('#links', /n3 is unreachable from n1, n2/);
+    await page.shows('#attention', /needs attention.*n[12] is the leader.*n3 is out of reach/);
     cluster.cut(0);
     return took;
   }),
   'a partition that cuts off the node of the page': scene(cabled, 1, async (cluster, page) => {
-    const took = await timed(page, () => cluster.cut(1), '#attention', /needs attention|cannot decide/);
+    const took = await timed(page, () => cluster.cut(1), '#attention', /needs attention|has no quorum/);
     await page.shows('#source', /seen from n[23]/);
     await page.shows('#attention', /needs attention.*n1 is out of reach/);
     cluster.cut(0);

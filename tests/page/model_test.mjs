@@ -15,7 +15,7 @@ function watcher(model = new Model()) {
     if (model.seen.n1 && model.seen.n1.life !== life) began = now;
     const list = kinds.map(kind => ({kind, path, ago_ms: 0, reason: {kind: 'error', text: 'no ink'}}));
     const look = {attention: [], names: [], nodes: [{id: 'n1', life, uptime_s: (now - began) / 1000, events: {last: 0, skipped: 0, list}}]};
-    model.take({}, look, now);
+    model.update({}, look, now);
     return attentionOf(model, look).map(one => `${one.level}: ${one.text}`).join('\n');
   };
 }
@@ -46,10 +46,10 @@ test('a handler that blocks is told of after a second, until it goes on', () => 
 test('jobs that were put aside are found behind many others, and not looked for again', () => {
   const jobs = new JobList(), counts = put_aside => ({job_counts: {kinds: [{put_aside, retries: 0}]}});
   const afters = [counts(0), counts(1), {jobs_put_aside: {jobs: [], next: 'm'}}, {jobs_put_aside: {error: 'no leader'}},
-                  {jobs_put_aside: {jobs: [{id: 'p'}], next: 'z'}}, counts(1)].map(look => { jobs.take(look); return jobs.search?.after; });
-  assert.deepEqual([afters, jobs.putAside], [[undefined, '', 'm', 'm', undefined, undefined], [{id: 'p'}]]);
-  jobs.take(counts(0));
-  assert.deepEqual(jobs.putAside, []);
+                  {jobs_put_aside: {jobs: [{id: 'p'}], next: 'z'}}, counts(1)].map(look => { jobs.update(look); return jobs.search?.after; });
+  assert.deepEqual([afters, jobs.deadLettered], [[undefined, '', 'm', 'm', undefined, undefined], [{id: 'p'}]]);
+  jobs.update(counts(0));
+  assert.deepEqual(jobs.deadLettered, []);
 });
 
 test('quantiles lie within their buckets', () => {
@@ -60,13 +60,13 @@ test('quantiles lie within their buckets', () => {
 test('a day of crashes takes bounded memory', () => {
   const model = new Model(), after = watcher(model);
   for (let at = 0; at < 3000; ++at) after(30000, ['started', 'exited', 'restarted', 'parked'], {path: `app/${at}`});
-  for (const kept of [model.events.length, model.routine.length, model.bins.size, model.ends.size, model.lasting.size]) assert.ok(kept > 0 && kept <= 2000, `${kept}`);
+  for (const kept of [model.events.length, model.routine.length, model.bins.size, model.exits.size, model.conditions.size]) assert.ok(kept > 0 && kept <= 2000, `${kept}`);
 });
 
 test('a page that is opened after a restart tells of it for half a minute', () => {
   for (const [uptime_s, is_restart, expected] of [[5, true, ['n1 was restarted']], [40, true, []], [5, false, []]]) {
     const model = new Model(), look = {attention: [], names: [], nodes: [{id: 'n1', life: '2', uptime_s, is_restart, events: {last: 0, skipped: 0, list: []}}]};
-    model.take({}, look, 1e9);
+    model.update({}, look, 1e9);
     assert.deepEqual(attentionOf(model, look).map(line => line.text), expected);
     assert.equal(model.events.length, Number(is_restart));
   }

@@ -8,7 +8,7 @@ import {parseArgs} from 'node:util';
 import {crowd} from '../../../tests/page/crowd.mjs';
 import {faults} from '../../../tests/page/faults.mjs';
 import {launched, openPage, startBrowser} from '../../../tests/page/rig.mjs';
-import {lookEveryMs, Model} from '../../platform/dashboard/web/src/model.js';
+import {pollIntervalMs, Model} from '../../platform/dashboard/web/src/model.js';
 
 async function withBrowser(use) {
   const browser = await startBrowser();
@@ -53,8 +53,8 @@ async function withFiveNodes(use) {
     const [address] = await cluster.pages(), model = new Model();
     let now = Date.now();
     const look = async () => {
-      const question = model.question({node: 'n1', actor: null}, now += lookEveryMs);
-      model.take(question, await askForLook(address, question), now);
+      const question = model.query({node: 'n1', actor: null}, now += pollIntervalMs);
+      model.update(question, await askForLook(address, question), now);
     };
     await sleep(3000);
     await look();
@@ -74,7 +74,7 @@ const cost = () => withFiveNodes(async (nodes, look) => {
   const seconds = 20, ticks = () => nodes.map(one => sum(readFileSync(`/proc/${one.pid}/stat`, 'utf8').split(' ').slice(13, 15).map(Number)));
   const [rest, looked] = await pairOf(async looks => {
     const before = ticks();
-    for (let ms = 0; ms < 1000 * seconds; ms += lookEveryMs) await Promise.all([sleep(lookEveryMs), looks && look()]);
+    for (let ms = 0; ms < 1000 * seconds; ms += pollIntervalMs) await Promise.all([sleep(pollIntervalMs), looks && look()]);
     return ticks().map((one, at) => (one - before[at]) / seconds);
   });
   const [own, ...others] = looked.map((one, at) => one - rest[at]);
@@ -105,7 +105,7 @@ async function underLoad(node, clients, use) {
 const puts = () => withFiveNodes(async (nodes, look) => {
   const all = {};
   for (const clients of [1, 64]) await underLoad(nodes.find(one => one.role === 'leader'), clients, async count => {
-    for (const [name, ms, seconds] of [['a page', lookEveryMs, 40], ['eight pages', lookEveryMs / 8, 10]]) {
+    for (const [name, ms, seconds] of [['a page', pollIntervalMs, 40], ['eight pages', pollIntervalMs / 8, 10]]) {
       const pairs = [];
       while (pairs.length * 2 * ms < 1000 * seconds) pairs.push(await pairOf(async looks => {
         const before = await count();

@@ -16,15 +16,14 @@
 #include <sstream>
 #include <system_error>
 
+#include "bulwark/actors/errno_error.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
-#include "os/errno_error.hpp"
 #include "os/spawn_process.hpp"
 
 namespace bulwark::load {
 
 namespace {
 
-using cluster::throw_errno;
 using cluster::unique_fd;
 using std::chrono::steady_clock;
 

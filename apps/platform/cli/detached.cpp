@@ -16,8 +16,8 @@
 #include <system_error>
 #include <utility>
 
+#include "bulwark/actors/errno_error.hpp"
 #include "bulwark/cluster/log_file.hpp"
-#include "os/errno_error.hpp"
 
 namespace bulwark::cluster {
 

@@ -20,8 +20,8 @@ extern "C" {
 #include <tuple>
 #include <utility>
 
+#include "bulwark/actors/errno_error.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
-#include "errno_error.hpp"
 #include "spawn_process.hpp"
 
 namespace bulwark::cluster {

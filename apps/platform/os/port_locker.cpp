@@ -7,7 +7,7 @@
 
 #include <cstring>
 
-#include "errno_error.hpp"
+#include "bulwark/actors/errno_error.hpp"
 
 namespace bulwark::cluster {
 

@@ -10,7 +10,7 @@
 #include <cstring>
 #include <vector>
 
-#include "errno_error.hpp"
+#include "bulwark/actors/errno_error.hpp"
 
 namespace bulwark::cluster {
 

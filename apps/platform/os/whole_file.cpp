@@ -7,9 +7,9 @@
 #include <fstream>
 #include <iterator>
 
+#include "bulwark/actors/errno_error.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
-#include "errno_error.hpp"
 
 namespace bulwark::cluster {
 

@@ -136,7 +136,7 @@ TEST(json, names_the_field_that_does_not_fit) {
   EXPECT_EQ(problem_of({"pieces", as_json(128)}), "items[1].pieces: expected a whole number, -128 to 127");
   EXPECT_EQ(problem_of({"pieces", as_json(1.5)}), "items[1].pieces: expected a whole number, -128 to 127");
   EXPECT_EQ(problem_of({"how", as_json(-1)}), "items[1].how: expected a whole number, 0 to 255");
-  EXPECT_EQ(problem_of({"name", {}}), "items[1].name: expected a text");
+  EXPECT_EQ(problem_of({"name", {}}), "items[1].name: expected a string");
   EXPECT_EQ(problem_of({"colour", {}}),
             "items[1].colour: there is no such field; expected name, pieces, how");
   EXPECT_EQ(problem_of({"pieces", as_json(-128)}), "none");

@@ -68,7 +68,7 @@ TEST_F(unreached_peers_test, one_on_another_caf_is_named_with_the_way_out_by_who
   const auto guest = other.accept();
   ASSERT_EQ(send_some(guest.get(), greeting_of_the_other_caf(true)), 32);
   EXPECT_TRUE(log->await(unreached(other.port()) + of_two_cafs));
-  EXPECT_EQ(log->count("Build all nodes on the same one"), 1);
+  EXPECT_EQ(log->count("Build all nodes on the same CAF version"), 1);
 }
 
 TEST_F(unreached_peers_test, one_on_another_caf_is_named_by_who_listens) {

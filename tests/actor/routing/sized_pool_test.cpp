@@ -136,7 +136,7 @@ TEST_F(sized_pool_test, the_end_of_the_router_is_the_end_of_sizing_and_nothing_e
   start();
   ask_to_stop(router);
   world.advance(1min);
-  EXPECT_THAT(*tree, InOrder(Crashed("pool/size", Reason("its router has ended"))));
+  EXPECT_THAT(*tree, InOrder(Crashed("pool/size", Reason("its router has exited"))));
   EXPECT_THAT(*tree, Tree({"pool up", "pool/workers up", "pool/workers/w:1 up", "pool/workers/w:2 up",
                            "pool/size down"}));
 }
@@ -146,7 +146,7 @@ TEST_F(sized_pool_test, is_not_started_for_a_router_that_has_ended) {
   ask_to_stop(router);
   start_tree(sized_pool(router, worker(), quick_options()));
   world.advance(10s);
-  EXPECT_THAT(*tree, InOrder(StartFailed("pool/size", Reason("its router has ended")), StartFailed("pool")));
+  EXPECT_THAT(*tree, InOrder(StartFailed("pool/size", Reason("its router has exited")), StartFailed("pool")));
   EXPECT_THAT(*tree, NoEventsFor("pool/workers/w:1"));
 }
 

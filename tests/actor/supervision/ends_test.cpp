@@ -63,7 +63,7 @@ TEST_F(ends, of_a_parent_that_is_no_supervisor_stops_the_tree) {
   const auto reason = watcher.expect_down(root);
   ASSERT_TRUE(reason);
   EXPECT_EQ(*reason, caf::exit_reason::user_shutdown);
-  EXPECT_THAT(error_text(*reason), HasSubstr("the parent supervisor ended"));
+  EXPECT_THAT(error_text(*reason), HasSubstr("the parent supervisor exited"));
 }
 
 TEST_F(ends, of_children_that_are_linked_are_no_orders_to_stop) {

@@ -97,7 +97,7 @@ TEST_F(error_names_test, what_an_error_is_about_goes_before_what_it_means_in_gen
 TEST_F(error_names_test, caf_0_17_tells_what_its_own_errors_mean) {
   EXPECT_THAT(to_string(caf::make_error(caf::sec::request_timeout)),
               AllOf(HasSubstr("system_error(request_timeout)"), HasSubstr("in time")));
-  EXPECT_THAT(to_string(caf::make_error(caf::exit_reason::kill)), HasSubstr("by force"));
+  EXPECT_THAT(to_string(caf::make_error(caf::exit_reason::kill)), HasSubstr("the actor was killed"));
 }
 #endif
 

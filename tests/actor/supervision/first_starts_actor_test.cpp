@@ -44,7 +44,7 @@ TEST_F(late_children, come_up_when_they_can_and_keep_nobody_waiting) {
   EXPECT_EQ(recorder.count(event_kind::started, "app/b"), 1u);
   EXPECT_THAT(
       warning_about("app/a"),
-      HasSubstr("does not run: std::runtime_error: database:\\nconnection refused; it is tried again"));
+      HasSubstr("does not run: std::runtime_error: database:\\nconnection refused; it will be retried"));
   database = true;
   world.advance(5s);
   EXPECT_EQ(successor_of(a.ref, 1), 2);

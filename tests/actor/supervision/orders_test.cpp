@@ -200,7 +200,7 @@ TEST_F(supervisor_orders, a_start_function_that_gives_no_actor_has_failed) {
   start(one_for_one, {});
   const auto reply = launch(start_child{empty});
   ASSERT_TRUE(reply->error);
-  EXPECT_THAT(error_text(*reply->error), HasSubstr("its start function gave no actor"));
+  EXPECT_THAT(error_text(*reply->error), HasSubstr("its start function returned no actor"));
   EXPECT_THAT(states(), IsEmpty());
 }
 

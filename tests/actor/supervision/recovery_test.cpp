@@ -293,7 +293,7 @@ TEST_F(recovery_test, damaged_points_and_those_of_another_version_are_skipped_an
   EXPECT_THAT(given_up[0], HasSubstr("point 5; its state is not understood"));
   EXPECT_THAT(given_up[1], HasSubstr("point 4; its state is not understood"));
   EXPECT_THAT(given_up[2], HasSubstr("point 3; its state has version 2; expected 1"));
-  EXPECT_THAT(given_up[3], HasSubstr("point 2; it is no recovery point, or cut short"));
+  EXPECT_THAT(given_up[3], HasSubstr("point 2; it is not a recovery point, or is truncated"));
   EXPECT_THAT(told(event_kind::restored), ElementsAre(HasSubstr("point 1")));
   EXPECT_THAT(store->numbers(), ElementsAre(1));
 }

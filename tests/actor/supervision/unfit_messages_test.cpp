@@ -83,7 +83,7 @@ TEST_F(unfit_messages, that_a_service_does_not_understand_are_told_with_its_name
   start(restart_strategy::one_for_one, {a.as_child()});
   EXPECT_THAT(problem_with<int>(a.ref, shop::refund{}),
               AllOf(HasSubstr("unexpected_message"), HasSubstr("\"a\" does not understand shop::refund")));
-  EXPECT_EQ(log->count("\"a\" does not understand shop::refund: none of its handlers takes that"), 1);
+  EXPECT_EQ(log->count("\"a\" does not understand shop::refund: none of its handlers accepts that type"), 1);
   EXPECT_EQ(successor_of(a.ref, 1), 2);
 }
 

@@ -43,7 +43,7 @@ class Refusals(Machines):
         self.assertIn("not let in", answers.pop())
         self.assertEqual(self.log(1).count("admin: refused"), 1)
         self.assertIn("The token was not sent", self.typed(3, "join", door(1), self.invitation(4)[2], code=1))
-        self.assertIn("no token", self.typed(3, "join", door(1), "bw1.x", code=2))
+        self.assertIn("token is invalid", self.typed(3, "join", door(1), "bw1.x", code=2))
         self.assertIn("not let in", self.typed(3, "login", *good[1:], code=1))
         for line in (used, ended, good):
             self.assertNotIn(line[2][-32:], self.log(1) + (self.data(1) / "node.json").read_text())

@@ -45,7 +45,7 @@ TEST(event, of_a_storm_tells_how_often_and_for_how_long) {
   event.within = 10s;
   EXPECT_EQ(
       to_string(event),
-      "crash_storm clients/front (generation 3, restarts: 2; 1000 ends within 10000.0 ms, the last: boom)");
+      "crash_storm clients/front (generation 3, restarts: 2; 1000 exits within 10000.0 ms, the last: boom)");
 }
 
 TEST(event, of_a_pool_tells_both_sizes_and_why) {

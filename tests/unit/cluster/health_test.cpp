@@ -125,13 +125,13 @@ const row verdict_rows[] = {
      [](auto& v) {
        for (auto& n : v.nodes) n.quorum = false;
      },
-     exit_code::no_quorum, "no node hears from a quorum"},
+     exit_code::no_quorum, "no node can reach a quorum"},
     {"two_leaders", [](auto& v) { v.nodes[2].leader = "n3"; }, exit_code::unhealthy, "n3 follows n3, not n1"},
     {"broken_link", [](auto& v) { v.nodes[2].peers[0].state = "suspect"; }, exit_code::unhealthy,
-     "n3 does not hear n1 (suspect)"},
+     "n3 cannot reach n1 (suspect)"},
     {"not_watched", [](auto& v) { v.nodes[2].peers[0].state = "connected"; }, exit_code::ok, nullptr},
     {"broken_link_to_one_that_is_not_watched", [](auto& v) { v.nodes[2].peers[0].state = "unconnected"; },
-     exit_code::unhealthy, "n3 does not hear n1 (unconnected)"},
+     exit_code::unhealthy, "n3 cannot reach n1 (unconnected)"},
     {"small_lag", [](auto& v) { v.nodes[2].applied = 4000; }, exit_code::ok, nullptr},
     {"laggard", [](auto& v) { v.nodes[2].applied = 3999; }, exit_code::unhealthy, "n3 is 1001 slots behind"},
     {"warned",
@@ -151,7 +151,7 @@ const row verdict_rows[] = {
        v.launched = false;
        take_down(v, 5);
      },
-     exit_code::unreachable, "does not run"},
+     exit_code::unreachable, "is not running"},
 };
 
 void find_unusual(cluster_view& view, const std::string& id, std::size_t observers) {
@@ -169,8 +169,9 @@ TEST(unusual_nodes, are_noted_if_half_of_their_observers_say_so) {
   find_unusual(view, "n3", 2);
   const auto judged = judge(view);
   EXPECT_EQ(judged.code, exit_code::ok) << "unusual is no fault";
-  EXPECT_EQ(judged.notes, std::vector<std::string>{
-                              "n3 behaves unusually: its round trip is far above what it was (score 12.3)"});
+  EXPECT_EQ(judged.notes,
+            std::vector<std::string>{
+                "n3 behaves unusually: its round trip is far above its usual level (score 12.3)"});
   EXPECT_NE(status_text(view, judged, false).find("~ n3 behaves unusually"), std::string::npos);
 }
 

@@ -126,7 +126,7 @@ TEST_F(node_deadlines, one_that_is_being_held_is_not_restarted) {
   ASSERT_TRUE(came(kind::node_ready, "n1"));
   auto held = std::async(std::launch::async, [this] { return order("hold", "n1"); });
   ASSERT_TRUE(eventually([&] { return state_of(0) == "draining"; }));
-  EXPECT_THAT(order("restart", "n1"), HasSubstr("n1 is being held"));
+  EXPECT_THAT(order("restart", "n1"), HasSubstr("n1 is being stopped by a drain or rebuild"));
   EXPECT_THAT(held.get(), HasSubstr(R"("ok":true)"));
 }
 

@@ -43,8 +43,8 @@ TEST_F(conversation_test, what_a_client_calls_itself_is_bounded) {
   it.received("client setname " + long_name + "\r\nclient setinfo lib-name " + long_name +
               "\r\nhello 2 setname " + long_name + "\r\nclient getname\r\n");
   EXPECT_EQ(talk_on(),
-            "-ERR Client names have at most 256 bytes\r\n-ERR lib-name has at most 256 bytes\r\n"
-            "-ERR Client names have at most 256 bytes\r\n$-1\r\n");
+            "-ERR Client names must not exceed 256 bytes\r\n-ERR lib-name must not exceed 256 bytes\r\n"
+            "-ERR Client names must not exceed 256 bytes\r\n$-1\r\n");
 }
 
 TEST_F(conversation_test, a_session_runs_a_numbered_command_once) {
@@ -147,9 +147,9 @@ TEST_F(conversation_test, what_is_no_stale_read_is_never_asked) {
   for (const auto& [line, error] : std::vector<std::pair<std::string, std::string>>{
            {"stale 5", "-ERR wrong number of arguments for 'stale' command"},
            {"stale -1 get k",
-            "-ERR the age that a stale read may have must be an integer of milliseconds from 0"},
-           {"stale 5s get k", "-ERR the age that a stale read may have"},
-           {"stale 86400001 get k", "-ERR the age that a stale read may have"},
+            "-ERR the maximum age of a stale read must be an integer of milliseconds from 0"},
+           {"stale 5s get k", "-ERR the maximum age of a stale read"},
+           {"stale 86400001 get k", "-ERR the maximum age of a stale read"},
            {"stale 5 set k v", "-ERR STALE runs commands that only read keys, not 'set'"},
            {"stale 5 ping", "-ERR STALE runs commands that only read keys, not 'ping'"},
            {"stale 5 stale 5 get k", "-ERR STALE runs commands that only read keys, not 'stale'"},

@@ -158,7 +158,7 @@ TEST_F(transactions_test, are_bounded_in_commands_and_bytes) {
                  "\r\nexec\r\n");
   EXPECT_EQ(other.advance(), conversation::need::input);
   EXPECT_EQ(other.take_output(),
-            fine + queued + "-ERR too long a transaction: at most 100 bytes\r\n" + abort_by_errors);
+            fine + queued + "-ERR the transaction is too long: at most 100 bytes\r\n" + abort_by_errors);
   EXPECT_EQ(say("get n\r\n"), "$-1\r\n");
 }
 
@@ -168,7 +168,7 @@ TEST_F(transactions_test, watch_a_bounded_number_of_keys_and_bytes) {
             fine + "-ERR too many keys are watched: at most 2\r\n" + fine + queued + abort_by_watch);
   limits.transactions.watched_bytes_max = 1000;
   EXPECT_EQ(say(multibulk("watch " + std::string(950, 'k'))),
-            "-ERR too long keys are watched: at most 1000 bytes together\r\n");
+            "-ERR the watched keys are too long: at most 1000 bytes together\r\n");
   EXPECT_EQ(say("multi\r\nincr n\r\nexec\r\n"), fine + queued + abort_by_watch);
   EXPECT_THAT(say(multibulk("watch a " + std::string(limits.key_bytes_max + 1, 'k'))),
               StartsWith("-ERR key is too long"));
@@ -178,7 +178,7 @@ TEST_F(transactions_test, watch_a_bounded_number_of_keys_and_bytes) {
 TEST_F(transactions_test, hold_no_more_than_all_clients_may) {
   server.bytes_max = 150;
   EXPECT_EQ(say("watch a\r\n"), fine);
-  const std::string busy = "-BUSY Clients hold too much in buffers; the transaction cannot run\r\n";
+  const std::string busy = "-BUSY The client buffers of this node are full; the transaction cannot run\r\n";
   EXPECT_EQ(say("multi\r\nset k " + std::string(40, 'x') + "\r\nexec\r\n"), fine + busy + abort_by_errors);
   EXPECT_EQ(say("watch a b\r\nmulti\r\nexec\r\n"), busy + fine + abort_by_watch);
   EXPECT_EQ(server.taken, 0u);

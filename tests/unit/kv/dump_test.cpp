@@ -56,8 +56,8 @@ TEST_F(dumping, gives_the_moment_at_which_it_began) {
 }
 
 TEST_F(dumping, comes_between_two_marks_and_ends_the_connection) {
-  EXPECT_THAT(ask("sync"), StartsWith("-ERR no Redis can replicate"));
-  EXPECT_THAT(ask("replconf listening-port 6379"), StartsWith("-ERR no Redis can replicate"));
+  EXPECT_THAT(ask("sync"), StartsWith("-ERR Redis cannot replicate from"));
+  EXPECT_THAT(ask("replconf listening-port 6379"), StartsWith("-ERR Redis cannot replicate from"));
   EXPECT_EQ(ask("replconf capa eof rdb-only 1"), ok_reply);
   const auto reply = ask("sync");
   const auto mark = reply.substr(5, 40);
@@ -110,7 +110,7 @@ TEST_F(dumping, is_for_those_who_may_read_every_key) {
 
 TEST_F(dumping, is_not_mixed_with_messages) {
   for (const auto* line : {"hello 3", "subscribe news", "replconf rdb-only 1"}) ask(line);
-  EXPECT_THAT(ask("sync"), StartsWith("-ERR messages would"));
+  EXPECT_THAT(ask("sync"), StartsWith("-ERR SYNC is not allowed on a connection with subscriptions"));
 }
 
 }  // namespace

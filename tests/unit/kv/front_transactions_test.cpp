@@ -33,7 +33,7 @@ TEST(front_transactions, hold_no_more_than_all_clients_may) {
     int queued = 0;
     std::string reply;
     while (queued < 100 && (reply = client.ask(set)) == "+QUEUED\r\n") ++queued;
-    EXPECT_THAT(reply, StartsWith("-BUSY Clients hold too much in buffers"));
+    EXPECT_THAT(reply, StartsWith("-BUSY The client buffers of this node are full"));
     return queued;
   };
   const auto queued = queue_all(greedy);

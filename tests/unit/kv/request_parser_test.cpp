@@ -74,7 +74,7 @@ const row rows[] = {
     {"a_gibibyte_is_announced", "*1\r\n$1073741824\r\n", {{"error", "Protocol error: invalid bulk length"}}},
     {"bulk_too_long_for_its_length",
      "*1\r\n$1\r\nab\r\n",
-     {{"error", "Protocol error: expected CRLF behind a bulk"}}},
+     {{"error", "Protocol error: expected CRLF after a bulk string"}}},
 };
 
 class request_table : public testing::TestWithParam<row> {};

@@ -224,8 +224,8 @@ TEST(depends_on, can_be_changed_to_earlier_siblings_that_are_not_named_along) {
   n.depends_on = {"c"};
   EXPECT_EQ(run.plan.change(run.plan.flags(), {b, n}), "");
   a.depends_on = {"b"};
-  EXPECT_THAT(run.plan.change(run.plan.flags(), {a}), HasSubstr("does not stand before it"));
-  EXPECT_THAT(run.plan.change(run.plan.flags(), {named("b"), a}), HasSubstr("does not stand before it"));
+  EXPECT_THAT(run.plan.change(run.plan.flags(), {a}), HasSubstr("is not listed before it"));
+  EXPECT_THAT(run.plan.change(run.plan.flags(), {named("b"), a}), HasSubstr("is not listed before it"));
 }
 
 TEST(depends_on, does_not_bring_back_a_child_that_was_terminated_while_it_waited) {

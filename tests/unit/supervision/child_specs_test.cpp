@@ -78,7 +78,7 @@ TEST(child_specs, that_cannot_work_are_refused_with_the_reason) {
          spec.own_limit = restart_limit{10'000'001, 1s};
        }},
       {"initial delay", [](auto& spec) { spec.delays.initial = 0s; }},
-      {"does not stand before", [](auto& spec) { spec.depends_on = {"a"}; }},
+      {"is not listed before", [](auto& spec) { spec.depends_on = {"a"}; }},
       {"two children", [](auto& spec) { spec.id = "first"; }},
   };
   for (const auto& [words, spoil] : refusals) {

@@ -135,7 +135,7 @@ TEST(first_starts, that_are_tried_again_follow_rules_and_limits_of_their_own) {
   plan_run other{patient(restart_strategy::one_for_one), {escalating}};
   other.broken = {"c"};
   other.begin();
-  EXPECT_THAT(other.why_gave_up, testing::HasSubstr("to be escalated"));
+  EXPECT_THAT(other.why_gave_up, testing::HasSubstr("its rules escalate the failure"));
 }
 
 TEST(first_starts, of_temporary_children_are_never_tried_again) {

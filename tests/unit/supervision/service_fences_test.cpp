@@ -176,7 +176,7 @@ TEST(service_fences, what_stands_from_before_is_looked_after_and_its_number_is_n
 }
 
 TEST(service_fences, reasons_have_words) {
-  EXPECT_THAT(to_string(fence_reason::life_over), testing::HasSubstr("life"));
+  EXPECT_THAT(to_string(fence_reason::life_over), testing::HasSubstr("incarnation of its node is over"));
   EXPECT_THAT(to_string(fence_reason::taken), testing::HasSubstr("belongs to another"));
   EXPECT_THAT(to_string(fence_reason::given_up), testing::HasSubstr("given up"));
 }
