@@ -8,6 +8,7 @@
 #include <system_error>
 #include <vector>
 
+#include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/actors/router.hpp"
 #include "bulwark/actors/service_actor.hpp"
@@ -48,7 +49,7 @@ struct accounts {
   std::int64_t apply(std::int64_t amount) { return total += amount; }
   std::int64_t total = 0;
 };
-BULWARK_OBJECT(accounts, BULWARK_FIELD(total))
+BULWARK_FIELDS(accounts)
 
 void groups(caf::actor_system& system, const peer_address& n2, const peer_address& n3) {
   group_host host{
@@ -75,9 +76,9 @@ struct place {
   std::uint32_t pieces = 0;
   std::string note;
 };
-BULWARK_OBJECT(place, BULWARK_FIELD(id), BULWARK_FIELD(pieces), BULWARK_FIELD(note))
 
 }  // namespace versions
+BULWARK_MESSAGES(versions, 1300, place)
 
 namespace across_nodes {
 
@@ -95,7 +96,7 @@ struct ledger {
   std::int64_t apply(std::int64_t cents) { return total += cents; }
   std::int64_t total = 0;
 };
-BULWARK_OBJECT(ledger, BULWARK_FIELD(total))
+BULWARK_FIELDS(ledger)
 
 std::vector<child> counters(const services& names) {
   const auto number = std::to_string(names.node());
