@@ -61,6 +61,10 @@ if(TARGET bulwark_testkit)
   install(EXPORT bulwark-testkit-targets NAMESPACE bulwark:: DESTINATION "${package_dir}" COMPONENT development)
 endif()
 
+install(CODE "
+  include(\"${PROJECT_SOURCE_DIR}/cmake/internal_headers.cmake\")
+  mark_internal_headers(\${CMAKE_INSTALL_MANIFEST_FILES})" COMPONENT development)
+
 set(component_names ${libraries})
 list(TRANSFORM component_names REPLACE "^bulwark_" "")
 set(main_names actors supervision consensus program)  # those that the manual names come first
@@ -72,7 +76,7 @@ list(PREPEND component_names ${main_names})
 list(JOIN component_names " " component_names)
 configure_package_config_file(cmake/bulwarkConfig.cmake.in "${PROJECT_BINARY_DIR}/bulwarkConfig.cmake"
   INSTALL_DESTINATION "${package_dir}" PATH_VARS testkit_archive NO_SET_AND_CHECK_MACRO NO_CHECK_REQUIRED_COMPONENTS_MACRO)
-write_basic_package_version_file("${PROJECT_BINARY_DIR}/bulwarkConfigVersion.cmake" COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file("${PROJECT_BINARY_DIR}/bulwarkConfigVersion.cmake" COMPATIBILITY AnyNewerVersion)
 install(FILES "${PROJECT_BINARY_DIR}/bulwarkConfig.cmake" "${PROJECT_BINARY_DIR}/bulwarkConfigVersion.cmake" cmake/FindCAF.cmake
   DESTINATION "${package_dir}" COMPONENT development)
 

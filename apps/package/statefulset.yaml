@@ -59,7 +59,7 @@ spec:
             matchLabels: {app: bulwark}
       containers:
         - name: bulwark
-          image: registry.example/bulwark:0.1.0
+          image: registry.example/bulwark:0.2.0
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
           args:

@@ -19,7 +19,7 @@ if(BULWARK_GIT_URL)
   FetchContent_Declare(bulwark GIT_REPOSITORY "${BULWARK_GIT_URL}" GIT_TAG "${BULWARK_GIT_TAG}")
   FetchContent_MakeAvailable(bulwark)
 else()
-  find_package(bulwark 0.1 REQUIRED COMPONENTS program testkit)
+  find_package(bulwark 0.2 REQUIRED COMPONENTS program testkit)
 endif()
 
 add_executable(hello main.cpp)
