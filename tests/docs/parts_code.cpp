@@ -53,19 +53,36 @@ using namespace bulwark;
 using namespace bulwark::testkit;
 using namespace std::chrono_literals;
 
-caf::behavior reserving(service_actor* self, const caf::actor& shelves, const caf::actor& book) {
-  return handlers(self, [=](const depot::reserve& what) {
-    std::vector<later<int>> each;
+caf::behavior reserving(service_actor* self, const caf::actor& shelves, const caf::actor& orders) {
+  return handlers(self, [=](const depot::reserve& request) {
+    std::vector<later<int>> lookups;
     // NOLINTNEXTLINE(performance-inefficient-vector-operation)
-    for (const auto& one : what.items)
-      each.push_back(ask(shelves, 1s, depot::stock{one.name}).reads_only().retry());
-    return when_all(each)
+    for (const auto& item : request.items)
+      lookups.push_back(ask(shelves, 1s, depot::stock{item.name}).reads_only().retry());
+    return when_all(lookups)
         .then([=](const std::vector<int>& counts) -> later<bool> {
           if (std::ranges::count(counts, 0) > 0) return false;
-          return ask(book, 5s, what);
+          return ask(orders, 5s, request);
         })
         .within(8s);
   });
+}
+
+caf::behavior rejecting(service_actor* self) {
+  return handlers(self, [](const depot::stock& request) -> later<int> {
+    if (request.name.empty())
+      return caf::make_error(caf::sec::invalid_argument, std::string{"the name is empty"});
+    return 12;
+  });
+}
+
+std::vector<http_route> stock_routes(const services& names) {
+  const auto get_stock = [names](const http_call& request) {
+    return ask(names.router("depot"), 5s, depot::stock{request.key}).then([](int count) {
+      return as_json(count);
+    });
+  };
+  return {{.method = "GET", .path = "/stock/{key}", .answer_schema = json_schema<int>(), .call = get_stock}};
 }
 
 std::string ship(const post::parcel&);
@@ -84,9 +101,9 @@ auto submitting(const services& names, std::chrono::system_clock::time_point mid
 caf::behavior shopping(keyed_actor<carts::cart>* self) {
   return handlers(
       self,
-      [self](const carts::add& what) {
+      [self](const carts::add& request) {
         self->remind("abandoned", 24h);
-        return self->kept().pieces += what.pieces;
+        return self->kept().pieces += request.pieces;
       },
       [self](const reminder&) { self->kept() = {}; });
 }
