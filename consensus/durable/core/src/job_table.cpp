@@ -10,16 +10,16 @@ namespace bulwark::consensus::jobs {
 
 namespace {
 
-/// Bound the time of one call.
+/// Limits the jobs that one command expires or makes ready, which bounds its run time.
 constexpr std::size_t moved_max = 4096;
 /// A node may take this much longer to exit than its lease lasts.
 constexpr std::int64_t exit_margin_ms = 2000;
-/// Beyond the year 30 000: sums of two cannot overflow.
+/// This time is after the year 30 000, and the sum of two such times cannot overflow.
 constexpr std::int64_t time_ms_max = 1'000'000'000'000'000;
 
 bool is_time(std::int64_t ms) { return ms >= 0 && ms <= time_ms_max; }
 
-auto place_of(const job& stored) {
+auto queue_key_of(const job& stored) {
   std::int64_t rank = 0;
   if (stored.state == job_state::ready) rank = -std::int64_t{stored.priority};
   if (stored.state == job_state::put_aside) rank = -std::int64_t{stored.crashes};
@@ -57,79 +57,80 @@ const char* to_string(job_state state) noexcept {
 
 // -- the index ----------------------------------------------------------------------------------------------
 
-job_table::queue& job_table::index::queue_of(const job& one) {
-  switch (one.state) {
+job_table::queue& job_table::index::queue_of(const job& stored) {
+  switch (stored.state) {
     case job_state::waiting:
-      if (crash_policy::is_suspect(one.crashes)) return kinds[one.kind].suspects;
-      return kinds[one.kind].waiting;
-    case job_state::ready: return kinds[one.kind].ready;
-    case job_state::running: return held[one.runner.id];
+      if (crash_policy::is_suspect(stored.crashes)) return kinds[stored.kind].suspects;
+      return kinds[stored.kind].waiting;
+    case job_state::ready: return kinds[stored.kind].ready;
+    case job_state::running: return held[stored.runner.id];
     case job_state::done: return done;
     case job_state::put_aside: break;
   }
-  return kinds[one.kind].put_aside;
+  return kinds[stored.kind].put_aside;
 }
 
-void job_table::index::add(entry& one) {
-  queue_of(one.second).emplace(place_of(one.second), &one);
-  bytes += weight_of(one.first, one.second);
-  if (one.second.state == job_state::done) done_bytes += weight_of(one.first, one.second);
-  if (one.second.state == job_state::running) ++kinds[one.second.kind].running;
+void job_table::index::add(entry& stored) {
+  queue_of(stored.second).emplace(queue_key_of(stored.second), &stored);
+  bytes += weight_of(stored.first, stored.second);
+  if (stored.second.state == job_state::done) done_bytes += weight_of(stored.first, stored.second);
+  if (stored.second.state == job_state::running) ++kinds[stored.second.kind].running;
 }
 
-void job_table::index::remove(entry& one) {
-  auto& from = queue_of(one.second);
-  from.erase(place_of(one.second));
-  bytes -= weight_of(one.first, one.second);
-  if (one.second.state == job_state::done) done_bytes -= weight_of(one.first, one.second);
-  if (one.second.state != job_state::running) return;
-  --kinds[one.second.kind].running;
-  if (from.empty()) held.erase(one.second.runner.id);
+void job_table::index::remove(entry& stored) {
+  auto& source = queue_of(stored.second);
+  source.erase(queue_key_of(stored.second));
+  bytes -= weight_of(stored.first, stored.second);
+  if (stored.second.state == job_state::done) done_bytes -= weight_of(stored.first, stored.second);
+  if (stored.second.state != job_state::running) return;
+  --kinds[stored.second.kind].running;
+  if (source.empty()) held.erase(stored.second.runner.id);
 }
 
 job_table::index& job_table::indexed() const {
   if (!index_) {
     index_ = index{};
-    for (const auto& one : kept.jobs) index_->add(const_cast<entry&>(one));
+    for (const auto& stored : kept.jobs) index_->add(const_cast<entry&>(stored));
   }
   return *index_;
 }
 
 template <class Change>
-void job_table::change(entry& one, Change how) {
-  kept.jobs.before_change(one.first);
-  indexed().remove(one);
-  how(one.second);
-  indexed().add(one);
+void job_table::change(entry& stored, Change modify) {
+  kept.jobs.before_change(stored.first);
+  indexed().remove(stored);
+  modify(stored.second);
+  indexed().add(stored);
 }
 
-void job_table::forget(entry& one) {
-  kept.jobs.before_change(one.first);
-  indexed().remove(one);
-  kept.jobs.erase(kept.jobs.find(one.first));
+void job_table::erase(entry& stored) {
+  kept.jobs.before_change(stored.first);
+  indexed().remove(stored);
+  kept.jobs.erase(kept.jobs.find(stored.first));
 }
 
 // -- commands -----------------------------------------------------------------------------------------------
 
-submitted job_table::apply(const submit& what) {
-  if (what.id.empty() || what.id.size() > id_bytes_max || what.input.size() > value_bytes_max ||
-      !is_time(what.due_ms) || !is_time(what.every_ms))
+submitted job_table::apply(const submit& command) {
+  if (command.id.empty() || command.id.size() > id_bytes_max || command.input.size() > value_bytes_max ||
+      !is_time(command.due_ms) || !is_time(command.every_ms))
     return {admission::invalid};
-  kept.schemas.add(what.schemas);
-  if (const auto known = kept.jobs.find(what.id); known != kept.jobs.end())
-    return {known->second.kind == what.kind ? update_recurring(*known, what) : admission::of_another_kind};
-  job made{.kind = what.kind,
-           .state = what.due_ms > what.now_ms ? job_state::waiting : job_state::ready,
-           .input = what.input,
-           .priority = what.priority,
-           .due_ms = what.due_ms,
-           .every_ms = what.every_ms,
-           .first_ms = what.due_ms};
-  if (!make_room(weight_of(what.id, made), what.now_ms)) return {admission::full};
-  made.number = ++kept.numbers;
-  kept.kinds.try_emplace(what.kind);
-  kept.jobs.before_change(what.id);
-  indexed().add(*kept.jobs.emplace(what.id, std::move(made)).first);
+  kept.schemas.add(command.schemas);
+  if (const auto known = kept.jobs.find(command.id); known != kept.jobs.end())
+    return {known->second.kind == command.kind ? update_recurring(*known, command)
+                                               : admission::of_another_kind};
+  job created{.kind = command.kind,
+              .state = command.due_ms > command.now_ms ? job_state::waiting : job_state::ready,
+              .input = command.input,
+              .priority = command.priority,
+              .due_ms = command.due_ms,
+              .every_ms = command.every_ms,
+              .first_ms = command.due_ms};
+  if (!make_room(weight_of(command.id, created), command.now_ms)) return {admission::full};
+  created.number = ++kept.numbers;
+  kept.kinds.try_emplace(command.kind);
+  kept.jobs.before_change(command.id);
+  indexed().add(*kept.jobs.emplace(command.id, std::move(created)).first);
   return {admission::taken};
 }
 
@@ -138,7 +139,7 @@ bool job_table::make_room(std::size_t bytes, std::int64_t now_ms) {
   while (usage.bytes + bytes > limit()) {
     if (usage.done.empty()) return false;
     if (is_version_2() && !is_due(usage.done, now_ms)) kept.last_eviction_ms = now_ms;
-    forget(*usage.done.begin()->second);
+    erase(*usage.done.begin()->second);
   }
   return true;
 }
@@ -165,16 +166,16 @@ admission job_table::update_recurring(entry& known, const submit& command) {
   return admission::known;
 }
 
-handout job_table::apply(const exchange& what) {
-  const auto how = kept.roll.admit(what.runner);
-  if (how == exchange_is::outdated) return {.is_dismissed = true};
-  if (how == exchange_is::fresh) execute(what);
-  handout given{.has_suspects = has_suspects(what.wants, what.now_ms)};
-  if (const auto held = indexed().held.find(what.runner.id); held != indexed().held.end())
+handout job_table::apply(const exchange& command) {
+  const auto freshness = kept.roll.admit(command.runner);
+  if (freshness == exchange_is::outdated) return {.is_dismissed = true};
+  if (freshness == exchange_is::fresh) execute(command);
+  handout reply{.has_suspects = has_suspects(command.wants, command.now_ms)};
+  if (const auto held = indexed().held.find(command.runner.id); held != indexed().held.end())
     for (const auto& [place, stored] : held->second)
-      if (stored->second.runner == what.runner) given.jobs.push_back(with_id(*stored));
-  given.schemas = schemas_of(given.jobs);
-  return given;
+      if (stored->second.runner == command.runner) reply.jobs.push_back(with_id(*stored));
+  reply.schemas = schemas_of(reply.jobs);
+  return reply;
 }
 
 void job_table::execute(const exchange& command) {
@@ -182,72 +183,72 @@ void job_table::execute(const exchange& command) {
   const auto& runner = command.runner;
   if (command.bytes_max > 0) kept.bytes_max = command.bytes_max;
   kept.schemas.add(command.schemas);
-  // Nobody watches those that hold nothing, so the next one of their node takes them off the roll.
+  // Runners without jobs are not monitored, so the next runner of their node removes them from the table.
   if (runner.turn == 1)
     std::erase_if(kept.roll.holders, [&](const auto& other) {
       return other.second.node == runner.node && other.first != runner.id &&
              !queues.held.contains(other.first);
     });
-  for (const auto& result : command.reports) take(result, command.now_ms);
+  for (const auto& result : command.reports) apply_report(result, command.now_ms);
   for (const auto& lost : command.silent)
     if (kept.roll.dismiss(lost)) evict(lost, command);
   for (auto left = moved_max; left > 0 && is_due(queues.done, command.now_ms); --left)
-    forget(*queues.done.begin()->second);
+    erase(*queues.done.begin()->second);
   std::size_t bytes = 0;
   bool may_isolate = command.may_isolate;
-  for (const auto& wanted : command.wants) hand_out(wanted, command, bytes, may_isolate);
+  for (const auto& wanted : command.wants) assign_jobs(wanted, command, bytes, may_isolate);
   if (command.leaves && command.awaits_exit)
     kept.exiting_runners.insert(runner.id);
   else if (command.leaves && kept.roll.dismiss(runner))
-    give_back_all(runner.id, 0);
+    requeue_all(runner.id, 0);
   std::erase_if(kept.exiting_runners, [&](std::uint64_t id) { return !queues.held.contains(id); });
 }
 
-void job_table::take(const report& what, std::int64_t now_ms) {
-  const auto found = kept.jobs.find(what.id);
+void job_table::apply_report(const report& result, std::int64_t now_ms) {
+  const auto found = kept.jobs.find(result.id);
   if (found == kept.jobs.end()) return;
-  if (found->second.state != job_state::running || found->second.token != what.token)
+  if (found->second.state != job_state::running || found->second.token != result.token)
     ++kept.kinds[found->second.kind].late;
   else
-    change(*found, [&](job& one) {
-      one.crashes = 0;
-      end_try(one, what, now_ms);
+    change(*found, [&](job& stored) {
+      stored.crashes = 0;
+      finish_attempt(stored, result, now_ms);
     });
 }
 
-void job_table::end_try(job& one, const report& how, std::int64_t now_ms) {
-  auto& so_far = kept.kinds[one.kind];
+void job_table::finish_attempt(job& stored, const report& result, std::int64_t now_ms) {
+  auto& totals = kept.kinds[stored.kind];
   now_ms = std::clamp<std::int64_t>(now_ms, 0, time_ms_max);
-  one.due_ms = now_ms + std::clamp<std::int64_t>(how.for_ms, 0, time_ms_max);
-  if (how.how == attempt_outcome::succeeded) {
-    ++so_far.done;
-    one.state = job_state::done;
-    one.output = how.output;
+  stored.due_ms = now_ms + std::clamp<std::int64_t>(result.for_ms, 0, time_ms_max);
+  if (result.how == attempt_outcome::succeeded) {
+    ++totals.done;
+    stored.state = job_state::done;
+    stored.output = result.output;
   } else {
-    one.problem = how.problem.substr(0, problem_bytes_max);
-    const bool is_last = how.how == attempt_outcome::failed_for_good || one.tries >= one.tries_max;
-    one.state = is_last ? job_state::put_aside : job_state::waiting;
+    stored.problem = result.problem.substr(0, problem_bytes_max);
+    const bool is_last = result.how == attempt_outcome::failed_for_good || stored.tries >= stored.tries_max;
+    stored.state = is_last ? job_state::put_aside : job_state::waiting;
     if (!is_last) {
-      ++so_far.retries;
+      ++totals.retries;
       return;
     }
-    if (is_version_2()) ++so_far.final_failures;
+    if (is_version_2()) ++totals.final_failures;
   }
-  if (one.every_ms > 0 && one.crashes < crash_policy::dead_letter_after) {
-    one.state = job_state::waiting;
-    // In version 1, a manual run before the first scheduled run replaced that.
-    one.due_ms = next_run_after(one, is_version_2() ? now_ms : std::max(now_ms, one.first_ms));
-    one.tries = 0;
-  } else if (one.state == job_state::done &&
-             (!is_version_2() || one.input.bytes.size() > done_input_bytes_max)) {
-    std::string{}.swap(one.input.bytes);
+  if (stored.every_ms > 0 && stored.crashes < crash_policy::dead_letter_after) {
+    stored.state = job_state::waiting;
+    // In version 1, a manual run before the first scheduled run replaced that scheduled run.
+    stored.due_ms = next_run_after(stored, is_version_2() ? now_ms : std::max(now_ms, stored.first_ms));
+    stored.tries = 0;
+  } else if (stored.state == job_state::done &&
+             (!is_version_2() || stored.input.bytes.size() > done_input_bytes_max)) {
+    std::string{}.swap(stored.input.bytes);
   }
 }
 
 void job_table::evict(const holder& lost, const exchange& command) {
   if (kept.exiting_runners.contains(lost.id)) {
     const bool has_restarted = lost.node == command.runner.node;
-    return give_back_all(lost.id, has_restarted ? 0 : command.now_ms + exit_margin_ms);
+    return requeue_all(lost.id, has_restarted ? 0 : command.now_ms + exit_margin_ms);
   }
   const auto& held = indexed().held;
   const bool ran_alone = held.contains(lost.id) && held.at(lost.id).size() == 1;
@@ -269,10 +270,10 @@ void job_table::count_crash(job& lost, bool ran_alone, std::int64_t now_ms) {
     result.how = attempt_outcome::failed_for_good;
     result.problem = "it crashed its node " + std::to_string(lost.crashes) + " times in a row";
   }
-  end_try(lost, result, now_ms);
+  finish_attempt(lost, result, now_ms);
 }
 
-void job_table::give_back_all(std::uint64_t runner, std::int64_t not_before_ms) {
+void job_table::requeue_all(std::uint64_t runner, std::int64_t not_before_ms) {
   const auto& held = indexed().held;
   while (held.contains(runner))
     change(*held.at(runner).begin()->second, [&](job& running) {
@@ -293,47 +294,48 @@ void job_table::start_attempt(entry& next, const want& wanted, const holder& run
   });
 }
 
-void job_table::hand_out(const want& wanted, const exchange& to, std::size_t& bytes, bool& may_isolate) {
+void job_table::assign_jobs(const want& wanted, const exchange& command, std::size_t& bytes,
+                            bool& may_isolate) {
   auto room = room_for(wanted);
   for (auto* queues : queues_for(wanted)) {
     if (room == 0) return;
-    for (auto left = moved_max; left > 0 && is_due(queues->waiting, to.now_ms); --left)
+    for (auto left = moved_max; left > 0 && is_due(queues->waiting, command.now_ms); --left)
       change(*queues->waiting.begin()->second, [](job& due) { due.state = job_state::ready; });
-    if (may_isolate && is_due(queues->suspects, to.now_ms)) {
-      start_attempt(*queues->suspects.begin()->second, wanted, to.runner);
+    if (may_isolate && is_due(queues->suspects, command.now_ms)) {
+      start_attempt(*queues->suspects.begin()->second, wanted, command.runner);
       may_isolate = false;
       --room;
     }
     for (; room > 0 && !queues->ready.empty() && bytes < batch_bytes_max; --room) {
       auto& next = *queues->ready.begin()->second;
       bytes += weight_of(next.first, next.second);
-      start_attempt(next, wanted, to.runner);
+      start_attempt(next, wanted, command.runner);
     }
   }
 }
 
-std::uint64_t job_table::apply(const steer& what) {
-  const auto make_ready = [&](job& one) {
-    one.state = job_state::ready;
-    one.due_ms = what.now_ms;
-    one.tries = 0;
-    one.crashes = 0;
+std::uint64_t job_table::apply(const steer& command) {
+  const auto make_ready = [&](job& stored) {
+    stored.state = job_state::ready;
+    stored.due_ms = command.now_ms;
+    stored.tries = 0;
+    stored.crashes = 0;
   };
-  if (what.what == order::pause || what.what == order::resume) {
-    const bool pauses = what.what == order::pause;
-    return std::exchange(kept.kinds[what.whom].is_paused, pauses) != pauses ? 1 : 0;
+  if (command.what == order::pause || command.what == order::resume) {
+    const bool pauses = command.what == order::pause;
+    return std::exchange(kept.kinds[command.whom].is_paused, pauses) != pauses ? 1 : 0;
   }
-  if (what.what == order::retry_all) {
-    auto& aside = indexed().kinds[what.whom].put_aside;
-    const auto all = aside.size();
-    while (!aside.empty()) change(*aside.begin()->second, make_ready);
-    return all;
+  if (command.what == order::retry_all) {
+    auto& dead_letters = indexed().kinds[command.whom].put_aside;
+    const auto retried = dead_letters.size();
+    while (!dead_letters.empty()) change(*dead_letters.begin()->second, make_ready);
+    return retried;
   }
-  const auto found = kept.jobs.find(what.whom);
+  const auto found = kept.jobs.find(command.whom);
   if (found == kept.jobs.end()) return 0;
   const auto state = found->second.state;
-  if (what.what == order::cancel)
-    forget(*found);
+  if (command.what == order::cancel)
+    erase(*found);
   else if (state == job_state::waiting || state == job_state::put_aside)
     change(*found, make_ready);
   else

@@ -11,10 +11,10 @@
 namespace bulwark::consensus::jobs {
 namespace {
 
-/// These bound the time of one call.
+/// These limits bound the run time of one query.
 constexpr std::size_t scanned_max = 65'536, listed_max = 1000, priorities_max = 256;
 
-/// Looks at the first job of each priority.
+/// Lowers `earliest_ms` to the earliest due time in the queue, by checking the first job of each priority.
 template <class Queue>
 void lower_to_earliest(const Queue& jobs, std::int64_t& earliest_ms) {
   auto first = jobs.begin();
@@ -65,41 +65,41 @@ std::vector<std::string> job_table::schemas_of(const std::vector<job>& jobs) con
 }
 
 std::vector<holder> job_table::busy() const {
-  std::vector<holder> all;
-  for (const auto& [id, its] : indexed().held) all.push_back(kept.roll.holders.at(id));
-  return all;
+  std::vector<holder> runners;
+  for (const auto& [id, assigned] : indexed().held) runners.push_back(kept.roll.holders.at(id));
+  return runners;
 }
 
-outlook job_table::answer(const look& what) const {
-  outlook reply{is_due(indexed().done, what.now_ms), busy(), has_suspects(what.wants, what.now_ms), true};
-  for (const auto& wanted : what.wants)
+outlook job_table::answer(const look& query) const {
+  outlook reply{is_due(indexed().done, query.now_ms), busy(), has_suspects(query.wants, query.now_ms), true};
+  for (const auto& wanted : query.wants)
     for (const auto* queues : queues_for(wanted))
-      if (room_for(wanted) > 0 && (!queues->ready.empty() || is_due(queues->waiting, what.now_ms)))
+      if (room_for(wanted) > 0 && (!queues->ready.empty() || is_due(queues->waiting, query.now_ms)))
         reply.has_work = true;
   return reply;
 }
 
-listing job_table::answer(const find& what) const {
-  const auto found = kept.jobs.find(what.id);
+listing job_table::answer(const find& query) const {
+  const auto found = kept.jobs.find(query.id);
   listing reply;
   if (found != kept.jobs.end()) reply.jobs.push_back(with_id(*found));
   reply.schemas = schemas_of(reply.jobs);
   return reply;
 }
 
-listing job_table::answer(const list& what) const {
+listing job_table::answer(const list& query) const {
   listing found;
   std::size_t scanned = 0, bytes = 0;
-  const auto count_max = std::clamp<std::size_t>(what.count_max, 1, listed_max);
-  for (auto one = kept.jobs.upper_bound(what.after); one != kept.jobs.end(); ++one) {
+  const auto count_max = std::clamp<std::size_t>(query.count_max, 1, listed_max);
+  for (auto stored = kept.jobs.upper_bound(query.after); stored != kept.jobs.end(); ++stored) {
     if (found.jobs.size() == count_max || bytes >= batch_bytes_max || ++scanned > scanned_max) {
-      found.next = std::prev(one)->first;
+      found.next = std::prev(stored)->first;
       break;
     }
-    if (!what.kind.empty() && one->second.kind != what.kind) continue;
-    if (what.states != 0 && (what.states & bit_of(one->second.state)) == 0) continue;
-    bytes += weight_of(one->first, one->second);
-    found.jobs.push_back(with_id(*one));
+    if (!query.kind.empty() && stored->second.kind != query.kind) continue;
+    if (query.states != 0 && (query.states & bit_of(stored->second.state)) == 0) continue;
+    bytes += weight_of(stored->first, stored->second);
+    found.jobs.push_back(with_id(*stored));
   }
   found.schemas = schemas_of(found.jobs);
   return found;

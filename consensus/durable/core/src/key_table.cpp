@@ -9,29 +9,30 @@ namespace bulwark::consensus::keys {
 
 namespace {
 
-constexpr std::size_t sweep_steps = 32, hurried_sweep_steps = 4096;  ///< in one exchange
+/// The number of stored requests that one exchange checks for expiry.
+constexpr std::size_t sweep_steps = 32, hurried_sweep_steps = 4096;
 
-std::size_t weight_of(const std::string& key, const kept_key& one) {
-  return key_table::overhead_bytes + key.size() + one.size();
+std::size_t weight_of(const std::string& key, const kept_key& stored) {
+  return key_table::overhead_bytes + key.size() + stored.size();
 }
 
-/// @pre not empty
+/// @pre `loads` is not empty.
 auto least_loaded(std::map<std::uint64_t, std::uint32_t>& loads) {
-  return std::ranges::min_element(loads, {}, [](const auto& one) { return one.second; });
+  return std::ranges::min_element(loads, {}, [](const auto& entry) { return entry.second; });
 }
 
 }  // namespace
 
 std::uint32_t shard_of(std::string_view key) noexcept {
   std::uint32_t hash = 0x811c9dc5;
-  for (const char one : key) hash = (hash ^ static_cast<unsigned char>(one)) * 0x01000193;
+  for (const char character : key) hash = (hash ^ static_cast<unsigned char>(character)) * 0x01000193;
   return (hash ^ hash >> 16) % shard_count;
 }
 
 std::size_t kept_key::size() const noexcept {
   auto bytes = state.size();
-  for (const auto& one : alarms) bytes += 64 + one.name.size();
-  for (const auto& one : answers) bytes += 96 + one.request.size() + one.answer.size();
+  for (const auto& pending : alarms) bytes += 64 + pending.name.size();
+  for (const auto& reply : answers) bytes += 96 + reply.request.size() + reply.answer.size();
   return bytes;
 }
 
@@ -66,41 +67,43 @@ key_table::index::schedule& key_table::index::schedule_of(const std::string& key
   return schedules[shard_of(key)];
 }
 
-void key_table::index::add(const std::string& key, const kept_key& one) {
-  bytes += weight_of(key, one);
-  if (!one.alarms.empty()) schedule_of(key, one.alarms.front()).emplace(one.alarms.front().due_ms, key);
+void key_table::index::add(const std::string& key, const kept_key& stored) {
+  bytes += weight_of(key, stored);
+  if (!stored.alarms.empty())
+    schedule_of(key, stored.alarms.front()).emplace(stored.alarms.front().due_ms, key);
 }
 
-void key_table::index::remove(const std::string& key, const kept_key& one) {
-  bytes -= weight_of(key, one);
-  if (!one.alarms.empty()) schedule_of(key, one.alarms.front()).erase({one.alarms.front().due_ms, key});
+void key_table::index::remove(const std::string& key, const kept_key& stored) {
+  bytes -= weight_of(key, stored);
+  if (!stored.alarms.empty())
+    schedule_of(key, stored.alarms.front()).erase({stored.alarms.front().due_ms, key});
 }
 
 key_table::index& key_table::indexed() const {
   if (!index_) {
     index_ = index{};
-    for (const auto& part : kept.shards)
-      for (const auto& [key, one] : part.keys) index_->add(key, one);
+    for (const auto& shard_state : kept.shards)
+      for (const auto& [key, stored] : shard_state.keys) index_->add(key, stored);
   }
   return *index_;
 }
 
-view key_table::apply(const exchange& what) {
-  const auto how = kept.roll.admit(what.host);
-  if (how == exchange_is::outdated) return {.is_dismissed = true};
-  if (how == exchange_is::fresh) obey(what);
-  view seen{.version = kept.version,
-            .due = due_keys(indexed().alarms, what.host.id, what.now_ms),
-            .to_give_up = surplus_of(what.host.id),
-            .is_full = indexed().bytes >= bytes_max_};
-  if (what.known_version != kept.version)
-    for (const auto& part : kept.shards) seen.grants.push_back(part.owner);
+view key_table::apply(const exchange& command) {
+  const auto freshness = kept.roll.admit(command.host);
+  if (freshness == exchange_is::outdated) return {.is_dismissed = true};
+  if (freshness == exchange_is::fresh) execute(command);
+  view reply{.version = kept.version,
+             .due = due_keys(indexed().alarms, command.host.id, command.now_ms),
+             .to_give_up = surplus_of(command.host.id),
+             .is_full = indexed().bytes >= bytes_max_};
+  if (command.known_version != kept.version)
+    for (const auto& shard_state : kept.shards) reply.grants.push_back(shard_state.owner);
   std::size_t bytes = 0;
-  for (auto key = what.loads.begin(); key != what.loads.end() && bytes < batch_bytes_max; ++key)
-    bytes += seen.loaded.emplace_back(load(*key)).size();
-  for (const auto& [id, one] : kept.roll.holders) seen.hosts.push_back(one);
-  if (what.retention_ms > 0) complete_view(what, seen);
-  return seen;
+  for (auto key = command.loads.begin(); key != command.loads.end() && bytes < batch_bytes_max; ++key)
+    bytes += reply.loaded.emplace_back(load(*key)).size();
+  for (const auto& [id, host] : kept.roll.holders) reply.hosts.push_back(host);
+  if (command.retention_ms > 0) complete_view(command, reply);
+  return reply;
 }
 
 void key_table::complete_view(const exchange& command, view& reply) const {
@@ -162,100 +165,101 @@ void key_table::remember_requests(const exchange& command) {
   kept.requests.sweep(std::min(command.now_ms, common_ms), steps);
 }
 
-void key_table::obey(const exchange& what) {
-  const auto is_its = [&](std::uint32_t at) {
-    return at < shard_count && kept.shards[at].owner.host == what.host.id;
+void key_table::execute(const exchange& command) {
+  const auto is_owned = [&](std::uint32_t shard_id) {
+    return shard_id < shard_count && kept.shards[shard_id].owner.host == command.host.id;
   };
-  if (what.retention_ms > 0) {
-    register_host(what);
-    remember_requests(what);
+  if (command.retention_ms > 0) {
+    register_host(command);
+    remember_requests(command);
   }
-  for (const auto& one : what.saves)
-    if (is_its(shard_of(one.key))) store(one);
-  for (const auto at : what.given_up)
-    if (is_its(at)) free(kept.shards[at]);
-  if (what.drains) kept.draining.insert(what.host.id);
-  for (const auto& lost : what.silent) {
+  for (const auto& update : command.saves)
+    if (is_owned(shard_of(update.key))) store(update);
+  for (const auto shard_id : command.given_up)
+    if (is_owned(shard_id)) free(kept.shards[shard_id]);
+  if (command.drains) kept.draining.insert(command.host.id);
+  for (const auto& lost : command.silent) {
     if (!kept.roll.dismiss(lost)) continue;
-    blame_reminders(lost.id, what.now_ms);
+    blame_reminders(lost.id, command.now_ms);
     free_all_of(lost.id);
   }
-  if (what.leaves && kept.roll.dismiss(what.host)) free_all_of(what.host.id);
+  if (command.leaves && kept.roll.dismiss(command.host)) free_all_of(command.host.id);
   grant_free_shards();
-  choose_suspect(what);
+  choose_suspect(command);
 }
 
-void key_table::store(const save& what) {
-  auto& all = indexed();
-  auto& keys = kept.shards[shard_of(what.key)].keys;
-  const bool is_empty = what.what == kept_key{.default_version = what.what.default_version};
-  kept.defaults.set(what.key, is_empty ? what.what.default_version : 0);
-  keys.before_change(what.key);
-  const auto [place, is_new] = keys.try_emplace(what.key);
-  if (!is_new) all.remove(what.key, place->second);
+void key_table::store(const save& update) {
+  auto& usage = indexed();
+  auto& keys = kept.shards[shard_of(update.key)].keys;
+  const bool is_empty = update.what == kept_key{.default_version = update.what.default_version};
+  kept.defaults.set(update.key, is_empty ? update.what.default_version : 0);
+  keys.before_change(update.key);
+  const auto [entry, is_new] = keys.try_emplace(update.key);
+  if (!is_new) usage.remove(update.key, entry->second);
   if (is_empty) {
-    keys.erase(place);
+    keys.erase(entry);
     return;
   }
-  place->second = what.what;
-  all.add(what.key, what.what);
+  entry->second = update.what;
+  usage.add(update.key, update.what);
 }
 
-void key_table::free(shard& one) {
-  one.owner = {};
+void key_table::free(shard& released) {
+  released.owner = {};
   ++kept.version;
 }
 
 void key_table::free_all_of(std::uint64_t host) {
   kept.draining.erase(host);
   kept.hosts.erase(host);
-  for (auto& one : kept.shards)
-    if (one.owner.host == host) free(one);
+  for (auto& shard_state : kept.shards)
+    if (shard_state.owner.host == host) free(shard_state);
 }
 
 std::map<std::uint64_t, std::uint32_t> key_table::loads() const {
-  std::map<std::uint64_t, std::uint32_t> all;
-  for (const auto& [id, one] : kept.roll.holders)
-    if (!kept.draining.contains(id)) all[id] = 0;
-  for (const auto& one : kept.shards)
-    if (const auto its = all.find(one.owner.host); its != all.end()) ++its->second;
-  return all;
+  std::map<std::uint64_t, std::uint32_t> shard_counts;
+  for (const auto& [id, host] : kept.roll.holders)
+    if (!kept.draining.contains(id)) shard_counts[id] = 0;
+  for (const auto& shard_state : kept.shards)
+    if (const auto found = shard_counts.find(shard_state.owner.host); found != shard_counts.end())
+      ++found->second;
+  return shard_counts;
 }
 
 void key_table::grant_free_shards() {
-  auto all = loads();
-  for (auto& one : kept.shards) {
-    if (one.owner.host != 0 || all.empty()) continue;
-    auto& [host, has] = *least_loaded(all);
-    one.owner = {host, kept.roll.holders.at(host).node, ++kept.version};
-    ++has;
+  auto shard_counts = loads();
+  for (auto& shard_state : kept.shards) {
+    if (shard_state.owner.host != 0 || shard_counts.empty()) continue;
+    auto& [host, owned] = *least_loaded(shard_counts);
+    shard_state.owner = {host, kept.roll.holders.at(host).node, ++kept.version};
+    ++owned;
   }
 }
 
 std::vector<std::uint32_t> key_table::surplus_of(std::uint64_t host) const {
-  auto all = loads();
-  const auto own = all.find(host);
-  if (all.empty()) return {};
-  // One that has no more than its share would only have to get the shard back.
-  if (own != all.end() &&
-      (own->second <= least_loaded(all)->second + 1 || own->second * all.size() <= shard_count))
+  auto shard_counts = loads();
+  const auto own = shard_counts.find(host);
+  if (shard_counts.empty()) return {};
+  // A host with no more than its fair share keeps its shards, because it would only get them back.
+  if (own != shard_counts.end() && (own->second <= least_loaded(shard_counts)->second + 1 ||
+                                    own->second * shard_counts.size() <= shard_count))
     return {};
-  std::vector<std::uint32_t> its;
-  for (std::uint32_t at = 0; at < shard_count; ++at)
-    if (kept.shards[at].owner.host == host) its.push_back(at);
-  if (own != all.end()) its.resize(1);
-  return its;
+  std::vector<std::uint32_t> surplus;
+  for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id)
+    if (kept.shards[shard_id].owner.host == host) surplus.push_back(shard_id);
+  if (own != shard_counts.end()) surplus.resize(1);
+  return surplus;
 }
 
 shares key_table::answer(const count&) const {
   std::map<std::uint32_t, host_share> by_node;
-  for (const auto& one : kept.shards) {
-    auto& its = by_node[one.owner.node];
-    its = {one.owner.node, its.shards + 1, its.keys + one.keys.size()};
+  for (const auto& shard_state : kept.shards) {
+    auto& share = by_node[shard_state.owner.node];
+    share = {shard_state.owner.node, share.shards + 1, share.keys + shard_state.keys.size()};
   }
-  shares all{.bytes = indexed().bytes};
-  for (const auto& [node, its] : by_node) all.hosts.push_back(its);
-  return all;
+  shares reply{.bytes = indexed().bytes};
+  for (const auto& [node, share] : by_node) reply.hosts.push_back(share);
+  return reply;
 }
 
 }  // namespace bulwark::consensus::keys

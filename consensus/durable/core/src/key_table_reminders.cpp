@@ -9,7 +9,7 @@
 namespace bulwark::consensus::keys {
 namespace {
 
-constexpr std::size_t due_keys_max = 1024;  ///< in one view
+constexpr std::size_t due_keys_max = 1024;  ///< The limit applies to one view.
 constexpr std::size_t dead_reminders_per_page = 1000;
 
 }  // namespace

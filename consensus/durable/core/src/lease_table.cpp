@@ -6,13 +6,13 @@
 
 namespace bulwark::consensus {
 
-exchange_is lease_table::admit(const holder& who) {
-  const auto known = holders.find(who.id);
+exchange_is lease_table::admit(const holder& sender) {
+  const auto known = holders.find(sender.id);
   const auto last = known == holders.end() ? 0 : known->second.turn;
-  if (who.id == 0 || who.turn == 0) return exchange_is::outdated;
-  if (who.turn == last) return exchange_is::repeated;
-  if (who.turn != last + 1) return exchange_is::outdated;
-  holders[who.id] = who;
+  if (sender.id == 0 || sender.turn == 0) return exchange_is::outdated;
+  if (sender.turn == last) return exchange_is::repeated;
+  if (sender.turn != last + 1) return exchange_is::outdated;
+  holders[sender.id] = sender;
   return exchange_is::fresh;
 }
 
@@ -23,22 +23,22 @@ bool lease_table::dismiss(const holder& silent) {
   return true;
 }
 
-void silence_watch::saw(const std::vector<holder>& all, instant now) {
-  const auto gap = now - std::exchange(last_, now);
-  if (gap > holder_lease) all_.clear();
+void silence_watch::saw(const std::vector<holder>& holders, instant now) {
+  const auto gap = now - std::exchange(last_observed_at_, now);
+  if (gap > holder_lease) watched_.clear();
   const auto passed = std::min<duration>(gap, 2 * holder_renewal);
-  const auto before = std::exchange(all_, {});
-  for (const auto& one : all) {
-    const auto known = before.find(one.id);
-    const bool is_same = known != before.end() && known->second.who == one;
-    all_[one.id] = {one, is_same ? known->second.silent_for + passed : duration::zero()};
+  const auto before = std::exchange(watched_, {});
+  for (const auto& current : holders) {
+    const auto known = before.find(current.id);
+    const bool is_same = known != before.end() && known->second.last_seen == current;
+    watched_[current.id] = {current, is_same ? known->second.silent_for + passed : duration::zero()};
   }
 }
 
 std::vector<holder> silence_watch::silent() const {
   std::vector<holder> found;
-  for (const auto& [id, one] : all_)
-    if (one.silent_for >= holder_silence) found.push_back(one.who);
+  for (const auto& [id, entry] : watched_)
+    if (entry.silent_for >= holder_silence) found.push_back(entry.last_seen);
   return found;
 }
 

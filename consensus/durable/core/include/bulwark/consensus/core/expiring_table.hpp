@@ -10,11 +10,11 @@
 
 namespace bulwark::consensus {
 
-/// Remembers values until their `expires_ms`, and never forgets one earlier. It has no index: sweep() goes
-/// round the table in small steps.
+/// Stores values until their `expires_ms`, and never evicts one earlier. It has no index by expiry time:
+/// sweep() cycles through the table in small steps.
 template <class Value>
 struct expiring_table {
-  /// Is counted for each entry besides its bytes. It is about what an entry takes in memory.
+  /// The approximate memory overhead of an entry, which is counted in addition to its bytes.
   static constexpr std::size_t overhead_bytes = 176;
 
   [[nodiscard]] const Value* find(const std::string& id, std::int64_t now_ms) const {
@@ -30,14 +30,14 @@ struct expiring_table {
     entry->second = std::move(value);
   }
 
-  /// @pre it has this id
+  /// @pre The table contains `id`.
   void erase(const std::string& id) {
     entries.before_change(id);
     const auto entry = entries.extract(id);
     bytes -= weight(entry.key(), entry.mapped());
   }
 
-  /// Looks at the next entries, and erases those that have expired.
+  /// Examines the next `steps` entries, and erases those that have expired.
   void sweep(std::int64_t now_ms, std::size_t steps) {
     auto next = entries.lower_bound(sweep_position);
     for (; steps > 0 && next != entries.end(); --steps) {

@@ -13,23 +13,24 @@
 #include "bulwark/consensus/core/lease_table.hpp"
 #include "bulwark/consensus/core/schema_store.hpp"
 
-/// What a job_table holds, is told and answers. All of it stands in logs and snapshots: fields and
-/// enumerators are only ever appended. Times are milliseconds since 1970 by the clock of who sent the
-/// message. The fields of version 2 are dropped until all members know them.
+/// Defines the records, commands, queries and replies of a job_table. They are stored in logs and snapshots,
+/// so fields and enumerators may only be appended. Times are milliseconds since 1970 by the sender's clock.
+/// The fields of version 2 are dropped until all members know them.
 namespace bulwark::consensus::jobs {
 
 inline constexpr std::size_t id_bytes_max = 255;
-inline constexpr std::size_t value_bytes_max = 256u << 10;  ///< of a job's message, and of its result
+/// The size limit of a job's message, and of its result.
+inline constexpr std::size_t value_bytes_max = 256u << 10;
 inline constexpr std::size_t problem_bytes_max = 1024;
-inline constexpr std::size_t done_input_bytes_max =
-    4096;  ///< A larger message is dropped when its job is done.
+/// A message above this size is dropped when its job is done.
+inline constexpr std::size_t done_input_bytes_max = 4096;
 
 enum class job_state : std::uint8_t {
-  waiting,  ///< for its time, or for its next try
-  ready,    ///< for a worker
+  waiting,  ///< The job waits for its due time or for its next attempt.
+  ready,    ///< The job is due and waits for a worker.
   running,
   done,
-  put_aside,  ///< it failed for good, and stays until it is retried or cancelled
+  put_aside,  ///< The job is dead-lettered. It stays until it is retried or cancelled.
 };
 [[nodiscard]] const char* to_string(job_state state) noexcept;
 [[nodiscard]] constexpr std::uint8_t bit_of(job_state state) noexcept {
@@ -41,17 +42,17 @@ struct job {
   std::string kind{};
   job_state state = job_state::waiting;
   packed input{};
-  packed output{};        ///< once it is done; of one that recurs, of its last run that went well
-  std::string problem{};  ///< of the last try that failed
+  packed output{};        ///< The result of a completed job, or of a recurring job's last successful run.
+  std::string problem{};  ///< The error of the last failed attempt.
   std::int32_t priority = 0;
-  std::int64_t due_ms = 0;    ///< when it may run; once it is done, when it is forgotten
-  std::int64_t every_ms = 0;  ///< above 0: it recurs
-  std::int64_t first_ms = 0;  ///< when it was due at first
-  std::uint32_t tries = 0;    ///< that have begun
+  std::int64_t due_ms = 0;    ///< The time at which the job may run or, once it is done, expires.
+  std::int64_t every_ms = 0;  ///< The period of a recurring job, or 0.
+  std::int64_t first_ms = 0;  ///< The first due time, which anchors the schedule of a recurring job.
+  std::uint32_t tries = 0;    ///< The number of attempts that have started.
   std::uint32_t tries_max = 0;
-  std::uint64_t number = 0;  ///< in the order of submission
-  std::uint64_t token = 0;   ///< of its last try
-  holder runner{};           ///< who got that, and in which turn
+  std::uint64_t number = 0;  ///< A sequence number in the order of submission.
+  std::uint64_t token = 0;   ///< The fencing token of the last attempt.
+  holder runner{};           ///< The runner of the last attempt, and the exchange that assigned it.
 
   // Version 2
   std::uint8_t crashes = 0;  ///< See crash_policy.hpp.
@@ -87,12 +88,12 @@ struct submit {
   std::vector<std::string> schemas{};
 };
 
-/// What a runner has room for.
+/// Asks for up to `count` jobs of one kind, for a runner's idle workers.
 struct want {
   std::string kind{};
   std::uint32_t count = 0;
   std::uint32_t tries_max = 1;
-  std::uint32_t running_max = 0;  ///< in the whole cluster; 0: any number
+  std::uint32_t running_max = 0;  ///< The cluster-wide limit of concurrent attempts, or 0 for no limit.
 
   // Version 2
   std::vector<std::string> former_kinds{};
@@ -101,17 +102,19 @@ struct want {
 enum class attempt_outcome : std::uint8_t { succeeded, failed, failed_for_good };
 using try_end = attempt_outcome;  ///< Release 0.2.0 used this name.
 
+/// Reports the outcome of one attempt.
 struct report {
   std::string id{};
   std::uint64_t token = 0;
   attempt_outcome how = attempt_outcome::succeeded;
   packed output{};
   std::string problem{};
-  std::int64_t for_ms = 0;  ///< how long it is remembered, or waits for its next try
+  std::int64_t for_ms = 0;  ///< The retention of the result, or the delay before the next attempt.
 };
 
+/// Contains the jobs that an exchange has assigned to its runner.
 struct handout {
-  bool is_dismissed = false;  ///< nothing was done: its jobs have gone to others
+  bool is_dismissed = false;  ///< The runner was evicted and has lost its jobs. The exchange had no effect.
   std::vector<job> jobs{};
 
   // Version 2
@@ -119,7 +122,7 @@ struct handout {
   bool has_suspects = false;  ///< A wanted job is due that must run in isolation.
 };
 
-/// All that a runner has to say, at once.
+/// Renews a runner's lease, reports its results and asks for jobs, all in one command.
 struct exchange {
   using answer = handout;
   holder runner{};
@@ -127,26 +130,28 @@ struct exchange {
   std::vector<report> reports{};
   std::vector<want> wants{};
   std::vector<holder> silent{};
-  bool leaves = false;  ///< what it still holds goes back, and that try does not count
+  bool leaves = false;  ///< The runner stops. Its jobs are requeued, and their attempts do not count.
 
   // Version 2
-  std::uint64_t bytes_max = 0;  ///< The limit of the board. It is above 0 in version 2.
+  std::uint64_t bytes_max = 0;  ///< The size limit of the table. It is above 0 in version 2.
   std::vector<std::string> schemas{};
   bool may_isolate = false;  ///< The runner's process runs no suspect, so it may get one.
-  /// Goes with `leaves`: attempts are still running, so their jobs go back only once the process has exited.
+  /// With `leaves`, this means that attempts are still running, so their jobs are requeued only after the
+  /// process has exited.
   bool awaits_exit = false;
 };
 
 enum class order : std::uint8_t {
-  pause,      ///< of a kind: none is handed out
-  resume,     ///< of a kind
-  retry,      ///< of a job that waits or was put aside: it is ready, with all its tries
-  retry_all,  ///< of a kind: the same for all that were put aside
-  cancel,     ///< of a job in any state: it is forgotten
+  pause,      ///< Stops assigning jobs of a kind to workers.
+  resume,     ///< Resumes a paused kind.
+  retry,      ///< Makes a waiting or dead-lettered job ready, and resets its attempt count.
+  retry_all,  ///< Retries all dead-lettered jobs of a kind.
+  cancel,     ///< Deletes a job in any state.
 };
 
+/// Applies an administrative action to the kind or job id in `whom`.
 struct steer {
-  using answer = std::uint64_t;  ///< how many kinds or jobs were changed
+  using answer = std::uint64_t;  ///< The number of kinds or jobs that were changed.
   order what = order::pause;
   std::string whom{};
   std::int64_t now_ms = 0;
@@ -155,15 +160,15 @@ struct steer {
 // -- queries ------------------------------------------------------------------------------------------------
 
 struct outlook {
-  bool has_work = false;       ///< an exchange would change something
-  std::vector<holder> busy{};  ///< runners that hold jobs
+  bool has_work = false;       ///< An exchange would change the table.
+  std::vector<holder> busy{};  ///< The runners that hold jobs.
 
   // Version 2
   bool has_suspects = false;
   bool is_version_2 = false;
 };
 
-/// For a runner that has nothing to report, and so writes nothing to the log.
+/// Polls for work, so that a runner with nothing to report does not write to the log.
 struct look {
   using answer = outlook;
   std::int64_t now_ms = 0;
@@ -172,7 +177,7 @@ struct look {
 
 struct listing {
   std::vector<job> jobs{};
-  std::string next{};  ///< for `after`, unless empty: there may be more
+  std::string next{};  ///< If this is not empty, more jobs may follow: pass it as list::after.
 
   // Version 2
   std::vector<std::string> schemas{};
@@ -183,21 +188,21 @@ struct find {
   std::string id{};
 };
 
-/// By their ids.
+/// Lists jobs in the order of their ids.
 struct list {
   using answer = listing;
-  std::string kind{};       ///< empty: any
-  std::uint8_t states = 0;  ///< a sum of bit_of(); 0: any
+  std::string kind{};       ///< Selects one kind, or all kinds if it is empty.
+  std::uint8_t states = 0;  ///< Selects states as a mask of bit_of() values, or all states if it is 0.
   std::string after{};
   std::uint32_t count_max = 100;
 };
 
-/// Of one kind, since the cluster began.
+/// Holds the pause flag of one kind, and its totals since the cluster was created.
 struct history {
   bool is_paused = false;
   std::uint64_t done = 0;
-  std::uint64_t retries = 0;  ///< tries that failed or were lost, and were not the last
-  std::uint64_t late = 0;     ///< reports of tries that did not count any more
+  std::uint64_t retries = 0;  ///< Attempts that failed or were lost, and were not the last.
+  std::uint64_t late = 0;     ///< Reports that were discarded because their attempt was no longer current.
 
   // Version 2
   std::uint64_t final_failures = 0;  ///< Last attempts that failed or were lost.
@@ -229,18 +234,18 @@ struct count {
   using answer = counts;
 };
 
-/// What is saved of a board.
+/// The persistent state of a job_table.
 struct records {
-  large_map<std::string, job> jobs{};  ///< by id, which the job itself does not repeat here
+  large_map<std::string, job> jobs{};  ///< Maps ids to jobs. The field job::id is left empty here.
   std::map<std::string, history> kinds{};
   lease_table roll{};
-  std::uint64_t numbers = 0;  ///< the last one of a job or a token
+  std::uint64_t numbers = 0;  ///< The last value that was used as a job number or token.
 
   // Version 2
   std::uint64_t bytes_max = 0;  ///< The rules of version 2 apply once this is set.
   schema_store schemas{};
   std::set<std::uint64_t> exiting_runners{};
-  std::int64_t last_eviction_ms = 0;  ///< When a finished job was last forgotten early, to make room.
+  std::int64_t last_eviction_ms = 0;  ///< The last time that a finished job was deleted early to make room.
 };
 
 }  // namespace bulwark::consensus::jobs

@@ -13,45 +13,46 @@
 
 namespace bulwark::consensus::jobs {
 
-/// The jobs of a cluster: which there are, who runs which, and what came of them.
+/// The state machine that stores the jobs of a cluster, assigns them to runners and records their results.
 ///
-///     submit --> waiting --> ready --> running --> done --> forgotten
+///     submit --> waiting --> ready --> running --> done --> deleted
 ///                   ^          ^        | | |
 ///                   +----------|--------+ | +--> put_aside --retry--> ready
-///                      failed  +----------+ its runner is dismissed, or leaves
+///                      failed  +----------+ its runner is evicted, or leaves
 ///
-/// Owner:         one replica; not thread-safe
-/// Invariants:    (1) an id is one job, until that is forgotten or cancelled
-///                (2) only the report with the token of a running job changes it, so it is done at most once
-///                (3) tokens grow
-/// Deterministic: depends on `kept` and the commands alone. A wrong time in one moves jobs, and loses none
-/// Bounds:        bytes_max; jobs that are done make room for new ones, those to be forgotten first
+/// Owner:         One replica owns the table. It is not thread-safe.
+/// Invariants:    (1) An id identifies one job until that job expires or is cancelled.
+///                (2) A report needs the token of the running attempt, so a job completes at most once.
+///                (3) Tokens increase.
+/// Deterministic: Results depend only on `kept` and the commands. A wrong time in a command makes jobs run
+///                early or late, but loses none.
+/// Bounds:        At bytes_max, completed jobs are deleted in order of expiry to make room for new ones.
 class job_table {
  public:
-  /// Counted for each job besides its texts: about what it takes in memory.
+  /// The approximate memory overhead of a job, which is counted in addition to its strings.
   static constexpr std::size_t overhead_bytes = 512;
 
-  /// The bound must be the same at all replicas.
+  /// `bytes_max` must be the same on all replicas.
   explicit job_table(std::size_t bytes_max) : bytes_max_{bytes_max} {}
   job_table() : job_table{512u << 20} {}
   job_table(job_table&&) = default;
   job_table& operator=(job_table&&) = default;
 
-  submitted apply(const submit& what);
-  handout apply(const exchange& what);
-  std::uint64_t apply(const steer& what);
+  submitted apply(const submit& command);
+  handout apply(const exchange& command);
+  std::uint64_t apply(const steer& command);
 
-  [[nodiscard]] outlook answer(const look& what) const;
-  [[nodiscard]] listing answer(const find& what) const;
-  [[nodiscard]] listing answer(const list& what) const;
+  [[nodiscard]] outlook answer(const look& query) const;
+  [[nodiscard]] listing answer(const find& query) const;
+  [[nodiscard]] listing answer(const list& query) const;
   [[nodiscard]] counts answer(const count&) const;
 
-  /// To be set from outside only before the first call.
+  /// The persistent state. Callers may set it only before the first command or query.
   records kept;
 
  private:
   using entry = std::pair<const std::string, job>;
-  /// Jobs in the order in which they are taken; the last part of each key is the job's number.
+  /// Holds jobs in the order in which they are taken. The key is the job's rank, due time and number.
   using queue = std::map<std::tuple<std::int64_t, std::int64_t, std::uint64_t>, entry*>;
 
   struct kind_queues {
@@ -59,25 +60,25 @@ class job_table {
     std::uint64_t running = 0;
   };
 
-  /// Follows from `kept`.
+  /// The index is derived from `kept` and is not saved.
   struct index {
     std::map<std::string, kind_queues> kinds;
-    std::map<std::uint64_t, queue> held;  ///< by the id of a runner that holds any
+    std::map<std::uint64_t, queue> held;  ///< Maps the id of each busy runner to its jobs.
     queue done;
     std::size_t bytes = 0, done_bytes = 0;
 
-    void add(entry& one);
-    void remove(entry& one);
-    queue& queue_of(const job& one);
+    void add(entry& stored);
+    void remove(entry& stored);
+    queue& queue_of(const job& stored);
   };
 
   index& indexed() const;
   template <class Change>
-  void change(entry& one, Change how);
-  void forget(entry& one);
+  void change(entry& stored, Change modify);
+  void erase(entry& stored);
 
-  void take(const report& what, std::int64_t now_ms);
-  void end_try(job& one, const report& how, std::int64_t now_ms);
+  void apply_report(const report& result, std::int64_t now_ms);
+  void finish_attempt(job& stored, const report& result, std::int64_t now_ms);
   [[nodiscard]] bool is_version_2() const { return kept.bytes_max > 0; }
   [[nodiscard]] std::size_t limit() const { return is_version_2() ? kept.bytes_max : bytes_max_; }
   [[nodiscard]] bool make_room(std::size_t bytes, std::int64_t now_ms);
@@ -85,10 +86,11 @@ class job_table {
   void execute(const exchange& command);
   void evict(const holder& lost, const exchange& command);
   void count_crash(job& lost, bool ran_alone, std::int64_t now_ms);
-  /// Does not count their attempts. They wait until `not_before_ms` unless that is 0.
-  void give_back_all(std::uint64_t runner, std::int64_t not_before_ms);
+  /// Requeues the runner's jobs without counting their attempts. They wait until `not_before_ms` unless that
+  /// is 0.
+  void requeue_all(std::uint64_t runner, std::int64_t not_before_ms);
   void start_attempt(entry& next, const want& wanted, const holder& runner);
-  void hand_out(const want& wanted, const exchange& to, std::size_t& bytes, bool& may_isolate);
+  void assign_jobs(const want& wanted, const exchange& command, std::size_t& bytes, bool& may_isolate);
   /// Returns the queues of the kind and its former names, the former first, unless they are paused.
   [[nodiscard]] std::vector<kind_queues*> queues_for(const want& wanted) const;
   [[nodiscard]] bool has_suspects(const std::vector<want>& wants, std::int64_t now_ms) const;
@@ -96,7 +98,7 @@ class job_table {
   static bool is_due(const queue& jobs, std::int64_t now_ms);
   static std::size_t weight_of(const std::string& id, const job& stored);
   static job with_id(const entry& stored);
-  /// How many of that kind may begin now.
+  /// Returns how many jobs of the wanted kind may start now.
   [[nodiscard]] std::uint64_t room_for(const want& wanted) const;
   [[nodiscard]] std::vector<holder> busy() const;
 

@@ -14,26 +14,28 @@
 #include "bulwark/consensus/core/lease_table.hpp"
 #include "bulwark/consensus/core/schema_store.hpp"
 
-/// What is replicated of a keyed service. All of it stands in logs and snapshots: fields are only ever
-/// appended.
+/// Defines the records, commands, queries and replies of a key_table. They are stored in logs and snapshots,
+/// so fields may only be appended.
 namespace bulwark::consensus::keys {
 
 inline constexpr std::uint32_t shard_count = 64;
 inline constexpr std::size_t key_bytes_max = 255;
-inline constexpr std::size_t kept_bytes_max = 256u << 10;  ///< of one key, with its reminders
+/// The size limit of one key's state and reminders.
+inline constexpr std::size_t kept_bytes_max = 256u << 10;
 
-/// FNV-1a, folded; never changes.
+/// Returns the key's shard, from its folded FNV-1a hash. This mapping must never change.
 [[nodiscard]] std::uint32_t shard_of(std::string_view key) noexcept;
 
+/// A stored reminder.
 struct alarm {
   std::string name{};
-  std::int64_t due_ms = 0;   ///< since 1970
+  std::int64_t due_ms = 0;   ///< The due time in milliseconds since 1970.
   std::uint8_t crashes = 0;  ///< See crash_policy.hpp.
 
   friend bool operator==(const alarm&, const alarm&) = default;
 };
 
-/// How requests are remembered while some member runs a release without `records::requests`.
+/// Stores the reply to an idempotent request while some member runs a release without `records::requests`.
 struct given_answer {
   std::string request{};
   packed answer{};
@@ -41,12 +43,13 @@ struct given_answer {
   friend bool operator==(const given_answer&, const given_answer&) = default;
 };
 
-/// What outlives the actor of a key. An empty one is not stored.
+/// The durable record of a key, which outlives its actor. An empty record is not stored.
 struct kept_key {
-  packed state{};                       ///< without a form: that of a new actor
-  std::vector<alarm> alarms{};          ///< its reminders, the earliest first
-  std::vector<given_answer> answers{};  ///< the oldest first
-  /// If the state has returned to its default: the position of that in `records::defaults`, from 1.
+  packed state{};                       ///< An empty `form` stands for the default state.
+  std::vector<alarm> alarms{};          ///< The key's reminders, the earliest first.
+  std::vector<given_answer> answers{};  ///< The stored replies, the oldest first.
+  /// If the state has returned to its default, this is the 1-based position of that default in
+  /// `records::defaults`.
   std::uint32_t default_version = 0;
 
   [[nodiscard]] std::size_t size() const noexcept;
@@ -58,11 +61,11 @@ struct save {
   kept_key what{};
 };
 
-/// Who may run the keys of a shard.
+/// Names the host that may run the keys of a shard.
 struct grant {
-  std::uint64_t host = 0;  ///< id of a holder; 0: nobody
+  std::uint64_t host = 0;  ///< The id of the lease holder, or 0 if the shard is unassigned.
   std::uint32_t node = 0;
-  std::uint64_t token = 0;  ///< higher with each grant
+  std::uint64_t token = 0;  ///< The fencing token, which increases with each grant.
 };
 
 /// Combines a key with the name of one of its requests or reminders.
@@ -70,8 +73,8 @@ struct grant {
 
 /// The outcome of a request with an idempotency key.
 struct request_record {
-  std::uint64_t message_type =
-      0;  ///< A hash of the type's name. In a reply, 0 means that there is no record.
+  /// A hash of the type's name. In a reply, 0 means that there is no record.
+  std::uint64_t message_type = 0;
   packed answer{};
   std::int64_t expires_ms = 0;
 
@@ -101,28 +104,31 @@ struct table_usage {
   dead_reminder first_dead_reminder{};
 };
 
+/// The reply to a host's exchange.
 struct view {
-  bool is_dismissed = false;                ///< nothing was done: its shards have gone to others
-  std::uint64_t version = 0;                ///< of the grants
-  std::vector<grant> grants{};              ///< by shard; empty if the host knows this version
-  std::vector<kept_key> loaded{};           ///< the first of those that were asked for, one at least
-  std::vector<std::string> due{};           ///< keys of this host with a reminder that is
-  std::vector<std::uint32_t> to_give_up{};  ///< shards
+  bool is_dismissed = false;    ///< The host was evicted and has lost its shards. The exchange had no effect.
+  std::uint64_t version = 0;    ///< The version of the grants.
+  std::vector<grant> grants{};  ///< The grant of each shard. It is empty if the host knows this version.
+  /// The records for a prefix of exchange::loads. The first load is always served.
+  std::vector<kept_key> loaded{};
+  std::vector<std::string> due{};           ///< The keys of this host that have a due reminder.
+  std::vector<std::uint32_t> to_give_up{};  ///< The shards that the host should release.
   std::vector<holder> hosts{};
-  bool is_full = false;  ///< no key is to grow
+  bool is_full = false;  ///< The table has reached its size limit, so no key may grow.
 
   // Version 2. These fields only arrive once all members know them.
   bool is_version_2 = false;
-  std::vector<request_record> requests{};  ///< For the first lookups, and for at least one.
-  std::vector<std::string> schemas{};      ///< All of them, or none if the host knows them.
-  std::vector<packed> defaults{};          ///< Likewise.
+  /// The records for a prefix of exchange::lookups. The first lookup is always served.
+  std::vector<request_record> requests{};
+  std::vector<std::string> schemas{};  ///< All schemas, or none if the host knows them.
+  std::vector<packed> defaults{};      ///< All default states, or none if the host knows them.
   std::uint32_t untracked_default = 0;
   bool has_suspects = false;   ///< A reminder is due that must run in isolation.
   std::string isolated_key{};  ///< The key whose suspect may run now.
   table_usage usage{};
 };
 
-/// All that a host has to say, at once.
+/// Renews a host's lease, saves and loads keys and releases shards, all in one command.
 struct exchange {
   using answer = view;
   holder host{};
@@ -130,10 +136,11 @@ struct exchange {
   std::uint64_t known_version = 0;
   std::vector<save> saves{};
   std::vector<std::string> loads{};
-  std::vector<std::uint32_t> given_up{};  ///< shards of which nothing runs there any more
+  /// The shards that the host releases. None of their keys is active.
+  std::vector<std::uint32_t> given_up{};
   std::vector<holder> silent{};
-  bool drains = false;  ///< it takes no shard, and gives up all while others take them
-  bool leaves = false;  ///< nothing runs there any more
+  bool drains = false;  ///< The host accepts no shards, and releases its own if other hosts can take them.
+  bool leaves = false;  ///< The host stops. None of its keys is active.
 
   // Version 2. These fields are dropped until all members know them.
   std::int64_t retention_ms = 0;  ///< How long requests are remembered. It is above 0 in version 2.
@@ -142,7 +149,7 @@ struct exchange {
   bool needs_room = false;             ///< Expired requests should be erased quickly.
   std::vector<std::string> schemas{};
   std::uint32_t known_schemas = 0;
-  packed default_state{};  ///< Is empty once the table has it.
+  packed default_state{};  ///< The host's default state. It is empty once the table has it.
   std::uint32_t known_defaults = 0;
   bool may_isolate = false;  ///< No other part of the host's process runs a suspect.
 };
@@ -150,7 +157,7 @@ struct exchange {
 struct dead_reminder_page {
   std::vector<dead_reminder> reminders{};
 };
-/// Gets up to 1000, starting at this key and name.
+/// Lists up to 1000 dead-lettered reminders, starting at this key and name.
 struct list_dead_reminders {
   using answer = dead_reminder_page;
   std::string key{};
@@ -165,10 +172,10 @@ struct delete_dead_reminder {
 struct host_share {
   std::uint32_t node = 0;
   std::uint32_t shards = 0;
-  std::uint64_t keys = 0;  ///< that are stored
+  std::uint64_t keys = 0;  ///< The number of stored keys.
 };
 struct shares {
-  std::vector<host_share> hosts{};  ///< node 0: what nobody has
+  std::vector<host_share> hosts{};  ///< Unassigned shards are listed under node 0.
   std::uint64_t bytes = 0;
 };
 struct count {
@@ -203,19 +210,19 @@ struct default_history {
   std::uint32_t untracked = 0;  ///< The first version to which keys may have returned without a note, or 0.
 };
 
-/// What is saved of a table.
+/// The persistent state of a key_table.
 struct records {
   std::vector<shard> shards = std::vector<shard>(shard_count);
   lease_table roll{};
-  std::set<std::uint64_t> draining{};  ///< hosts
-  std::uint64_t version = 1;           ///< grows whenever a grant changes
+  std::set<std::uint64_t> draining{};  ///< The ids of the hosts that are draining.
+  std::uint64_t version = 1;           ///< Increases whenever a grant changes.
 
   // Version 2
   std::map<std::uint64_t, host_record> hosts{};
-  expiring_table<request_record> requests{};  ///< By scoped name.
+  expiring_table<request_record> requests{};  ///< The map key is a scoped_name().
   schema_store schemas{};
   default_history defaults{};
-  std::map<std::string, dead_reminder> dead_reminders{};  ///< By scoped name.
+  std::map<std::string, dead_reminder> dead_reminders{};  ///< The map key is a scoped_name().
 };
 
 }  // namespace bulwark::consensus::keys

@@ -14,47 +14,48 @@
 
 namespace bulwark::consensus::keys {
 
-/// Which host runs which keys, and what each key keeps.
+/// The state machine that assigns the shards of a keyed service to hosts and stores the state of each key.
 ///
-/// Owner:         one replica; not thread-safe
-/// Invariants:    (1) a shard changes hands only when its host gives it up, leaves or is dismissed
-///                (2) only the host that has a shard saves its keys
-///                (3) hosts are asked to give shards up, one at a time, until no two differ by more than one
-/// Deterministic: depends on `kept` and the commands alone
-/// Bounds:        hosts let no key grow once bytes_max is reached
+/// Owner:         One replica owns the table. It is not thread-safe.
+/// Invariants:    (1) A shard moves only when its host releases it, leaves or is evicted.
+///                (2) Only the host that owns a shard can save its keys.
+///                (3) Hosts are asked to release shards, one at a time, until their shard counts differ by
+///                    at most one.
+/// Deterministic: Results depend only on `kept` and the commands.
+/// Bounds:        Hosts let no key grow once bytes_max is reached.
 class key_table {
  public:
-  /// Counted for each key besides its bytes: about what it takes in memory.
+  /// The approximate memory overhead of a key, which is counted in addition to its bytes.
   static constexpr std::size_t overhead_bytes = 160;
 
-  /// The bound must be the same at all replicas.
+  /// `bytes_max` must be the same on all replicas.
   explicit key_table(std::size_t bytes_max) : bytes_max_{bytes_max} {}
   key_table() : key_table{1u << 30} {}
 
-  view apply(const exchange& what);
+  view apply(const exchange& command);
   bool apply(const delete_dead_reminder& command);
   [[nodiscard]] shares answer(const count&) const;
   [[nodiscard]] dead_reminder_page answer(const list_dead_reminders& query) const;
 
-  /// To be set from outside only before the first call.
+  /// The persistent state. Callers may set it only before the first command or query.
   records kept;
 
  private:
-  /// Follows from `kept`.
+  /// The index is derived from `kept` and is not saved.
   struct index {
     using schedule = std::set<std::pair<std::int64_t, std::string>>;
-    /// By shard, the first reminder of each key.
+    /// These hold the first reminder of each key, with one schedule per shard.
     std::vector<schedule> alarms{shard_count}, suspects{shard_count};
     std::size_t bytes = 0;
 
-    void add(const std::string& key, const kept_key& one);
-    void remove(const std::string& key, const kept_key& one);
+    void add(const std::string& key, const kept_key& stored);
+    void remove(const std::string& key, const kept_key& stored);
     schedule& schedule_of(const std::string& key, const alarm& first);
   };
 
   index& indexed() const;
-  void obey(const exchange& what);
-  void store(const save& what);
+  void execute(const exchange& command);
+  void store(const save& update);
   [[nodiscard]] kept_key load(const std::string& key) const;
   [[nodiscard]] bool owns(std::uint64_t host, const std::string& key) const;
   [[nodiscard]] std::vector<std::string> due_keys(const std::vector<index::schedule>& schedules,
@@ -70,8 +71,8 @@ class key_table {
   void blame_reminders(std::uint64_t lost_host, std::int64_t now_ms);
 
   void free_all_of(std::uint64_t host);
-  void free(shard& one);
-  /// How many shards each has that takes some.
+  void free(shard& released);
+  /// Returns the number of shards of each host that is not draining.
   [[nodiscard]] std::map<std::uint64_t, std::uint32_t> loads() const;
   void grant_free_shards();
   [[nodiscard]] std::vector<std::uint32_t> surplus_of(std::uint64_t host) const;

@@ -18,7 +18,7 @@ class large_map : public std::map<Key, Value> {
   using entries = std::map<Key, Value>;
 
  public:
-  /// May outlive the map.
+  /// Iterates over the entries as they were at begin_read(). A reader may outlive the map.
   class reader {
    public:
     /// Moves past the next key, and calls `use(key, value)` if that existed when reading began. Returns false
@@ -48,7 +48,7 @@ class large_map : public std::map<Key, Value> {
     const entries* source_ = nullptr;
     std::shared_ptr<const entries> inherited_;              ///< Holds the entries if the map is gone.
     std::optional<Key> position_;                           ///< The last key that was passed.
-    std::optional<typename entries::const_iterator> next_;  ///< Is valid until the map changes.
+    std::optional<typename entries::const_iterator> next_;  ///< The iterator is valid until the map changes.
     std::map<Key, std::optional<Value>> old_values_;
   };
 
@@ -81,7 +81,7 @@ class large_map : public std::map<Key, Value> {
   }
 
  private:
-  /// Also invalidates their iterators.
+  /// Invalidates the iterator of each live reader, and calls `action` with that reader.
   template <class Action>
   void for_each_reader(Action action) {
     for (const auto& candidate : readers_)

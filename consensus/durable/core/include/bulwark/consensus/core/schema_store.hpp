@@ -12,8 +12,8 @@
 
 namespace bulwark::consensus {
 
-/// Holds each schema of a replicated state's values once. Beyond its limit, values are only checked by their
-/// forms.
+/// Stores each schema of a replicated state's values once. When the store is full, values with further
+/// schemas are checked only by their layout (packed::form).
 struct schema_store {
   static constexpr std::uint64_t bytes_max = 4u << 20;
 
