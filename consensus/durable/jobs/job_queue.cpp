@@ -17,7 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 namespace jobs = consensus::jobs;
 
-constexpr duration board_limit = 10s;
+constexpr duration job_table_timeout = 10s;
 
 void add_job_messages(caf::actor_system_config& config) {
   add_messages<jobs::bulwark_messages>(config);
@@ -27,19 +27,19 @@ void add_job_messages(caf::actor_system_config& config) {
       [](std::uint8_t) { return std::string{}; });
 }
 
-/// All that asks the board is safe to repeat, or says that it is not.
+/// Sends a request to the job table with retries. The caller must say if the request is not idempotent.
 template <class Message>
-auto ask_board(const caf::actor& board, Message what, bool is_repeatable = true) {
-  return ask(board, board_limit, std::move(what))
+auto ask_job_table(const caf::actor& table, Message message, bool is_repeatable = true) {
+  return ask(table, job_table_timeout, std::move(message))
       .retry({.tries = 100, .is_repeatable = is_repeatable})
-      .within(board_limit);
+      .within(job_table_timeout);
 }
 
-/// `make(now_ms)` is called with each start, not before.
+/// Returns a future that calls `make(now_ms)` each time it is started, and not before.
 template <class Make>
-auto as_of_its_start(const caf::actor& board, Make make) {
+auto with_start_time(const caf::actor& table, Make make) {
   return later<done>{done{}}.then(
-      [board, make] { return make(consensus::time_of_day_ms(board->home_system())); });
+      [table, make] { return make(consensus::time_of_day_ms(table->home_system())); });
 }
 
 caf::error invalid_job(const std::string& problem) {
@@ -69,51 +69,54 @@ jobs::job_update update_for(const submit_options& options) {
 }
 
 /// If the id is taken by a job with a former name of this kind, it submits under that name.
-later<jobs::submitted> submit_under_any_name(const caf::actor& board, const jobs::submit& command) {
-  auto result = ask_board(board, command).reads_only();
+later<jobs::submitted> submit_under_any_name(const caf::actor& table, const jobs::submit& command) {
+  auto result = ask_job_table(table, command).reads_only();
   for (const auto& former : detail::former_job_kinds(command.kind)) {
     auto renamed = command;
     renamed.kind = former;
-    const auto try_former = [board, renamed](jobs::submitted reply) -> later<jobs::submitted> {
+    const auto try_former = [table, renamed](jobs::submitted reply) -> later<jobs::submitted> {
       if (reply.how != jobs::admission::of_another_kind) return reply;
-      return ask_board(board, renamed);
+      return ask_job_table(table, renamed);
     };
     result = result.then(try_former).reads_only();
   }
   return result;
 }
 
-/// `runner` is told if the job is new; may be null.
-later<bool> submit_to(const caf::actor& board, const jobs::submit& what, const caf::actor& runner) {
-  // To submit is to see to it that it is there: that is not half done when it is refused.
-  return submit_under_any_name(board, what)
-      .then([id = what.id, runner](jobs::submitted got) -> caf::expected<bool> {
-        switch (got.how) {
+/// Notifies `runner`, which may be null, if the job is new.
+later<bool> submit_to(const caf::actor& table, const jobs::submit& command, const caf::actor& runner) {
+  // A submission only ensures that the job exists, so a rejected one is never reported as partly done.
+  return submit_under_any_name(table, command)
+      .then([id = command.id, runner](jobs::submitted reply) -> caf::expected<bool> {
+        switch (reply.how) {
           case jobs::admission::taken: break;
           case jobs::admission::known: return false;
           case jobs::admission::of_another_kind:
             return invalid_job("\"" + id + "\" is the id of a job of another kind");
           case jobs::admission::full:
-            return caf::make_error(service_error::overloaded, std::string{"too many jobs are not done yet"});
+            return caf::make_error(
+                service_error::overloaded,
+                std::string{"the job queue is full; retry later, or raise job_storage_options::bytes_max"});
           case jobs::admission::invalid: return invalid_job("the time of the job is out of range");
         }
-        if (runner) caf::anon_send(runner, jobs::job_news{});
+        if (runner) caf::anon_send(runner, jobs::job_available{});
         return true;
       });
 }
 
-/// Looks more and more seldom. Each look is a start of its own, so that a long wait builds no long chain.
-void await_result(const later<jobs::job>& find, const asking& around, duration pause,
-                  const later<packed>::taker& take) {
-  find.start(around, [=](caf::expected<jobs::job> found) {
-    if (!found) return take(std::move(found.error()));
-    if (found->state == jobs::job_state::done) return take(std::move(found->output));
+/// Polls at growing intervals. Each poll is started separately, so that a long wait does not build a long
+/// chain of futures.
+void await_result(const later<jobs::job>& find, const asking& context, duration pause,
+                  const later<packed>::taker& callback) {
+  find.start(context, [=](caf::expected<jobs::job> found) {
+    if (!found) return callback(std::move(found.error()));
+    if (found->state == jobs::job_state::done) return callback(std::move(found->output));
     if (found->state == jobs::job_state::put_aside)
-      return take(caf::make_error(job_error::put_aside, found->problem));
-    wait_for(pause).start(around, [=](const caf::expected<done>& waited) {
+      return callback(caf::make_error(job_error::put_aside, found->problem));
+    wait_for(pause).start(context, [=](const caf::expected<done>& waited) {
       if (!waited)
-        return take(caf::make_error(caf::sec::request_timeout, std::string{"the job is not done yet"}));
-      await_result(find, around, std::min<duration>(2 * pause, 200ms), take);
+        return callback(caf::make_error(caf::sec::request_timeout, std::string{"the job is not done yet"}));
+      await_result(find, context, std::min<duration>(2 * pause, 200ms), callback);
     });
   });
 }
@@ -135,30 +138,30 @@ std::string to_string(job_error error) {
 }
 
 job_queue::job_queue(const services& names)
-    : board_{consensus::ties_of(names, jobs::state_name).state}, runner_{names.local(jobs::runner_name)} {}
+    : table_{consensus::ties_of(names, jobs::state_name).state}, runner_{names.local(jobs::runner_name)} {}
 
 later<bool> job_queue::submit_packed(const std::string& id, std::string kind, packed input,
                                      const submit_options& options) const {
   if (id.empty() || id.size() > jobs::id_bytes_max)
-    return invalid_job("the id of a job takes " + std::to_string(id.size()) + " bytes; expected 1 to 255");
+    return invalid_job("the job ID has " + std::to_string(id.size()) + " bytes; expected 1 to 255");
   if (input.size() > jobs::value_bytes_max)
-    return invalid_job("the job takes " + std::to_string(input.size()) + " bytes; expected at most " +
+    return invalid_job("the job's message has " + std::to_string(input.size()) + " bytes; expected at most " +
                        std::to_string(jobs::value_bytes_max));
   if (options.every < duration::zero()) return invalid_job("`every` is below zero");
-  const jobs::submit timeless{
+  const jobs::submit prototype{
       id, std::move(kind), std::move(input), 0, 0, consensus::whole_ms(options.every), options.priority};
-  return as_of_its_start(board_, [*this, timeless, options](std::int64_t now_ms) {
-    auto what = timeless;
-    what.update = update_for(options);
-    add_schema_of(what.input, what.schemas);
-    what.now_ms = now_ms;
-    what.due_ms = first_due_ms(options, now_ms);
-    return submit_to(board_, what, what.due_ms <= now_ms ? runner_ : nullptr);
+  return with_start_time(table_, [*this, prototype, options](std::int64_t now_ms) {
+    auto command = prototype;
+    command.update = update_for(options);
+    add_schema_of(command.input, command.schemas);
+    command.now_ms = now_ms;
+    command.due_ms = first_due_ms(options, now_ms);
+    return submit_to(table_, command, command.due_ms <= now_ms ? runner_ : nullptr);
   });
 }
 
 later<jobs::job> job_queue::find(const std::string& id) const {
-  return ask_board(board_, jobs::find{id})
+  return ask_job_table(table_, jobs::find{id})
       .reads_only()
       .then([id](jobs::listing found) -> caf::expected<jobs::job> {
         if (found.jobs.empty()) return no_such_job(id);
@@ -168,36 +171,37 @@ later<jobs::job> job_queue::find(const std::string& id) const {
       .reads_only();
 }
 
-later<packed> job_queue::packed_result(const std::string& id, std::string kind, duration limit) const {
-  const auto of_kind = find(id).then([kind = std::move(kind)](jobs::job one) -> caf::expected<jobs::job> {
-    if (!detail::is_job_of_kind(one.kind, kind))
-      return invalid_job("\"" + one.id + "\" is a job of the kind " + one.kind);
-    return one;
-  });
-  const auto wait = [of_kind](const asking& around, const later<packed>::taker& take) {
-    await_result(of_kind, around, 2ms, take);
+later<packed> job_queue::packed_result(const std::string& id, std::string kind, duration timeout) const {
+  const auto find_checked =
+      find(id).then([kind = std::move(kind)](jobs::job stored) -> caf::expected<jobs::job> {
+        if (!detail::is_job_of_kind(stored.kind, kind))
+          return invalid_job("\"" + stored.id + "\" is a job of the kind " + stored.kind);
+        return stored;
+      });
+  const auto wait = [find_checked](const asking& context, const later<packed>::taker& callback) {
+    await_result(find_checked, context, 2ms, callback);
   };
-  return later<packed>{wait, false}.within(limit);
+  return later<packed>{wait, false}.within(timeout);
 }
 
-later<jobs::listing> job_queue::list(jobs::list which) const {
-  const auto first_page = ask_board(board_, which).reads_only();
+later<jobs::listing> job_queue::list(jobs::list query) const {
+  const auto first_page = ask_job_table(table_, query).reads_only();
   // One query scans a bounded number of jobs, and all of them may be of other kinds.
-  const auto skip_if_empty = [*this, query = std::move(which)](jobs::listing page) -> later<jobs::listing> {
+  const auto skip_if_empty = [*this, filter = std::move(query)](jobs::listing page) -> later<jobs::listing> {
     learn_schemas(page.schemas);
     if (!page.jobs.empty() || page.next.empty()) return page;
-    auto rest = query;
+    auto rest = filter;
     rest.after = std::move(page.next);
     return list(std::move(rest));
   };
   return first_page.then(skip_if_empty).reads_only();
 }
 
-later<jobs::counts> job_queue::counts() const { return ask_board(board_, jobs::count{}).reads_only(); }
+later<jobs::counts> job_queue::counts() const { return ask_job_table(table_, jobs::count{}).reads_only(); }
 
-later<std::uint64_t> job_queue::steer(jobs::order what, std::string whom) const {
-  return as_of_its_start(board_, [board = board_, what, whom = std::move(whom)](std::int64_t now_ms) {
-    return ask_board(board, jobs::steer{what, whom, now_ms}, false);
+later<std::uint64_t> job_queue::steer(jobs::order action, std::string target) const {
+  return with_start_time(table_, [table = table_, action, target = std::move(target)](std::int64_t now_ms) {
+    return ask_job_table(table, jobs::steer{action, target, now_ms}, false);
   });
 }
 

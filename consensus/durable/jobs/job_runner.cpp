@@ -23,7 +23,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Beyond the limit of a try: its worker may be restarting, and is found hung a moment late.
+/// The runner waits this much longer than an attempt's timeout, because the worker may be restarting, and a
+/// hung worker is detected with a short delay.
 constexpr duration worker_slack = 2s;
 /// On shutdown, attempts have this long to obey their stop signal before their jobs go to other nodes.
 constexpr duration stop_grace = 500ms;
@@ -31,9 +32,9 @@ constexpr duration cancel_check_period = 1s;
 constexpr duration job_status_period = 1s;
 constexpr int cancel_checks_per_tick = 16;
 
-std::set<std::string> kinds_with_workers(const std::vector<crew>& crews) {
+std::set<std::string> kinds_with_workers(const std::vector<worker_pool>& pools) {
   std::set<std::string> kinds;
-  for (const auto& candidate : crews) {
+  for (const auto& candidate : pools) {
     if (candidate.workers.empty()) continue;
     kinds.insert(candidate.kind);
     kinds.insert(candidate.former_kinds.begin(), candidate.former_kinds.end());
@@ -43,22 +44,22 @@ std::set<std::string> kinds_with_workers(const std::vector<crew>& crews) {
 
 class job_runner final : public lease_holder {
  public:
-  job_runner(caf::actor_config& config, node_context given, std::vector<crew> crews,
+  job_runner(caf::actor_config& config, node_context node, std::vector<worker_pool> pools,
              job_storage_options storage)
-      : lease_holder{config, std::move(given)}, storage_{storage}, free_{std::move(crews)} {}
+      : lease_holder{config, std::move(node)}, storage_{storage}, idle_pools_{std::move(pools)} {}
 
   const char* name() const override { return "bulwark.job_runner"; }
 
   caf::behavior make_behavior() override {
     begin();
-    return {[this](job_news) { hope_for_work(); }};
+    return {[this](job_available) { fetch_soon(); }};
   }
 
   void on_exit() override {
     stop_attempts();
     missing_worker_watch::clear();
     publish_job_status({}, 0);
-    free_.clear();
+    idle_pools_.clear();
     lease_holder::on_exit();
   }
 
@@ -73,7 +74,7 @@ class job_runner final : public lease_holder {
   };
 
   void on_stop() override {
-    leaves_by_ = clock().now() + stop_grace;
+    stop_deadline_ = clock().now() + stop_grace;
     stop_attempts();
   }
 
@@ -81,7 +82,7 @@ class job_runner final : public lease_holder {
     for (auto& [token, attempt] : running_) attempt.stop.request_stop();
   }
 
-  /// Asks the board whether the attempts that have run for a while are still wanted.
+  /// Asks the job table whether the attempts that have run for a while are still wanted.
   void check_for_cancellations() {
     const auto now = clock().now();
     int checks_left = cancel_checks_per_tick;
@@ -91,7 +92,7 @@ class job_runner final : public lease_holder {
       if (!running_.contains(token)) continue;
       --checks_left;
       const auto& attempt = running_.at(token);
-      ask(ties_.state, holder_lease, find{attempt.job_id})
+      ask(node_context_.state, holder_lease, find{attempt.job_id})
           .start(this, [this, token, stop = attempt.stop](const caf::expected<listing>& found) mutable {
             if (found && (found->jobs.empty() || found->jobs.front().token != token))
               stop.request_stop();
@@ -101,162 +102,170 @@ class job_runner final : public lease_holder {
     }
   }
 
-  void hope_for_work() {
+  void fetch_soon() {
     may_have_work_ = true;
-    speak_soon();
+    flush_soon();
   }
 
   void refresh_status() {
     if (clock().now() < next_status_) return;
     next_status_ = clock().now() + job_status_period;
-    request(ties_.state, holder_lease, at_most{1s}, count{})
+    request(node_context_.state, holder_lease, at_most{1s}, count{})
         .then(
             [this](counts counted, const at_most&) {
-              for (const auto& own : free_) counted.kinds.try_emplace(own.kind);
+              for (const auto& own : idle_pools_) counted.kinds.try_emplace(own.kind);
               publish_job_status(counted, time_of_day_ms(home_system()));
             },
             [](const caf::error&) {});
   }
 
-  void take(const outlook& seen) {
-    watch_holders(seen.busy);
-    has_suspects_ = has_suspects_ || seen.has_suspects;
-    // An exchange tells the board its limit.
-    const bool must_configure = !std::exchange(is_version_2_, seen.is_version_2) && seen.is_version_2;
-    const bool may_fetch_suspect = seen.has_suspects && !*ties_.runs_suspect && is_renewal_due();
-    if (seen.has_work || must_configure || may_fetch_suspect || !lost_holders().empty()) hope_for_work();
+  void apply_outlook(const outlook& reply) {
+    watch_holders(reply.busy);
+    has_suspects_ = has_suspects_ || reply.has_suspects;
+    // The job table learns its size limit from an exchange.
+    const bool must_configure = !std::exchange(is_version_2_, reply.is_version_2) && reply.is_version_2;
+    const bool may_fetch_suspect = reply.has_suspects && !*node_context_.runs_suspect && is_renewal_due();
+    if (reply.has_work || must_configure || may_fetch_suspect || !lost_holders().empty()) fetch_soon();
   }
 
   void on_tick() override {
     refresh_status();
     check_for_cancellations();
-    missing_workers_.tick(*this, ties_.state);
-    if (running_.empty() && reports_.empty() && !is_fetching_ && ties_.is_draining()) drain_hold_.reset();
-    if (std::exchange(is_looking_, true)) return;
-    request(ties_.state, holder_lease, at_most{200ms}, look{time_of_day_ms(home_system()), wants()})
+    missing_workers_.tick(*this, node_context_.state);
+    if (running_.empty() && reports_.empty() && !is_fetching_ && node_context_.is_draining())
+      drain_hold_.reset();
+    if (std::exchange(is_polling_, true)) return;
+    request(node_context_.state, holder_lease, at_most{200ms}, look{time_of_day_ms(home_system()), wants()})
         .then(
-            [this](const outlook& seen, const at_most&) {
-              is_looking_ = false;
-              take(seen);
+            [this](const outlook& reply, const at_most&) {
+              is_polling_ = false;
+              apply_outlook(reply);
             },
-            [this](const caf::error&) { is_looking_ = false; });
+            [this](const caf::error&) { is_polling_ = false; });
   }
 
-  /// Each kind is first in its turn, as an answer may be full before the last is served.
+  /// Rotates the order of the kinds, because a reply may be full before the last kind is served.
   [[nodiscard]] std::vector<want> wants() const {
-    std::vector<want> all;
-    if (stops_for_ || ties_.is_draining()) return all;
-    for (std::size_t at = 0; at < free_.size(); ++at)
-      if (const auto& one = free_[(at + self_on_roll_.turn) % free_.size()]; !one.workers.empty())
-        all.push_back({one.kind, static_cast<std::uint32_t>(one.workers.size()), one.options.tries,
-                       one.options.running_max, one.former_kinds});
-    return all;
+    std::vector<want> wanted;
+    if (stop_reason_ || node_context_.is_draining()) return wanted;
+    for (std::size_t offset = 0; offset < idle_pools_.size(); ++offset)
+      if (const auto& pool = idle_pools_[(offset + identity_.turn) % idle_pools_.size()];
+          !pool.workers.empty())
+        wanted.push_back({pool.kind, static_cast<std::uint32_t>(pool.workers.size()), pool.options.tries,
+                          pool.options.running_max, pool.former_kinds});
+    return wanted;
   }
 
-  void speak() override {
+  void flush() override {
     const bool must_renew = !running_.empty() && is_renewal_due();
-    const bool may_leave = stops_for_ && (running_.empty() || clock().now() >= leaves_by_);
+    const bool may_leave = stop_reason_ && (running_.empty() || clock().now() >= stop_deadline_);
     if (!std::exchange(may_have_work_, false) && reports_.empty() && !must_renew && !may_leave) return;
-    jobs::exchange what{next_turn(), time_of_day_ms(home_system()), {}, wants(), lost_holders()};
+    jobs::exchange command{next_turn(), time_of_day_ms(home_system()), {}, wants(), lost_holders()};
     for (std::size_t bytes = 0; !reports_.empty() && bytes < batch_bytes_max; reports_.pop_front()) {
-      const auto& one = what.reports.emplace_back(std::move(reports_.front()));
-      bytes += one.id.size() + one.output.size() + one.problem.size();
-      add_schema_of(one.output, what.schemas);
+      const auto& result = command.reports.emplace_back(std::move(reports_.front()));
+      bytes += result.id.size() + result.output.size() + result.problem.size();
+      add_schema_of(result.output, command.schemas);
     }
-    what.leaves = may_leave && reports_.empty();
-    what.awaits_exit = !running_.empty() && ties_.is_draining();
-    what.bytes_max = storage_.bytes_max;
-    what.may_isolate = has_suspects_ && suspect_token_ == 0 && begin_isolation();
+    command.leaves = may_leave && reports_.empty();
+    command.awaits_exit = !running_.empty() && node_context_.is_draining();
+    command.bytes_max = storage_.bytes_max;
+    command.may_isolate = has_suspects_ && suspect_token_ == 0 && begin_isolation();
     is_fetching_ = true;
-    exchange(std::move(what), [this](handout& given) {
+    exchange(std::move(command), [this](handout& reply) {
       is_fetching_ = false;
-      if (given.is_dismissed) {
+      if (reply.is_dismissed) {
         stop_attempts();
-        join_anew();
-        hope_for_work();
+        reset_identity();
+        fetch_soon();
       }
-      if (stops_for_) return;  // The last exchange returns these jobs.
-      has_suspects_ = given.has_suspects;
-      learn_schemas(given.schemas);
-      for (auto& one : given.jobs) begin_try(std::move(one));
+      if (stop_reason_) return;  // The last exchange returns these jobs.
+      has_suspects_ = reply.has_suspects;
+      learn_schemas(reply.schemas);
+      for (auto& assigned : reply.jobs) start_attempt(std::move(assigned));
       if (suspect_token_ == 0) end_isolation();
     });
   }
 
-  void begin_try(job one) {
-    auto& its = *std::ranges::find_if(free_, [&](const crew& candidate) {
-      return candidate.kind == one.kind || std::ranges::count(candidate.former_kinds, one.kind) > 0;
+  void start_attempt(job assigned) {
+    auto& pool = *std::ranges::find_if(idle_pools_, [&](const worker_pool& candidate) {
+      return candidate.kind == assigned.kind || std::ranges::count(candidate.former_kinds, assigned.kind) > 0;
     });
-    if (crash_policy::is_suspect(one.crashes)) {
-      suspect_token_ = one.token;
-      const auto text = "the job \"" + one.id + "\" of kind " + one.kind + " was running in " +
-                        std::to_string(one.crashes) + " node failures, and now runs as the only suspect";
+    if (crash_policy::is_suspect(assigned.crashes)) {
+      suspect_token_ = assigned.token;
+      const auto text = "the job \"" + assigned.id + "\" of kind " + assigned.kind + " was running in " +
+                        std::to_string(assigned.crashes) + " node failures, and now runs as the only suspect";
       complain(text, text);
     }
-    const auto worker = std::move(its.workers.back());
-    its.workers.pop_back();
-    const auto& attempt = running_.emplace(one.token, running_attempt{one.id}).first->second;
-    cancel_checks_.push_back({clock().now() + cancel_check_period, one.token});
-    const job_attempt at{std::move(one.id), one.tries, one.token, attempt.stop.get_token()};
-    ask<try_result>(worker, its.options.time_limit + worker_slack, try_order{std::move(one.input), at})
-        .start(this, [this, &its, worker, at](caf::expected<try_result> got) {
-          // One that did not answer may be restarting, and gets its next job last.
-          its.workers.insert(got ? its.workers.end() : its.workers.begin(), worker);
-          note(at, its,
-               got ? std::move(*got) : try_result{attempt_outcome::failed, {}, error_sentence(got.error())});
+    const auto worker = std::move(pool.workers.back());
+    pool.workers.pop_back();
+    const auto& running = running_.emplace(assigned.token, running_attempt{assigned.id}).first->second;
+    cancel_checks_.push_back({clock().now() + cancel_check_period, assigned.token});
+    const job_attempt attempt{std::move(assigned.id), assigned.tries, assigned.token,
+                              running.stop.get_token()};
+    ask<attempt_result>(worker, pool.options.time_limit + worker_slack,
+                        attempt_request{std::move(assigned.input), attempt})
+        .start(this, [this, &pool, worker, attempt](caf::expected<attempt_result> result) {
+          // A worker that did not answer may be restarting, so it is the last to get another job.
+          pool.workers.insert(result ? pool.workers.end() : pool.workers.begin(), worker);
+          if (result) {
+            finish_attempt(attempt, pool, std::move(*result));
+          } else {
+            finish_attempt(attempt, pool, {attempt_outcome::failed, {}, error_sentence(result.error())});
+          }
         });
   }
 
-  static void log_failure(const job_attempt& attempt, const crew& workers, const try_result& result) {
+  static void log_failure(const job_attempt& attempt, const worker_pool& pool, const attempt_result& result) {
     const bool is_last =
-        result.how == attempt_outcome::failed_for_good || attempt.number >= workers.options.tries;
+        result.how == attempt_outcome::failed_for_good || attempt.number >= pool.options.tries;
     const std::string failure = is_last ? "failed its last attempt" : "failed and will be retried";
-    complain("job " + workers.kind + ' ' + failure,
-             "the job \"" + attempt.id + "\" of kind " + workers.kind + ' ' + failure + " (attempt " +
-                 std::to_string(attempt.number) + " of " + std::to_string(workers.options.tries) +
-                 "): " + result.problem);
+    complain("job " + pool.kind + ' ' + failure, "the job \"" + attempt.id + "\" of kind " + pool.kind + ' ' +
+                                                     failure + " (attempt " + std::to_string(attempt.number) +
+                                                     " of " + std::to_string(pool.options.tries) +
+                                                     "): " + result.problem);
   }
 
-  void note(const job_attempt& at, const crew& workers, try_result result) {
-    auto stop = running_.extract(at.token).mapped().stop;
-    if (at.token == suspect_token_) suspect_token_ = 0;
-    speak_soon();
+  void finish_attempt(const job_attempt& attempt, const worker_pool& pool, attempt_result result) {
+    auto stop = running_.extract(attempt.token).mapped().stop;
+    if (attempt.token == suspect_token_) suspect_token_ = 0;
+    flush_soon();
     // An attempt that obeyed the shutdown is returned with the last exchange, and does not count.
-    if (stops_for_ && result.how == attempt_outcome::failed) return;
+    if (stop_reason_ && result.how == attempt_outcome::failed) return;
     result.problem.resize(std::min(result.problem.size(), problem_bytes_max));
-    const auto& options = workers.options;
+    const auto& options = pool.options;
     auto wait = options.keep;
     if (result.how != attempt_outcome::succeeded) {
-      if (!stop.stop_requested()) log_failure(at, workers, result);
+      if (!stop.stop_requested()) log_failure(attempt, pool, result);
       stop.request_stop();  // After a timeout, its function may still be running.
       backoff delays{options.delays};
-      random_stream random{at.token};
-      for (auto tries = std::min(at.number, 1000u); tries > 0; --tries) wait = delays.next(random.next01());
+      random_stream random{attempt.token};
+      for (auto tries = std::min(attempt.number, 1000u); tries > 0; --tries)
+        wait = delays.next(random.next01());
     }
-    reports_.push_back(
-        {at.id, at.token, result.how, std::move(result.output), std::move(result.problem), whole_ms(wait)});
+    reports_.push_back({attempt.id, attempt.token, result.how, std::move(result.output),
+                        std::move(result.problem), whole_ms(wait)});
   }
 
   const job_storage_options storage_;
-  std::vector<crew> free_;                            ///< with the workers that have no job
-  std::map<std::uint64_t, running_attempt> running_;  ///< by token
-  std::deque<cancel_check> cancel_checks_;            ///< the earliest first
-  missing_worker_watch missing_workers_{kinds_with_workers(free_)};
-  instant leaves_by_{}, next_status_{};
+  std::vector<worker_pool> idle_pools_;               ///< Each pool contains only its idle workers.
+  std::map<std::uint64_t, running_attempt> running_;  ///< The key is the attempt's token.
+  std::deque<cancel_check> cancel_checks_;            ///< The earliest check comes first.
+  missing_worker_watch missing_workers_{kinds_with_workers(idle_pools_)};
+  instant stop_deadline_{}, next_status_{};
   std::uint64_t suspect_token_ = 0;  ///< The token of the running attempt of a suspect, or 0.
   bool has_suspects_ = false;
   bool is_version_2_ = false;
   std::deque<report> reports_;
   bool may_have_work_ = false;
-  bool is_looking_ = false;
+  bool is_polling_ = false;
   bool is_fetching_ = false;
 };
 
 }  // namespace
 
-caf::actor spawn_job_runner(caf::actor_system& system, node_context ties, std::vector<crew> crews,
+caf::actor spawn_job_runner(caf::actor_system& system, node_context node, std::vector<worker_pool> pools,
                             job_storage_options storage) {
-  return system.spawn<job_runner>(std::move(ties), std::move(crews), storage);
+  return system.spawn<job_runner>(std::move(node), std::move(pools), storage);
 }
 
 }  // namespace bulwark::consensus::jobs

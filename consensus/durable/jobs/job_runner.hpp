@@ -11,36 +11,36 @@
 
 namespace bulwark::consensus::jobs {
 
-/// Of the runner among services::local().
+/// The runner's name in services::local().
 inline constexpr const char* runner_name = "jobs/runner";
 
-/// To the runner: a job may be ready.
-struct job_news {};
+/// Notifies the runner that a job may be ready.
+struct job_available {};
 
-/// To a worker, which answers with a try_result.
-struct try_order {
+/// Asks a worker to run one attempt. The worker replies with an attempt_result.
+struct attempt_request {
   packed input;
-  job_attempt at;
+  job_attempt attempt;
 };
-struct try_result {
+struct attempt_result {
   attempt_outcome how = attempt_outcome::succeeded;
   packed output{};
   std::string problem{};
 };
 
-struct crew {
+struct worker_pool {
   std::string kind;
   job_options options;
   std::vector<caf::actor> workers;
   std::vector<std::string> former_kinds{};
 };
 
-/// Fetches as many jobs as workers are free, and reports what comes of them.
-[[nodiscard]] caf::actor spawn_job_runner(caf::actor_system& system, node_context ties,
-                                          std::vector<crew> crews, job_storage_options storage);
+/// Spawns the runner, which fetches one job for each idle worker and reports the outcomes.
+[[nodiscard]] caf::actor spawn_job_runner(caf::actor_system& system, node_context node,
+                                          std::vector<worker_pool> pools, job_storage_options storage);
 
 }  // namespace bulwark::consensus::jobs
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::job_news)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::try_order)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::try_result)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::job_available)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::attempt_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::attempt_result)

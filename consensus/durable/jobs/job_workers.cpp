@@ -28,9 +28,9 @@ namespace consensus {
 namespace {
 
 using jobs::attempt_outcome;
-using jobs::try_result;
+using jobs::attempt_result;
 
-try_result result_of(packed output) {
+attempt_result result_of(packed output) {
   if (output.size() <= jobs::value_bytes_max) return {attempt_outcome::succeeded, std::move(output)};
   return {attempt_outcome::failed_for_good,
           {},
@@ -38,22 +38,22 @@ try_result result_of(packed output) {
               std::to_string(jobs::value_bytes_max)};
 }
 
-/// A function has no state that an exception could leave broken, so its worker need not end.
-caf::behavior doing_jobs(service_actor* self, const std::shared_ptr<const job_kind>& kind) {
+/// A worker function has no state that an exception could corrupt, so the worker actor need not crash.
+caf::behavior job_worker(service_actor* self, const std::shared_ptr<const job_kind>& kind) {
   const auto discard = make_relay(self->home_system(), [](const letter&) {});
-  return handlers(self, [self, kind, discard](const jobs::try_order& order) -> later<try_result> {
-    // Workers may block, so that is no event for the log. The metrics and the time limit are not affected.
+  return handlers(self, [self, kind, discard](const jobs::attempt_request& request) -> later<attempt_result> {
+    // Workers may block, so blocking is not logged. The metrics and the timeout are not affected.
     self->handler_watch().report_to(discard.address());
-    const auto failed = [](const caf::error& why) {
-      return try_result{attempt_outcome::failed, {}, error_sentence(why)};
+    const auto failed = [](const caf::error& cause) {
+      return attempt_result{attempt_outcome::failed, {}, error_sentence(cause)};
     };
     try {
-      return kind->work(order.input, order.at)
+      return kind->work(request.input, request.attempt)
           .within(kind->options.time_limit)
           .then(result_of)
           .otherwise(failed);
     } catch (const job_refused& refusal) {
-      return try_result{attempt_outcome::failed_for_good, {}, refusal.what()};
+      return attempt_result{attempt_outcome::failed_for_good, {}, refusal.what()};
     } catch (...) {
       if (kind->options.crashes_worker) throw;
       return failed(error_of_exception(std::current_exception()));
@@ -63,11 +63,11 @@ caf::behavior doing_jobs(service_actor* self, const std::shared_ptr<const job_ki
 
 }  // namespace
 
-child jobs_child(const node_context& ties, const std::vector<job_kind>& kinds, caf::actor runner,
+child jobs_child(const node_context& node, const std::vector<job_kind>& kinds, caf::actor runner,
                  job_storage_options storage) {
   if (storage.bytes_max == 0) throw std::invalid_argument{"bytes_max of the jobs is 0; expected 1 or more"};
   std::vector<child> children;
-  std::vector<jobs::crew> crews;
+  std::vector<jobs::worker_pool> pools;
   std::set<std::string> names;
   const auto claim_name = [&](const std::string& name) {
     if (!names.insert(name).second)
@@ -76,26 +76,27 @@ child jobs_child(const node_context& ties, const std::vector<job_kind>& kinds, c
   for (const auto& kind : kinds) {
     if (const auto problem = kind.options.validate(); !problem.empty())
       throw std::invalid_argument{"jobs of the kind " + kind.name + ": " + problem};
-    auto& crew = crews.emplace_back(
-        jobs::crew{kind.name, kind.options, {}, bulwark::detail::former_job_kinds(kind.name)});
+    auto& pool = pools.emplace_back(
+        jobs::worker_pool{kind.name, kind.options, {}, bulwark::detail::former_job_kinds(kind.name)});
     claim_name(kind.name);
-    for (const auto& former : crew.former_kinds) claim_name(former);
+    for (const auto& former : pool.former_kinds) claim_name(former);
     const auto shared = std::make_shared<const job_kind>(kind);
     for (std::uint32_t number = 1; number <= kind.options.workers; ++number) {
-      auto& one =
-          children.emplace_back(actor_child(kind.name + '-' + std::to_string(number), doing_jobs, shared));
-      one.spec.progress_limit = kind.options.time_limit;
-      one.spec.shutdown = shutdown_policy::brutal_kill();  // the runner has given its job back
-      one.ref = crew.workers.emplace_back(make_stable_ref(ties.state->home_system(), {.name = one.spec.id}));
+      auto& worker =
+          children.emplace_back(actor_child(kind.name + '-' + std::to_string(number), job_worker, shared));
+      worker.spec.progress_limit = kind.options.time_limit;
+      worker.spec.shutdown = shutdown_policy::brutal_kill();  // The runner has requeued its job.
+      worker.ref =
+          pool.workers.emplace_back(make_stable_ref(node.state->home_system(), {.name = worker.spec.id}));
     }
   }
-  auto& last = children.emplace_back();
-  last.spec.id = "runner";
-  last.ref = std::move(runner);
-  last.start = [ties, crews, storage](caf::actor_system& system, const caf::actor&) {
-    return jobs::spawn_job_runner(system, ties, crews, storage);
+  auto& runner_child = children.emplace_back();
+  runner_child.spec.id = "runner";
+  runner_child.ref = std::move(runner);
+  runner_child.start = [node, pools, storage](caf::actor_system& system, const caf::actor&) {
+    return jobs::spawn_job_runner(system, node, pools, storage);
   };
-  return patient_supervisor("jobs", std::move(children));
+  return unlimited_supervisor("jobs", std::move(children));
 }
 
 child jobs_child(const services& names, const std::vector<job_kind>& kinds, job_storage_options storage) {

@@ -22,19 +22,19 @@ constexpr const char* worker_warning = "job workers";
 
 }  // namespace
 
-void missing_worker_watch::tick(service_actor& runner, const caf::actor& board) {
+void missing_worker_watch::tick(service_actor& runner, const caf::actor& table) {
   if (runner.clock().now() < next_check_) return;
   next_check_ = runner.clock().now() + worker_check_period;
-  const auto find_idle_kinds = [this, board](const counts& counted) {
+  const auto find_idle_kinds = [this, table](const counts& counted) {
     // Finished jobs that expire count as work, too. Those of a moment ago have been deleted already.
-    const auto now_ms = time_of_day_ms(board->home_system()) - overdue_ms;
+    const auto now_ms = time_of_day_ms(table->home_system()) - overdue_ms;
     idle_kinds candidates;
     std::vector<later<outlook>> queries;
     for (const auto& [kind, totals] : counted.kinds) {
       if (own_kinds_.contains(kind) || totals.so_far.is_paused || totals.running > 0) continue;
       if (totals.waiting + totals.ready == 0 || candidates.size() == checked_kinds_max) continue;
       candidates[kind] = totals.so_far.done + totals.so_far.retries + totals.put_aside;
-      queries.push_back(ask(board, worker_check_timeout, look{now_ms, {{kind, 1}}}));
+      queries.push_back(ask(table, worker_check_timeout, look{now_ms, {{kind, 1}}}));
     }
     return when_all(std::move(queries)).then([candidates](const std::vector<outlook>& replies) {
       idle_kinds found;
@@ -46,7 +46,7 @@ void missing_worker_watch::tick(service_actor& runner, const caf::actor& board) 
       return found;
     });
   };
-  ask(board, worker_check_timeout, count{})
+  ask(table, worker_check_timeout, count{})
       .then(find_idle_kinds)
       .start(&runner, [this](caf::expected<idle_kinds> found) {
         // Without a quorum no job starts, so such a time says nothing about workers.
@@ -66,7 +66,7 @@ void missing_worker_watch::compare(idle_kinds current) {
   const auto text =
       "jobs of kind " + names +
       " are due, but no node has a worker for them; deploy one, or run `jobs cancel --all KIND`";
-  // As a problem, this would stop the rolling restart that deploys the worker.
+  // The level is `note`, because `problem` would stop the rolling restart that deploys the worker.
   if (process_warnings().warn({worker_warning, warning_level::note, text})) complain(worker_warning, text);
 }
 

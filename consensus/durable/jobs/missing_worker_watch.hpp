@@ -19,7 +19,7 @@ class missing_worker_watch {
   explicit missing_worker_watch(std::set<std::string> own_kinds) : own_kinds_{std::move(own_kinds)} {}
 
   /// Starts a check if one is due.
-  void tick(service_actor& runner, const caf::actor& board);
+  void tick(service_actor& runner, const caf::actor& table);
   /// Withdraws the warning.
   static void clear();
 

@@ -11,14 +11,14 @@ namespace {
     bulwark::detail::declare_block<bulwark_messages>("bulwark's ask_once");
 
 std::vector<answer_packer>& all_packers() {
-  static std::vector<answer_packer> all;
-  return all;
+  static std::vector<answer_packer> packers;
+  return packers;
 }
 
 }  // namespace
 
-bool note_packer(answer_packer one) {
-  all_packers().push_back(one);
+bool note_packer(answer_packer packer) {
+  all_packers().push_back(packer);
   return true;
 }
 
@@ -29,8 +29,8 @@ later<kept_answer> ask_named(const caf::actor& key, duration timeout, std::strin
 
 std::optional<packed> pack_answer(const caf::message& answer) {
   if (answer.empty()) return packed{};
-  for (const auto one : all_packers())
-    if (auto made = one(answer)) return made;
+  for (const auto packer : all_packers())
+    if (auto encoded = packer(answer)) return encoded;
   return std::nullopt;
 }
 

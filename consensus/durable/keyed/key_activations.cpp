@@ -14,147 +14,160 @@ namespace bulwark::consensus::keys {
 
 namespace {
 
-constexpr std::size_t loads_max = 4096;  ///< in one exchange
-constexpr std::size_t stops_max = 2048;  ///< in one tick
-/// A key is saved in one exchange with its answers, so it pauses when it has this much of them.
+constexpr std::size_t loads_max = 4096;  ///< The limit applies to one exchange.
+constexpr std::size_t stops_max = 2048;  ///< The limit applies to one tick.
+/// A key and its replies are saved in one exchange, so the key pauses when its unsaved replies reach this
+/// size.
 constexpr std::size_t unsaved_answer_bytes_max = 1u << 20;
 constexpr duration status_period = std::chrono::seconds{1};
 constexpr duration agreement_time = std::chrono::seconds{10};
 
-caf::error in_doubt(const std::string& why) { return caf::make_error(caf::sec::request_receiver_down, why); }
+caf::error unknown_outcome_error(const std::string& cause) {
+  return caf::make_error(caf::sec::request_receiver_down, cause);
+}
 
 }  // namespace
 
-void visit::answer(caf::message with) const {
-  if (!is_forwarded) return answer_letter(what, std::move(with));
-  key_answer wrapped{std::move(with)};
+void pending_request::answer(caf::message reply) const {
+  if (!is_forwarded) return answer_letter(envelope, std::move(reply));
+  key_answer wrapped{std::move(reply)};
   if (wrapped.content.match_elements<once::kept_answer>())
     if (const auto schema = schema_of(wrapped.content.get_as<once::kept_answer>(0).value))
       wrapped.schema = schema->schema();
-  answer_letter(what, caf::make_message(std::move(wrapped)));
+  answer_letter(envelope, caf::make_message(std::move(wrapped)));
 }
 
-const once::named_call* visit::named_call() const {
-  return what.content.match_elements<once::named_call>() ? &what.content.get_as<once::named_call>(0)
-                                                         : nullptr;
+const once::named_call* pending_request::named_call() const {
+  return envelope.content.match_elements<once::named_call>() ? &envelope.content.get_as<once::named_call>(0)
+                                                             : nullptr;
 }
 
 key_activations::key_activations(service_actor& host, keyed_kind kind, permit_ptr permit,
                                  std::shared_ptr<lease_watchdog> watchdog,
-                                 std::function<void(visit)> turn_away, host_lookup find_host)
+                                 std::function<void(pending_request)> reroute, host_lookup find_host)
     : host_{host},
       kind_{std::move(kind)},
       permit_{std::move(permit)},
       watchdog_{std::move(watchdog)},
-      turn_away_{std::move(turn_away)},
+      reroute_{std::move(reroute)},
       find_host_{std::move(find_host)},
       versions_{kind_.default_state, kind_.options.accepts_new_default},
-      // A test gets the same run every time.
-      last_visit_number_{has_virtual_time(host.home_system()) ? host.id() << 32 : random_not_zero() / 2} {}
+      // Tests in virtual time must be deterministic.
+      last_request_number_{has_virtual_time(host.home_system()) ? host.id() << 32 : random_not_zero() / 2} {}
 
-key_activations::resident* key_activations::find(const std::string& key) {
-  auto& its = all_[shard_of(key)];
-  const auto found = its.find(key);
-  return found == its.end() ? nullptr : &found->second;
+key_activations::key_activation* key_activations::find(const std::string& key) {
+  auto& shard = shards_[shard_of(key)];
+  const auto found = shard.find(key);
+  return found == shard.end() ? nullptr : &found->second;
 }
 
-void key_activations::line_up(resident& one, std::list<resident*>* line) {
-  if (line && one.line)
-    line->splice(line->end(), *one.line, one.place);
-  else if (line)
-    one.place = line->insert(line->end(), &one);
-  else if (one.line)
-    one.line->erase(one.place);
-  one.line = line;
-  one.since = host_.clock().now();
+void key_activations::move_to_queue(key_activation& activation, std::list<key_activation*>* queue) {
+  if (queue && activation.queue)
+    queue->splice(queue->end(), *activation.queue, activation.position);
+  else if (queue)
+    activation.position = queue->insert(queue->end(), &activation);
+  else if (activation.queue)
+    activation.queue->erase(activation.position);
+  activation.queue = queue;
+  activation.since = host_.clock().now();
 }
 
-void key_activations::admit(visit one, std::uint64_t token) {
-  if (one.what.content.match_elements<key_control::deadlock_probe>()) {
-    if (auto* activation = find(one.key))
-      follow(*activation, one.what.content.get_as<key_control::deadlock_probe>(0));
-    return one.answer({});
+void key_activations::admit(pending_request incoming, std::uint64_t token) {
+  if (incoming.envelope.content.match_elements<key_control::deadlock_probe>()) {
+    if (auto* activation = find(incoming.key))
+      follow(*activation, incoming.envelope.content.get_as<key_control::deadlock_probe>(0));
+    return incoming.answer({});
   }
-  const auto* named = one.named_call();
+  const auto* named = incoming.named_call();
   if (named && (named->request.empty() || named->request.size() > key_bytes_max))
-    return one.fail(caf::make_error(caf::sec::invalid_argument,
-                                    std::string{"expected 1 to 255 bytes to name the request"}));
-  const auto [place, is_new] = all_[shard_of(one.key)].try_emplace(one.key);
-  auto& its = place->second;
+    return incoming.fail(caf::make_error(caf::sec::invalid_argument,
+                                         std::string{"the idempotency key must have 1 to 255 bytes"}));
+  const auto [entry, is_new] = shards_[shard_of(incoming.key)].try_emplace(incoming.key);
+  auto& activation = entry->second;
   if (is_new) {
-    its.key = &place->first;
-    its.token = token;
-    unloaded_.push_back(&its);
+    activation.key = &entry->first;
+    activation.token = token;
+    unloaded_.push_back(&activation);
   }
-  if (one.is_reminder && std::exchange(its.expects_reminder, true)) return;
-  if (!one.is_reminder && its.waiting.size() >= kind_.options.waiting_for_key_max)
-    return one.answer(caf::make_message(caf::make_error(service_error::overloaded)));
-  one.number = ++last_visit_number_;
-  if (named) one.request = requests_.open(one.key, named->request);
-  its.waiting.push_back(std::move(one));
-  advance(its);
+  if (incoming.is_reminder && std::exchange(activation.expects_reminder, true)) return;
+  if (!incoming.is_reminder && activation.waiting.size() >= kind_.options.waiting_for_key_max)
+    return incoming.answer(caf::make_message(caf::make_error(service_error::overloaded)));
+  incoming.number = ++last_request_number_;
+  if (named) incoming.request = requests_.open(incoming.key, named->request);
+  activation.waiting.push_back(std::move(incoming));
+  advance(activation);
 }
 
-void key_activations::advance(resident& one) {
-  auto& its_shard = all_[shard_of(*one.key)];
-  const bool leaves = vacating_[shard_of(*one.key)];
-  if (leaves)
-    for (auto& waited : std::exchange(one.waiting, {})) {
-      waited.request.reset();
-      if (waited.is_reminder)
-        one.expects_reminder = false;
+void key_activations::advance(key_activation& activation) {
+  auto& shard = shards_[shard_of(*activation.key)];
+  const bool is_releasing = vacating_[shard_of(*activation.key)];
+  if (is_releasing)
+    for (auto& queued : std::exchange(activation.waiting, {})) {
+      queued.request.reset();
+      if (queued.is_reminder)
+        activation.expects_reminder = false;
       else
-        turn_away_(std::move(waited));
+        reroute_(std::move(queued));
     }
-  if (one.is_stuck) {
-    for (const auto& waited : std::exchange(one.waiting, {}))
-      waited.answer(caf::make_message(caf::make_error(
-          service_error::not_handled, std::string{"the actor of this key does not return from a handler"})));
-    one.expects_reminder = false;
+  if (activation.is_stuck) {
+    for (const auto& queued : std::exchange(activation.waiting, {}))
+      queued.answer(caf::make_message(caf::make_error(
+          service_error::not_handled, std::string{"the key's actor is blocked in a handler"})));
+    activation.expects_reminder = false;
     return;
   }
-  if (!one.kept || one.turn || one.is_stopping) return;
-  while (!one.waiting.empty()) {
-    if (!permit_->may_act(host_.clock().now())) return line_up(one, &stalled_);
-    const auto& request = one.waiting.front().request;
-    if ((request && !request->record) || one.handled_bytes >= unsaved_answer_bytes_max)
-      return line_up(one, nullptr);
-    auto next = std::move(one.waiting.front());
-    one.waiting.pop_front();
-    if (begin_turn(one, std::move(next))) return;
+  if (!activation.kept || activation.turn || activation.is_stopping) return;
+  while (!activation.waiting.empty()) {
+    if (!permit_->may_act(host_.clock().now())) return move_to_queue(activation, &stalled_);
+    const auto& request = activation.waiting.front().request;
+    if ((request && !request->record) || activation.handled_bytes >= unsaved_answer_bytes_max)
+      return move_to_queue(activation, nullptr);
+    auto next = std::move(activation.waiting.front());
+    activation.waiting.pop_front();
+    if (begin_turn(activation, std::move(next))) return;
   }
-  if (one.actor) return leaves ? stop(one) : one.line != &idle_ ? line_up(one, &idle_) : void();
-  line_up(one, nullptr);
-  if (!one.is_unsaved && !one.is_saving) its_shard.erase(its_shard.find(*one.key));
+  if (activation.actor) {
+    if (is_releasing) {
+      stop(activation);
+    } else if (activation.queue != &idle_) {
+      move_to_queue(activation, &idle_);
+    }
+    return;
+  }
+  move_to_queue(activation, nullptr);
+  if (!activation.is_unsaved && !activation.is_saving) shard.erase(shard.find(*activation.key));
 }
 
-void key_activations::conclude(resident& one, visit over, caf::message answer, kept_key now) {
-  const bool is_safe = !one.is_unsaved && !one.is_saving && permit_->may_act(host_.clock().now());
-  if (is_safe && now == *one.kept) return over.answer(std::move(answer));
-  one.held.push_back({std::move(over), std::move(answer)});
-  save(one, std::move(now));
+void key_activations::reply_when_saved(key_activation& activation, pending_request finished,
+                                       caf::message answer, kept_key stored) {
+  const bool is_safe =
+      !activation.is_unsaved && !activation.is_saving && permit_->may_act(host_.clock().now());
+  if (is_safe && stored == *activation.kept) return finished.answer(std::move(answer));
+  activation.held.push_back({std::move(finished), std::move(answer)});
+  save(activation, std::move(stored));
 }
 
-void key_activations::save(resident& one, kept_key now) {
-  one.kept = std::move(now);
-  if (!std::exchange(one.is_unsaved, true)) unsaved_.push_back(&one);
+void key_activations::save(key_activation& activation, kept_key stored) {
+  activation.kept = std::move(stored);
+  if (!std::exchange(activation.is_unsaved, true)) unsaved_.push_back(&activation);
 }
 
-void key_activations::stop(resident& one) {
-  line_up(one, &stopping_);
-  one.is_stopping = true;
-  --awake_;
-  kill_now(one.actor);
+void key_activations::stop(key_activation& activation) {
+  move_to_queue(activation, &stopping_);
+  activation.is_stopping = true;
+  --active_actors_;
+  kill_now(activation.actor);
 }
 
-void key_activations::take(const key_ended& end) {
-  auto* one = find(end.key);
-  if (!one || !one->actor || one->actor.id() != end.actor) return;
-  if (one->turn) fail_turn(*one, in_doubt("the actor of the key ended: " + error_text(end.reason)));
-  if (!std::exchange(one->is_stopping, false)) --awake_;
-  if (std::exchange(one->is_stuck, false)) --stuck_[shard_of(end.key)];
-  one->actor = nullptr;
-  advance(*one);
+void key_activations::take(const key_ended& ended) {
+  auto* activation = find(ended.key);
+  if (!activation || !activation->actor || activation->actor.id() != ended.actor) return;
+  if (activation->turn)
+    fail_turn(*activation, unknown_outcome_error("the key's actor exited: " + error_text(ended.reason)));
+  if (!std::exchange(activation->is_stopping, false)) --active_actors_;
+  if (std::exchange(activation->is_stuck, false)) --stuck_[shard_of(ended.key)];
+  activation->actor = nullptr;
+  advance(*activation);
 }
 
 void key_activations::tick() {
@@ -165,16 +178,16 @@ void key_activations::tick() {
     stop(*busy_.front());
   }
   while (!stopping_.empty() && now - stopping_.front()->since >= kind_.options.turn_limit) {
-    auto& one = *stopping_.front();
-    line_up(one, nullptr);
-    one.is_stuck = true;
-    ++stuck_[shard_of(*one.key)];
-    reopen(shard_of(*one.key));
-    advance(one);
+    auto& activation = *stopping_.front();
+    move_to_queue(activation, nullptr);
+    activation.is_stuck = true;
+    ++stuck_[shard_of(*activation.key)];
+    reopen(shard_of(*activation.key));
+    advance(activation);
   }
-  for (auto left = stops_max; !idle_.empty(); left -= left > 0 ? 1 : 0) {
-    const bool is_tired = left > 0 && now - idle_.front()->since >= kind_.options.idle;
-    if (!is_tired && awake_ <= kind_.options.awake_max) break;
+  for (std::size_t stopped = 0; !idle_.empty(); ++stopped) {
+    const bool has_timed_out = stopped < stops_max && now - idle_.front()->since >= kind_.options.idle;
+    if (!has_timed_out && active_actors_ <= kind_.options.awake_max) break;
     stop(*idle_.front());
   }
 }
@@ -182,27 +195,27 @@ void key_activations::tick() {
 void key_activations::vacate(std::uint32_t shard) {
   if (stuck_[shard] > 0 || std::exchange(vacating_[shard], true)) return;
   reminder_delays_[shard].clear();
-  for (auto next = all_[shard].begin(); next != all_[shard].end();) advance(next++->second);
+  for (auto next = shards_[shard].begin(); next != shards_[shard].end();) advance(next++->second);
 }
 
-void key_activations::fill(exchange& what) {
+void key_activations::fill(exchange& command) {
   ++exchanges_sent_;
   for (std::size_t bytes = 0; !unsaved_.empty() && bytes < batch_bytes_max; unsaved_.pop_front()) {
-    auto& one = *saving_.emplace_back(unsaved_.front());
-    one.is_unsaved = false;
-    one.is_saving = true;
-    what.saves.push_back({*one.key, *one.kept});
-    bytes += one.key->size() + one.kept->size() + std::exchange(one.handled_bytes, 0);
-    if (one.reminder_saved_by == not_sent_yet) one.reminder_saved_by = exchanges_sent_;
-    for (auto& handled : std::exchange(one.handled, {})) what.handled.push_back(std::move(handled));
-    for (auto& held : std::exchange(one.held, {})) answers_.push_back(std::move(held));
+    auto& activation = *saving_.emplace_back(unsaved_.front());
+    activation.is_unsaved = false;
+    activation.is_saving = true;
+    command.saves.push_back({*activation.key, *activation.kept});
+    bytes += activation.key->size() + activation.kept->size() + std::exchange(activation.handled_bytes, 0);
+    if (activation.reminder_saved_by == not_sent_yet) activation.reminder_saved_by = exchanges_sent_;
+    for (auto& handled : std::exchange(activation.handled, {})) command.handled.push_back(std::move(handled));
+    for (auto& held : std::exchange(activation.held, {})) answers_.push_back(std::move(held));
   }
-  for (std::size_t at = 0; at < std::min(unloaded_.size(), loads_max); ++at)
-    what.loads.push_back(*unloaded_[at]->key);
-  what.retention_ms = whole_ms(kind_.options.request_retention);
-  what.needs_room = are_requests_full_;
-  requests_.fill(what);
-  versions_.fill(what);
+  for (std::size_t index = 0; index < std::min(unloaded_.size(), loads_max); ++index)
+    command.loads.push_back(*unloaded_[index]->key);
+  command.retention_ms = whole_ms(kind_.options.request_retention);
+  command.needs_room = are_requests_full_;
+  requests_.fill(command);
+  versions_.fill(command);
 }
 
 void key_activations::publish() {
@@ -216,41 +229,42 @@ void key_activations::publish() {
   publish_status(kind_, status_);
 }
 
-void key_activations::settle(view& seen) {
+void key_activations::settle(view& reply) {
   ++exchanges_settled_;
-  is_version_2_ = seen.is_version_2;
-  is_full_ = is_version_2_ ? seen.usage.key_bytes >= kind_.options.bytes_max : seen.is_full;
-  are_requests_full_ = seen.usage.request_bytes >= kind_.options.request_bytes_max;
-  isolated_key_ = seen.isolated_key;
-  status_.usage = seen.usage;
-  versions_.update(seen);
+  is_version_2_ = reply.is_version_2;
+  is_full_ = is_version_2_ ? reply.usage.key_bytes >= kind_.options.bytes_max : reply.is_full;
+  are_requests_full_ = reply.usage.request_bytes >= kind_.options.request_bytes_max;
+  isolated_key_ = reply.isolated_key;
+  status_.usage = reply.usage;
+  versions_.update(reply);
   publish();
-  for (auto& one : std::exchange(answers_, {})) one.to.answer(std::move(one.answer));
-  for (auto* one : std::exchange(saving_, {})) {
-    one->is_saving = false;
-    advance(*one);
+  for (auto& held : std::exchange(answers_, {})) held.request.answer(std::move(held.answer));
+  for (auto* activation : std::exchange(saving_, {})) {
+    activation->is_saving = false;
+    advance(*activation);
   }
-  for (auto& kept : seen.loaded) {
-    auto& one = *unloaded_.front();
+  for (auto& kept : reply.loaded) {
+    auto& activation = *unloaded_.front();
     unloaded_.pop_front();
-    one.kept = std::move(kept);
-    advance(one);
+    activation.kept = std::move(kept);
+    advance(activation);
   }
-  for (const auto& key : requests_.settle(seen))
+  for (const auto& key : requests_.settle(reply))
     if (auto* activation = find(key)) advance(*activation);
   for (auto left = stalled_.size(); left > 0 && !stalled_.empty(); --left) advance(*stalled_.front());
 }
 
 void key_activations::abandon() {
   publish_status(kind_, {});
-  const auto lost = caf::make_message(in_doubt("the host of the key has ended"));
-  for (const auto& one : std::exchange(answers_, {})) one.to.answer(lost);
-  for (auto& shard : all_)
-    for (const auto& [key, one] : shard) {
-      if (one.actor) kill_now(one.actor);
-      if (one.turn) one.turn->answer(lost);
-      for (const auto& held : one.held) held.to.answer(lost);
-      for (const auto& waited : one.waiting) waited.refuse(caf::make_error(service_error::not_handled));
+  const auto lost = caf::make_message(unknown_outcome_error("the key's host stopped before it could reply"));
+  for (const auto& held : std::exchange(answers_, {})) held.request.answer(lost);
+  for (auto& shard : shards_)
+    for (const auto& [key, activation] : shard) {
+      if (activation.actor) kill_now(activation.actor);
+      if (activation.turn) activation.turn->answer(lost);
+      for (const auto& held : activation.held) held.request.answer(lost);
+      for (const auto& queued : activation.waiting)
+        queued.refuse(caf::make_error(service_error::not_handled));
     }
 }
 

@@ -24,171 +24,180 @@
 
 namespace bulwark::consensus::keys {
 
-/// To the actor of a key: it has given this answer.
+/// Returns a keyed actor's reply to that actor, which then sends a turn_report.
 struct turn_over {
   caf::message answer;
 };
-/// From it to its host.
+/// Reports the reply and the new state of a keyed actor to its host.
 struct turn_report {
   std::string key;
   caf::message answer;
   packed state;
-  std::vector<alarm> alarms;  ///< that it has set; with time 0: forgotten
-  bool is_erased = false;     ///< before those alarms were set
+  std::vector<alarm> alarms;  ///< The reminders that the actor has changed. A due time of 0 cancels one.
+  bool is_erased = false;     ///< The actor called erase() before it made those changes.
 };
-/// To the host: the actor of this key has ended.
+/// Notifies the host that the actor of a key has exited.
 struct key_ended {
   std::string key;
   caf::actor_id actor;
   caf::error reason;
 };
 
-/// A message for a key, from when a host gets it until it is answered.
-struct visit {
+/// Tracks a message for a key from its arrival at a host until it is answered.
+struct pending_request {
   std::string key;
-  letter what{};
-  instant until{};  ///< its turn begins by then, or never
+  letter envelope{};
+  instant start_by{};  ///< The request expires unless its turn begins by then.
   bool is_forwarded = false;
   bool is_reminder = false;
-  std::shared_ptr<const void> counted{};  ///< among those that wait on this node
-  request_context_ptr above{};            ///< of whoever asked; may be null
-  request_context_registration note{};    ///< of that, during its turn
-  key_control::turn_id caller{};          ///< The keyed handler that waits for the answer, if any.
-  std::uint64_t number = 0;               ///< Identifies it and its turn, once it has reached the key's host.
+  std::shared_ptr<const void> quota{};          ///< Counts the request towards the node's limit.
+  request_context_ptr above{};                  ///< The sender's context, which may be null.
+  request_context_registration registration{};  ///< Registers the handler's context during the turn.
+  key_control::turn_id caller{};                ///< The keyed handler that waits for the answer, if any.
+  std::uint64_t number = 0;  ///< Identifies the request and its turn, once it has reached the key's host.
   instant next_probe{};
-  std::shared_ptr<request_lookups::slot> request{};  ///< Is null unless it has an idempotency key.
+  std::shared_ptr<request_lookups::slot> request{};  ///< This is null without an idempotency key.
 
-  /// Returns null if it has no idempotency key.
+  /// Returns null if the request has no idempotency key.
   [[nodiscard]] const once::named_call* named_call() const;
   void fail(caf::error cause) const { answer(caf::make_message(std::move(cause))); }
-  void answer(caf::message with) const;
-  /// A host that forwarded it gets the error as it is, and so may try elsewhere.
-  void refuse(caf::error why) const { answer_letter(what, caf::make_message(std::move(why))); }
+  void answer(caf::message reply) const;
+  /// Replies with an unwrapped error, so that a host that forwarded the request can try another node.
+  void refuse(caf::error cause) const { answer_letter(envelope, caf::make_message(std::move(cause))); }
 };
+using visit = pending_request;  ///< key_deadlocks.cpp uses this name.
 
-/// The keys that are awake on a node, each with its actor, its messages and what is yet to be saved.
+/// Manages the active keys of a node: their actors, queued messages and unsaved changes.
 ///
-///     loading --> turn --> (answer held until saved) --> turn ... --> idle --> stopping --> gone
+///     loading --> turn --> (reply held until saved) --> turn ... --> idle --> stopping --> removed
 ///
-/// Owner:      one host; used within it
-/// Invariants: (1) a key has at most one actor, and the next only once that has ended; one that is stuck
-///                 keeps its shard from moving
-///             (2) a turn begins only under the lease
-///             (3) an answer leaves only once the state behind it is saved
-///             (4) a key is forgotten only when nothing of it is unsaved
+/// Owner:      One host owns this object, and uses it only within its own handlers.
+/// Invariants: (1) A key has at most one actor, and the next starts only after that actor has exited. A
+///                 stuck actor keeps its shard from moving.
+///             (2) A turn begins only while the host holds its lease.
+///             (3) A reply is sent only after the state that it depends on is saved.
+///             (4) An activation is removed only when it has no unsaved changes.
 class key_activations {
  public:
   using host_lookup = std::function<caf::actor(const std::string& service)>;
 
-  /// `turn_away` gets what waited for a key of a shard that is given up.
+  /// `reroute` receives the queued requests of a shard that is being released.
   key_activations(service_actor& host, keyed_kind kind, permit_ptr permit,
-                  std::shared_ptr<lease_watchdog> watchdog, std::function<void(visit)> turn_away,
+                  std::shared_ptr<lease_watchdog> watchdog, std::function<void(pending_request)> reroute,
                   host_lookup find_host);
 
-  /// @pre its shard is this host's under that token, and is not being given up
-  void admit(visit one, std::uint64_t token);
+  /// @pre This host owns the key's shard under `token`, and is not releasing it.
+  void admit(pending_request incoming, std::uint64_t token);
   void take(turn_report& report);
-  void take(const key_ended& end);
-  /// Ends turns that take too long, and stops actors that are idle.
+  void take(const key_ended& ended);
+  /// Fails turns that have timed out, and stops idle actors.
   void tick();
 
-  /// No further turn begins in that shard, until it is_vacant(), or one of its actors is stuck.
+  /// Starts to release a shard, which is complete when is_vacant(). No further turn begins in the shard,
+  /// unless one of its actors gets stuck, which cancels the release.
   void vacate(std::uint32_t shard);
   [[nodiscard]] bool is_vacating(std::uint32_t shard) const { return vacating_[shard]; }
-  [[nodiscard]] bool is_vacant(std::uint32_t shard) const { return vacating_[shard] && all_[shard].empty(); }
+  [[nodiscard]] bool is_vacant(std::uint32_t shard) const {
+    return vacating_[shard] && shards_[shard].empty();
+  }
   void reopen(std::uint32_t shard) { vacating_[shard] = false; }
 
-  [[nodiscard]] bool has_news() const {
-    return !unsaved_.empty() || !unloaded_.empty() || requests_.has_news();
+  [[nodiscard]] bool needs_exchange() const {
+    return !unsaved_.empty() || !unloaded_.empty() || requests_.needs_exchange();
   }
-  /// Adds saves and loads; settle() follows with the answer, when the lease is renewed.
-  void fill(exchange& what);
-  void settle(view& seen);
+  /// Adds saves and loads to an exchange. The host must pass the reply to settle() after it has renewed its
+  /// lease.
+  void fill(exchange& command);
+  void settle(view& reply);
 
-  /// Kills all actors, and answers all who wait.
+  /// Kills all actors, and fails all pending requests.
   void abandon();
 
  private:
   static constexpr auto not_sent_yet = std::numeric_limits<std::uint64_t>::max();
 
   struct held_answer {
-    visit to;
+    pending_request request;
     caf::message answer;
   };
 
-  struct resident {
+  struct key_activation {
     const std::string* key = nullptr;
     std::uint64_t token = 0;
-    std::optional<kept_key> kept;  ///< as of its last turn; nothing while it is loaded
+    std::optional<kept_key> kept;  ///< The record after the last turn. It is empty during loading.
     caf::actor actor;
-    std::list<visit> waiting;
-    std::unique_ptr<visit> turn;
-    std::vector<held_answer> held;         ///< for a save that is not sent yet
-    std::vector<handled_request> handled;  ///< likewise
+    std::list<pending_request> waiting;
+    std::unique_ptr<pending_request> turn;
+    std::vector<held_answer> held;         ///< These replies wait for a save that is not sent yet.
+    std::vector<handled_request> handled;  ///< These records are sent with the next save.
     std::size_t handled_bytes = 0;
-    std::uint64_t reminder_saved_by =
-        0;                    ///< The number of the exchange that saves its last reminder's outcome.
-    bool is_unsaved = false;  ///< it stands in unsaved_
-    bool is_saving = false;   ///< it stands in saving_
+    /// The number of the exchange that saves the outcome of the key's last reminder.
+    std::uint64_t reminder_saved_by = 0;
+    bool is_unsaved = false;  ///< The activation is in unsaved_.
+    bool is_saving = false;   ///< The activation is in saving_.
     bool is_stopping = false;
-    bool is_stuck = false;  ///< it was killed, and does not return from its handler
+    bool is_stuck = false;  ///< The actor was killed, but has not returned from its handler.
     bool expects_reminder = false;
-    std::list<resident*>* line = nullptr;  ///< busy_, idle_, stalled_, stopping_ or none
-    std::list<resident*>::iterator place;
-    instant since{};  ///< in that line
+    /// Points to busy_, idle_, stalled_ or stopping_, or is null if the activation is in no queue.
+    std::list<key_activation*>* queue = nullptr;
+    std::list<key_activation*>::iterator position;
+    instant since{};  ///< The time at which the activation entered that queue.
   };
+  using resident = key_activation;  ///< key_deadlocks.cpp uses this name.
 
-  [[nodiscard]] resident* find(const std::string& key);
-  void line_up(resident& one, std::list<resident*>* line);
-  /// Does what is next for it, which may be to forget it.
-  void advance(resident& one);
-  /// False if the message is not to be handled any more.
-  bool begin_turn(resident& activation, visit next);
+  [[nodiscard]] key_activation* find(const std::string& key);
+  /// Moves the activation to the end of `queue`, or out of its current queue if `queue` is null.
+  void move_to_queue(key_activation& activation, std::list<key_activation*>* queue);
+  /// Takes the activation's next step, which may destroy the activation.
+  void advance(key_activation& activation);
+  /// Returns false if no handler was started, because the request was answered, failed or dropped.
+  bool begin_turn(key_activation& activation, pending_request next);
   /// Turns `next` into the key's first reminder. Returns false if that may not run now.
-  bool prepare_reminder(resident& activation, visit& next);
+  bool prepare_reminder(key_activation& activation, pending_request& next);
   /// Answers a request that needs no handler, such as a repetition. Returns false for others.
-  bool answer_directly(resident& activation, visit& next);
+  bool answer_directly(key_activation& activation, pending_request& next);
   /// Throws schema_error.
-  void start_actor(resident& activation);
+  void start_actor(key_activation& activation);
   /// Returns what the key stores after this turn. Throws schema_error.
-  [[nodiscard]] kept_key state_after(const resident& activation, turn_report& report) const;
+  [[nodiscard]] kept_key state_after(const key_activation& activation, turn_report& report) const;
   /// Throws schema_error, or std::length_error if a limit is exceeded.
-  void commit_turn(resident& activation, turn_report& report);
+  void commit_turn(key_activation& activation, turn_report& report);
   [[nodiscard]] caf::error note_schema_problem(const schema_error& problem);
 
   void probe_blocked_requests();
-  void follow(resident& activation, const key_control::deadlock_probe& probe);
-  void pass_to_caller(const visit& request, key_control::deadlock_probe probe);
+  void follow(key_activation& activation, const key_control::deadlock_probe& probe);
+  void pass_to_caller(const pending_request& request, key_control::deadlock_probe probe);
 
   void publish();
-  /// The answer leaves at once, unless something is to be saved.
-  void conclude(resident& one, visit over, caf::message answer, kept_key now);
-  void fail_turn(resident& one, caf::error why);
+  /// Sends the reply at once if nothing has to be saved and the lease is valid, and otherwise after a save.
+  void reply_when_saved(key_activation& activation, pending_request finished, caf::message answer,
+                        kept_key stored);
+  void fail_turn(key_activation& activation, caf::error cause);
   /// Schedules the next attempt of the key's first reminder, which has failed.
-  void retry_reminder(resident& activation, const caf::error& cause);
-  void stop(resident& one);
-  void save(resident& one, kept_key now);
+  void retry_reminder(key_activation& activation, const caf::error& cause);
+  void stop(key_activation& activation);
+  void save(key_activation& activation, kept_key stored);
 
   service_actor& host_;
   const keyed_kind kind_;
   const permit_ptr permit_;
   const std::shared_ptr<lease_watchdog> watchdog_;
-  const std::function<void(visit)> turn_away_;
+  const std::function<void(pending_request)> reroute_;
   const host_lookup find_host_;
   state_versions versions_;
-  request_lookups requests_;  ///< Must outlive all visits.
-  std::array<std::unordered_map<std::string, resident>, shard_count> all_;
+  request_lookups requests_;  ///< This must outlive all pending requests.
+  std::array<std::unordered_map<std::string, key_activation>, shard_count> shards_;
   std::array<bool, shard_count> vacating_{};
   std::array<std::size_t, shard_count> stuck_{};
   /// The delays of the reminders that are failing, by shard, key and name. They outlive the key's actor.
   std::array<std::map<std::pair<std::string, std::string>, backoff>, shard_count> reminder_delays_;
-  /// The longest there first; stalled: for the lease.
-  std::list<resident*> busy_, idle_, stalled_, stopping_;
-  std::deque<resident*> unsaved_, unloaded_;
-  std::vector<resident*> saving_;
-  std::vector<held_answer> answers_;  ///< for the exchange that is under way
-  std::size_t awake_ = 0;             ///< actors that are not being stopped
-  std::uint64_t last_visit_number_;
+  /// Each queue has its oldest entry first. Stalled activations wait for the lease to be renewed.
+  std::list<key_activation*> busy_, idle_, stalled_, stopping_;
+  std::deque<key_activation*> unsaved_, unloaded_;
+  std::vector<key_activation*> saving_;
+  std::vector<held_answer> answers_;  ///< These replies wait for the exchange in flight.
+  std::size_t active_actors_ = 0;     ///< The number of actors that are not being stopped.
+  std::uint64_t last_request_number_;
   std::uint64_t exchanges_sent_ = 0, exchanges_settled_ = 0;
   std::string isolated_key_;
   key_status status_;
@@ -198,8 +207,8 @@ class key_activations {
   bool are_requests_full_ = false;
 };
 
-/// Finds the way for each message, and speaks for the keys of its node.
-[[nodiscard]] caf::actor spawn_key_host(caf::actor_system& system, node_context ties, keyed_kind kind,
+/// Spawns the host, which routes each message to its key's node and holds the lease for this node's keys.
+[[nodiscard]] caf::actor spawn_key_host(caf::actor_system& system, node_context node, keyed_kind kind,
                                         host_finder host_on);
 
 }  // namespace bulwark::consensus::keys

@@ -19,11 +19,12 @@ namespace bulwark::consensus::keys {
 
 namespace {
 
-/// Between two searches for where a key lives now; the longer, the more messages the last was for.
+/// The pause between two lookups of the shard owners. It grows with the number of requests that the last
+/// lookup rerouted.
 constexpr duration view_pause = std::chrono::milliseconds{10};
-constexpr duration view_pause_each = std::chrono::microseconds{10};
-/// By then each other host has heard that this one has no shard.
-constexpr duration news_time = 2 * holder_renewal;
+constexpr duration view_pause_per_request = std::chrono::microseconds{10};
+/// After this time, all other hosts have learned that this host owns no shard.
+constexpr duration propagation_time = 2 * holder_renewal;
 
 caf::message unwrap(key_answer answer) {
   if (answer.schema.empty() || !answer.content.match_elements<once::kept_answer>())
@@ -35,31 +36,37 @@ caf::message unwrap(key_answer answer) {
 
 class key_host final : public lease_holder {
  public:
-  key_host(caf::actor_config& config, node_context given, keyed_kind kind, host_finder host_on)
-      : lease_holder{config, std::move(given)}, options_{kind.options}, host_on_{std::move(host_on)} {
+  key_host(caf::actor_config& config, node_context node, keyed_kind kind, host_finder host_on)
+      : lease_holder{config, std::move(node)}, options_{kind.options}, host_on_{std::move(host_on)} {
     if (options_.kills_process && !has_virtual_time(home_system()))
       watchdog_ = std::make_shared<lease_watchdog>();
-    residents_.emplace(
-        *this, std::move(kind), permit_, watchdog_, [this](visit one) { wait_for_view(std::move(one)); },
-        ties_.find_key_host);
+    activations_.emplace(
+        *this, std::move(kind), permit_, watchdog_,
+        [this](pending_request pending) { wait_for_view(std::move(pending)); }, node_context_.find_key_host);
   }
 
   const char* name() const override { return "bulwark.key_host"; }
 
   caf::behavior make_behavior() override {
     begin();
-    return {[this](turn_report& report) { residents_->take(report), speak_soon(); },
-            [this](const key_ended& end) { residents_->take(end), speak_soon(); }};
+    return {[this](turn_report& report) {
+              activations_->take(report);
+              flush_soon();
+            },
+            [this](const key_ended& ended) {
+              activations_->take(ended);
+              flush_soon();
+            }};
   }
 
   void on_exit() override {
     permit_->end();
-    residents_->abandon();
-    residents_.reset();
-    for (const auto& one : std::exchange(parked_, {}))
-      one.refuse(caf::make_error(service_error::not_handled));
-    for (const auto& one : std::exchange(forwarded_, {}))
-      one.refuse(caf::make_error(caf::sec::request_receiver_down));
+    activations_->abandon();
+    activations_.reset();
+    for (const auto& pending : std::exchange(parked_, {}))
+      pending.refuse(caf::make_error(service_error::not_handled));
+    for (const auto& pending : std::exchange(forwarded_, {}))
+      pending.refuse(caf::make_error(caf::sec::request_receiver_down));
     host_on_ = nullptr;
     lease_holder::on_exit();
   }
@@ -68,82 +75,85 @@ class key_host final : public lease_holder {
   bool takes(caf::mailbox_element& element) override {
     const auto& content = std::as_const(element).content();
     if (content.match_elements<keyed_letter>()) {
-      const auto& got = content.get_as<keyed_letter>(0);
-      welcome({got.key, got.what});
+      const auto& call = content.get_as<keyed_letter>(0);
+      accept_request({call.key, call.what});
     } else if (content.match_elements<key_call>()) {
-      const auto& got = content.get_as<key_call>(0);
-      welcome({.key = got.key,
-               .what = {element.sender, element.mid, got.content},
-               .is_forwarded = true,
-               .caller = got.caller});
+      const auto& call = content.get_as<key_call>(0);
+      accept_request({.key = call.key,
+                      .envelope = {element.sender, element.mid, call.content},
+                      .is_forwarded = true,
+                      .caller = call.caller});
     } else {
       return lease_holder::takes(element);
     }
     return true;
   }
 
-  // -- the way of a message
+  // -- routing
 
-  static instant deadline_of(const visit& one) { return one.above ? one.above->deadline : instant::max(); }
-
-  void welcome(visit one) {
-    if (one.key.empty() || one.key.size() > key_bytes_max)
-      return one.refuse(
-          caf::make_error(caf::sec::invalid_argument,
-                          "a key of " + std::to_string(one.key.size()) + " bytes; expected 1 to 255"));
-    if (std::cmp_greater(waiting_.use_count(), options_.waiting_max))
-      return one.refuse(caf::make_error(service_error::overloaded));
-    one.above = errand_of(one.what.sender, one.what.id);
-    for (const auto* context = one.above.get(); context && one.caller.number == 0;
-         context = context->above.get())
-      if (context->keyed_turn)
-        one.caller = *static_cast<const key_control::turn_id*>(context->keyed_turn.get());
-    one.until = std::min(clock().now() + options_.patience, deadline_of(one));
-    one.counted = waiting_;
-    route(std::move(one));
+  static instant deadline_of(const pending_request& pending) {
+    return pending.above ? pending.above->deadline : instant::max();
   }
 
-  [[nodiscard]] bool is_mine(std::uint32_t shard) const { return grants_[shard].host == self_on_roll_.id; }
+  void accept_request(pending_request pending) {
+    if (pending.key.empty() || pending.key.size() > key_bytes_max)
+      return pending.refuse(
+          caf::make_error(caf::sec::invalid_argument,
+                          "the key has " + std::to_string(pending.key.size()) + " bytes; expected 1 to 255"));
+    if (std::cmp_greater(waiting_.use_count(), options_.waiting_max))
+      return pending.refuse(caf::make_error(service_error::overloaded));
+    pending.above = errand_of(pending.envelope.sender, pending.envelope.id);
+    for (const auto* context = pending.above.get(); context && pending.caller.number == 0;
+         context = context->above.get())
+      if (context->keyed_turn)
+        pending.caller = *static_cast<const key_control::turn_id*>(context->keyed_turn.get());
+    pending.start_by = std::min(clock().now() + options_.patience, deadline_of(pending));
+    pending.quota = waiting_;
+    route(std::move(pending));
+  }
 
-  void route(visit one) {
-    const auto shard = shard_of(one.key);
+  [[nodiscard]] bool owns(std::uint32_t shard) const { return grants_[shard].host == identity_.id; }
+
+  void route(pending_request pending) {
+    const auto shard = shard_of(pending.key);
     const auto& owner = grants_[shard];
-    if (is_mine(shard) && !residents_->is_vacating(shard)) {
-      residents_->admit(std::move(one), owner.token);
-      if (residents_->has_news()) speak_soon();
-    } else if (one.is_forwarded || owner.host == 0 || owner.node == ties_.node) {
-      wait_for_view(std::move(one));
+    if (owns(shard) && !activations_->is_vacating(shard)) {
+      activations_->admit(std::move(pending), owner.token);
+      if (activations_->needs_exchange()) flush_soon();
+    } else if (pending.is_forwarded || owner.host == 0 || owner.node == node_context_.node) {
+      wait_for_view(std::move(pending));
     } else {
-      forward(std::move(one), owner.node);
+      forward(std::move(pending), owner.node);
     }
   }
 
-  void forward(visit one, std::uint32_t node) {
-    const auto asked = ask(host_on_(node), options_.patience + options_.turn_limit + holder_lease,
-                           key_call{one.key, one.what.content, one.caller});
-    const auto place = forwarded_.insert(forwarded_.end(), std::move(one));
-    asked.start({this, deadline_of(*place)}, [this, place](caf::expected<key_answer> got) {
-      auto back = std::move(*place);
-      forwarded_.erase(place);
-      if (got)
-        back.answer(unwrap(std::move(*got)));
-      else if (outcome_of(got.error()) == request_outcome::not_done)
-        wait_for_view(std::move(back));
+  void forward(pending_request pending, std::uint32_t node) {
+    const auto call = ask(host_on_(node), options_.patience + options_.turn_limit + holder_lease,
+                          key_call{pending.key, pending.envelope.content, pending.caller});
+    const auto position = forwarded_.insert(forwarded_.end(), std::move(pending));
+    call.start({this, deadline_of(*position)}, [this, position](caf::expected<key_answer> reply) {
+      auto returned = std::move(*position);
+      forwarded_.erase(position);
+      if (reply)
+        returned.answer(unwrap(std::move(*reply)));
+      else if (outcome_of(reply.error()) == request_outcome::not_done)
+        wait_for_view(std::move(returned));
       else
-        back.refuse(std::move(got.error()));
+        returned.refuse(std::move(reply.error()));
     });
   }
 
-  /// One of the two hosts has not heard yet where the key lives. The one that was asked first tries again.
-  void wait_for_view(visit one) {
-    if (one.is_forwarded)
-      one.refuse(caf::make_error(service_error::not_handled));
+  /// Handles a request for which one of the two hosts has an outdated view of the key's owner. The host that
+  /// received the request first retries it.
+  void wait_for_view(pending_request pending) {
+    if (pending.is_forwarded)
+      pending.refuse(caf::make_error(service_error::not_handled));
     else
-      parked_.push_back(std::move(one));
+      parked_.push_back(std::move(pending));
     if (!std::exchange(wants_view_, true))
-      bulwark::detail::wait_then(this, view_pause + rerouted_ * view_pause_each, [this] {
+      bulwark::detail::wait_then(this, view_pause + rerouted_ * view_pause_per_request, [this] {
         is_view_due_ = true;
-        speak_soon();
+        flush_soon();
       });
   }
 
@@ -153,43 +163,43 @@ class key_host final : public lease_holder {
     const auto now = clock().now();
     if (watchdog_ && watchdog_->is_overdue(now))
       complain("keyed overdue",
-               "the lease of this node's keys is over, and a handler is still at work: unless that returns "
-               "at once the process is killed (keyed_options::kills_process)");
-    residents_->tick();
-    parked_.remove_if([now](const visit& one) {
-      if (now > one.until) one.refuse(caf::make_error(service_error::expired));
-      return now > one.until;
+               "this node's lease on its keys has expired while a handler is still running; the process will "
+               "be killed unless the handler returns immediately (see keyed_options::kills_process)");
+    activations_->tick();
+    parked_.remove_if([now](const pending_request& pending) {
+      if (now > pending.start_by) pending.refuse(caf::make_error(service_error::expired));
+      return now > pending.start_by;
     });
-    if (relieved_at_ && now >= *relieved_at_) drain_hold_.reset();
+    if (drained_at_ && now >= *drained_at_) drain_hold_.reset();
   }
 
   void on_stop() override {
-    for (std::uint32_t shard = 0; shard < shard_count; ++shard) residents_->vacate(shard);
+    for (std::uint32_t shard = 0; shard < shard_count; ++shard) activations_->vacate(shard);
   }
 
-  void speak() override {
-    keys::exchange what{.known_version = version_, .drains = stops_for_ || ties_.is_draining()};
-    what.leaves = stops_for_.has_value();
+  void flush() override {
+    keys::exchange command{.known_version = version_, .drains = stop_reason_ || node_context_.is_draining()};
+    command.leaves = stop_reason_.has_value();
     for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
-      const bool is_vacant = residents_->is_vacant(shard);
-      if (is_vacant && is_mine(shard)) what.given_up.push_back(shard);
-      what.leaves = what.leaves && is_vacant;
+      const bool is_vacant = activations_->is_vacant(shard);
+      if (is_vacant && owns(shard)) command.given_up.push_back(shard);
+      command.leaves = command.leaves && is_vacant;
     }
-    const bool has_news =
-        residents_->has_news() || !what.given_up.empty() || what.leaves || what.drains != drains_;
-    if (!has_news && !is_view_due_ && !is_exchange_due_ && !is_renewal_due()) return;
+    const bool needs_exchange = activations_->needs_exchange() || !command.given_up.empty() ||
+                                command.leaves || command.drains != drains_;
+    if (!needs_exchange && !is_view_due_ && !is_exchange_due_ && !is_renewal_due()) return;
     is_exchange_due_ = false;
     reroutes_ = std::exchange(is_view_due_, false);
     if (reroutes_) wants_view_ = false;
-    drains_ = what.drains;
-    what.host = next_turn();
-    what.now_ms = time_of_day_ms(home_system());
-    what.silent = lost_holders();
-    what.may_isolate = has_isolation();
-    residents_->fill(what);
-    set_reminder_timers(what);
-    const auto given_up = what.given_up;
-    exchange(std::move(what), [this, given_up](view& seen) { take(seen, given_up); });
+    drains_ = command.drains;
+    command.host = next_turn();
+    command.now_ms = time_of_day_ms(home_system());
+    command.silent = lost_holders();
+    command.may_isolate = has_isolation();
+    activations_->fill(command);
+    set_reminder_timers(command);
+    const auto given_up = command.given_up;
+    exchange(std::move(command), [this, given_up](view& reply) { apply_view(reply, given_up); });
   }
 
   /// The reply to an exchange names the reminders that are due. A new one that is due before the next lease
@@ -204,70 +214,71 @@ class key_host final : public lease_holder {
       bulwark::detail::wait_then(this, std::chrono::milliseconds{delay_ms}, [this, due_ms] {
         reminder_timers_ms_.erase(due_ms);
         is_exchange_due_ = true;
-        speak_soon();
+        flush_soon();
       });
     }
   }
 
-  void take(view& seen, const std::vector<std::uint32_t>& given_up) {
-    if (seen.is_dismissed)
+  void apply_view(view& reply, const std::vector<std::uint32_t>& given_up) {
+    if (reply.is_dismissed)
       return quit(caf::make_error(service_error::fenced,
-                                  std::string{"its keys have gone to other nodes, as this one was silent"}));
-    if (watchdog_) watchdog_->extend(spoke_at_ + holder_lease);
-    permit_->extend(spoke_at_ + holder_lease);
-    watch_holders(seen.hosts);
+                                  std::string{"this node lost its keys because it did not renew its lease"}));
+    if (watchdog_) watchdog_->extend(last_sent_at_ + holder_lease);
+    permit_->extend(last_sent_at_ + holder_lease);
+    watch_holders(reply.hosts);
     if (!lost_holders().empty()) is_exchange_due_ = true;
-    if (!seen.isolated_key.empty())
-      seen.due.push_back(seen.isolated_key);
-    else if (seen.has_suspects && !has_isolation() && begin_isolation())
+    if (!reply.isolated_key.empty())
+      reply.due.push_back(reply.isolated_key);
+    else if (reply.has_suspects && !has_isolation() && begin_isolation())
       is_exchange_due_ = true;
     else
       end_isolation();
-    reroutes_ = std::exchange(version_, seen.version) != seen.version || reroutes_;
-    if (!seen.grants.empty()) grants_ = std::move(seen.grants);
-    if (!stops_for_)
-      for (const auto shard : given_up) residents_->reopen(shard);
-    residents_->settle(seen);
-    for (const auto shard : seen.to_give_up) residents_->vacate(shard);
-    for (auto& key : seen.due)
-      if (const auto shard = shard_of(key); !residents_->is_vacating(shard))
-        residents_->admit({.key = std::move(key), .is_reminder = true}, grants_[shard].token);
+    reroutes_ = std::exchange(version_, reply.version) != reply.version || reroutes_;
+    if (!reply.grants.empty()) grants_ = std::move(reply.grants);
+    if (!stop_reason_)
+      for (const auto shard : given_up) activations_->reopen(shard);
+    activations_->settle(reply);
+    for (const auto shard : reply.to_give_up) activations_->vacate(shard);
+    for (auto& key : reply.due)
+      if (const auto shard = shard_of(key); !activations_->is_vacating(shard))
+        activations_->admit({.key = std::move(key), .is_reminder = true}, grants_[shard].token);
     if (reroutes_) {
       rerouted_ = std::ssize(parked_);
-      for (auto& one : std::exchange(parked_, {})) route(std::move(one));
+      for (auto& pending : std::exchange(parked_, {})) route(std::move(pending));
     }
-    if (drains_ && seen.to_give_up.empty() && !relieved_at_) {
+    if (drains_ && reply.to_give_up.empty() && !drained_at_) {
       const bool is_last =
-          std::ranges::none_of(grants_, [&](const grant& one) { return one.node != ties_.node; });
-      relieved_at_ = clock().now() + (is_last ? duration::zero() : news_time);
+          std::ranges::none_of(grants_, [&](const grant& owner) { return owner.node != node_context_.node; });
+      drained_at_ = clock().now() + (is_last ? duration::zero() : propagation_time);
     }
   }
 
   const keyed_options options_;
   host_finder host_on_;
   const permit_ptr permit_ = std::make_shared<run_permit>(0);
-  std::shared_ptr<lease_watchdog> watchdog_;  ///< may be null
-  std::optional<key_activations> residents_;
+  std::shared_ptr<lease_watchdog> watchdog_;  ///< The watchdog may be null.
+  std::optional<key_activations> activations_;
   std::vector<grant> grants_ = std::vector<grant>(shard_count);
   std::uint64_t version_ = 0;
-  const std::shared_ptr<const void> waiting_ = std::make_shared<bool>();  ///< each visit has a copy
-  std::list<visit> parked_;                                               ///< for the next view
-  std::list<visit> forwarded_;
+  /// Each pending request holds a copy of this pointer, so use_count() counts them.
+  const std::shared_ptr<const void> waiting_ = std::make_shared<bool>();
+  std::list<pending_request> parked_;  ///< These requests wait for the next view.
+  std::list<pending_request> forwarded_;
   std::set<std::int64_t> reminder_timers_ms_;
   bool is_exchange_due_ = false;
   bool wants_view_ = false;
   bool is_view_due_ = false;
-  bool reroutes_ = false;  ///< with the answer to the present exchange
+  bool reroutes_ = false;  ///< The reply to the current exchange reroutes the parked requests.
   std::ptrdiff_t rerouted_ = 0;
-  bool drains_ = false;  ///< it has said so
-  std::optional<instant> relieved_at_;
+  bool drains_ = false;  ///< The last exchange announced that this host is draining.
+  std::optional<instant> drained_at_;
 };
 
 }  // namespace
 
-caf::actor spawn_key_host(caf::actor_system& system, node_context ties, keyed_kind kind,
+caf::actor spawn_key_host(caf::actor_system& system, node_context node, keyed_kind kind,
                           host_finder host_on) {
-  return system.spawn<key_host>(std::move(ties), std::move(kind), std::move(host_on));
+  return system.spawn<key_host>(std::move(node), std::move(kind), std::move(host_on));
 }
 
 }  // namespace bulwark::consensus::keys

@@ -42,8 +42,8 @@ void publish_status(const keyed_kind& service, const key_status& status) {
   };
   publish_part_metrics(
       subject, {gauge("bulwark_keyed_bytes", "The size of all keys of the service.", usage.key_bytes),
-                gauge("bulwark_keyed_request_bytes", "The size of its idempotency keys and their answers.",
-                      usage.request_bytes),
+                gauge("bulwark_keyed_request_bytes",
+                      "The size of the service's idempotency keys and their replies.", usage.request_bytes),
                 gauge("bulwark_keyed_dead_reminders", "Reminders that crashed their nodes and no longer run.",
                       usage.dead_reminders)});
 }

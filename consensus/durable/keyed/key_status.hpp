@@ -7,7 +7,7 @@
 
 namespace bulwark::consensus::keys {
 
-/// What an operator should know about a keyed service.
+/// Holds the conditions of a keyed service that an operator should know about.
 struct key_status {
   table_usage usage{};
   bool keeps_old_default = false;
@@ -15,7 +15,7 @@ struct key_status {
   bool awaits_version_2 = false;
 };
 
-/// Shows it in `status`, the log and the metrics.
+/// Shows the service's conditions in `status`, the log and the metrics.
 void publish_status(const keyed_kind& service, const key_status& status);
 
 }  // namespace bulwark::consensus::keys

@@ -25,18 +25,20 @@ constexpr backoff_options reminder_backoff{.initial = std::chrono::seconds{5},
 constexpr std::size_t answers_max = 16;
 constexpr std::int64_t answers_kept_ms = 86'400'000;
 
-void set_alarm(std::vector<alarm>& all, const alarm& one) {
-  std::erase_if(all, [&](const alarm& known) { return known.name == one.name; });
-  if (one.due_ms != 0) all.insert(std::ranges::upper_bound(all, one.due_ms, {}, &alarm::due_ms), one);
+void set_alarm(std::vector<alarm>& alarms, const alarm& changed) {
+  std::erase_if(alarms, [&](const alarm& known) { return known.name == changed.name; });
+  if (changed.due_ms != 0)
+    alarms.insert(std::ranges::upper_bound(alarms, changed.due_ms, {}, &alarm::due_ms), changed);
 }
 
-/// Remembers an answer as version 1 of the table does. The alarm without a name is the host's: then it
-/// forgets the answers.
-void remember(kept_key& into, given_answer one, std::int64_t now_ms) {
-  if (into.answers.size() == answers_max) into.answers.erase(into.answers.begin());
-  into.answers.push_back(std::move(one));
-  set_alarm(into.alarms, {{}, now_ms + answers_kept_ms});
-  while (into.answers.size() > 1 && into.size() > kept_bytes_max) into.answers.erase(into.answers.begin());
+/// Stores a reply as version 1 of the table does. The reminder without a name belongs to the host, which
+/// deletes the stored replies when it fires.
+void remember(kept_key& stored, given_answer reply, std::int64_t now_ms) {
+  if (stored.answers.size() == answers_max) stored.answers.erase(stored.answers.begin());
+  stored.answers.push_back(std::move(reply));
+  set_alarm(stored.alarms, {{}, now_ms + answers_kept_ms});
+  while (stored.answers.size() > 1 && stored.size() > kept_bytes_max)
+    stored.answers.erase(stored.answers.begin());
 }
 
 std::uint64_t message_type_of(const once::named_call& call) {
@@ -51,7 +53,7 @@ void require_size(const char* subject, std::size_t bytes) {
 
 }  // namespace
 
-bool key_activations::prepare_reminder(resident& activation, visit& next) {
+bool key_activations::prepare_reminder(key_activation& activation, pending_request& next) {
   activation.expects_reminder = false;
   // After a crash the table blames the key's first reminder, so it must know that the one before has ended.
   if (activation.reminder_saved_by > exchanges_settled_) return false;
@@ -70,21 +72,21 @@ bool key_activations::prepare_reminder(resident& activation, visit& next) {
                       std::to_string(due.crashes) + " node failures, and now runs as the only suspect";
     complain(text, text);
   }
-  next.what.content = caf::make_message(reminder{due.name});
+  next.envelope.content = caf::make_message(reminder{due.name});
   return true;
 }
 
-bool key_activations::answer_directly(resident& activation, visit& next) {
+bool key_activations::answer_directly(key_activation& activation, pending_request& next) {
   auto& system = host_.home_system();
-  if (host_.clock().now() > next.until) {
+  if (host_.clock().now() > next.start_by) {
     next.fail(caf::make_error(service_error::expired));
     return true;
   }
-  if (next.what.content.match_elements<key_control::revive_reminder>()) {
+  if (next.envelope.content.match_elements<key_control::revive_reminder>()) {
     auto stored = *activation.kept;
     set_alarm(stored.alarms,
-              {next.what.content.get_as<key_control::revive_reminder>(0).name, time_of_day_ms(system)});
-    conclude(activation, std::move(next), {}, std::move(stored));
+              {next.envelope.content.get_as<key_control::revive_reminder>(0).name, time_of_day_ms(system)});
+    reply_when_saved(activation, std::move(next), {}, std::move(stored));
     return true;
   }
   const auto* named = next.named_call();
@@ -105,13 +107,13 @@ bool key_activations::answer_directly(resident& activation, visit& next) {
     answer = replay_answer(system, record.answer);
   else
     answer = caf::make_message(caf::make_error(
-        caf::sec::invalid_argument, "this idempotency key was already used for another message than " +
+        caf::sec::invalid_argument, "this idempotency key was already used for a message type other than " +
                                         message_type_names(named->content)));
-  conclude(activation, std::move(next), std::move(answer), *activation.kept);
+  reply_when_saved(activation, std::move(next), std::move(answer), *activation.kept);
   return true;
 }
 
-void key_activations::start_actor(resident& activation) {
+void key_activations::start_actor(key_activation& activation) {
   const auto& key = *activation.key;
   auto state = versions_.for_actor(*activation.kept);
   activation.actor = kind_.spawn(
@@ -121,22 +123,22 @@ void key_activations::start_actor(resident& activation) {
         if (const auto alive = caf::actor_cast<caf::actor>(host))
           caf::anon_send(alive, key_ended{key, id, reason});
       });
-  ++awake_;
+  ++active_actors_;
 }
 
-bool key_activations::begin_turn(resident& activation, visit next) {
+bool key_activations::begin_turn(key_activation& activation, pending_request next) {
   if (next.is_reminder && !prepare_reminder(activation, next)) return false;
   if (!next.is_reminder && answer_directly(activation, next)) return false;
-  activation.turn = std::make_unique<visit>(std::move(next));
+  activation.turn = std::make_unique<pending_request>(std::move(next));
   try {
     if (!activation.actor) start_actor(activation);
   } catch (const schema_error& problem) {
     fail_turn(activation, note_schema_problem(problem));
     return false;
   }
-  // The answer goes back to the actor, which alone may look at its state.
-  const auto catcher = make_relay(host_.home_system(), [actor = activation.actor](letter got) {
-    if (got.id.is_response()) caf::anon_send(actor, turn_over{std::move(got.content)});
+  // The reply goes back to the actor, because only the actor may read its state.
+  const auto reply_relay = make_relay(host_.home_system(), [actor = activation.actor](letter reply) {
+    if (reply.id.is_response()) caf::anon_send(actor, turn_over{std::move(reply.content)});
   });
   auto& turn = *activation.turn;
   const auto id = caf::make_message_id(1);
@@ -145,11 +147,11 @@ bool key_activations::begin_turn(resident& activation, visit next) {
   if (turn.above) context->deadline = turn.above->deadline;
   context->keyed_turn =
       std::make_shared<const key_control::turn_id>(key_control::turn_id{kind_.name, turn.key, turn.number});
-  turn.note = {catcher.address(), id, std::move(context)};
+  turn.registration = {reply_relay.address(), id, std::move(context)};
   const auto* named = turn.named_call();
-  post_letter(activation.actor, {caf::actor_cast<caf::strong_actor_ptr>(catcher), id,
-                                 named ? named->content : turn.what.content});
-  line_up(activation, &busy_);
+  post_letter(activation.actor, {caf::actor_cast<caf::strong_actor_ptr>(reply_relay), id,
+                                 named ? named->content : turn.envelope.content});
+  move_to_queue(activation, &busy_);
   return true;
 }
 
@@ -166,14 +168,14 @@ void key_activations::take(turn_report& report) {
   } catch (const std::length_error& problem) {
     // The outcome is "refused". "Not done" would invite automatic retries of a handler that has already run.
     failure = caf::make_error(caf::sec::invalid_argument,
-                              std::string{"its state was not saved: "} + problem.what());
+                              std::string{"the key's state was not saved: "} + problem.what());
   }
   if (!failure) return advance(*activation);
   fail_turn(*activation, std::move(failure));
   stop(*activation);  // As after an exception, the next turn starts from the saved state.
 }
 
-kept_key key_activations::state_after(const resident& activation, turn_report& report) const {
+kept_key key_activations::state_after(const key_activation& activation, turn_report& report) const {
   auto stored = *activation.kept;
   if (activation.turn->is_reminder) stored.alarms.erase(stored.alarms.begin());
   if (report.is_erased)
@@ -188,7 +190,7 @@ kept_key key_activations::state_after(const resident& activation, turn_report& r
   return stored;
 }
 
-void key_activations::commit_turn(resident& activation, turn_report& report) {
+void key_activations::commit_turn(key_activation& activation, turn_report& report) {
   auto& system = host_.home_system();
   auto stored = state_after(activation, report);
   const bool has_changed = stored != *activation.kept;
@@ -203,10 +205,12 @@ void key_activations::commit_turn(resident& activation, turn_report& report) {
   } else if (named && has_changed) {
     remembered = pack_other_answer(system, report.answer);
   }
-  if (remembered) require_size("the answer to remember", remembered->size());
+  if (remembered) require_size("the reply to an idempotent request", remembered->size());
   if (stored.size() > activation.kept->size()) {
     require_size("it", stored.size());
-    if (is_full_) throw std::length_error{"the keys of " + kind_.name + " take all their room"};
+    if (is_full_)
+      throw std::length_error{"the keyed service " + kind_.name +
+                              " is full; delete keys, or raise keyed_options::bytes_max"};
   }
 
   const auto turn = std::move(activation.turn);
@@ -221,7 +225,7 @@ void key_activations::commit_turn(resident& activation, turn_report& report) {
     activation.handled.push_back({report.key, named->request, *turn->request->record});
   }
   if (turn->is_reminder || !activation.handled.empty()) save(activation, stored);
-  conclude(activation, std::move(*turn), std::move(report.answer), std::move(stored));
+  reply_when_saved(activation, std::move(*turn), std::move(report.answer), std::move(stored));
 }
 
 caf::error key_activations::note_schema_problem(const schema_error& problem) {
@@ -230,17 +234,17 @@ caf::error key_activations::note_schema_problem(const schema_error& problem) {
   return caf::make_error(caf::sec::unexpected_message, status_.schema_problem);
 }
 
-void key_activations::fail_turn(resident& one, caf::error why) {
-  const auto turn = std::move(one.turn);
+void key_activations::fail_turn(key_activation& activation, caf::error cause) {
+  const auto turn = std::move(activation.turn);
   if (!turn) return;
-  if (turn->is_reminder) return retry_reminder(one, why);
-  // Without the key: that is a user's, and there may be a million.
+  if (turn->is_reminder) return retry_reminder(activation, cause);
+  // The key is not logged, because it is user data and there may be millions of keys.
   complain("keyed " + kind_.name,
-           "an actor of the keyed service " + kind_.name + " failed: " + error_sentence(why));
-  turn->answer(caf::make_message(std::move(why)));
+           "an actor of the keyed service " + kind_.name + " failed: " + error_sentence(cause));
+  turn->answer(caf::make_message(std::move(cause)));
 }
 
-void key_activations::retry_reminder(resident& activation, const caf::error& cause) {
+void key_activations::retry_reminder(key_activation& activation, const caf::error& cause) {
   const auto& key = *activation.key;
   auto stored = *activation.kept;
   const auto name = stored.alarms.front().name;

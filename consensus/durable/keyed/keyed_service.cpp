@@ -36,26 +36,27 @@ std::string stable_name_of(const std::string& name, const keyed_options& options
 }  // namespace
 
 std::string keyed_options::validate() const {
-  const auto is_time = [](duration one) {
-    return one > duration::zero() && one <= std::chrono::hours{24 * 365};
+  const auto is_in_range = [](duration length) {
+    return length > duration::zero() && length <= std::chrono::hours{24 * 365};
   };
-  if (!is_time(idle) || !is_time(turn_limit) || !is_time(patience))
+  if (!is_in_range(idle) || !is_in_range(turn_limit) || !is_in_range(patience))
     return "idle, turn_limit or patience is out of range; expected above zero, and at most a year";
-  if (!is_time(request_retention))
+  if (!is_in_range(request_retention))
     return "request_retention is out of range; expected above zero, and at most a year";
   if (bytes_max == 0 || request_bytes_max == 0)
     return "bytes_max or request_bytes_max is 0; expected 1 or more";
-  if (waiting_max == 0 || waiting_for_key_max == 0) return "no message may wait; expected room for 1 or more";
+  if (waiting_max == 0 || waiting_for_key_max == 0)
+    return "waiting_max or waiting_for_key_max is 0; expected 1 or more";
   return {};
 }
 
-keyed_actor_base::keyed_actor_base(caf::actor_config& config, key_start given)
-    : service_actor{config}, given_{std::move(given)} {}
+keyed_actor_base::keyed_actor_base(caf::actor_config& config, key_start start)
+    : service_actor{config}, start_{std::move(start)} {}
 
 keyed_actor_base::~keyed_actor_base() = default;
 
 void keyed_actor_base::remind(std::string name, duration after) {
-  if (name.empty()) throw std::invalid_argument{"a reminder has no name"};
+  if (name.empty()) throw std::invalid_argument{"the name of a reminder must not be empty"};
   const auto after_ms = consensus::whole_ms(std::max(after, duration{1}));
   alarms_.push_back({std::move(name), consensus::time_of_day_ms(home_system()) + after_ms});
 }
@@ -73,7 +74,7 @@ void keyed_actor_base::erase() {
 bool keyed_actor_base::takes(caf::mailbox_element& element) {
   const auto& content = std::as_const(element).content();
   if (content.match_elements<consensus::keys::turn_over>()) {
-    if (const auto host = caf::actor_cast<caf::actor>(given_.host))
+    if (const auto host = caf::actor_cast<caf::actor>(start_.host))
       caf::anon_send(host, consensus::keys::turn_report{
                                key(), content.get_as<consensus::keys::turn_over>(0).answer, state_to_save(),
                                std::exchange(alarms_, {}), std::exchange(is_erased_, false)});
@@ -83,15 +84,15 @@ bool keyed_actor_base::takes(caf::mailbox_element& element) {
 }
 
 bool keyed_actor_base::may_work() {
-  if (!is_late_ && given_.permit->may_act(clock().now())) return true;
-  quit(caf::make_error(service_error::fenced, std::string{"its node has lost the group"}));
+  if (!lacks_lease_ && start_.permit->may_act(clock().now())) return true;
+  quit(caf::make_error(service_error::fenced, std::string{"the node's lease on this key has expired"}));
   return false;
 }
 
 caf::resumable::resume_result keyed_actor_base::resume(actor_host host, std::size_t throughput) {
-  const auto& watchdog = given_.watchdog;
+  const auto& watchdog = start_.watchdog;
   const bool is_watched = watchdog && watchdog->enter(clock().now());
-  is_late_ = watchdog && !is_watched;
+  lacks_lease_ = watchdog && !is_watched;
   const auto result = service_actor::resume(host, throughput);
   if (is_watched) watchdog->leave();
   return result;
@@ -99,15 +100,15 @@ caf::resumable::resume_result keyed_actor_base::resume(actor_host host, std::siz
 
 namespace consensus {
 
-child key_host_child(node_context ties, keyed_kind kind, host_finder host_on) {
+child key_host_child(node_context context, keyed_kind kind, host_finder host_on) {
   if (const auto problem = kind.options.validate(); !problem.empty())
     throw std::invalid_argument{"the keyed service " + kind.name + ": " + problem};
   kind.name = stable_name_of(kind.name, kind.options);
   child host;
   host.spec.id = "host";
-  host.start = [ties = std::move(ties), kind = std::move(kind), host_on = std::move(host_on)](
+  host.start = [context = std::move(context), kind = std::move(kind), host_on = std::move(host_on)](
                    caf::actor_system& system, const caf::actor&) {
-    return keys::spawn_key_host(system, ties, kind, host_on);
+    return keys::spawn_key_host(system, context, kind, host_on);
   };
   return host;
 }
@@ -129,15 +130,16 @@ application_part keyed_part(const std::string& name, std::function<keyed_kind(co
   };
   const auto children = [name, stable_name, local_name, kind = std::move(kind)](const services& names) {
     const auto name_on = [local_name](std::uint32_t node) { return local_name + '/' + std::to_string(node); };
-    // A reference would hold messages for a node that is gone, and they could not go to the next host then.
+    // A stable reference would buffer messages for a lost node, so they could not go to the key's next host.
     const auto host_on = [names, name_on](std::uint32_t node) -> caf::expected<caf::actor> {
-      const auto its = name_on(node);
-      return names.is_served(its) ? names.whereis(its) : caf::make_error(service_error::not_handled);
+      const auto host_name = name_on(node);
+      return names.is_served(host_name) ? names.whereis(host_name)
+                                        : caf::make_error(service_error::not_handled);
     };
     auto host = key_host_child(ties_of(names, keys::state_name(stable_name)), kind(names), host_on);
     host.ref = names.local(local_name);
     return std::vector{
-        patient_supervisor("keyed-" + name, {published(names, name_on(names.node()), std::move(host))})};
+        unlimited_supervisor("keyed-" + name, {published(names, name_on(names.node()), std::move(host))})};
   };
   return {.states = {replicate<keys::replicated_table>(keys::state_name(stable_name))},
           .prepare = prepare,

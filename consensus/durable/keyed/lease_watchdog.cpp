@@ -17,38 +17,39 @@ lease_watchdog::lease_watchdog() {
   kill.sigev_notify = SIGEV_SIGNAL;
   kill.sigev_signo = SIGKILL;
   if (::timer_create(CLOCK_MONOTONIC, &kill, &timer_) != 0)
-    throw std::system_error{errno, std::generic_category(), "no timer for the lease of keys"};
+    throw std::system_error{errno, std::generic_category(),
+                            "cannot create the lease timer of a keyed service"};
 }
 
 lease_watchdog::~lease_watchdog() { ::timer_delete(timer_); }
 
-void lease_watchdog::extend(instant until) {
+void lease_watchdog::extend(instant lease_end) {
   const std::lock_guard guard{mutex_};
-  until_ = until;
-  if (at_work_ > 0) set_timer();
+  lease_end_ = lease_end;
+  if (running_handlers_ > 0) set_timer();
 }
 
 bool lease_watchdog::enter(instant now) {
   const std::lock_guard guard{mutex_};
-  if (now >= until_) return false;
-  if (++at_work_ == 1) set_timer();
+  if (now >= lease_end_) return false;
+  if (++running_handlers_ == 1) set_timer();
   return true;
 }
 
 void lease_watchdog::leave() {
   const std::lock_guard guard{mutex_};
-  if (--at_work_ == 0) set_timer();
+  if (--running_handlers_ == 0) set_timer();
 }
 
 bool lease_watchdog::is_overdue(instant now) {
   const std::lock_guard guard{mutex_};
-  return at_work_ > 0 && now >= until_;
+  return running_handlers_ > 0 && now >= lease_end_;
 }
 
 void lease_watchdog::set_timer() {
-  const auto at = at_work_ > 0 ? (until_ + grace).time_since_epoch() : duration::zero();
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(at);
-  const itimerspec once{.it_interval = {}, .it_value = {seconds.count(), (at - seconds).count()}};
+  const auto kill_time = running_handlers_ > 0 ? (lease_end_ + grace).time_since_epoch() : duration::zero();
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(kill_time);
+  const itimerspec once{.it_interval = {}, .it_value = {seconds.count(), (kill_time - seconds).count()}};
   const auto is_set = ::timer_settime(timer_, TIMER_ABSTIME, &once, nullptr) == 0;
   BULWARK_INVARIANT(is_set);
 }

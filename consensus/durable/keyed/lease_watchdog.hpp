@@ -10,25 +10,26 @@
 
 namespace bulwark::consensus {
 
-/// Has the kernel kill this process if something is still at work shortly after a lease has ended. Nothing
-/// else stops a thread that blocks, or keeps a frozen one from going on. Thread-safe.
+/// Makes the kernel kill this process if a handler is still running shortly after the lease has expired.
+/// Nothing else can stop a blocked thread, or keep a frozen thread from resuming. It is thread-safe.
 class lease_watchdog {
  public:
   static constexpr duration grace = std::chrono::milliseconds{250};
 
-  /// Throws std::system_error if the process may have no further timer.
+  /// Throws std::system_error if the timer cannot be created.
   lease_watchdog();
   ~lease_watchdog();
   lease_watchdog(const lease_watchdog&) = delete;
   lease_watchdog& operator=(const lease_watchdog&) = delete;
 
-  void extend(instant until);
+  void extend(instant lease_end);
 
-  /// False if the lease is over; else leave() must follow.
+  /// Registers a running handler, which must call leave() later. Returns false instead if the lease has
+  /// expired.
   [[nodiscard]] bool enter(instant now);
   void leave();
 
-  /// The process is about to be killed, unless all leave or the lease is extended.
+  /// Returns whether the process is about to be killed, unless all handlers return or the lease is extended.
   [[nodiscard]] bool is_overdue(instant now);
 
  private:
@@ -36,8 +37,8 @@ class lease_watchdog {
 
   timer_t timer_{};
   std::mutex mutex_;
-  instant until_{};
-  std::size_t at_work_ = 0;
+  instant lease_end_{};
+  std::size_t running_handlers_ = 0;
 };
 
 }  // namespace bulwark::consensus

@@ -12,9 +12,9 @@
 namespace bulwark::consensus::keys {
 namespace {
 
-constexpr std::size_t lookups_max = 4096;  ///< in one exchange
-/// Stands in place of a form. The bytes are: major version of CAF (u8), outcome (u8), text and message (each
-/// u32 and bytes).
+constexpr std::size_t lookups_max = 4096;  ///< The limit applies to one exchange.
+/// This value of packed::form marks a reply from pack_other_answer(). Its bytes are the major version of CAF
+/// (u8), the outcome (u8), the text and the message (each a u32 length and bytes).
 constexpr const char* other_answer_form = "!";
 
 }  // namespace

@@ -28,7 +28,7 @@ class request_lookups {
   /// The slot must be released before the key's shard is given up, and before this object is destroyed.
   [[nodiscard]] std::shared_ptr<slot> open(const std::string& key, const std::string& request);
 
-  [[nodiscard]] bool has_news() const { return !unanswered_.empty(); }
+  [[nodiscard]] bool needs_exchange() const { return !unanswered_.empty(); }
   void fill(exchange& command);
   /// Returns the keys whose requests can now go on.
   [[nodiscard]] std::vector<std::string> settle(view& reply);

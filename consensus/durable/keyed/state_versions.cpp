@@ -45,7 +45,7 @@ void state_versions::update(view& reply) {
   if (kept_default_ != 0 && make_default_() != default_state_) kept_default_ = 0;
 }
 
-/// Compares the fields that both have.
+/// Compares only the fields that both states have.
 bool state_versions::differs_from_default(const packed& other) const {
   if (other.form == default_state_.form) return other.bytes != default_state_.bytes;
   const auto schema = schema_of(other);
@@ -64,7 +64,8 @@ const packed& state_versions::effective_state(const kept_key& stored) const {
 }
 
 form_ptr state_versions::schema_of_state(const packed& state) const {
-  // What was stored before schemas were recorded has that of the first release which recorded one.
+  // A state that was stored before schemas were recorded has the schema of the first release that recorded
+  // one.
   if (state.schema == 0 && !defaults_.empty() && defaults_.front().form == state.form)
     return schema_of(defaults_.front());
   return schema_of(state);

@@ -11,8 +11,8 @@
 
 namespace bulwark::consensus::keys {
 
-/// Translates between what is stored of a key, by any release, and the state that an actor of this release
-/// has. It belongs to one host.
+/// Translates between a key's stored record, which any release may have written, and the state of an actor of
+/// this release. It belongs to one host.
 class state_versions {
  public:
   state_versions(packed (*make_default)(), bool accepts_new_default);
@@ -27,8 +27,8 @@ class state_versions {
   /// Changes `stored` to the state that its actor has reported. Throws schema_error.
   void store(packed reported, kept_key& stored) const;
 
-  /// Returns whether this release has another default state than keys that are not recorded may have. Then
-  /// keys that are not stored keep the old one.
+  /// Returns whether keys without a record keep an old default state. They do if this release has changed the
+  /// default, and some keys may have returned to the old one without being tracked.
   [[nodiscard]] bool keeps_old_default() const { return kept_default_ != 0; }
 
  private:

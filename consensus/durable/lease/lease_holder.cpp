@@ -21,7 +21,7 @@ node_context ties_of(const services& names, const std::string& state) {
   auto found = names.own_state(state);
   if (!found)
     throw std::invalid_argument{"there is no replicated state \"" + state +
-                                "\"; expected the part that brings it among those of the application"};
+                                "\"; add the part that provides it to the application's parts"};
   static const auto runs_suspect = std::make_shared<std::atomic<bool>>();
   const auto find_key_host = [names](const std::string& service) {
     if (!names.own_state(keys::state_name(service))) return caf::actor{};
@@ -35,9 +35,9 @@ node_context ties_of(const services& names, const std::string& state) {
           find_key_host};
 }
 
-child patient_supervisor(std::string name, std::vector<child> children) {
-  for (auto& one : children)
-    one.spec.delays = {.initial = std::chrono::milliseconds{20}, .max = std::chrono::seconds{1}};
+child unlimited_supervisor(std::string name, std::vector<child> children) {
+  for (auto& supervised : children)
+    supervised.spec.delays = {.initial = std::chrono::milliseconds{20}, .max = std::chrono::seconds{1}};
   // A blocked worker cannot be killed. Waiting for it would only keep its process alive.
   constexpr auto kill_limit = std::chrono::milliseconds{100};
   return supervisor_child({.name = std::move(name),
@@ -45,23 +45,23 @@ child patient_supervisor(std::string name, std::vector<child> children) {
                            .children = std::move(children)});
 }
 
-lease_holder::lease_holder(caf::actor_config& config, node_context given)
-    : system_actor{config}, ties_{std::move(given)}, drain_hold_{ties_.hold_drain()} {
-  join_anew();
+lease_holder::lease_holder(caf::actor_config& config, node_context node)
+    : system_actor{config}, node_context_{std::move(node)}, drain_hold_{node_context_.hold_drain()} {
+  reset_identity();
 }
 
-void lease_holder::join_anew() {
-  // A test gets the same run every time.
-  const auto drawn = has_virtual_time(home_system()) ? home_system().next_actor_id() : next_holder_id();
-  self_on_roll_ = {drawn, ties_.node, 0};
+void lease_holder::reset_identity() {
+  // Tests in virtual time must be deterministic.
+  const auto holder_id = has_virtual_time(home_system()) ? home_system().next_actor_id() : next_holder_id();
+  identity_ = {holder_id, node_context_.node, 0};
 }
 
 void lease_holder::begin() {
-  set_exit_handler([this](const caf::exit_msg& order) {
-    if (!order.reason || std::exchange(stops_for_, order.reason)) return;
-    bulwark::detail::wait_then(this, std::chrono::seconds{1}, [this] { quit(*stops_for_); });
+  set_exit_handler([this](const caf::exit_msg& signal) {
+    if (!signal.reason || std::exchange(stop_reason_, signal.reason)) return;
+    bulwark::detail::wait_then(this, std::chrono::seconds{1}, [this] { quit(*stop_reason_); });
     on_stop();
-    speak_soon();
+    flush_soon();
   });
   send(this, tick{});
 }
@@ -69,31 +69,31 @@ void lease_holder::begin() {
 void lease_holder::on_exit() {
   end_isolation();
   drain_hold_.reset();
-  ties_ = {};
+  node_context_ = {};
 }
 
 bool lease_holder::takes(caf::mailbox_element& element) {
   if (element.content().match_elements<tick>()) {
     delayed_send(this, tick_length, tick{});
     on_tick();
-  } else if (element.content().match_elements<speak_turn>()) {
-    will_speak_ = false;
+  } else if (element.content().match_elements<flush_request>()) {
+    is_flush_scheduled_ = false;
   } else {
     return false;
   }
-  if (!is_speaking_) speak();
+  if (!is_exchanging_) flush();
   return true;
 }
 
-void lease_holder::speak_soon() {
-  if (!is_speaking_ && !std::exchange(will_speak_, true)) send(this, speak_turn{});
+void lease_holder::flush_soon() {
+  if (!is_exchanging_ && !std::exchange(is_flush_scheduled_, true)) send(this, flush_request{});
 }
 
 void lease_holder::watch_holders(const std::vector<holder>& holders) {
   others_.saw(holders, clock().now());
   dead_predecessors_.clear();
   for (const auto& other : holders)
-    if (other.node == self_on_roll_.node && is_holder_of_dead_process(other.id))
+    if (other.node == identity_.node && is_holder_of_dead_process(other.id))
       dead_predecessors_.push_back(other);
   if (!dead_predecessors_.empty())
     complain("dead predecessor",
@@ -108,17 +108,17 @@ std::vector<holder> lease_holder::lost_holders() const {
 }
 
 bool lease_holder::begin_isolation() {
-  has_isolation_ = has_isolation_ || !ties_.runs_suspect->exchange(true);
+  has_isolation_ = has_isolation_ || !node_context_.runs_suspect->exchange(true);
   return has_isolation_;
 }
 
 void lease_holder::end_isolation() {
-  if (std::exchange(has_isolation_, false)) *ties_.runs_suspect = false;
+  if (std::exchange(has_isolation_, false)) *node_context_.runs_suspect = false;
 }
 
 holder lease_holder::next_turn() {
-  ++self_on_roll_.turn;
-  return self_on_roll_;
+  ++identity_.turn;
+  return identity_;
 }
 
 }  // namespace bulwark::consensus

@@ -16,42 +16,42 @@
 
 namespace bulwark::consensus {
 
-/// What the runner of jobs and the host of keys build on: their place on a lease_table, one exchange at a
-/// time, and an end that lets others take over at once.
+/// The base class of job runners and key hosts. It maintains their entry in a lease_table, keeps at most one
+/// exchange in flight, and releases the lease on shutdown so that other nodes can take over at once.
 class lease_holder : public system_actor {
  public:
-  /// A message of its own, so that all that is in its mailbox goes into one exchange.
-  struct speak_turn {};
+  /// The holder sends this to itself, so that all messages already in its mailbox go into one exchange.
+  struct flush_request {};
   struct tick {};
 
  protected:
   static constexpr duration tick_length = std::chrono::milliseconds{50};
 
-  lease_holder(caf::actor_config& config, node_context given);
+  lease_holder(caf::actor_config& config, node_context node);
 
   bool takes(caf::mailbox_element& element) override;
   void on_exit() override;
 
-  /// To be called by make_behavior().
+  /// Installs the exit handler and starts the ticks. make_behavior() must call it.
   void begin();
-  /// As another holder, after it was dismissed.
-  void join_anew();
+  /// Chooses a new holder id, at the start and after an eviction.
+  void reset_identity();
 
-  /// Every tick_length.
+  /// This is called once per tick_length.
   virtual void on_tick() = 0;
-  /// It is to end: it does behind an exchange that `leaves`, and in a second at the latest.
+  /// This is called on shutdown. The actor exits after an exchange that sets `leaves`, or after one second.
   virtual void on_stop() {}
-  /// No exchange is under way: calls exchange() if there is something to say.
-  virtual void speak() = 0;
+  /// Calls exchange() if there is something to send. It is called only while no exchange is in flight.
+  virtual void flush() = 0;
 
-  /// Has speak() called soon, and again behind the exchange that may be under way.
-  void speak_soon();
+  /// Schedules a call of flush(). If an exchange is in flight, the call follows its reply.
+  void flush_soon();
   [[nodiscard]] holder next_turn();
-  [[nodiscard]] bool is_renewal_due() { return clock().now() >= spoke_at_ + holder_renewal; }
+  [[nodiscard]] bool is_renewal_due() { return clock().now() >= last_sent_at_ + holder_renewal; }
 
-  /// Notes the holders that the state has named.
+  /// Records the holders that a reply of the state has listed.
   void watch_holders(const std::vector<holder>& holders);
-  /// Returns those whose lease has expired, or whose process is known to be dead.
+  /// Returns the holders whose lease has expired, or whose process is known to be dead.
   [[nodiscard]] std::vector<holder> lost_holders() const;
 
   /// Tries to become the only holder of this process that runs a suspect.
@@ -59,50 +59,55 @@ class lease_holder : public system_actor {
   void end_isolation();
   [[nodiscard]] bool has_isolation() const { return has_isolation_; }
 
-  /// Sends it until it is answered; then `take` gets the answer. If it is refused, this actor
-  /// ends.
-  template <class Exchange, class Take>
-  void exchange(Exchange what, Take take) {
-    is_speaking_ = true;
-    spoke_at_ = clock().now();
-    const bool leaves = what.leaves;
-    ask(ties_.state, holder_lease, std::move(what))
-        .retry(for_ever)
-        .start(this, [this, take, leaves](auto got) {
-          is_speaking_ = false;
-          if (leaves || !got) quit(leaves ? *stops_for_ : got.error());
-          if (got) take(*got);
-          speak_soon();
+  /// Resends the command until it is answered, and passes the reply to `on_reply`. If the command is
+  /// rejected, this actor exits.
+  template <class Exchange, class Callback>
+  void exchange(Exchange command, Callback on_reply) {
+    is_exchanging_ = true;
+    last_sent_at_ = clock().now();
+    const bool leaves = command.leaves;
+    ask(node_context_.state, holder_lease, std::move(command))
+        .retry(retry_forever)
+        .start(this, [this, on_reply, leaves](auto reply) {
+          is_exchanging_ = false;
+          if (leaves) {
+            quit(*stop_reason_);
+          } else if (!reply) {
+            quit(reply.error());
+          }
+          if (reply) on_reply(*reply);
+          flush_soon();
         });
   }
 
-  node_context ties_;
-  holder self_on_roll_;
-  instant spoke_at_{};  ///< when the last exchange was first sent
+  node_context node_context_;
+  holder identity_;
+  instant last_sent_at_{};  ///< The time at which the last exchange was first sent.
   std::shared_ptr<const void> drain_hold_;
-  std::optional<caf::error> stops_for_;
+  std::optional<caf::error> stop_reason_;
 
  private:
-  static constexpr retry_options for_ever{.tries = std::numeric_limits<std::uint32_t>::max(),
-                                          .delays = {.initial = tick_length / 5, .max = 4 * tick_length},
-                                          .is_repeatable = true};
+  static constexpr retry_options retry_forever{.tries = std::numeric_limits<std::uint32_t>::max(),
+                                               .delays = {.initial = tick_length / 5, .max = 4 * tick_length},
+                                               .is_repeatable = true};
 
   silence_watch others_;
   std::vector<holder> dead_predecessors_;
   bool has_isolation_ = false;
-  bool is_speaking_ = false;
-  bool will_speak_ = false;
+  bool is_exchanging_ = false;
+  bool is_flush_scheduled_ = false;
 };
 
-/// Rounded up.
+/// Converts a duration to milliseconds, rounding up.
 [[nodiscard]] inline std::int64_t whole_ms(duration length) {
   return std::chrono::ceil<std::chrono::milliseconds>(length).count();
 }
 
-/// Above such an actor: what it fails on is the network's or an application's fault, so it never gives up.
-[[nodiscard]] child patient_supervisor(std::string name, std::vector<child> children);
+/// Returns a supervisor for a lease holder. It has no restart limit, because its children fail through faults
+/// of the network or the application.
+[[nodiscard]] child unlimited_supervisor(std::string name, std::vector<child> children);
 
 }  // namespace bulwark::consensus
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::lease_holder::speak_turn)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::lease_holder::flush_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::lease_holder::tick)

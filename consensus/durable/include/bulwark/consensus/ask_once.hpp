@@ -11,25 +11,28 @@
 
 namespace bulwark::consensus::once {
 
+/// The serialized reply to a request with an idempotency key.
 struct kept_answer {
   packed value{};
 };
-// Earlier releases know only these two. The schema travels in key_answer.
+// Earlier releases know only these two fields. The schema is sent in key_answer.
 BULWARK_OBJECT(kept_answer, BULWARK_FIELD(value.form), BULWARK_FIELD(value.bytes))
 
-/// To a key, whose host hands `content` on unless it knows the request.
+/// A request with an idempotency key. The host delivers `content` to the keyed actor unless it has a stored
+/// reply for `request`.
 struct named_call {
   using answer = kept_answer;
   std::string request{};
   caf::message content{};
 };
 
-/// Nothing if the answer is of another type.
+/// Serializes replies of one type, and returns nothing for any other type.
 using answer_packer = std::optional<packed> (*)(const caf::message&);
 
-/// While the program starts; true.
-bool note_packer(answer_packer one);
-/// By whichever packer takes it: one is there for each answer that this program awaits by ask_once().
+/// Registers a packer, and always returns true. It may be called only during static initialization.
+bool note_packer(answer_packer packer);
+/// Serializes a reply, or returns nothing if no packer accepts it. A packer is registered for each reply type
+/// that this program uses with ask_once().
 [[nodiscard]] std::optional<packed> pack_answer(const caf::message& answer);
 
 /// The part of ask_once() that does not depend on the type of the message.
@@ -37,9 +40,9 @@ later<kept_answer> ask_named(const caf::actor& key, duration timeout, std::strin
                              caf::message content);
 
 template <class Answer>
-inline const bool has_packer = note_packer([](const caf::message& got) -> std::optional<packed> {
+inline const bool has_packer = note_packer([](const caf::message& reply) -> std::optional<packed> {
   if constexpr (!std::is_same_v<Answer, done>)
-    if (got.match_elements<Answer>()) return pack(got.get_as<Answer>(0));
+    if (reply.match_elements<Answer>()) return pack(reply.get_as<Answer>(0));
   return std::nullopt;
 });
 
@@ -49,17 +52,19 @@ BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::once, 170, named_call, kept_an
 
 namespace bulwark {
 
-/// Asks the actor of a key so that it is safe to ask again. `request` is an idempotency key of 1 to 255
-/// bytes. For keyed_options::request_retention, a repetition gets the first answer and is not handled. An
-/// error is only remembered if the handler has changed the state.
+/// Sends a request to a keyed actor so that it is safe to repeat. `request` is an idempotency key of 1 to 255
+/// bytes. For keyed_options::request_retention, a repeated request receives the first reply without running
+/// the handler. An error is stored only if the handler changed the state.
 template <class Message>
 // NOLINTNEXTLINE(performance-unnecessary-value-param): the request is moved
-later<answer_to<Message>> ask_once(const caf::actor& key, duration limit, std::string request, Message what) {
+later<answer_to<Message>> ask_once(const caf::actor& key, duration timeout, std::string request,
+                                   Message message) {
   using answer = answer_to<Message>;
   static_assert(detail::declared<Message>, "this message is not declared: name it in BULWARK_MESSAGES");
   static_cast<void>(consensus::once::has_packer<answer>);
-  return consensus::once::ask_named(key, limit, std::move(request), caf::make_message(std::move(what)))
-      .then([](const consensus::once::kept_answer& got) { return detail::read_result<answer>(got.value); });
+  return consensus::once::ask_named(key, timeout, std::move(request), caf::make_message(std::move(message)))
+      .then(
+          [](const consensus::once::kept_answer& reply) { return detail::read_result<answer>(reply.value); });
 }
 
 }  // namespace bulwark

@@ -13,7 +13,7 @@ namespace bulwark::consensus {
 /// data_directory::lock_identity() until it exits.
 void set_process_lock_identity(std::string_view identity);
 
-/// These are the functions of the process's holder_ids. All three are thread-safe.
+/// These call the process's holder_ids. All functions in this header are thread-safe.
 [[nodiscard]] std::uint64_t next_holder_id();
 [[nodiscard]] bool is_holder_of_dead_process(std::uint64_t id);
 

@@ -20,45 +20,47 @@
 
 namespace bulwark {
 
-/// How the jobs of one kind are done.
+/// Configures how the jobs of one kind are run.
 struct job_options {
-  std::uint32_t workers = 4;  ///< on each node; 0: this node runs none
-  std::uint32_t tries = 10;   ///< then it is put aside
-  backoff_options delays{.initial = std::chrono::seconds{1},
-                         .max = std::chrono::hours{1}};  ///< between tries
-  duration time_limit = std::chrono::minutes{5};         ///< of one try
-  std::uint32_t running_max = 0;                         ///< at a time in the whole cluster; 0: any number
-  duration keep = std::chrono::hours{24};                ///< id and result of one that is done
-  /// An exception ends the worker, too, as it ends any actor: the tree and the events show its restart.
+  std::uint32_t workers = 4;  ///< The number of workers per node. With 0, this node runs no jobs of the kind.
+  std::uint32_t tries = 10;   ///< The maximum number of attempts before a job is dead-lettered.
+  /// The backoff between attempts.
+  backoff_options delays{.initial = std::chrono::seconds{1}, .max = std::chrono::hours{1}};
+  duration time_limit = std::chrono::minutes{5};  ///< The timeout of one attempt.
+  std::uint32_t running_max = 0;  ///< The cluster-wide limit of concurrent attempts, or 0 for no limit.
+  duration keep = std::chrono::hours{24};  ///< How long a completed job's id and result are retained.
+  /// If this is set, an exception also crashes the worker actor, so that `tree` and `events` show a restart.
   bool crashes_worker = false;
 
-  /// Empty if the options can work, else what is wrong and what was expected.
+  /// Returns an empty string if the options are valid, and otherwise describes the problem.
   [[nodiscard]] std::string validate() const;
 };
 
-/// What a worker may know of the try that it is at.
+/// Describes the attempt that a worker is running.
 struct job_attempt {
   std::string id;
-  std::uint32_t number = 0;  ///< from 1
-  /// Higher for each try of any job. Goes along with what it changes elsewhere, for who refuses lower ones.
+  std::uint32_t number = 0;  ///< The number of this attempt, starting at 1.
+  /// A fencing token that increases with each attempt of any job. Pass it to external systems, so that they
+  /// can reject writes with a lower token.
   std::uint64_t token = 0;
-  /// Is signalled when the node shuts down, or the job is cancelled, times out or has moved to another node.
-  /// A worker that stops early must throw or return an error. A std::stop_callback must not block.
+  /// This is signalled when the node shuts down, or when the job is cancelled, times out or moves to another
+  /// node. A worker that stops early must throw or return an error. A std::stop_callback must not block.
   std::stop_token stop{};
 };
 using job_try = job_attempt;  ///< Release 0.2.0 used this name.
 
-/// Thrown by a worker: no further try would help, so the job is put aside at once.
+/// A worker throws this if a retry cannot help. The job is dead-lettered at once, except that a recurring job
+/// waits for its next scheduled run.
 struct job_refused : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-/// Jobs whose messages are of one type, and their worker; made by worker_for().
+/// Holds the worker function and the options for jobs of one message type. Create it with worker_for().
 struct job_kind {
   std::string name;
   job_options options;
-  std::function<later<packed>(const packed& input, const job_attempt& at)> work;
-  /// For people; both may throw.
+  std::function<later<packed>(const packed& input, const job_attempt& attempt)> work;
+  /// These convert a job's message and result to JSON for display. Both may throw.
   json_value (*input_as_json)(const packed&) = nullptr;
   json_value (*output_as_json)(const packed&) = nullptr;
 };
@@ -94,39 +96,46 @@ std::string job_kind_name() {
 
 }  // namespace detail
 
-/// `work(job)` or `work(job, job_attempt)` does a Job and returns its `answer`: at once, when it may block;
-/// or as a later<>, such as `ask(actor, limit, job)`. An exception or an error is a try that failed. It is
-/// called by several workers at the same time.
+/// Defines the worker for jobs of type `Job`.
+///
+///     durable_jobs({worker_for<parcel>(ship, {.workers = 8, .tries = 5})})
+///
+/// `work` is called as `work(job)` or `work(job, job_attempt)`. It either returns the job's `answer`
+/// directly, in which case it may block, or returns a future (`later`) such as `ask(actor, timeout, job)`. An
+/// exception or an error fails the attempt. Several workers call `work` concurrently, so it must be
+/// thread-safe.
 template <class Job, class Work>
 [[nodiscard]] job_kind worker_for(Work work, const job_options& options = {}) {
   using result = answer_to<Job>;
-  auto run = [work = std::move(work)](const packed& input, const job_attempt& at) {
+  auto run = [work = std::move(work)](const packed& input, const job_attempt& attempt) {
     const auto call = [&] {
       if constexpr (std::is_invocable_v<const Work&, const Job&, const job_attempt&>)
-        return detail::call_for_later(work, unpack<Job>(input, unknown_fields::ignore), at);
+        return detail::call_for_later(work, unpack<Job>(input, unknown_fields::ignore), attempt);
       else
         return detail::call_for_later(work, unpack<Job>(input, unknown_fields::ignore));
     };
     using returned = typename decltype(call())::value_type;
     static_assert(std::is_same_v<returned, result>,
-                  "this worker returns another type than its job names as `answer`");
+                  "the worker's return type must match the `answer` type of its job");
     return call().then([](const returned& value) { return detail::pack_result(value); });
   };
   return {detail::job_kind_name<Job>(), options, std::move(run),
-          [](const packed& one) { return as_json(unpack<Job>(one, unknown_fields::ignore)); },
-          [](const packed& one) { return as_json(detail::unpack_result<result>(one)); }};
+          [](const packed& stored) { return as_json(unpack<Job>(stored, unknown_fields::ignore)); },
+          [](const packed& stored) { return as_json(detail::unpack_result<result>(stored)); }};
 }
 
 namespace consensus {
 
-/// The supervisor "jobs" of a node: its workers, and the runner that fetches jobs for them. `runner` is the
-/// stable reference that it is to have, or null. Throws std::invalid_argument if the kinds cannot work.
-[[nodiscard]] child jobs_child(const node_context& ties, const std::vector<job_kind>& kinds,
+/// Returns a node's "jobs" supervisor, which contains the workers and the runner that fetches their jobs.
+/// `runner` is the stable reference to bind to the runner, or null. Throws std::invalid_argument if an option
+/// is invalid or two kinds share a name.
+[[nodiscard]] child jobs_child(const node_context& node, const std::vector<job_kind>& kinds,
                                caf::actor runner = {}, job_storage_options storage = {});
 
-/// The same for a node of a cluster, whose states include jobs_state().
+/// Returns the "jobs" supervisor for a cluster node. The node's replicated states must include jobs_state().
 [[nodiscard]] child jobs_child(const services& names, const std::vector<job_kind>& kinds,
                                job_storage_options storage = {});
+/// Returns the replicated state that stores the jobs.
 [[nodiscard]] replicated_state jobs_state();
 
 }  // namespace consensus

@@ -13,63 +13,74 @@
 
 namespace bulwark {
 
+/// Sets the schedule and priority of a job.
 struct submit_options {
-  duration after{};                                           ///< not before so long from now
-  std::optional<std::chrono::system_clock::time_point> at{};  ///< nor before this
-  /// Above zero: it runs again so often, until it is cancelled. A run begins when the one before has ended
-  /// or was given up; what is missed is left out.
+  duration after{};  ///< The job runs no earlier than this long after its submission.
+  std::optional<std::chrono::system_clock::time_point> at{};  ///< The job runs no earlier than this time.
+  /// If this is above zero, the job recurs with this period until it is cancelled. A run starts only after
+  /// the previous run has succeeded or failed its last attempt. Missed runs are skipped.
   duration every{};
-  std::int32_t priority = 0;  ///< of those of its kind that are due, the highest goes first
+  std::int32_t priority = 0;  ///< Among the due jobs of one kind, the highest priority runs first.
   /// Moves an existing recurring job to this `at` even if its period stays the same.
   bool moves_anchor = false;
 };
 
-/// Why a job has no result. Travels as a caf::error; its context says more.
+/// Explains why a job has no result. It is delivered as a caf::error whose context has the details.
 enum class job_error : std::uint8_t {
   none = 0,
-  no_such_job = 1,  ///< never submitted, cancelled, or done and forgotten
-  put_aside = 2,    ///< the context is the problem of its last try
+  no_such_job = 1,  ///< The job was never submitted, was cancelled, or has completed and expired.
+  put_aside = 2,    ///< The job is dead-lettered. The context is the error of its last attempt.
 };
 [[nodiscard]] std::string to_string(job_error error);
 
-/// The jobs of the cluster, as one node sees them. A handle: cheap to copy, thread-safe. What its functions
-/// return is tried again for up to ten seconds wherever that is safe.
+/// Submits and manages the jobs of the cluster. This handle is thread-safe and cheap to copy. The futures
+/// that it returns retry for up to ten seconds whenever a retry is safe.
 class job_queue {
  public:
   /// Throws std::invalid_argument if the application has no jobs.
   explicit job_queue(const services& names);
-  /// For tests. `runner` is told of new jobs; without one, each looks by itself soon.
-  explicit job_queue(caf::actor board, caf::actor runner = {})
-      : board_{std::move(board)}, runner_{std::move(runner)} {}
+  /// This constructor is for tests. `runner` is notified of new jobs. If it is null, the runners find them
+  /// when they next poll.
+  explicit job_queue(caf::actor table, caf::actor runner = {})
+      : table_{std::move(table)}, runner_{std::move(runner)} {}
 
-  /// Comes once a majority has it. False if a job with this id was there, which then stays as it is: so it is
-  /// safe to submit again. Errors: `sec::invalid_argument` with the cause; `service_error::overloaded` if too
-  /// many are not done. A recurring job takes the message, period and priority of a recurring submission.
+  /// Submits a job, and yields true once a majority has stored it. If the id already exists, it yields false
+  /// and leaves that job unchanged, so it is safe to submit again. As an exception, a recurring submission
+  /// updates the message, period and priority of an existing recurring job.
+  ///
+  /// Fails with `sec::invalid_argument` if the id, size or schedule is invalid or the id belongs to another
+  /// kind, and with `service_error::overloaded` if unfinished jobs fill job_storage_options::bytes_max.
   template <class Job>
-  later<bool> submit(const std::string& id, const Job& what, const submit_options& options = {}) const {
-    return submit_packed(id, detail::job_kind_name<Job>(), pack(what), options);
+  later<bool> submit(const std::string& id, const Job& message, const submit_options& options = {}) const {
+    return submit_packed(id, detail::job_kind_name<Job>(), pack(message), options);
   }
+  /// Works like submit(), for a message that is already serialized.
   later<bool> submit_packed(const std::string& id, std::string kind, packed input,
                             const submit_options& options) const;
 
-  /// Waits until it is done. Errors: job_error; `sec::request_timeout` after `limit`.
+  /// Waits until the job is done, and yields its result. Fails with a job_error, or with
+  /// `sec::request_timeout` after `timeout`.
   template <class Job>
-  later<answer_to<Job>> result(const std::string& id, duration limit) const {
-    return packed_result(id, detail::job_kind_name<Job>(), limit).then([](const packed& got) {
-      return detail::read_result<answer_to<Job>>(got);
+  later<answer_to<Job>> result(const std::string& id, duration timeout) const {
+    return packed_result(id, detail::job_kind_name<Job>(), timeout).then([](const packed& output) {
+      return detail::read_result<answer_to<Job>>(output);
     });
   }
-  later<packed> packed_result(const std::string& id, std::string kind, duration limit) const;
+  /// Works like result(), but yields the serialized result.
+  later<packed> packed_result(const std::string& id, std::string kind, duration timeout) const;
 
-  /// Errors: `job_error::no_such_job`.
+  /// Yields the job's current record, or fails with `job_error::no_such_job`.
   later<consensus::jobs::job> find(const std::string& id) const;
-  later<consensus::jobs::listing> list(consensus::jobs::list which) const;
+  /// Yields one page of the jobs that match the query.
+  later<consensus::jobs::listing> list(consensus::jobs::list query) const;
+  /// Yields the number of jobs by kind and state.
   later<consensus::jobs::counts> counts() const;
-  /// Pauses, resumes, retries or cancels; how many kinds or jobs that has changed.
-  later<std::uint64_t> steer(consensus::jobs::order what, std::string whom) const;
+  /// Pauses, resumes, retries or cancels `target`, which is a kind or a job id depending on the action.
+  /// Yields the number of kinds or jobs that were changed.
+  later<std::uint64_t> steer(consensus::jobs::order action, std::string target) const;
 
  private:
-  caf::actor board_;
+  caf::actor table_;
   caf::actor runner_;
 };
 

@@ -20,39 +20,42 @@ namespace consensus {
 class lease_watchdog;
 }
 
-/// What the actor of a key gets when the time of remind() has come.
+/// A keyed actor receives this message when a reminder that it set with remind() is due.
 struct reminder {
   std::string name;
 };
 
-/// What a host gives the actor of a key.
+/// Holds the arguments with which a host starts the actor of a key.
 struct key_start {
   std::string key;
   std::uint64_t token = 0;
   packed state;
   permit_ptr permit;
-  std::shared_ptr<consensus::lease_watchdog> watchdog;  ///< may be null
+  std::shared_ptr<consensus::lease_watchdog> watchdog;  ///< The watchdog may be null.
   caf::actor_addr host;
 };
 
-/// The part of keyed_actor that is the same for all states.
+/// The part of keyed_actor that does not depend on the type of the state.
 class keyed_actor_base : public service_actor {
  public:
   ~keyed_actor_base() override;
 
-  [[nodiscard]] const std::string& key() const noexcept { return given_.key; }
-  /// Higher whenever the key has moved. Goes along with what it changes elsewhere, for who refuses lower
-  /// ones.
-  [[nodiscard]] std::uint64_t token() const noexcept { return given_.token; }
+  /// Returns the key that this actor serves.
+  [[nodiscard]] const std::string& key() const noexcept { return start_.key; }
+  /// Returns a fencing token that increases whenever the key moves. Pass it to external systems, so that they
+  /// can reject writes with a lower token.
+  [[nodiscard]] std::uint64_t token() const noexcept { return start_.token; }
 
-  /// It gets `reminder{name}` after that time or a little later, wherever it is then, and is woken for it.
-  /// Replaces one of that name, which is not empty. Like the state, this is saved with the answer to the
-  /// present message.
+  /// Sets a durable timer. The key receives `reminder{name}` after the delay or slightly later, on whichever
+  /// node hosts it then, and its actor is started if necessary. An existing reminder of the same name is
+  /// replaced. Like the state, the reminder is saved with the reply to the current message. Throws
+  /// std::invalid_argument if `name` is empty.
   void remind(std::string name, duration after);
+  /// Cancels the reminder with this name, if there is one.
   void forget_reminder(std::string name);
 
-  /// Deletes the key with its reminders: kept() becomes a new state. Unlike after `kept() = {}`, nothing of
-  /// it stays, and it follows the defaults of later releases.
+  /// Deletes the key and its reminders, and resets kept() to the default state. Unlike `kept() = {}`, this
+  /// leaves no marker, so the key follows the defaults of later releases.
   void erase();
 
   const char* name() const override { return "bulwark.keyed"; }
@@ -61,55 +64,57 @@ class keyed_actor_base : public service_actor {
   caf::resumable::resume_result resume(actor_host host, std::size_t throughput) override;
 
  protected:
-  keyed_actor_base(caf::actor_config& config, key_start given);
+  keyed_actor_base(caf::actor_config& config, key_start start);
 
   bool takes(caf::mailbox_element& element) override;
-  /// If it may not, it ends.
+  /// Returns whether the node still holds its lease. If it does not, the actor exits.
   [[nodiscard]] bool may_work();
 
-  /// Once. Without a form if the key has none.
-  [[nodiscard]] packed take_saved_state() { return std::exchange(given_.state, {}); }
+  /// Moves the saved state out, so call it only once. Its `form` is empty if the key has no saved state.
+  [[nodiscard]] packed take_saved_state() { return std::exchange(start_.state, {}); }
   [[nodiscard]] virtual packed state_to_save() const = 0;
   virtual void reset_state() {}
 
  private:
-  key_start given_;
-  std::vector<consensus::keys::alarm> alarms_;  ///< set since the last answer; with time 0: forgotten
-  bool is_erased_ = false;                      ///< since the last answer
-  bool is_late_ = false;                        ///< its present turn on a thread began without the lease
+  key_start start_;
+  /// The reminders that were changed since the last reply. A due time of 0 cancels a reminder.
+  std::vector<consensus::keys::alarm> alarms_;
+  bool is_erased_ = false;    ///< erase() was called since the last reply.
+  bool lacks_lease_ = false;  ///< The current call of resume() began without the lease.
 };
 
-/// The actor of one key of a keyed service. It gets one message at a time, each behind the answer to the one
-/// before; an answer leaves once kept() is saved by a majority. If it ends, the next one begins with the
-/// state as of the last answer.
+/// The actor for one key of a keyed service. It handles one message at a time, and receives the next only
+/// after it has answered the previous one. A reply is sent once a majority has saved kept(). If the actor
+/// stops or crashes, its successor starts with the state as of the last reply.
 template <class State>
 class keyed_actor : public keyed_actor_base {
  public:
   using behaviour = std::function<caf::behavior(keyed_actor*)>;
 
-  keyed_actor(caf::actor_config& config, key_start given, std::shared_ptr<const behaviour> begin)
-      : keyed_actor_base{config, std::move(given)}, begin_{std::move(begin)} {}
+  keyed_actor(caf::actor_config& config, key_start start, std::shared_ptr<const behaviour> factory)
+      : keyed_actor_base{config, std::move(start)}, factory_{std::move(factory)} {}
 
-  /// A key whose state equals a new State, and that has no reminder, is not stored.
+  /// Returns the key's durable state, which is saved with each reply. A state that equals `State{}` is not
+  /// stored.
   [[nodiscard]] State& kept() noexcept { return state_; }
 
   caf::behavior make_behavior() override {
     if (!may_work()) return {};
     if (const auto saved = take_saved_state(); !saved.form.empty()) state_ = unpack<State>(saved);
-    return (*begin_)(this);
+    return (*factory_)(this);
   }
 
  private:
   [[nodiscard]] packed state_to_save() const override {
-    static const auto fresh = pack(State{});
-    auto now = pack(state_);
-    if (now == fresh) return {};
-    return now;
+    static const auto default_state = pack(State{});
+    auto current = pack(state_);
+    if (current == default_state) return {};
+    return current;
   }
 
   void reset_state() override { state_ = State{}; }
 
-  const std::shared_ptr<const behaviour> begin_;
+  const std::shared_ptr<const behaviour> factory_;
   State state_{};
 };
 

@@ -17,32 +17,42 @@
 
 namespace bulwark {
 
+/// Configures the timeouts, limits and names of a keyed service.
 struct keyed_options {
-  duration idle = std::chrono::minutes{2};         ///< an actor without a message for so long is stopped
-  duration turn_limit = std::chrono::seconds{10};  ///< one that has not answered by then is killed
-  duration patience = std::chrono::seconds{10};    ///< a message whose turn has not come by then is refused
-  std::size_t awake_max = 200'000;   ///< on each node; beyond it those that were idle longest are stopped
-  std::size_t waiting_max = 65'536;  ///< messages on each node that are not answered yet
+  /// An actor is stopped after it has received no message for this long.
+  duration idle = std::chrono::minutes{2};
+  /// The timeout for handling one message. An actor that exceeds it is killed.
+  duration turn_limit = std::chrono::seconds{10};
+  /// A message is rejected if it has been queued for this long without being handled.
+  duration patience = std::chrono::seconds{10};
+  /// The maximum number of active actors per node. Above it, the longest idle are stopped.
+  std::size_t awake_max = 200'000;
+  /// The maximum number of unanswered messages per node. Further ones fail with `overloaded`.
+  std::size_t waiting_max = 65'536;
+  /// The maximum number of queued messages per key. Further ones fail with `overloaded`.
   std::size_t waiting_for_key_max = 1024;
-  /// A process that is within a handler when its lease has ended is killed, before another node has the key.
-  /// Switch it off to stand at a breakpoint there.
+  /// If a handler is still running when the node's lease expires, the process is killed before another node
+  /// takes over the key. Disable this to use breakpoints in handlers. A key may then be active twice.
   bool kills_process = true;
-  std::uint64_t bytes_max = 1u << 30;                   ///< Once all keys take this much, none may grow.
+  /// The limit on the total size of all keys. Once it is reached, no key may grow.
+  std::uint64_t bytes_max = 1u << 30;
   duration request_retention = std::chrono::hours{24};  ///< How long idempotency keys are remembered.
-  std::uint64_t request_bytes_max = 1u << 30;           ///< Once they take this much, new ones are refused.
+  /// The limit on the total size of idempotency keys and their replies. At the limit, new ones are rejected.
+  std::uint64_t request_bytes_max = 1u << 30;
   /// The name that the keys are stored under. It defaults to the first former name, or else to the name.
   std::string stable_name{};
-  std::vector<std::string> former_names{};  ///< The oldest comes first. services::keyed() accepts them, too.
+  /// The earlier names of the service, the oldest first. services::keyed() accepts them, too.
+  std::vector<std::string> former_names{};
   /// Allows a new default state although some keys may change with it. See docs/versions.md.
   bool accepts_new_default = false;
 
-  /// Empty if the options can work, else what is wrong and what was expected.
+  /// Returns an empty string if the options are valid, and otherwise describes the problem.
   [[nodiscard]] std::string validate() const;
 };
 
 namespace consensus {
 
-/// A keyed service without the types of its actors.
+/// The type-erased definition of a keyed service.
 struct keyed_kind {
   std::string name;
   keyed_options options;
@@ -53,37 +63,41 @@ struct keyed_kind {
 /// Finds the host of the same service on another node.
 using host_finder = std::function<caf::expected<caf::actor>(std::uint32_t node)>;
 
-/// The host of a node, which a keyed_ref speaks to. Throws std::invalid_argument if the options cannot work.
-[[nodiscard]] child key_host_child(node_context ties, keyed_kind kind, host_finder host_on);
+/// Returns the child that runs a node's key host, to which a keyed_ref sends its messages. Throws
+/// std::invalid_argument if the options are invalid.
+[[nodiscard]] child key_host_child(node_context context, keyed_kind kind, host_finder host_on);
 
-/// The replicated state, and on each node the supervisor "keyed-NAME" with such a host.
+/// Returns a part that consists of the service's replicated state and, on each node, the supervisor
+/// "keyed-NAME" with the key host.
 [[nodiscard]] application_part keyed_part(const std::string& name,
                                           std::function<keyed_kind(const services&)> kind,
                                           const keyed_options& options = {});
 
 }  // namespace consensus
 
-/// Each actor gets the arguments, by reference to one copy.
+/// Creates a keyed_kind from a behaviour. `arguments` are copied once, and all actors share that copy.
 template <class State, class... Parameters, class... Arguments>
 [[nodiscard]] consensus::keyed_kind keyed_kind_of(std::string name, const keyed_options& options,
                                                   caf::behavior (*behaviour)(keyed_actor<State>*,
                                                                              Parameters...),
                                                   Arguments... arguments) {
-  const auto begin = std::make_shared<const typename keyed_actor<State>::behaviour>(
+  const auto factory = std::make_shared<const typename keyed_actor<State>::behaviour>(
       [=](keyed_actor<State>* self) { return behaviour(self, arguments...); });
   return {std::move(name), options,
-          [begin](caf::actor_system& system, key_start given) -> caf::actor {
-            return system.spawn<keyed_actor<State>>(std::move(given), begin);
+          [factory](caf::actor_system& system, key_start start) -> caf::actor {
+            return system.spawn<keyed_actor<State>>(std::move(start), factory);
           },
           [] { return pack(State{}); }};
 }
 
-/// An actor for each key, on one node at a time; `names.keyed(name)[key]` stands for it on all of them.
+/// Defines a service with one actor per key. Each actor runs on one node at a time, and
+/// `names.keyed(name)[key]` refers to it from any node.
 ///
 ///     caf::behavior shopping(keyed_actor<cart>* self);
 ///     .parts = {keyed_service("cart", shopping)}
 ///
-/// The behaviour may take `const services&` as well. To rename it, set keyed_options::former_names.
+/// The behaviour may take `const services&` as a second parameter. To rename the service, set
+/// keyed_options::former_names.
 template <class State, class... Names>
 [[nodiscard]] application_part keyed_service(const std::string& name,
                                              caf::behavior (*behaviour)(keyed_actor<State>*, Names...),

@@ -18,14 +18,14 @@ BULWARK_FIELDS(holder)
 BULWARK_FIELDS(lease_table)
 BULWARK_FIELDS(schema_store)
 
-/// What the runner of jobs and the host of keys need of their node. A test in virtual time makes its own.
+/// Gives job runners and key hosts access to their node. A test in virtual time can build its own context.
 struct node_context {
   std::uint32_t node = 1;
-  caf::actor state{};  ///< answers for the replicated state
+  caf::actor state{};  ///< The actor that serves commands and queries of the replicated state.
   std::function<bool()> is_draining = [] { return false; };
   /// See services::hold_drain().
   std::function<std::shared_ptr<const void>()> hold_drain = [] { return nullptr; };
-  /// Is shared by all holders of a process, and is true while one of them runs a suspect. See
+  /// All lease holders of a process share this flag. It is true while one of them runs a suspect. See
   /// crash_policy.hpp.
   std::shared_ptr<std::atomic<bool>> runs_suspect = std::make_shared<std::atomic<bool>>();
   /// Finds this node's host of another keyed service, or returns null.
@@ -35,7 +35,8 @@ struct node_context {
 };
 using node_ties = node_context;  ///< Release 0.2.0 used this name.
 
-/// Throws std::invalid_argument if the node has no replicated state of this name.
+/// Returns the context for the replicated state named `state`. Throws std::invalid_argument if the node has
+/// no such state.
 [[nodiscard]] node_context ties_of(const services& names, const std::string& state);
 
 }  // namespace bulwark::consensus

@@ -9,9 +9,9 @@
 
 namespace bulwark::consensus {
 
-/// For tests, also in virtual time: the parts of an application on a node that is alone, and has neither disk
-/// nor sockets. Its services and the machines of its states are the real ones; fronts are left out. The
-/// system needs add_cluster_messages().
+/// Runs the parts of an application on a single node without a disk or sockets, for tests in real or virtual
+/// time. The services and state machines are the real ones, but frontends are left out. The actor system must
+/// be configured with add_cluster_messages().
 class node_in_memory {
  public:
   node_in_memory(caf::actor_system& system, std::vector<application_part> parts);
@@ -20,7 +20,8 @@ class node_in_memory {
   node_in_memory& operator=(const node_in_memory&) = delete;
 
   [[nodiscard]] const services& names() const { return *names_; }
-  /// Nothing runs until this is started, once. It is to be stopped before the node is destroyed.
+  /// Returns the node's supervision tree. Nothing runs until the caller starts it. Start it only once, and
+  /// stop it before the node is destroyed.
   [[nodiscard]] const supervisor_options& tree() const { return tree_; }
 
  private:

@@ -16,7 +16,7 @@ BULWARK_FIELDS(history)
 BULWARK_FIELDS(kind_counts)
 BULWARK_FIELDS(records)
 
-/// The board as a replicated state.
+/// Adapts job_table for use as a replicated state.
 struct replicated_job_table : job_table {
   using commands = message_list<submit, exchange, steer>;
   using queries = message_list<look, find, list, count>;
@@ -31,10 +31,10 @@ struct replicated_job_table : job_table {
 using replicated_board = replicated_job_table;  ///< Release 0.2.0 used this name.
 BULWARK_OBJECT(replicated_job_table, BULWARK_FIELD(kept))
 
-/// Of that state in the log.
+/// The name of the job table in the replicated log.
 inline constexpr const char* state_name = "bulwark.jobs";
 
-/// Every program that has this header has the messages.
+/// Registers the job messages. Every program that includes this header calls it at startup.
 bool declare_messages();
 inline const bool knows_messages = declare_messages();
 

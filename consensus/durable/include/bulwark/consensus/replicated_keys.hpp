@@ -30,7 +30,7 @@ BULWARK_FIELDS(host_record)
 BULWARK_FIELDS(default_history)
 BULWARK_FIELDS(records)
 
-/// The table as a replicated state.
+/// Adapts key_table for use as a replicated state.
 struct replicated_table : key_table {
   using commands = message_list<exchange, delete_dead_reminder>;
   using queries = message_list<count, list_dead_reminders>;
@@ -43,16 +43,17 @@ struct replicated_table : key_table {
 };
 BULWARK_OBJECT(replicated_table, BULWARK_FIELD(kept))
 
-/// Of that state in the log.
+/// Returns the name of a service's key table in the replicated log.
 [[nodiscard]] inline std::string state_name(const std::string& service) { return "bulwark.keyed." + service; }
 
-/// What the actor answered, errors too: an error in its place is of the way there.
+/// Wraps the reply of a keyed actor, even if that is an error. An unwrapped error means that routing or
+/// transport failed.
 struct key_answer {
   caf::message content{};
   std::string schema{};  ///< The schema of the value, if the content is a kept_answer.
 };
 
-/// From one host to that of the key.
+/// Forwards a request to the host that owns its key.
 struct key_call {
   using answer = key_answer;
   std::string key{};
