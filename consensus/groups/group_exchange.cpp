@@ -141,7 +141,7 @@ class group_exchange final : public actor_base {
     runs_.clear();
     if (const auto problem = split_packet(in.bytes, runs_); !problem.empty()) {
       ++report_.dropped_broken;
-      return complain("a packet of " + to_string(node_id{in.peer}) + " that is broken: " + problem);
+      return complain("a malformed packet from " + to_string(node_id{in.peer}) + ": " + problem);
     }
     if (runs_.size() == 1) return hand_over(runs_.front().first, in.peer, std::move(in.bytes));
     for (const auto& [group, frames] : runs_) hand_over(group, in.peer, std::string{frames});
@@ -152,14 +152,15 @@ class group_exchange final : public actor_base {
     if (!replica) {
       handed_.erase(group);
       ++report_.dropped_unknown;
-      return complain("frames for group " + std::to_string(number(group)) + ", which is not here");
+      return complain("frames for group " + std::to_string(number(group)) +
+                      ", which this node does not host");
     }
     auto& handed = handed_[group];
     const auto& most = options_.window;
     if (handed.messages >= most.messages ||
         (handed.messages > 0 && handed.bytes + frames.size() > most.bytes)) {
       ++report_.dropped_full;
-      return complain("frames for group " + std::to_string(number(group)) + ", which does not take them");
+      return complain("frames for group " + std::to_string(number(group)) + ", whose queue is full");
     }
     ++handed.messages;
     handed.bytes += frames.size();
@@ -186,7 +187,7 @@ class group_exchange final : public actor_base {
     const auto dropped = report_.dropped_broken + report_.dropped_unknown + report_.dropped_full;
     if (dropped > 1 && now - complained_at_ < std::chrono::seconds{1}) return;
     complained_at_ = now;
-    spdlog::warn("group exchange: dropped {}; {} in all", what, dropped);
+    spdlog::warn("group exchange: dropped {}; {} in total", what, dropped);
   }
 
   // -- what all groups are told

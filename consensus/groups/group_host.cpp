@@ -196,10 +196,10 @@ struct hosted_group::impl {
 };
 
 group_host::group_host(caf::actor_system& system, group_host_options options) {
-  require_no(problem_of_node(options));
+  throw_if_invalid(validate_node_options(options));
   impl_ = std::make_shared<impl>(system, std::move(options));
   auto& it = *impl_;
-  require_no(it.core_of({}).validate());
+  throw_if_invalid(it.core_of({}).validate());
   it.port = it.node.listen(it.options.listen);
   const std::vector parts{it.node.links_child({it.exchange, {}, {}}), it.exchange_child(),
                           it.consensus_branch()};

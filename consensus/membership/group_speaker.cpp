@@ -53,7 +53,7 @@ class group_speaker final : public system_actor {
   promised ask(request_kind kind, bytes payload, Deliver deliver) {
     reply_promise promise{this};
     auto unknown = [promise]() mutable {
-      promise.deliver(caf::make_error(replicated_error::unknown, "nobody can tell what the group did"));
+      promise.deliver(caf::make_error(replicated_error::unknown, "the outcome of the request is unknown"));
     };
     request(replica_, speech_limit, submit{static_cast<std::uint8_t>(kind), std::move(payload)})
         .then(

@@ -107,7 +107,7 @@ class membership_actor final : public system_actor {
 
   void rejoin(const member& known) {
     options_.board->begin_life(known.life.incarnation + 1);
-    spdlog::warn("membership: the group holds {} for over; this node joins again as {}",
+    spdlog::warn("membership: the group has declared incarnation {} dead; this node rejoins as {}",
                  to_string(known.life), to_string(life()));
     begin_life();
     say_what_is_due();

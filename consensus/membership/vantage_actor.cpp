@@ -111,7 +111,8 @@ class vantage_actor final : public system_actor {
   }
 
   void perform(const vantage::hand_over& effect) {
-    spdlog::warn("membership: n{} reaches more members than this leader; it is to lead", effect.to);
+    spdlog::warn("membership: n{} reaches more members than this leader; transferring leadership to it",
+                 effect.to);
     request(options_.replica, replica_word_limit, transfer_leadership{effect.to})
         .then([](const transfer_result&) {}, [](const caf::error&) {});  // looked at again before long
   }

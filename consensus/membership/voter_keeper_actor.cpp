@@ -76,7 +76,8 @@ class voter_keeper_actor final : public system_actor {
   void conclude(const voter_keeper::change& what, const group_change_result& result) {
     const change_outcome how{result.outcome};
     if (what.gone != 0)
-      spdlog::warn("n{} stays down: n{} votes in its place: {}", what.gone, what.newcomer, to_string(how));
+      spdlog::warn("n{} is still down; replacing it as a voter with n{}: {}", what.gone, what.newcomer,
+                   to_string(how));
     rest();
   }
 

@@ -7,19 +7,19 @@
 namespace bulwark {
 
 std::vector<child> children_of(const std::vector<application_part>& parts, const services& names,
-                               const std::function<std::vector<child>(const services&)>& own) {
-  std::vector<child> all;
-  const auto add = [&](const auto& make) {
-    if (make) std::ranges::move(make(names), std::back_inserter(all));
+                               const std::function<std::vector<child>(const services&)>& own_children) {
+  std::vector<child> children;
+  const auto add = [&](const auto& factory) {
+    if (factory) std::ranges::move(factory(names), std::back_inserter(children));
   };
-  for (const auto& one : parts)
-    if (one.prepare) one.prepare(names);
-  for (const auto& one : parts)
-    if (!one.is_front) add(one.children);
-  add(own);
-  for (const auto& one : parts)
-    if (one.is_front) add(one.children);
-  return all;
+  for (const auto& part : parts)
+    if (part.prepare) part.prepare(names);
+  for (const auto& part : parts)
+    if (!part.is_front) add(part.children);
+  add(own_children);
+  for (const auto& part : parts)
+    if (part.is_front) add(part.children);
+  return children;
 }
 
 }  // namespace bulwark

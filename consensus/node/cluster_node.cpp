@@ -38,7 +38,7 @@ std::uint64_t incarnation_now() {
 }  // namespace
 
 std::string cluster_node_options::validate() const {
-  if (auto problem = problem_of_node(*this); !problem.empty()) return problem;
+  if (auto problem = validate_node_options(*this); !problem.empty()) return problem;
   if (auto problem = load.validate(); !problem.empty()) return "load: " + problem;
   if (replace_after < duration::zero()) return "replace_after is negative; expected 0 (never) or more";
   return detector_of(*this).validate();
@@ -85,7 +85,7 @@ struct cluster_node::impl {
 };
 
 cluster_node::cluster_node(caf::actor_system& system, cluster_node_options options) {
-  require_no(options.validate());
+  throw_if_invalid(options.validate());
   impl_ = std::make_shared<impl>(system, std::move(options));
   auto& it = *impl_;
   it.port = it.parts.listen(it.options.listen.host, it.options.listen.port);

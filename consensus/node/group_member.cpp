@@ -145,13 +145,13 @@ struct group_member::impl {
 
 group_member::group_member(caf::actor_system& system, group_member_options options, machine_factory machine,
                            front_factory front) {
-  require_no(problem_of_node(options));
+  throw_if_invalid(validate_node_options(options));
   impl_ = std::make_unique<impl>(system, options);
   auto& it = *impl_;
   replica_actor_options settings;
   settings.core = core_of_node(options, it.data);
   settings.machine = std::move(machine);
-  require_no(settings.core.validate());
+  throw_if_invalid(settings.core.validate());
   it.port = it.node.listen(options.listen);
   const std::vector parts{
       it.node.links_child({it.replica, {}, {}}),

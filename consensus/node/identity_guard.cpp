@@ -12,7 +12,7 @@ namespace bulwark::consensus {
 namespace {
 
 constexpr auto history_interval = std::chrono::seconds{1};
-/// An incident that has resolved itself stays in `status` for so long.
+/// An incident that has resolved itself stays in `status` for this long.
 constexpr auto incident_lifetime = std::chrono::hours{1};
 /// A refused peer tries again sooner than this, which renews the warning.
 constexpr auto refusal_lifetime = std::chrono::seconds{10};
@@ -36,7 +36,7 @@ void identity_guard::stop() {
   {
     const std::lock_guard lock{mutex_};
     if (std::exchange(is_stopped_, true)) return;
-    for (const auto& [about, expiry] : warning_expiries_) process_warnings().clear(about);
+    for (const auto& [key, expiry] : warning_expiries_) process_warnings().clear(key);
   }
   wake_.notify_one();
   writer_.join();
@@ -50,8 +50,8 @@ void identity_guard::run() {
     if (disk_->take_log_write()) must_advance_ = true;
     if (must_advance_ || has_new_sightings_) store(lock);
     const auto now = std::chrono::steady_clock::now();
-    for (const auto& [about, expiry] : warning_expiries_)
-      if (expiry <= now) process_warnings().clear(about);
+    for (const auto& [key, expiry] : warning_expiries_)
+      if (expiry <= now) process_warnings().clear(key);
     std::erase_if(warning_expiries_, [now](const auto& entry) { return entry.second <= now; });
   }
 }
@@ -135,11 +135,10 @@ std::string identity_guard::renumber_disk(const std::string& witness) {
         refusal_lifetime);
   }
   ++revision_;
-  report(
-      {"outdated-disk", warning_level::note,
-       finding +
-           "; like an emptied disk, that votes only after it has caught up and the leader has admitted it"},
-      incident_lifetime);
+  report({"outdated-disk", warning_level::note,
+          finding +
+              "; as with an empty disk, it votes only after it has caught up and the leader has admitted it"},
+         incident_lifetime);
   return {};
 }
 

@@ -19,7 +19,7 @@
 
 namespace bulwark::consensus {
 
-/// Applies an identity_check to the links of a node, and stores its memory from a thread of its own.
+/// Applies an identity_check to the links of a node, and persists the state of the check from its own thread.
 class identity_guard final : public link_guard {
  public:
   /// Throws log_failure.
@@ -29,7 +29,7 @@ class identity_guard final : public link_guard {
   identity_guard& operator=(const identity_guard&) = delete;
   ~identity_guard() override { stop(); }
 
-  /// Nothing is written to the directory after this.
+  /// Stops the writer thread. Nothing is written to the directory afterwards.
   void stop();
 
   [[nodiscard]] std::string statement_for(std::uint32_t peer) const override;
@@ -41,9 +41,9 @@ class identity_guard final : public link_guard {
   void run();
   /// Releases the lock while it writes.
   void store(std::unique_lock<std::mutex>& lock);
-  /// Returns why that failed, or an empty string.
+  /// Gives the outdated disk a new ID. Returns an error message, or an empty string on success.
   std::string renumber_disk(const std::string& witness);
-  /// Logs the warning, and shows it in `status` for so long. Returns its text.
+  /// Logs the warning, and shows it in `status` for `lifetime`. Returns its text.
   std::string report(const node_warning& warning, duration lifetime);
 
   const std::string name_;

@@ -132,8 +132,8 @@ struct node_branches::impl {
                                .detector = options.detector,
                                .links = base.links()};
     settings.started = options.started;
-    settings.heard = base.book()->latest()->heard;
-    settings.book = base.book();
+    settings.heard = base.directory()->latest()->heard;
+    settings.book = base.directory();
     settings.prompt = options.prompt && !options.on_verdict && !options.on_anomaly;
     settings.status = [told = status] { return told->now(); };
     settings.serves_at = options.serves_at;
@@ -208,7 +208,7 @@ struct node_branches::impl {
     settings.phase = options.phase;
     settings.board = board;
     settings.replica = replica;
-    settings.book = base.book();
+    settings.book = base.directory();
     settings.interval = options.detector.interval;
     settings.timeout = options.detector.timeout;
     return member_child("membership", membership, [settings](caf::actor_system& sys, const caf::actor&) {
@@ -272,13 +272,13 @@ struct node_branches::impl {
 
 node_branches::node_branches(caf::actor_system& system, node_branches_options options) {
   require_names(options.states);
-  require_no(options.core.validate());
+  throw_if_invalid(options.core.validate());
   impl_ = std::make_shared<impl>(system, std::move(options));
   impl_->make_services(impl_);
 }
 
 /// Here, as an actor may be the last to let go of the rest.
-node_branches::~node_branches() { impl_->base.close_door(); }
+node_branches::~node_branches() { impl_->base.close_listener(); }
 
 std::uint16_t node_branches::listen(const std::string& host, std::uint16_t port) {
   const auto chosen = impl_->base.listen({host, port});
@@ -297,12 +297,12 @@ std::vector<child> node_branches::children() const {
 
 void node_branches::set_peers(const std::map<std::uint32_t, peer_address>& peers) const {
   const auto& it = *impl_;
-  if (it.base.book()->latest()->addresses == peers) return;
+  if (it.base.directory()->latest()->addresses == peers) return;
   it.watch->set_peers(numbers_in(peers));
   it.base.set_peers(peers, it.subscribers(), it.names->envoy());
 }
 
-std::shared_ptr<const peer_directory> node_branches::peers() const { return impl_->base.book(); }
+std::shared_ptr<const peer_directory> node_branches::peers() const { return impl_->base.directory(); }
 const services& node_branches::services() const { return *impl_->names; }
 const std::shared_ptr<member_board>& node_branches::board() const { return impl_->board; }
 const std::shared_ptr<own_status>& node_branches::status() const { return impl_->status; }

@@ -8,12 +8,13 @@
 #include "bulwark/actors/tls.hpp"
 #include "bulwark/consensus/group_member.hpp"
 
-/// What follows from the fields that group_member_options, group_host_options and cluster_node_options share.
+/// These functions validate and convert the fields that group_member_options, group_host_options and
+/// cluster_node_options share.
 namespace bulwark::consensus {
 
-/// Empty if there can be such a node, else what is wrong and what was expected.
+/// Returns a message that describes the first invalid option, or an empty string if all are valid.
 template <class Options>
-[[nodiscard]] std::string problem_of_node(const Options& node) {
+[[nodiscard]] std::string validate_node_options(const Options& node) {
   if (node.self == 0) return "self is 0; expected the number of this node, 1 or more";
   if (node.peers.contains(node.self))
     return "peers names node " + std::to_string(node.self) + ", which is this one; expected the others only";
@@ -23,11 +24,11 @@ template <class Options>
   if (!node.insecure && !node.tls.any() && !is_loopback(node.listen.host))
     return "listen is " + node.listen.host +
            ", which other machines can reach; expected an address of this machine only (127.0.0.1), or tls, "
-           "or insecure = true to do without protection";
+           "or insecure = true to allow unprotected connections";
   return {};
 }
 
-inline void require_no(const std::string& problem) {
+inline void throw_if_invalid(const std::string& problem) {
   if (!problem.empty()) throw std::invalid_argument{problem};
 }
 

@@ -9,79 +9,79 @@
 namespace bulwark::consensus {
 
 struct offloaded_call {
-  std::mutex mutex;                             ///< held during the calls
-  std::function<apply_queue::replies()> calls;  ///< none: given up
+  std::mutex mutex;                             ///< The worker holds this lock during the calls.
+  std::function<apply_queue::replies()> calls;  ///< This is empty after cancellation.
 };
 
 namespace {
 
-struct run_errand {
-  std::shared_ptr<offloaded_call> which;
+struct offload_request {
+  std::shared_ptr<offloaded_call> call;
 };
 
-struct errand_done {
-  apply_queue::replies all;
+struct offload_response {
+  apply_queue::replies replies;
 };
 
 }  // namespace
 }  // namespace bulwark::consensus
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::run_errand)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::errand_done)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::offload_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::offload_response)
 
 namespace bulwark::consensus {
 namespace {
 
-class borrower final : public system_actor {
+class offload_worker final : public system_actor {
  public:
   using system_actor::system_actor;
 
   const char* name() const override { return "bulwark.replica.borrower"; }
 
   caf::behavior make_behavior() override {
-    return {[](const run_errand& what) {
-      const std::lock_guard lock{what.which->mutex};
-      return errand_done{what.which->calls ? what.which->calls() : apply_queue::replies{}};
+    return {[](const offload_request& offloaded) {
+      const std::lock_guard lock{offloaded.call->mutex};
+      return offload_response{offloaded.call->calls ? offloaded.call->calls() : apply_queue::replies{}};
     }};
   }
 };
 
 }  // namespace
 
-bool apply_queue::admits(std::size_t packet_bytes) {
-  if (is_empty()) return true;
-  if (admitted_bytes_ + packet_bytes > admitted_bytes_max) return false;
-  admitted_bytes_ += packet_bytes;
-  waiting_.emplace_back([this, packet_bytes] { admitted_bytes_ -= packet_bytes; });
+bool apply_queue::try_reserve(std::size_t packet_bytes) {
+  if (is_idle()) return true;
+  if (reserved_bytes_ + packet_bytes > reserved_bytes_max) return false;
+  reserved_bytes_ += packet_bytes;
+  waiting_.emplace_back([this, packet_bytes] { reserved_bytes_ -= packet_bytes; });
   return true;
 }
 
-void apply_queue::lend(std::function<replies()> calls, std::function<void(replies)> back) {
-  BULWARK_INVARIANT(!lent_);
-  if (!borrower_) borrower_ = self_.system().spawn<borrower>();
-  lent_ = std::make_shared<offloaded_call>();
-  lent_->calls = std::move(calls);
-  self_.request(borrower_, caf::infinite, run_errand{lent_})
+void apply_queue::offload(std::function<replies()> calls, std::function<void(replies)> on_done) {
+  BULWARK_INVARIANT(!offloaded_);
+  if (!worker_) worker_ = self_.system().spawn<offload_worker>();
+  offloaded_ = std::make_shared<offloaded_call>();
+  offloaded_->calls = std::move(calls);
+  self_.request(worker_, caf::infinite, offload_request{offloaded_})
       .then(
-          [this, back = std::move(back)](errand_done& done) {
-            lent_.reset();
-            back(std::move(done.all));
-            while (!lent_ && !waiting_.empty()) {
+          [this, on_done = std::move(on_done)](offload_response& response) {
+            offloaded_.reset();
+            on_done(std::move(response.replies));
+            while (!offloaded_ && !waiting_.empty()) {
               const auto next = std::move(waiting_.front());
               waiting_.pop_front();
               next();
             }
           },
-          [this](caf::error& why) { self_.quit(std::move(why)); });
+          [this](caf::error& error) { self_.quit(std::move(error)); });
 }
 
-void apply_queue::give_up() {
-  if (lent_) {
-    const std::lock_guard lock{lent_->mutex};
-    lent_->calls = nullptr;
+void apply_queue::cancel() {
+  if (offloaded_) {
+    const std::lock_guard lock{offloaded_->mutex};
+    offloaded_->calls = nullptr;
   }
   waiting_.clear();
-  borrower_ = nullptr;
+  worker_ = nullptr;
 }
 
 }  // namespace bulwark::consensus

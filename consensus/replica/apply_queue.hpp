@@ -15,51 +15,53 @@ namespace bulwark::consensus {
 
 struct offloaded_call;
 
-/// Lends the state machine of a replica to another actor for calls that may take long, so that the replica
-/// keeps up its heartbeats, and no thread that it has borrowed is held. What needs the machine meanwhile, or
-/// would make work for it, waits in line as it would have waited in the mailbox.
+/// Orders all access to a replica's state machine, and offloads slow calls to a worker actor. The replica
+/// thus keeps sending heartbeats and does not block a thread that it has borrowed. Meanwhile, anything that
+/// needs the state machine or would create work for it waits here, in the order of the mailbox.
 ///
-/// Owner:  one replica_actor, in whose turns all happens but the calls that are lent
-/// Bounds: one loan at a time; see admits()
+/// Owner:  One replica_actor owns it. Everything except the offloaded calls runs in that actor.
+/// Bounds: One offload runs at a time, and try_reserve() limits the queued packets.
 class apply_queue {
  public:
   using replies = std::vector<bytes>;
-  static constexpr std::size_t admitted_bytes_max = 64u << 20;
+  static constexpr std::size_t reserved_bytes_max = 64u << 20;
 
   explicit apply_queue(caf::event_based_actor& self) : self_{self} {}
 
-  /// Calls `work()` behind all that waits, at once if nothing does.
+  /// Calls `work()` after all queued work, or immediately if the queue is idle.
   template <class Work>
-  void join(Work work) {
-    if (is_empty()) return work();
+  void enqueue(Work work) {
+    if (is_idle()) return work();
     waiting_.emplace_back(std::move(work));
   }
 
-  /// Likewise `work(what)`. Takes `what` along if it has to wait.
-  template <class What, class Work>
-  void join(What& what, Work work) {
-    if (is_empty()) return work(what);
-    waiting_.emplace_back([what = std::move(what), work = std::move(work)]() mutable { work(what); });
+  /// Does the same for `work(argument)`. Moves from `argument` if the call has to wait.
+  template <class Argument, class Work>
+  void enqueue(Argument& argument, Work work) {
+    if (is_idle()) return work(argument);
+    waiting_.emplace_back(
+        [argument = std::move(argument), work = std::move(work)]() mutable { work(argument); });
   }
 
-  /// Whether there is room for a packet, which counts from now on until the line has come to it.
-  [[nodiscard]] bool admits(std::size_t packet_bytes);
+  /// Returns whether there is room for a packet. If so, its size counts against the limit until the queue
+  /// reaches it.
+  [[nodiscard]] bool try_reserve(std::size_t packet_bytes);
 
-  /// `calls` runs in the other actor; then `back`, here; then the line moves on.
-  /// @pre called by work that has joined, as the last thing that it does with the machine
-  void lend(std::function<replies()> calls, std::function<void(replies)> back);
+  /// Runs `calls` in the worker and then `on_done` in the replica. After that, the queue resumes.
+  /// @pre The caller is work passed to enqueue(), and does not use the state machine afterwards.
+  void offload(std::function<replies()> calls, std::function<void(replies)> on_done);
 
-  /// The replica ends: waits for calls that have begun, and drops the rest.
-  void give_up();
+  /// Waits for running calls and drops all other work. The replica calls this when it exits.
+  void cancel();
 
  private:
-  [[nodiscard]] bool is_empty() const { return !lent_ && waiting_.empty(); }
+  [[nodiscard]] bool is_idle() const { return !offloaded_ && waiting_.empty(); }
 
   caf::event_based_actor& self_;
-  caf::actor borrower_;  ///< none before the first loan
-  std::shared_ptr<offloaded_call> lent_;
+  caf::actor worker_;  ///< The first offload spawns the worker.
+  std::shared_ptr<offloaded_call> offloaded_;
   std::deque<std::function<void()>> waiting_;
-  std::size_t admitted_bytes_ = 0;
+  std::size_t reserved_bytes_ = 0;
 };
 
 }  // namespace bulwark::consensus

@@ -4,26 +4,27 @@
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 
-/// What the log of a node says when who leads, or who belongs to a group, changes.
+/// These functions log changes of the leader and of the membership of a group.
 namespace bulwark::consensus {
 
-inline void log_change(node_id self, const leader_changed& what) {
+inline void log_change(node_id self, const leader_changed& change) {
   spdlog::info("replica {}: follows {}", to_string(self),
-               what.leader == ballot{} ? "no leader" : to_string(what.leader));
+               change.leader == ballot{} ? "no leader" : to_string(change.leader));
 }
 
-inline void log_change(node_id self, const transferred& what) {
+inline void log_change(node_id self, const transferred& change) {
   spdlog::info("replica {}: a transfer of leadership ended with {}; {} leads", to_string(self),
-               to_string(what.result), what.leader == node_id::none ? "nobody" : to_string(what.leader));
+               to_string(change.result),
+               change.leader == node_id::none ? "nobody" : to_string(change.leader));
 }
 
-inline void log_change(node_id self, const members_changed& what) {
-  spdlog::info("replica {}: a change of the group ended with {}", to_string(self), to_string(what.result));
+inline void log_change(node_id self, const members_changed& change) {
+  spdlog::info("replica {}: a change of the group ended with {}", to_string(self), to_string(change.result));
 }
 
-inline void log_change(node_id self, const configured& what) {
-  spdlog::info("replica {}: the group is {}, by slot {}", to_string(self), to_string(what.group),
-               to_string(what.group.at));
+inline void log_change(node_id self, const configured& change) {
+  spdlog::info("replica {}: the group is {}, by slot {}", to_string(self), to_string(change.group),
+               to_string(change.group.at));
 }
 
 }  // namespace bulwark::consensus

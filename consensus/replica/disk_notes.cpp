@@ -6,18 +6,19 @@
 
 namespace bulwark::consensus {
 
-std::optional<disk_noted> try_to_note(disk_identity_store& book, node_id self, const note_disk& what) {
+std::optional<disk_noted> try_record_disk(disk_identity_store& store, node_id self,
+                                          const note_disk& request) {
   try {
-    return disk_noted{what.node, book.note(what.node, what.disk)};
+    return disk_noted{request.node, store.note(request.node, request.disk)};
   } catch (const log_failure& failure) {
     spdlog::warn("replica {}: {}", to_string(self), failure.what());
     return std::nullopt;
   }
 }
 
-bool try_to_note_sound(disk_identity_store& book, node_id self) {
+bool try_record_admission(disk_identity_store& store, node_id self) {
   try {
-    book.note_standing(disk_standing::sound);
+    store.note_standing(disk_standing::sound);
     return true;
   } catch (const log_failure& failure) {
     spdlog::warn("replica {}: {}", to_string(self), failure.what());

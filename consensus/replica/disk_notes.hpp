@@ -9,8 +9,9 @@
 
 namespace bulwark::consensus {
 
-/// What a replica asks its book to note. None, or false, if that failed, which the log tells.
-std::optional<disk_noted> try_to_note(disk_identity_store& book, node_id self, const note_disk& what);
-bool try_to_note_sound(disk_identity_store& book, node_id self);
+/// Records the disk of another node. On failure, it logs the error and returns nullopt.
+std::optional<disk_noted> try_record_disk(disk_identity_store& store, node_id self, const note_disk& request);
+/// Records that this node's disk is admitted to vote. On failure, it logs the error and returns false.
+bool try_record_admission(disk_identity_store& store, node_id self);
 
 }  // namespace bulwark::consensus

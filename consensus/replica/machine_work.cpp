@@ -9,94 +9,98 @@
 namespace bulwark::consensus {
 namespace {
 
-apply_queue::replies replies_to(const apply& what, state_machine& machine) {
-  apply_queue::replies all;
-  all.reserve(what.what.commands.size());
-  for (const auto& one : what.what.commands) all.push_back(machine.apply(one.payload));
-  return all;
+apply_queue::replies replies_to(const apply& batch, state_machine& machine) {
+  apply_queue::replies replies;
+  replies.reserve(batch.what.commands.size());
+  for (const auto& entry : batch.what.commands) replies.push_back(machine.apply(entry.payload));
+  return replies;
 }
 
-apply_queue::replies replies_to(const query& what, const state_machine& machine) {
-  apply_queue::replies all;
-  all.push_back(machine.query(what.payload));
-  return all;
+apply_queue::replies replies_to(const query& request, const state_machine& machine) {
+  apply_queue::replies replies;
+  replies.push_back(machine.query(request.payload));
+  return replies;
 }
 
 }  // namespace
 
-machine_work::machine_work(caf::event_based_actor& self, apply_queue& line,
-                           const replica_actor_options& options, callbacks then)
-    : line_{line},
+machine_work::machine_work(caf::event_based_actor& self, apply_queue& queue,
+                           const replica_actor_options& options, callbacks hooks)
+    : queue_{queue},
       options_{options},
-      then_{std::move(then)},
-      askers_{self, line, options.save_piece_bytes},
-      snapshots_{self, line, options, {then_.step, [this] { askers_.forget_gathered(); }, then_.failed}} {}
+      callbacks_{std::move(hooks)},
+      askers_{self, queue, options.save_piece_bytes},
+      snapshots_{
+          self, queue, options, {callbacks_.step, [this] { askers_.forget_gathered(); }, callbacks_.failed}} {
+}
 
 template <class Effect>
-void machine_work::lend(Effect& what) {
-  const auto lent = std::make_shared<const Effect>(std::move(what));
-  line_.lend([lent, &machine = *machine_] { return replies_to(*lent, machine); },
-             [this, lent](apply_queue::replies all) {
-               finish(*lent, std::move(all));
-               then_.came_back();
-             });
+void machine_work::offload(Effect& request) {
+  const auto offloaded = std::make_shared<const Effect>(std::move(request));
+  queue_.offload([offloaded, &machine = *machine_] { return replies_to(*offloaded, machine); },
+                 [this, offloaded](apply_queue::replies replies) {
+                   finish(*offloaded, std::move(replies));
+                   callbacks_.offload_done();
+                 });
 }
 
-void machine_work::serve(apply& what) {
+void machine_work::execute(apply& batch) {
   BULWARK_INVARIANT(!snapshots_.is_restoring());
-  const auto is_long = [this](const command& one) { return machine_->may_take_long(one.payload); };
-  if (std::ranges::any_of(what.what.commands, is_long))
-    lend(what);
-  else if (what.wants_replies)
-    finish(what, replies_to(what, *machine_));
+  const auto is_slow = [this](const command& entry) { return machine_->may_take_long(entry.payload); };
+  if (std::ranges::any_of(batch.what.commands, is_slow))
+    offload(batch);
+  else if (batch.wants_replies)
+    finish(batch, replies_to(batch, *machine_));
   else
-    put_off_ = std::move(what);
+    deferred_ = std::move(batch);
 }
 
-void machine_work::serve(query& what) {
-  if (machine_->may_take_long(what.payload)) return lend(what);
-  finish(what, replies_to(what, *machine_));
+void machine_work::execute(query& request) {
+  if (machine_->may_take_long(request.payload)) return offload(request);
+  finish(request, replies_to(request, *machine_));
 }
 
-void machine_work::catch_up() {
-  if (const auto one = std::exchange(put_off_, std::nullopt)) finish(*one, replies_to(*one, *machine_));
+void machine_work::apply_deferred() {
+  if (const auto batch = std::exchange(deferred_, std::nullopt))
+    finish(*batch, replies_to(*batch, *machine_));
 }
 
-void machine_work::finish(const apply& what, apply_queue::replies all) {
-  askers_.show(what.at, *machine_);
-  if (what.wants_replies) then_.step(replied{what.number, std::move(all)});
+void machine_work::finish(const apply& batch, apply_queue::replies replies) {
+  askers_.show(batch.at, *machine_);
+  if (batch.wants_replies) callbacks_.step(replied{batch.number, std::move(replies)});
 }
 
-void machine_work::finish(const query& what, apply_queue::replies all) {
-  then_.step(replied{what.number, std::move(all)});
+void machine_work::finish(const query& request, apply_queue::replies replies) {
+  callbacks_.step(replied{request.number, std::move(replies)});
 }
 
-void machine_work::ask(const get_state& what, slot now_at, const state_askers::promise& asker) {
-  line_.join([this, what, now_at, asker] {
-    catch_up();
-    askers_.add(what, now_at, asker);
-    if (!snapshots_.is_restoring()) askers_.show(now_at, *machine_);
+void machine_work::request_state(const get_state& request, slot applied,
+                                 const state_askers::promise& promise) {
+  queue_.enqueue([this, request, applied, promise] {
+    apply_deferred();
+    askers_.add(request, applied, promise);
+    if (!snapshots_.is_restoring()) askers_.show(applied, *machine_);
   });
 }
 
-void machine_work::go_on(gather_more) {
-  line_.join([this] { askers_.go_on(); });
+void machine_work::resume(gather_more) {
+  queue_.enqueue([this] { askers_.go_on(); });
 }
 
-void machine_work::go_on(save_more what) {
-  line_.join([this, what] { snapshots_.go_on_saving(what.at); });
+void machine_work::resume(save_more request) {
+  queue_.enqueue([this, request] { snapshots_.go_on_saving(request.at); });
 }
 
-void machine_work::tell_understanding() {
-  line_.join([this] {
+void machine_work::report_machine_state() {
+  queue_.enqueue([this] {
     if (snapshots_.is_restoring()) return;
-    const bool does = machine_->understands();
-    if (std::exchange(understands_, does) != does) then_.step(machine_state{does});
+    const bool understands = machine_->understands();
+    if (std::exchange(understands_, understands) != understands) callbacks_.step(machine_state{understands});
   });
 }
 
-void machine_work::give_up() {
-  line_.give_up();
+void machine_work::cancel() {
+  queue_.cancel();
   askers_.give_up();
   snapshots_.give_up();
 }

@@ -13,71 +13,71 @@
 
 namespace bulwark::consensus {
 
-/// Holds the state machine of one replica, and does all that concerns it: commands, questions, snapshots, and
-/// states that are asked for. Each goes through the line, so in the order in which it was given.
+/// Owns the state machine of a replica and runs its commands, queries, snapshots and get_state requests. All
+/// of them pass through the apply_queue, so they run in the order of submission.
 ///
-/// Owner: one replica_actor, in whose turns all happens but the calls that are lent
+/// Owner: One replica_actor owns it. Everything except the offloaded calls runs in that actor.
 class machine_work {
  public:
   struct callbacks {
-    std::function<void(event)> step;         ///< into the replica
-    std::function<void()> came_back;         ///< from a loan: the end of a turn is due
-    std::function<void(caf::error)> failed;  ///< see snapshot_work
+    std::function<void(event)> step;         ///< Passes an event to the replica's core.
+    std::function<void()> offload_done;      ///< Makes the replica schedule the end of a turn.
+    std::function<void(caf::error)> failed;  ///< Reports a failure of snapshot_work.
   };
 
-  machine_work(caf::event_based_actor& self, apply_queue& line, const replica_actor_options& options,
-               callbacks then);
+  machine_work(caf::event_based_actor& self, apply_queue& queue, const replica_actor_options& options,
+               callbacks hooks);
 
-  /// Before anything else.
+  /// Creates the state machine. Call this before any other function.
   void make_machine() { machine_ = options_.machine(); }
 
-  /// An apply, a query, or what deals with snapshots.
+  /// Performs an `apply`, a `query` or a snapshot effect.
   template <class Effect>
-  void perform(Effect& what) {
-    line_.join(what, [this](Effect& it) {
-      catch_up();
-      serve(it);
+  void perform(Effect& request) {
+    queue_.enqueue(request, [this](Effect& queued) {
+      apply_deferred();
+      execute(queued);
     });
   }
 
-  /// `now_at`: how far it was told to apply.
-  void ask(const get_state& what, slot now_at, const state_askers::promise& asker);
-  void go_on(gather_more);
-  void go_on(save_more what);
-  /// Steps if that has changed.
-  void tell_understanding();
-  /// Applies what was put off.
-  void catch_up();
+  /// Handles a get_state request. `applied` is the last slot that the core has asked to apply.
+  void request_state(const get_state& request, slot applied, const state_askers::promise& promise);
+  void resume(gather_more);
+  void resume(save_more request);
+  /// Sends `machine_state` to the core if the result of state_machine::understands() has changed.
+  void report_machine_state();
+  /// Applies the deferred batch, if there is one.
+  void apply_deferred();
 
-  /// @pre called by work that has joined the line
+  /// @pre The caller is work passed to apply_queue::enqueue().
   void stamp(bytes& command) { machine_->stamp(command); }
 
-  /// The replica ends.
-  void give_up();
+  /// Abandons all pending work. The replica calls this when it exits.
+  void cancel();
 
  private:
-  void serve(apply& what);
-  void serve(query& what);
-  void serve(save_snapshot& what) { snapshots_.perform(what, *machine_); }
-  void serve(restore_snapshot& what) { snapshots_.perform(what, *machine_); }
-  void serve(install_snapshot& what) { snapshots_.perform(what, *machine_); }
-  void serve(store_snapshot_piece& what) { snapshots_.perform(what); }
-  void serve(discard_snapshot& what) { snapshots_.perform(what); }
-  void serve(fetch_snapshot& what) { snapshots_.perform(what); }
+  void execute(apply& batch);
+  void execute(query& request);
+  void execute(save_snapshot& request) { snapshots_.perform(request, *machine_); }
+  void execute(restore_snapshot& request) { snapshots_.perform(request, *machine_); }
+  void execute(install_snapshot& request) { snapshots_.perform(request, *machine_); }
+  void execute(store_snapshot_piece& request) { snapshots_.perform(request); }
+  void execute(discard_snapshot& request) { snapshots_.perform(request); }
+  void execute(fetch_snapshot& request) { snapshots_.perform(request); }
 
   template <class Effect>
-  void lend(Effect& what);
-  void finish(const apply& what, apply_queue::replies all);
-  void finish(const query& what, apply_queue::replies all);
+  void offload(Effect& request);
+  void finish(const apply& batch, apply_queue::replies replies);
+  void finish(const query& request, apply_queue::replies replies);
 
-  apply_queue& line_;
+  apply_queue& queue_;
   const replica_actor_options& options_;
-  const callbacks then_;
+  const callbacks callbacks_;
   std::unique_ptr<state_machine> machine_;
-  bool understands_ = true;  ///< as the core knows
-  /// What nobody awaits the replies of: the log, and the votes that wait for that, come first. None during a
-  /// loan.
-  std::optional<apply> put_off_;
+  bool understands_ = true;  ///< This is the value that the core last received.
+  /// A batch whose replies are not needed is deferred, so that the log write and the votes that depend on it
+  /// go first. This is empty while a call is offloaded.
+  std::optional<apply> deferred_;
   state_askers askers_;
   snapshot_work snapshots_;
 };

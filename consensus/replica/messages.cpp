@@ -29,12 +29,12 @@ std::string name_of_log_error(std::uint8_t code) {
 
 std::string meaning_of_log_error(std::uint8_t code) {
   switch (log_error_of(code)) {
-    case log_error::no_space: return "the disk of the log has no room";
+    case log_error::no_space: return "the disk that holds the log is full";
     case log_error::failed: return "the log could not be read or written";
-    case log_error::damaged: return "the log is not as it was written";
+    case log_error::damaged: return "the log is corrupt";
     case log_error::locked: return "another process uses the log";
-    case log_error::foreign: return "the log is that of another node or cluster";
-    case log_error::read_only: return "the disk of the log takes no writes";
+    case log_error::foreign: return "the log belongs to another node or cluster";
+    case log_error::read_only: return "the disk that holds the log is read-only";
   }
   return "this program does not know the error";
 }

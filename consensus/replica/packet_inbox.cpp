@@ -7,11 +7,11 @@
 
 namespace bulwark::consensus {
 
-void packet_inbox::drop(const std::string& why, instant now) {
+void packet_inbox::drop(const std::string& reason, instant now) {
   ++dropped_;
-  if (dropped_ > 1 && now - told_at_ < std::chrono::seconds{1}) return;
-  told_at_ = now;
-  spdlog::warn("replica {}: dropped a packet, {} in all: {}", to_string(self_), dropped_, why);
+  if (dropped_ > 1 && now - last_warning_at_ < std::chrono::seconds{1}) return;
+  last_warning_at_ = now;
+  spdlog::warn("replica {}: dropped a packet ({} in total): {}", to_string(self_), dropped_, reason);
 }
 
 }  // namespace bulwark::consensus

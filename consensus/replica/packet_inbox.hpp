@@ -14,32 +14,32 @@
 
 namespace bulwark::consensus {
 
-/// Takes packets of frames apart into the messages for one replica. What makes no sense is dropped, counted,
-/// and told once a second.
+/// Decodes packets into the messages for one replica. Invalid packets and messages are dropped and counted,
+/// with at most one warning per second.
 class packet_inbox {
  public:
   packet_inbox(group_id group, node_id self) : group_{group}, self_{self} {}
 
   /// `Sink` is called as sink(envelope&).
   template <class Sink>
-  void take(const peer_packet& packet, instant now, Sink&& sink) {
+  void unpack(const peer_packet& packet, instant now, Sink&& sink) {
     std::vector<std::pair<group_id, envelope>> messages;
     if (const auto error = decode_packet(packet.bytes, messages); !error.empty()) return drop(error, now);
-    for (auto& [group, one] : messages) {
-      if (group != group_ || number(one.from) != packet.peer || one.to != self_)
-        drop("a message in it is not from or for whom it says", now);
+    for (auto& [group, decoded] : messages) {
+      if (group != group_ || number(decoded.from) != packet.peer || decoded.to != self_)
+        drop("a message has the wrong group, sender or recipient", now);
       else
-        sink(one);
+        sink(decoded);
     }
   }
 
  private:
-  void drop(const std::string& why, instant now);
+  void drop(const std::string& reason, instant now);
 
   const group_id group_;
   const node_id self_;
   std::uint64_t dropped_ = 0;
-  instant told_at_{};
+  instant last_warning_at_{};
 };
 
 }  // namespace bulwark::consensus

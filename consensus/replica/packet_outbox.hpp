@@ -17,97 +17,102 @@
 
 namespace bulwark::consensus {
 
-/// Gathers the messages of one turn into one packet of frames per peer. `Sink` is called as sink(node_id,
-/// std::string packet).
+/// Batches the messages of one turn into one packet per peer. `Sink` is called as sink(node_id, std::string
+/// packet).
 ///
-/// A peer whose latest vote came when the others had decided is spare: it is asked for votes only once in
-/// four `spare_pause`, so that it wakes and syncs once for many; or when the others have left a question
-/// undecided for one. To the protocol that is a slower network. Each such packet is a race, so whoever is
-/// quicker takes the place of the other.
+/// A peer is "spare" if its latest vote arrived after the others had already formed a quorum. It receives
+/// vote requests only once in 4 * `spare_pause`, so that it wakes up and syncs once for many of them. It
+/// receives them earlier if a request stays undecided for one `spare_pause`. To the protocol, this looks like
+/// a slower network. Each such packet is a race, in which a faster spare peer replaces a slower peer in the
+/// quorum.
 class packet_outbox {
  public:
   packet_outbox(group_id group, std::size_t packet_bytes, duration spare_pause)
       : group_{group}, packet_bytes_{packet_bytes}, spare_pause_{spare_pause} {}
 
-  /// Adds a message; a packet that is large enough goes out at once.
+  /// Adds a message. A packet that reaches `packet_bytes` is sent immediately.
   template <class Sink>
-  void add(const envelope& what, Sink&& sink) {
-    auto& to = peers_[what.to];
-    encode(group_, what, to.packet);
-    if (auto vote = vote_asked_by(what.what))
-      to.questions.push_back({*std::move(vote), instant::max()});
-    else if (!std::holds_alternative<chosen_up_to>(what.what))
-      to.due = {};
-    if (to.packet.size() >= packet_bytes_) sink(what.to, to.take());
+  void add(const envelope& outgoing, Sink&& sink) {
+    auto& buffer = peers_[outgoing.to];
+    encode(group_, outgoing, buffer.packet);
+    if (auto vote = expected_vote(outgoing.what))
+      buffer.vote_requests.push_back({*std::move(vote), instant::max()});
+    else if (!std::holds_alternative<chosen_up_to>(outgoing.what))
+      buffer.due = {};
+    if (buffer.packet.size() >= packet_bytes_) sink(outgoing.to, buffer.take_packet());
   }
 
-  /// `is_awaited`: see replica::awaits().
-  void heard(const envelope& what, bool is_awaited, instant now) {
-    const auto from = peers_.find(what.from);
-    if (from == peers_.end()) return;
-    if (is_one_of<accepted, confirmed>(what.what)) from->second.is_spare = !is_awaited;
-    if (is_one_of<forward, vouch>(what.what)) from->second.has_clients_until = now + 50 * spare_pause_;
+  /// Records whether the sender is spare and has clients. `is_awaited` is the result of replica::awaits().
+  void on_received(const envelope& incoming, bool is_awaited, instant now) {
+    const auto sender = peers_.find(incoming.from);
+    if (sender == peers_.end()) return;
+    if (is_one_of<accepted, confirmed>(incoming.what)) sender->second.is_spare = !is_awaited;
+    if (is_one_of<forward, vouch>(incoming.what)) sender->second.has_clients_until = now + 50 * spare_pause_;
   }
 
-  /// Returns when the next is due of what it holds back. `awaits`: see replica::awaits().
+  /// Sends the packets that are due and returns when the next delayed one is. `awaits` is replica::awaits().
   template <class Awaits, class Sink>
   instant flush(instant now, const Awaits& awaits, Sink&& sink) {
     auto next = instant::max();
-    for (auto& [peer, to] : peers_) {
-      if (to.packet.empty()) continue;
-      const auto due = to.is_spare && now >= to.has_clients_until ? held_until(to, now, awaits) : now;
+    for (auto& [peer, buffer] : peers_) {
+      if (buffer.packet.empty()) continue;
+      const auto due =
+          buffer.is_spare && now >= buffer.has_clients_until ? held_until(buffer, now, awaits) : now;
       if (now < due) {
         next = std::min(next, due);
       } else {
-        to.due = now + 4 * spare_pause_;
-        sink(peer, to.take());
+        buffer.due = now + 4 * spare_pause_;
+        sink(peer, buffer.take_packet());
       }
     }
     return next;
   }
 
  private:
-  struct question {
+  struct vote_request {
     message vote;
-    instant due;  ///< instant::max() until the end of its turn
+    instant due;  ///< This is instant::max() until the end of the turn that added the request.
   };
 
-  struct waiting {
+  struct peer_buffer {
     std::string packet;
-    std::vector<question> questions;  ///< in the packet, but for those that are known to be decided
+    /// These are the requests in the packet that are not known to be decided.
+    std::vector<vote_request> vote_requests;
     bool is_spare = false;
     instant due{};
-    instant has_clients_until{};  ///< who wait until it has applied the log
+    /// Packets are not delayed before this time, because the peer's clients wait for it to apply the log.
+    instant has_clients_until{};
 
-    std::string take() {
-      questions.clear();
+    std::string take_packet() {
+      vote_requests.clear();
       return std::exchange(packet, {});
     }
   };
 
   template <class Awaits>
-  instant held_until(waiting& to, instant now, const Awaits& awaits) const {
-    std::erase_if(to.questions, [&](const question& one) { return !awaits(one.vote); });
-    for (auto& one : to.questions) one.due = std::min(one.due, now + spare_pause_);
-    return to.questions.empty() ? to.due : std::min(to.due, to.questions.front().due);
+  instant held_until(peer_buffer& buffer, instant now, const Awaits& awaits) const {
+    std::erase_if(buffer.vote_requests, [&](const vote_request& request) { return !awaits(request.vote); });
+    for (auto& request : buffer.vote_requests) request.due = std::min(request.due, now + spare_pause_);
+    return buffer.vote_requests.empty() ? buffer.due : std::min(buffer.due, buffer.vote_requests.front().due);
   }
 
   template <class... Kinds>
-  static bool is_one_of(const message& what) {
-    return (std::holds_alternative<Kinds>(what) || ...);
+  static bool is_one_of(const message& content) {
+    return (std::holds_alternative<Kinds>(content) || ...);
   }
 
-  static std::optional<message> vote_asked_by(const message& what) {
-    if (const auto* run = std::get_if<accept>(&what))
+  static std::optional<message> expected_vote(const message& content) {
+    if (const auto* run = std::get_if<accept>(&content))
       return accepted{run->under, run->first, slot{number(run->first) + run->values.size() - 1}};
-    if (const auto* asked = std::get_if<confirm>(&what)) return confirmed{asked->under, asked->round};
+    if (const auto* confirmation = std::get_if<confirm>(&content))
+      return confirmed{confirmation->under, confirmation->round};
     return std::nullopt;
   }
 
   const group_id group_;
   const std::size_t packet_bytes_;
   const duration spare_pause_;
-  std::map<node_id, waiting> peers_;
+  std::map<node_id, peer_buffer> peers_;
 };
 
 }  // namespace bulwark::consensus

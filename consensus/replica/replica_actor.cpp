@@ -54,7 +54,7 @@ class replica_actor final : public actor_base {
         inbox_{options_.core.group, options_.core.self},
         outbox_{options_.core.group, options_.packet_bytes, options_.spare_pause},
         machine_{*this,
-                 line_,
+                 queue_,
                  options_,
                  {[this](event what) { step(std::move(what)); }, [this] { end_turn_later(); },
                   [this](caf::error why) { log_lost(std::move(why)); }}} {
@@ -74,7 +74,7 @@ class replica_actor final : public actor_base {
   }
 
   void on_exit() override {
-    machine_.give_up();
+    machine_.cancel();
     open_.give_up();
     // The log may still owe this actor an answer, and so hold it: without this they would keep each other.
     options_.log = nullptr;
@@ -100,8 +100,8 @@ class replica_actor final : public actor_base {
            [this](const peer_silence& what) { step(what); },
            [this](log_writable what) { set_writable(what.writable); },
            [this](timer_fired timer) { wake_up(timer.generation); }, [this](turn_ended) { end_turn(); },
-           [this](gather_more what) { machine_.go_on(what); },
-           [this](save_more what) { machine_.go_on(what); },
+           [this](gather_more what) { machine_.resume(what); },
+           [this](save_more what) { machine_.resume(what); },
            [this](get_replica_status) { return report_of(*core_, options_.core.self, writable_); },
            [this](transfer_leadership what) { return take(what); },
            [this](change_group& what) { return take(what); },
@@ -111,7 +111,7 @@ class replica_actor final : public actor_base {
   }
 
   caf::result<submit_result> take(submit& what) {
-    if (auto objection = objection_to(what)) return objection;
+    if (auto error = validate_submit(what)) return error;
     auto promise = make_response_promise<submit_result>();
     arrive(open_.add(promise), what);
     return promise;
@@ -119,7 +119,7 @@ class replica_actor final : public actor_base {
 
   caf::result<submit_results> take(submit_several& what) {
     for (const auto& one : what.all)
-      if (auto objection = objection_to(one)) return objection;
+      if (auto error = validate_submit(one)) return error;
     if (what.all.empty()) return submit_results{};
     auto promise = make_response_promise<submit_results>();
     auto number = open_.add(promise, what.all.size());
@@ -128,7 +128,7 @@ class replica_actor final : public actor_base {
   }
 
   void arrive(std::uint64_t number, submit& what) {
-    line_.join(what, [this, number](submit& it) {
+    queue_.enqueue(what, [this, number](submit& it) {
       if (request_kind{it.kind} == request_kind::write) machine_.stamp(it.payload);
       arrived_.push_back(to_request(number, std::move(it)));
       end_turn_later();
@@ -152,7 +152,7 @@ class replica_actor final : public actor_base {
 
   caf::result<replica_state> take(const get_state& what) {
     auto promise = make_response_promise<replica_state>();
-    machine_.ask(what, core_->status().applied, promise);
+    machine_.request_state(what, core_->status().applied, promise);
     return promise;
   }
 
@@ -160,17 +160,17 @@ class replica_actor final : public actor_base {
     if (packet.channel != 0) return;
     const auto came = now();
     const auto take_message = [this, came](envelope& message) {
-      outbox_.heard(message, core_->awaits(message.what), came);
+      outbox_.on_received(message, core_->awaits(message.what), came);
       if (auto* passed = std::get_if<forward>(&message.what); passed && passed->kind == request_kind::write)
         machine_.stamp(passed->what.payload);
       step(received{std::move(message)});
     };
-    const bool has_room = line_.admits(packet.bytes.size());
-    inbox_.take(packet, came, [&](envelope& message) {
+    const bool has_room = queue_.try_reserve(packet.bytes.size());
+    inbox_.unpack(packet, came, [&](envelope& message) {
       if (std::holds_alternative<beat>(message.what) || std::holds_alternative<beat_ack>(message.what))
         take_message(message);
       else if (has_room)
-        line_.join(message, take_message);
+        queue_.enqueue(message, take_message);
     });
   }
 
@@ -217,7 +217,7 @@ class replica_actor final : public actor_base {
         .then(
             [this, peer = what.peer](log_entries& found) {
               // A replay gets ahead of the machine by one piece at most.
-              line_.join(found, [this, peer](log_entries& it) {
+              queue_.enqueue(found, [this, peer](log_entries& it) {
                 step(fetched{peer, std::move(it.entries)});
               });
             },
@@ -239,11 +239,11 @@ class replica_actor final : public actor_base {
 
   /// Seldom enough to be done at once; what fails is asked for again.
   void perform(note_disk& what) {
-    if (const auto noted = try_to_note(*options_.disk, options_.core.self, what)) step(*noted);
+    if (const auto noted = try_record_disk(*options_.disk, options_.core.self, what)) step(*noted);
   }
 
   void perform(note_sound&) {
-    if (try_to_note_sound(*options_.disk, options_.core.self)) step(sound_noted{});
+    if (try_record_admission(*options_.disk, options_.core.self)) step(sound_noted{});
   }
 
   void post(envelope message) {
@@ -266,13 +266,13 @@ class replica_actor final : public actor_base {
 
   void end_turn() {
     if (!arrived_.empty()) step(client_requests{std::exchange(arrived_, {})});
-    machine_.tell_understanding();
+    machine_.report_machine_state();
     turn_open_ = false;
     const auto held_until = outbox_.flush(
         now(), [this](const message& vote) { return core_->awaits(vote); },
         [this](node_id peer, std::string packet) { send_packet(peer, std::move(packet)); });
     start_append();
-    if (!turn_open_) machine_.catch_up();
+    if (!turn_open_) machine_.apply_deferred();
     set_timer(std::min(held_until, core_->next_wakeup()));
   }
 
@@ -298,12 +298,13 @@ class replica_actor final : public actor_base {
   void set_writable(bool writable) {
     if (std::exchange(writable_, writable) == writable) return;
     spdlog::warn("replica {}: the log {}", to_string(options_.core.self),
-                 writable ? "takes records again" : "stalls");
+                 writable ? "accepts writes again" : "is stalled");
     step(storage_state{writable});
   }
 
   void log_lost(caf::error why) {
-    spdlog::error("replica {}: the log is gone: {}", to_string(options_.core.self), error_sentence(why));
+    spdlog::error("replica {}: the log is unavailable: {}", to_string(options_.core.self),
+                  error_sentence(why));
     quit(std::move(why));
   }
 
@@ -327,7 +328,7 @@ class replica_actor final : public actor_base {
     const auto append = persists_.started();
     if (append && now() - *append >= options_.stall_after) set_writable(false);
     step(tick{});
-    if (options_.disk) vote_warning_.look(core_->status(), now());
+    if (options_.disk) vote_warning_.update(core_->status(), now());
   }
 
   replica_actor_options options_;
@@ -341,7 +342,7 @@ class replica_actor final : public actor_base {
   bool turn_open_ = false;  ///< a turn_ended is on its way
   packet_inbox inbox_;
   packet_outbox outbox_;
-  apply_queue line_{*this};
+  apply_queue queue_{*this};
   machine_work machine_;
 
   persist_queue persists_;

@@ -20,7 +20,7 @@ template <class Answer, class Question, class Then>
 void snapshot_work::ask_log(Question what, Then then) {
   if constexpr (requires { what.incarnation; }) what.incarnation = options_.core.incarnation;
   self_.request(options_.log, caf::infinite, std::move(what))
-      .then([this, then = std::move(then)](Answer& answer) { line_.join(answer, then); },
+      .then([this, then = std::move(then)](Answer& answer) { line_.enqueue(answer, then); },
             [this](caf::error& why) { then_.failed(std::move(why)); });
 }
 
@@ -71,7 +71,8 @@ void snapshot_work::finish_saving() {
 
 void snapshot_work::give_up_saving() {
   const auto at = saving_->at;
-  spdlog::warn("replica {}: gives up the snapshot of slot {}", to_string(options_.core.self), to_string(at));
+  spdlog::warn("replica {}: stopped saving the snapshot of slot {}", to_string(options_.core.self),
+               to_string(at));
   saving_.reset();
   self_.send(options_.log, log_discard_snapshot{options_.core.group, false, options_.core.incarnation});
   then_.step(snapshot_saved{at, 0, {}, true});
@@ -135,7 +136,7 @@ void snapshot_work::restore_piece(slot at, std::uint64_t offset, const snapshot_
 }
 
 void snapshot_work::refuse(slot at) {
-  spdlog::error("replica {}: the state machine does not take the snapshot of slot {}",
+  spdlog::error("replica {}: the state machine cannot restore the snapshot of slot {}",
                 to_string(options_.core.self), to_string(at));
   then_.failed(caf::make_error(caf::sec::invalid_argument));
 }

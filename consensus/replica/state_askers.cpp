@@ -17,7 +17,8 @@ caf::error no_room() { return to_error(log_failure{log_error::no_space, "there i
 
 void state_askers::add(const get_state& what, slot now_at, promise asker) {
   if (waiting_.size() + gathering_.size() >= waiting_max) {
-    asker.deliver(caf::make_error(caf::sec::runtime_error, "too many wait"));
+    asker.deliver(
+        caf::make_error(caf::sec::runtime_error, "too many requests for the state are pending; retry later"));
     return;
   }
   const auto at = what.at == slot::none ? now_at : what.at;
@@ -64,7 +65,7 @@ void state_askers::ask_writer(Question what, Then then) {
   auto& one = gathering_.front();
   one.is_writing = true;
   const auto if_first = [this, number = one.number](auto& came, auto take) {
-    line_.join(came, [this, number, take](auto& it) {
+    line_.enqueue(came, [this, number, take](auto& it) {
       if (!gathering_.empty() && gathering_.front().number == number) take(it);
     });
   };

@@ -15,22 +15,23 @@
 
 namespace bulwark::consensus {
 
-/// No error if a replica takes it.
-inline caf::error objection_to(const submit& what) {
-  const request_kind kind{what.kind};
+/// Returns the reason why a replica rejects the request, or an empty error if the request is valid.
+inline caf::error validate_submit(const submit& request) {
+  const request_kind kind{request.kind};
   if (kind != request_kind::write && kind != request_kind::read && kind != request_kind::stale_read)
     return caf::make_error(caf::sec::invalid_argument);
-  if (what.payload.size() > payload_bytes_max)
-    return caf::make_error(caf::sec::invalid_argument, "a request of " + std::to_string(what.payload.size()) +
-                                                           " bytes; expected at most " +
-                                                           std::to_string(payload_bytes_max));
+  if (request.payload.size() > payload_bytes_max)
+    return caf::make_error(caf::sec::invalid_argument,
+                           "a request of " + std::to_string(request.payload.size()) +
+                               " bytes; expected at most " + std::to_string(payload_bytes_max));
   return {};
 }
 
-/// @pre there is no objection to it
-inline client_request to_request(std::uint64_t number, submit what) {
-  const std::chrono::milliseconds at_most{std::min<std::uint64_t>(what.at_most_ms, age_limit_max.count())};
-  return {number, request_kind{what.kind}, std::move(what.payload), at_most};
+/// @pre validate_submit() has accepted the request.
+inline client_request to_request(std::uint64_t number, submit request) {
+  const std::chrono::milliseconds staleness_max{
+      std::min<std::uint64_t>(request.at_most_ms, age_limit_max.count())};
+  return {number, request_kind{request.kind}, std::move(request.payload), staleness_max};
 }
 
 }  // namespace bulwark::consensus

@@ -9,8 +9,8 @@
 
 namespace bulwark::consensus {
 
-/// Says in the status of the process when a replica may not vote with its disk, and what leads on. Owned by
-/// one replica_actor.
+/// Shows a node warning, with the remedy, while a replica's disk is not admitted to vote. One replica_actor
+/// owns it.
 class vote_warning {
  public:
   vote_warning(node_id self, group_id group);
@@ -18,16 +18,16 @@ class vote_warning {
   vote_warning(const vote_warning&) = delete;
   vote_warning& operator=(const vote_warning&) = delete;
 
-  void look(const replica_status& status, instant now);
+  void update(const replica_status& status, instant now);
 
  private:
-  void tell(const char* about, std::string text, bool is_problem);
-  bool take_back();
+  void show(const char* key_prefix, std::string text, bool is_problem);
+  bool clear();
 
   const std::string node_;
-  const std::string of_group_;
-  std::optional<instant> since_;
-  std::string told_;  ///< what its warning is about; empty: there is none
+  const std::string group_suffix_;
+  std::optional<instant> blocked_since_;
+  std::string active_key_;  ///< This is the key of the current warning, or empty if there is none.
 };
 
 }  // namespace bulwark::consensus

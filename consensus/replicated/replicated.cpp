@@ -32,21 +32,24 @@ std::string to_string(replicated_error error) {
 std::string meaning_of(replicated_error error) {
   switch (error) {
     case replicated_error::none: return "nothing went wrong";
-    case replicated_error::not_done: return "this was not done, and never will be: it is safe to ask again";
+    case replicated_error::not_done:
+      return "the request was not applied and never will be; it is safe to retry";
     case replicated_error::no_leader:
-      return "this was not done, as no leader with a majority was found in time: it is safe to ask again";
+      return "the request was not applied because no leader with a majority was found in time; it is safe to "
+             "retry";
     case replicated_error::overloaded:
-      return "this was not done, as too much waits already: it is safe to ask again later";
+      return "the request was not applied because the queues are full; it is safe to retry later";
     case replicated_error::unknown:
-      return "this may be done, now or later: only with a session_key is it safe to ask again";
+      return "the request may have been applied, or may still be; it is safe to retry only with a "
+             "session_key";
     case replicated_error::refused: return "the state threw an exception";
     case replicated_error::not_understood:
-      return "this may be done, but the node that leads and this one run programs that do not understand "
-             "each other";
-    case replicated_error::stale_session: return "a later command of this client was applied since";
+      return "the request may have been applied, but the leader and this node run incompatible programs";
+    case replicated_error::stale_session: return "a later command of this client has already been applied";
     case replicated_error::no_session: return "the client is not known, and this is not its first command";
-    case replicated_error::not_kept: return "this was done before, but its reply was too large to be kept";
-    case replicated_error::too_large: return "this was not done, as it is too large";
+    case replicated_error::not_kept:
+      return "the command was applied earlier, but its reply was too large to store";
+    case replicated_error::too_large: return "the request was not applied because it is too large";
   }
   return "this program does not know the error";
 }

@@ -14,14 +14,14 @@ namespace bulwark::consensus {
 /// Marks a command for a library_state whose new fields were dropped. Those states use no random numbers.
 inline constexpr std::uint64_t dropped_fields_seed = 0xd209'9ed0'f1e1'd500;
 
-/// A payload for a replicated_machine, read. Views point into it.
+/// A decoded command for a replicated_machine. Its views point into the payload.
 struct command_envelope {
   std::uint16_t kind = 0;
   std::uint64_t now_ms = 0;
   std::uint64_t seed = 0;
   std::uint8_t in_session = 0;
   session_key session{};
-  std::optional<std::string_view> form{};  ///< none before the members have agreed on forms
+  std::optional<std::string_view> form{};  ///< The layout is absent before the first agreement.
   std::string_view body{};
 };
 struct query_envelope {
@@ -33,10 +33,10 @@ struct query_envelope {
 [[nodiscard]] std::optional<command_envelope> read_command(std::string_view payload);
 [[nodiscard]] std::optional<query_envelope> read_query(std::string_view payload);
 
-/// What commands bring with them as the time.
+/// Returns the timestamp for a new command, in Unix milliseconds.
 [[nodiscard]] inline std::uint64_t command_time() { return static_cast<std::uint64_t>(unix_ms()); }
 
-/// Its body is a forms_word.
-[[nodiscard]] bool is_forms_word(const command_envelope& what);
+/// Returns whether the body of the command is a forms_word.
+[[nodiscard]] bool is_negotiation_message(const command_envelope& decoded);
 
 }  // namespace bulwark::consensus

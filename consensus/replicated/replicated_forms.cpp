@@ -12,7 +12,7 @@
 
 namespace bulwark::consensus {
 
-// -- forms -------------------------------------------------------------------------------------------------
+// -- layouts -----------------------------------------------------------------------------------------------
 
 state_forms::state_forms(std::string_view text) : form_{object_form::parse(text)} {
   const auto is_list = [](const form_part& part) { return part.kind == '(' && part.parts.size() % 2 == 0; };
@@ -43,40 +43,41 @@ std::string state_forms::conflict_with(const state_forms& other) const {
 }
 
 state_forms::exchange state_forms::exchange_in(std::size_t list, std::size_t kind) const {
-  const auto& all = form_->root().parts[list]->parts;
-  if (kind >= all.size() / 2) return {};
-  return {all[2 * kind], all[2 * kind + 1]};
+  const auto& entries = form_->root().parts[list]->parts;
+  if (kind >= entries.size() / 2) return {};
+  return {entries[2 * kind], entries[2 * kind + 1]};
 }
 
-// -- words -------------------------------------------------------------------------------------------------
+// -- negotiation messages ----------------------------------------------------------------------------------
 
 namespace {
 
-constexpr std::uint8_t word_version = 1;
+constexpr std::uint8_t negotiation_version = 1;
 
 template <std::size_t Kind>
-bool read_word(wire_reader& in, forms_word& word) {
-  auto& what = word.emplace<Kind>();
+bool read_negotiation_message(wire_reader& in, forms_word& word) {
+  auto& fields = word.emplace<Kind>();
   std::string_view text;
   if constexpr (Kind == 0) {
-    return in.get(what.token);
+    return in.get(fields.token);
   } else if constexpr (Kind == 1) {
     std::uint8_t understands = 0;
-    if (!in.get(what.to) || !in.get(what.from) || !in.get(understands) || !in.get_bytes(text)) return false;
-    if (!in.get(what.node)) return false;
-    what.understands = understands != 0;
-    what.forms = text;
-  } else if constexpr (Kind == 2) {
-    if (!in.get(what.number) || !in.get(what.giver) || !in.get_bytes(text)) return false;
-    what.forms = text;
-  } else if constexpr (Kind == 4) {
-    return in.read(what.question, what.node, what.schema);
-  } else if constexpr (Kind == 5) {
-    return in.read(what.schema);
-  } else {
-    if (!in.get(what.agreement) || !in.get(what.offset) || !in.get(what.total) || !in.get_bytes(text))
+    if (!in.get(fields.to) || !in.get(fields.from) || !in.get(understands) || !in.get_bytes(text))
       return false;
-    what.bytes = text;
+    if (!in.get(fields.node)) return false;
+    fields.understands = understands != 0;
+    fields.forms = text;
+  } else if constexpr (Kind == 2) {
+    if (!in.get(fields.number) || !in.get(fields.giver) || !in.get_bytes(text)) return false;
+    fields.forms = text;
+  } else if constexpr (Kind == 4) {
+    return in.read(fields.question, fields.node, fields.schema);
+  } else if constexpr (Kind == 5) {
+    return in.read(fields.schema);
+  } else {
+    if (!in.get(fields.agreement) || !in.get(fields.offset) || !in.get(fields.total) || !in.get_bytes(text))
+      return false;
+    fields.bytes = text;
   }
   return true;
 }
@@ -86,32 +87,32 @@ bool read_word(wire_reader& in, forms_word& word) {
 std::string encode(const forms_word& word) {
   std::string encoded;
   wire_writer out{encoded};
-  out.put(word_version);
+  out.put(negotiation_version);
   out.put(static_cast<std::uint8_t>(word.index()));
   std::visit(
-      [&out](const auto& what) {
-        using type = std::remove_cvref_t<decltype(what)>;
+      [&out](const auto& fields) {
+        using type = std::remove_cvref_t<decltype(fields)>;
         if constexpr (std::is_same_v<type, forms_question>) {
-          out.put(what.token);
+          out.put(fields.token);
         } else if constexpr (std::is_same_v<type, forms_answer>) {
-          out.put(what.to);
-          out.put(what.from);
-          out.put(static_cast<std::uint8_t>(what.understands ? 1 : 0));
-          out.put_bytes(what.forms);
-          out.put(what.node);
+          out.put(fields.to);
+          out.put(fields.from);
+          out.put(static_cast<std::uint8_t>(fields.understands ? 1 : 0));
+          out.put_bytes(fields.forms);
+          out.put(fields.node);
         } else if constexpr (std::is_same_v<type, forms_agreement>) {
-          out.put(what.number);
-          out.put(what.giver);
-          out.put_bytes(what.forms);
+          out.put(fields.number);
+          out.put(fields.giver);
+          out.put_bytes(fields.forms);
         } else if constexpr (std::is_same_v<type, schema_offer>) {
-          out.write(what.question, what.node, what.schema);
+          out.write(fields.question, fields.node, fields.schema);
         } else if constexpr (std::is_same_v<type, schema_agreement>) {
-          out.write(what.schema);
+          out.write(fields.schema);
         } else {
-          out.put(what.agreement);
-          out.put(what.offset);
-          out.put(what.total);
-          out.put_bytes(what.bytes);
+          out.put(fields.agreement);
+          out.put(fields.offset);
+          out.put(fields.total);
+          out.put_bytes(fields.bytes);
         }
       },
       word);
@@ -122,94 +123,97 @@ std::optional<forms_word> decode_forms_word(std::string_view encoded) {
   wire_reader in{encoded};
   std::uint8_t version = 0;
   std::uint8_t kind = 0;
-  if (!in.get(version) || version != word_version || !in.get(kind)) return std::nullopt;
+  if (!in.get(version) || version != negotiation_version || !in.get(kind)) return std::nullopt;
   forms_word word;
-  constexpr std::array readers{read_word<0>, read_word<1>, read_word<2>,
-                               read_word<3>, read_word<4>, read_word<5>};
-  const bool is_good = kind < readers.size() && readers[kind](in, word);
-  return is_good && in.complete() ? std::optional{std::move(word)} : std::nullopt;
+  constexpr std::array readers{read_negotiation_message<0>, read_negotiation_message<1>,
+                               read_negotiation_message<2>, read_negotiation_message<3>,
+                               read_negotiation_message<4>, read_negotiation_message<5>};
+  const bool is_valid = kind < readers.size() && readers[kind](in, word);
+  return is_valid && in.complete() ? std::optional{std::move(word)} : std::nullopt;
 }
 
 // -- the decision ------------------------------------------------------------------------------------------
 
 namespace {
 
-struct known_program {
+struct member_program {
   const forms_answer* answer;
-  state_forms knows;
+  state_forms supported;
 };
 
-/// What all of them know; none if their programs do not build on each other.
-state_forms common_to(const std::vector<known_program>& all) {
-  for (const auto& one : all)
-    if (std::ranges::all_of(all, [&](const auto& other) { return other.knows.covers(one.knows); }))
-      return one.knows;
+/// Returns the layouts that all programs support, or an empty object if the programs have diverged.
+state_forms common_forms(const std::vector<member_program>& programs) {
+  for (const auto& program : programs)
+    if (std::ranges::all_of(programs,
+                            [&](const auto& other) { return other.supported.covers(program.supported); }))
+      return program.supported;
   return {};
 }
 
-state_forms next_forms(const std::vector<known_program>& all, const state_forms& agreed) {
-  auto common = common_to(all);
+state_forms next_forms(const std::vector<member_program>& programs, const state_forms& agreed) {
+  auto common = common_forms(programs);
   if (!agreed) return common;
   if (!common || common.covers(agreed)) return common ? common : agreed;
-  const auto older = std::ranges::count_if(all, [&](const auto& one) { return !one.knows.covers(agreed); });
-  const bool are_most = 2 * static_cast<std::size_t>(older) > all.size();
-  return are_most && agreed.covers(common) ? common : agreed;
+  const auto older_count =
+      std::ranges::count_if(programs, [&](const auto& program) { return !program.supported.covers(agreed); });
+  const bool is_majority = 2 * static_cast<std::size_t>(older_count) > programs.size();
+  return is_majority && agreed.covers(common) ? common : agreed;
 }
 
 }  // namespace
 
 std::optional<forms_agreement> conclude(const std::vector<forms_answer>& answers, const state_forms& agreed,
                                         std::size_t members) {
-  std::vector<known_program> all;
+  std::vector<member_program> programs;
   for (const auto& answer : answers)
-    if (state_forms knows{answer.forms}) all.push_back({&answer, std::move(knows)});
-  if (members == 0 || all.size() < members) return std::nullopt;
-  const auto next = next_forms(all, agreed);
+    if (state_forms supported{answer.forms}) programs.push_back({&answer, std::move(supported)});
+  if (members == 0 || programs.size() < members) return std::nullopt;
+  const auto next = next_forms(programs, agreed);
   if (!next) return std::nullopt;
-  std::uint64_t giver = 0;
-  bool is_lacked = false;
-  for (const auto& one : all) {
-    if (one.answer->understands)
-      giver = std::max(giver, one.answer->from);
+  std::uint64_t donor = 0;
+  bool needs_transfer = false;
+  for (const auto& program : programs) {
+    if (program.answer->understands)
+      donor = std::max(donor, program.answer->from);
     else
-      is_lacked = is_lacked || one.knows.covers(next);
+      needs_transfer = needs_transfer || program.supported.covers(next);
   }
-  if (!is_lacked) giver = 0;
-  if (giver == 0 && agreed && next.text() == agreed.text()) return std::nullopt;
-  return forms_agreement{0, giver, next.text()};
+  if (!needs_transfer) donor = 0;
+  if (donor == 0 && agreed && next.text() == agreed.text()) return std::nullopt;
+  return forms_agreement{0, donor, next.text()};
 }
 
-// -- the board ---------------------------------------------------------------------------------------------
+// -- schema_table ------------------------------------------------------------------------------------------
 
-void schema_table::show(standing now) {
+void schema_table::show(standing status) {
   {
     const std::lock_guard guard{mutex_};
-    standing_ = std::move(now);
+    standing_ = std::move(status);
   }
-  tell_all({});
+  notify_listeners({});
 }
 
-void schema_table::pass_on(forms_word word, std::uint64_t said_ms) {
-  tell_all({.word = std::move(word), .said_ms = said_ms});
+void schema_table::pass_on(forms_word word, std::uint64_t sent_ms) {
+  notify_listeners({.word = std::move(word), .said_ms = sent_ms});
 }
 
 bool schema_table::is_here(std::uint64_t front) const {
   const std::lock_guard guard{mutex_};
-  return fronts_.contains(front);
+  return listeners_.contains(front);
 }
 
 void schema_table::hand_over(std::uint64_t agreement, std::string state) {
-  tell_all({.agreement = agreement, .state = std::make_shared<const std::string>(std::move(state))});
+  notify_listeners({.agreement = agreement, .state = std::make_shared<const std::string>(std::move(state))});
 }
 
-void schema_table::join(std::uint64_t front, listener tell) {
+void schema_table::join(std::uint64_t front, listener callback) {
   const std::lock_guard guard{mutex_};
-  fronts_.insert_or_assign(front, std::move(tell));
+  listeners_.insert_or_assign(front, std::move(callback));
 }
 
 void schema_table::leave(std::uint64_t front) {
   const std::lock_guard guard{mutex_};
-  fronts_.erase(front);
+  listeners_.erase(front);
 }
 
 schema_table::standing schema_table::now() const {
@@ -217,9 +221,9 @@ schema_table::standing schema_table::now() const {
   return standing_;
 }
 
-void schema_table::tell_all(const news& what) {
+void schema_table::notify_listeners(const news& notification) {
   const std::lock_guard guard{mutex_};
-  for (const auto& [front, tell] : fronts_) tell(what);
+  for (const auto& [front, callback] : listeners_) callback(notification);
 }
 
 }  // namespace bulwark::consensus

@@ -16,27 +16,27 @@
 namespace bulwark::consensus {
 namespace {
 
-/// To the actor itself: time to try again what could not be written as the members have agreed.
-struct held_turn {};
+/// The proxy sends this timer message to itself to retry its deferred requests.
+struct deferred_retry_timer {};
 
 }  // namespace
 }  // namespace bulwark::consensus
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::held_turn)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::deferred_retry_timer)
 
 namespace bulwark::consensus {
 namespace {
 
-/// How long a message waits for all members to know its fields: about as long as a node takes to start.
-constexpr auto hold_max = std::chrono::seconds{8};
-constexpr auto look_again_after = std::chrono::milliseconds{50};
-/// As long as nothing is agreed on, older members would not understand what a newer one writes. They agree at
-/// once if all are there; a member that is down or of an earlier release is not waited for.
-constexpr auto first_agreement_time = std::chrono::seconds{1};
+/// A request waits this long for all members to support its fields. A node takes about as long to start.
+constexpr auto deferral_timeout = std::chrono::seconds{8};
+constexpr auto deferred_retry_interval = std::chrono::milliseconds{50};
+/// Before the first agreement, older members would not understand what a newer one writes. The members agree
+/// immediately if all are up. This timeout avoids waiting for one that is down or runs an earlier release.
+constexpr auto first_agreement_timeout = std::chrono::seconds{1};
 
-/// What a replica's outcome is to whoever asked; an empty error if it is done.
-caf::error error_of(outcome what) {
-  switch (what) {
+/// Converts a replica's outcome to the caller's error, which is empty on success.
+caf::error error_of(outcome result) {
+  switch (result) {
     case outcome::done: return {};
     case outcome::not_done: return caf::make_error(replicated_error::not_done);
     case outcome::no_leader: return caf::make_error(replicated_error::no_leader);
@@ -46,8 +46,8 @@ caf::error error_of(outcome what) {
   return caf::make_error(replicated_error::unknown);
 }
 
-caf::error error_of(machine_answer what, std::string_view text) {
-  switch (what) {
+caf::error error_of(machine_answer result, std::string_view text) {
+  switch (result) {
     case machine_answer::reply:
     case machine_answer::formed_reply: return {};
     case machine_answer::refused: return caf::make_error(replicated_error::refused, std::string{text});
@@ -60,26 +60,29 @@ caf::error error_of(machine_answer what, std::string_view text) {
   return caf::make_error(replicated_error::not_understood);
 }
 
-/// The replica refused the request for its size, or did not answer: it crashed before or after it had taken
-/// the request.
-caf::error error_of_failure(const caf::error& why, request_kind kind) {
-  if (why == caf::sec::invalid_argument) return error_with(replicated_error::too_large, why.context());
-  if (kind != request_kind::write || (why && why == service_error::not_handled))
+/// Converts the error of a failed request. The replica either rejected the request for its size, or crashed
+/// before or after accepting it.
+caf::error error_of_failure(const caf::error& reason, request_kind kind) {
+  if (reason == caf::sec::invalid_argument) return error_with(replicated_error::too_large, reason.context());
+  if (kind != request_kind::write || (reason && reason == service_error::not_handled))
     return caf::make_error(replicated_error::not_done);
-  if (why && why == service_error::overloaded) return caf::make_error(replicated_error::overloaded);
+  if (reason && reason == service_error::overloaded) return caf::make_error(replicated_error::overloaded);
   return caf::make_error(replicated_error::unknown);
 }
 
-replicated_front::when_replied without_form(replicated_front::when_answered then) {
-  return [then = std::move(then)](std::string_view reply, std::string_view, at_most old,
-                                  const caf::error& problem) { then(reply, old, problem); };
+replicated_front::when_replied without_form(replicated_front::when_answered callback) {
+  return [callback = std::move(callback)](std::string_view reply, std::string_view, at_most staleness,
+                                          const caf::error& error) { callback(reply, staleness, error); };
 }
 
 }  // namespace
 
 replicated_front::replicated_front(caf::actor_config& config, caf::actor replica, std::string state,
-                                   std::shared_ptr<schema_table> board)
-    : system_actor{config}, replica_{std::move(replica)}, state_{std::move(state)}, board_{std::move(board)} {
+                                   std::shared_ptr<schema_table> schemas)
+    : system_actor{config},
+      replica_{std::move(replica)},
+      state_{std::move(state)},
+      schemas_{std::move(schemas)} {
   seed_ = random_not_zero();
 }
 
@@ -87,21 +90,21 @@ replicated_front::~replicated_front() = default;
 
 void replicated_front::speak_of_forms(const state_forms& own, state_forms baseline) {
   baseline_ = std::move(baseline);
-  if (!board_) return;
-  agreed_until_ = clock().now() + first_agreement_time;
-  speaker_ = std::make_unique<schema_negotiator>(*this, own);
+  if (!schemas_) return;
+  first_agreement_deadline_ = clock().now() + first_agreement_timeout;
+  negotiator_ = std::make_unique<schema_negotiator>(*this, own);
 }
 
 bool replicated_front::takes(caf::mailbox_element& element) {
-  auto& what = element.content();
-  if (what.match_elements<held_turn>()) {
-    looks_again_ = false;
-    try_again();
-  } else if (what.match_elements<forms_news>()) {
-    if (speaker_) speaker_->take(what.get_as<forms_news>(0).what);
-    try_again();
-  } else if (what.match_elements<forms_turn>()) {
-    if (speaker_) speaker_->take(what.get_as<forms_turn>(0));
+  auto& content = element.content();
+  if (content.match_elements<deferred_retry_timer>()) {
+    is_retry_scheduled_ = false;
+    retry_deferred();
+  } else if (content.match_elements<schema_notification>()) {
+    if (negotiator_) negotiator_->handle(content.get_as<schema_notification>(0).notification);
+    retry_deferred();
+  } else if (content.match_elements<negotiation_timer>()) {
+    if (negotiator_) negotiator_->handle(content.get_as<negotiation_timer>(0));
   } else {
     return false;
   }
@@ -110,152 +113,154 @@ bool replicated_front::takes(caf::mailbox_element& element) {
 
 // -- requests ----------------------------------------------------------------------------------------------
 
-void replicated_front::submit_command(std::size_t kind, const session_key* session, written_message what,
-                                      when_replied then) {
+void replicated_front::submit_command(std::size_t kind, const session_key* session, written_message content,
+                                      when_replied callback) {
   submit_request({static_cast<std::uint8_t>(request_kind::write), kind,
-                  session ? std::optional{*session} : std::nullopt, 0, std::move(what), std::move(then)});
+                  session ? std::optional{*session} : std::nullopt, 0, std::move(content),
+                  std::move(callback)});
 }
 
-void replicated_front::submit_query(std::size_t kind, const at_most* limit, written_message what,
-                                    when_replied then) {
-  const auto how = limit ? request_kind::stale_read : request_kind::read;
+void replicated_front::submit_query(std::size_t kind, const at_most* limit, written_message content,
+                                    when_replied callback) {
+  const auto access = limit ? request_kind::stale_read : request_kind::read;
   const auto age = limit ? std::max(limit->age, std::chrono::milliseconds{0}).count() : 0;
-  submit_request({static_cast<std::uint8_t>(how),
+  submit_request({static_cast<std::uint8_t>(access),
                   kind,
                   {},
                   static_cast<std::uint64_t>(age),
-                  std::move(what),
-                  std::move(then)});
+                  std::move(content),
+                  std::move(callback)});
 }
 
 void replicated_front::submit_command(std::size_t kind, const session_key* session, std::string_view body,
-                                      when_answered then) {
-  submit_command(kind, session, written_message{std::string{body}}, without_form(std::move(then)));
+                                      when_answered callback) {
+  submit_command(kind, session, written_message{std::string{body}}, without_form(std::move(callback)));
 }
 
 void replicated_front::submit_query(std::size_t kind, const at_most* limit, std::string_view body,
-                                    when_answered then) {
-  submit_query(kind, limit, written_message{std::string{body}}, without_form(std::move(then)));
+                                    when_answered callback) {
+  submit_query(kind, limit, written_message{std::string{body}}, without_form(std::move(callback)));
 }
 
-std::optional<std::string> replicated_front::payload_of(const open_request& what) {
-  const auto* own = what.what.form;
-  const auto agreed = board_ && own ? board_->now().agreed : state_forms{};
-  const bool is_command = request_kind{what.how} == request_kind::write;
-  const auto* session = what.session ? &*what.session : nullptr;
-  // Anybody may know the next one: it is for shuffling, not for secrets.
+std::optional<std::string> replicated_front::payload_of(const pending_request& pending) {
+  const auto* layout = pending.content.form;
+  const auto agreed = schemas_ && layout ? schemas_->now().agreed : state_forms{};
+  const bool is_command = request_kind{pending.access} == request_kind::write;
+  const auto* session = pending.session ? &*pending.session : nullptr;
+  // The seed is predictable. It is suitable for shuffling, but not for secrets.
   if (is_command) seed_ = seed_ * 6364136223846793005u + 1442695040888963407u;
-  if (!agreed && own && clock().now() < agreed_until_) return std::nullopt;
+  if (!agreed && layout && clock().now() < first_agreement_deadline_) return std::nullopt;
   const auto& forms = agreed ? agreed : baseline_;
-  std::string_view body = what.what.body;
+  std::string_view body = pending.content.body;
   std::string shorter;
   auto seed = seed_;
-  if (own && forms) {
-    const auto* as = (is_command ? forms.command(what.kind) : forms.query(what.kind)).message;
-    if (!as) return std::nullopt;
-    if (as->text != own->text && !covers(*as, *own)) {
+  if (layout && forms) {
+    const auto* agreed_layout =
+        (is_command ? forms.command(pending.kind) : forms.query(pending.kind)).message;
+    if (!agreed_layout) return std::nullopt;
+    if (agreed_layout->text != layout->text && !covers(*agreed_layout, *layout)) {
       if (baseline_) {
-        auto known = drop_new_fields(*own, body, *as);
-        if (!known) return std::nullopt;
-        shorter = std::move(known->bytes);
+        auto truncated = drop_new_fields(*layout, body, *agreed_layout);
+        if (!truncated) return std::nullopt;
+        shorter = std::move(truncated->bytes);
         seed = dropped_fields_seed;
-      } else if (!what.what.shorten(body, *as, shorter)) {
+      } else if (!pending.content.shorten(body, *agreed_layout, shorter)) {
         return std::nullopt;
       }
       body = shorter;
-      own = as;
+      layout = agreed_layout;
     }
   }
-  if (!own || !agreed)
-    return is_command ? make_command(what.kind, command_time(), seed, session, body)
-                      : make_query(what.kind, body);
-  return is_command ? make_command(what.kind, command_time(), seed, session, own->text, body)
-                    : make_query(what.kind, own->text, body);
+  if (!layout || !agreed)
+    return is_command ? make_command(pending.kind, command_time(), seed, session, body)
+                      : make_query(pending.kind, body);
+  return is_command ? make_command(pending.kind, command_time(), seed, session, layout->text, body)
+                    : make_query(pending.kind, layout->text, body);
 }
 
-void replicated_front::submit_request(open_request what) {
-  const auto number = ++requests_;
-  what.until = clock().now() + hold_max;
-  open_.emplace(number, std::move(what));
+void replicated_front::submit_request(pending_request pending) {
+  const auto number = ++request_count_;
+  pending.deadline = clock().now() + deferral_timeout;
+  pending_.emplace(number, std::move(pending));
   dispatch(number);
 }
 
 void replicated_front::dispatch(std::uint64_t number) {
-  if (const auto conflict = board_ ? board_->now().conflict : std::string{}; !conflict.empty())
-    return answer(number, {}, {}, {}, caf::make_error(replicated_error::not_done, conflict));
-  auto& what = open_.at(number);
-  auto payload = payload_of(what);
-  if (!board_) what.what.body = {};  // it is never written another time
+  if (const auto conflict = schemas_ ? schemas_->now().conflict : std::string{}; !conflict.empty())
+    return complete(number, {}, {}, {}, caf::make_error(replicated_error::not_done, conflict));
+  auto& pending = pending_.at(number);
+  auto payload = payload_of(pending);
+  if (!schemas_) pending.content.body = {};  // The request is never encoded again.
   if (payload)
-    hand_over(number, *std::move(payload));
+    send_to_replica(number, *std::move(payload));
   else
-    hold(number);
+    defer(number);
 }
 
-void replicated_front::hand_over(std::uint64_t number, std::string payload) {
-  const auto& what = open_.at(number);
-  submit request_to_replica{what.how, std::move(payload), what.age_ms};
+void replicated_front::send_to_replica(std::uint64_t number, std::string payload) {
+  const auto& pending = pending_.at(number);
+  submit request_to_replica{pending.access, std::move(payload), pending.age_ms};
   if (!state_.empty()) request_to_replica.payload = addressed_to(state_, request_to_replica.payload);
   request(replica_, caf::infinite, std::move(request_to_replica))
       .then(
           [this, number](const submit_result& result) {
-            if (auto problem = error_of(outcome{result.outcome}))
-              answer(number, {}, {}, {}, problem);
+            if (auto error = error_of(outcome{result.outcome}))
+              complete(number, {}, {}, {}, error);
             else
-              take(number, result.reply, {std::chrono::milliseconds{result.age_ms}});
+              handle_reply(number, result.reply, {std::chrono::milliseconds{result.age_ms}});
           },
-          [this, number, kind = what.how](const caf::error& why) {
-            answer(number, {}, {}, {}, error_of_failure(why, request_kind{kind}));
+          [this, number, kind = pending.access](const caf::error& reason) {
+            complete(number, {}, {}, {}, error_of_failure(reason, request_kind{kind}));
           });
 }
 
-void replicated_front::take(std::uint64_t number, std::string_view reply, at_most old) {
-  auto [how, rest] = split_reply(reply);
-  if (how == machine_answer::other_form) return hold(number);
+void replicated_front::handle_reply(std::uint64_t number, std::string_view reply, at_most staleness) {
+  auto [status, rest] = split_reply(reply);
+  if (status == machine_answer::other_form) return defer(number);
   std::string_view form;
-  if (how == machine_answer::formed_reply) {
+  if (status == machine_answer::formed_reply) {
     wire_reader in{rest};
-    if (!in.get_bytes(form)) how = machine_answer::not_understood;
+    if (!in.get_bytes(form)) status = machine_answer::not_understood;
     rest.remove_prefix(rest.size() - in.left());
   }
-  answer(number, rest, form, old, error_of(how, rest));
+  complete(number, rest, form, staleness, error_of(status, rest));
 }
 
-void replicated_front::answer(std::uint64_t number, std::string_view reply, std::string_view form,
-                              at_most old, const caf::error& problem) {
-  const auto asked = open_.extract(number);
-  if (!asked.empty()) asked.mapped().then(reply, form, old, problem);
+void replicated_front::complete(std::uint64_t number, std::string_view reply, std::string_view form,
+                                at_most staleness, const caf::error& error) {
+  const auto pending = pending_.extract(number);
+  if (!pending.empty()) pending.mapped().callback(reply, form, staleness, error);
 }
 
-// -- those that wait until all members know their fields
-// -----------------------------------------------------
+// -- requests that wait until all members support their fields ---------------------------------------------
 
-void replicated_front::hold(std::uint64_t number) {
-  if (!open_.contains(number)) return;
-  held_.insert(number);
-  if (!std::exchange(looks_again_, true)) delayed_send(this, look_again_after, held_turn{});
+void replicated_front::defer(std::uint64_t number) {
+  if (!pending_.contains(number)) return;
+  deferred_.insert(number);
+  if (!std::exchange(is_retry_scheduled_, true))
+    delayed_send(this, deferred_retry_interval, deferred_retry_timer{});
 }
 
-void replicated_front::try_again() {
-  for (const auto number : std::exchange(held_, {})) {
-    const auto& what = open_.at(number);
-    if (clock().now() >= what.until)
-      answer(number, {}, {}, {},
-             caf::make_error(
-                 replicated_error::not_done,
-                 std::string{"this was not done: it has fields that not every node knows yet, as some run "
-                             "an older program"}));
+void replicated_front::retry_deferred() {
+  for (const auto number : std::exchange(deferred_, {})) {
+    const auto& pending = pending_.at(number);
+    if (clock().now() >= pending.deadline)
+      complete(
+          number, {}, {}, {},
+          caf::make_error(replicated_error::not_done,
+                          std::string{"the request was not applied: it uses fields that are unknown to nodes "
+                                      "with an older program; retry after all nodes are upgraded"}));
     else
       dispatch(number);
   }
 }
 
 void replicated_front::on_exit() {
-  speaker_.reset();
-  held_.clear();
-  // A promise that is merely dropped would leave its owner waiting for ever.
-  for (const auto& [number, asked] : std::exchange(open_, {}))
-    asked.then({}, {}, {}, error_of_failure({}, request_kind{asked.how}));
+  negotiator_.reset();
+  deferred_.clear();
+  // Dropping a promise would leave the caller waiting forever.
+  for (const auto& [number, pending] : std::exchange(pending_, {}))
+    pending.callback({}, {}, {}, error_of_failure({}, request_kind{pending.access}));
   replica_ = nullptr;
 }
 

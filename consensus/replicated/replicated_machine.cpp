@@ -33,11 +33,11 @@ bytes begin_reply(const form_part* form) {
 bytes replicated_machine_base::give_up(std::string_view strange) {
   understands_ = false;
   spdlog::error(
-      "a command of {} bytes in the log is none that this program understands; expected one of this version "
-      "or "
-      "older. This member goes on voting, and answers nothing until it is started with a program that does",
+      "this program cannot read a command of {} bytes in the log, which a newer program probably wrote. This "
+      "member keeps voting, but answers no requests until it is started with a program that can read the "
+      "command",
       strange.size());
-  show();
+  publish_status();
   return say(machine_answer::not_understood);
 }
 
@@ -63,12 +63,12 @@ std::optional<replicated_machine_base::laid_out> replicated_machine_base::find_f
 
 bytes replicated_machine_base::apply(const bytes& command) {
   const auto what = read_command(command);
-  if (what && is_forms_word(*what)) {
+  if (what && is_negotiation_message(*what)) {
     if (understands_) move_log_time(what->now_ms);
-    if (const auto word = decode_forms_word(what->body)) obey(*word, what->now_ms);
+    if (const auto word = decode_forms_word(what->body)) apply_negotiation(*word, what->now_ms);
     return say(machine_answer::reply);
   }
-  if (!understands_) return put_off(command);
+  if (!understands_) return buffer_command(command);
   if (!what) return give_up(command);
   const auto as = find_form(what->kind, what->form);
   if (!as) return say(machine_answer::other_form);

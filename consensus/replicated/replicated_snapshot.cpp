@@ -14,17 +14,17 @@ namespace bulwark::consensus {
 namespace {
 
 constexpr std::uint8_t plain_snapshot = 1;
-constexpr std::uint8_t formed_snapshot = 2;  ///< says which fields the state has
+constexpr std::uint8_t snapshot_with_layout = 2;  ///< This version includes the layout of the state.
 constexpr std::uint8_t snapshot_with_schema = 3;
 
-constexpr std::chrono::milliseconds slow_save{100};
+constexpr std::chrono::milliseconds slow_save_threshold{100};
 
 void report_save_time(const std::string& type, std::chrono::milliseconds time) {
   const node_warning warning{"slow-snapshot/" + type, warning_level::note,
                              "saving the replicated state of type " + type + " delayed all requests by " +
                                  std::to_string(time.count()) +
                                  " ms; keep large data in a keyed service, which is saved incrementally"};
-  if (time < slow_save)
+  if (time < slow_save_threshold)
     process_warnings().clear(warning.about);
   else if (process_warnings().warn(warning))
     spdlog::warn("{}", warning.text);
@@ -65,7 +65,7 @@ std::optional<bytes> replicated_machine_base::save_header() const {
   if (!understands_) return std::nullopt;
   bytes sessions;
   sessions_.save(sessions);
-  if (sessions.size() > wire_bytes_max) {  // clients give themselves names of any length
+  if (sessions.size() > wire_bytes_max) {  // Client names can have any length.
     spdlog::error("the sessions of a replicated state take {} bytes; expected at most {} in a snapshot",
                   sessions.size(), wire_bytes_max);
     return std::nullopt;
@@ -75,7 +75,7 @@ std::optional<bytes> replicated_machine_base::save_header() const {
   if (!agreed_)
     out.write(plain_snapshot, log_time_ms_);
   else if (agreed_.schema().empty())
-    out.write(formed_snapshot, log_time_ms_, agreed_.text());
+    out.write(snapshot_with_layout, log_time_ms_, agreed_.text());
   else
     out.write(snapshot_with_schema, log_time_ms_, agreed_.schema());
   out.put_bytes(sessions);
@@ -91,10 +91,10 @@ std::optional<bytes> replicated_machine_base::save() const {
 std::unique_ptr<state_cursor> replicated_machine_base::begin_save() {
   if (!baseline_) {
     const auto start = std::chrono::steady_clock::now();
-    auto whole = state_machine::begin_save();
+    auto cursor = state_machine::begin_save();
     report_save_time(std::string{own_forms().state().type},
                      std::chrono::floor<std::chrono::milliseconds>(std::chrono::steady_clock::now() - start));
-    return whole;
+    return cursor;
   }
   auto header = save_header();
   if (!header) return nullptr;
@@ -126,13 +126,13 @@ void replicated_machine_base::finish_restore(const saved_parts& parts, session_t
   is_untouched_ = false;
   agreed_ = parts.agreed;
   conflict_.clear();
-  gathered_ = {};
+  handover_ = {};
   understands_ = true;
-  show();
+  publish_status();
 }
 
-/// The log has checked that these are the bytes that were saved. So a program that cannot read them is
-/// another release.
+/// Accepts a snapshot that this program cannot read. The log has verified the checksums, so such a snapshot
+/// is not corrupt, but was written by another release.
 class replicated_machine_base::lenient_restorer final : public state_restorer {
  public:
   explicit lenient_restorer(replicated_machine_base& machine) : machine_{machine} {}
@@ -155,7 +155,7 @@ class replicated_machine_base::lenient_restorer final : public state_restorer {
     }
     if (machine_.restore(saved_)) return true;
     if (saved_.empty()) return false;
-    machine_.set_aside(saved_);
+    machine_.mark_unreadable(saved_);
     return true;
   }
 
@@ -172,19 +172,18 @@ std::unique_ptr<state_restorer> replicated_machine_base::begin_restore() {
   return std::make_unique<lenient_restorer>(*this);
 }
 
-void replicated_machine_base::set_aside(std::string_view saved) {
+void replicated_machine_base::mark_unreadable(std::string_view saved) {
   const auto parts = read_saved(saved);
   agreed_ = parts ? parts->agreed : state_forms{};
   conflict_.clear();
   if (agreed_ && !agreed_.schema().empty()) conflict_ = own_forms().conflict_with(agreed_);
-  gathered_ = {};
+  handover_ = {};
   understands_ = false;
   spdlog::error(
-      "a replicated state of {} bytes is none that this program understands: a newer one saved it. This "
-      "member "
-      "votes, and answers nothing until it is started with a program that does",
+      "this program cannot read a replicated state of {} bytes, which a newer program saved. This member "
+      "keeps voting, but answers no requests until it is started with a program that can read the state",
       saved.size());
-  show();
+  publish_status();
 }
 
 }  // namespace bulwark::consensus

@@ -17,60 +17,64 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr duration look_for_leader = 20ms;
-constexpr duration first_pause = 300ms;
-constexpr duration last_pause = 60s;
-constexpr duration answer_time = 500ms;  ///< for nodes that are no members yet
+constexpr duration leader_poll_interval = 20ms;
+constexpr duration question_backoff_min = 300ms;
+constexpr duration question_backoff_max = 60s;
+constexpr duration answer_window = 500ms;  ///< Nodes that are not members yet have this long to answer.
 constexpr duration answer_delay = 5ms;
-constexpr duration question_age_max = 60s;  ///< clocks may differ by less
+constexpr duration question_age_max = 60s;  ///< Clock skew must be smaller than this.
 /// A library_state waits this long for its first agreement, counted from when there is a leader.
 constexpr duration baseline_delay = 2s;
 /// The answer of a program whose schema conflicts. It is compatible with nothing, so it is never handed the
 /// state.
 constexpr const char* conflicting_forms = "(()()x)";
-constexpr std::size_t part_bytes = 1u << 20;
+constexpr std::size_t state_chunk_bytes = 1u << 20;
 
 }  // namespace
 
 schema_negotiator::schema_negotiator(replicated_front& self, const state_forms& own)
-    : self_{self}, board_{self.board_}, own_{own}, token_{random_not_zero()}, pause_{first_pause} {
-  board_->join(token_, [whom = self_.address()](schema_table::news what) {
-    if (const auto front = caf::actor_cast<caf::actor>(whom))
-      caf::anon_send(front, forms_news{std::move(what)});
+    : self_{self},
+      schemas_{self.schemas_},
+      own_{own},
+      token_{random_not_zero()},
+      backoff_{question_backoff_min} {
+  schemas_->join(token_, [proxy_address = self_.address()](schema_table::news notification) {
+    if (const auto proxy = caf::actor_cast<caf::actor>(proxy_address))
+      caf::anon_send(proxy, schema_notification{std::move(notification)});
   });
-  warn(board_->now());
-  look_later(look_for_leader);
+  update_warnings(schemas_->now());
+  schedule_check(leader_poll_interval);
 }
 
 schema_negotiator::~schema_negotiator() {
-  board_->leave(token_);
-  warn({own_, true});
+  schemas_->leave(token_);
+  update_warnings({own_, true});
 }
 
-bool schema_negotiator::is_content(const schema_table::standing& now) const {
-  return now.understands && now.agreed && now.agreed.text() == own_.text() &&
-         (self_.baseline_ || !now.agreed.schema().empty());
+bool schema_negotiator::is_settled(const schema_table::standing& status) const {
+  return status.understands && status.agreed && status.agreed.text() == own_.text() &&
+         (self_.baseline_ || !status.agreed.schema().empty());
 }
 
-void schema_negotiator::look_later(duration delay) {
-  if (std::exchange(looks_, true)) return;
-  // Members that were started together need not all ask.
+void schema_negotiator::schedule_check(duration delay) {
+  if (std::exchange(is_check_scheduled_, true)) return;
+  // The jitter keeps members that started together from all asking at once.
   const auto jitter = delay * static_cast<int>(token_ / 2 % 100) / 100;
-  self_.delayed_send(&self_, delay + jitter, forms_turn{});
+  self_.delayed_send(&self_, delay + jitter, negotiation_timer{});
 }
 
-void schema_negotiator::take(forms_turn turn) {
-  if (turn.what == forms_turn::kind::answer) return answer();
-  if (turn.what == forms_turn::kind::conclude) {
-    if (turn.question != question_) return;
-    is_due_ = true;
+void schema_negotiator::handle(negotiation_timer timer) {
+  if (timer.action == negotiation_timer::kind::answer) return send_answer();
+  if (timer.action == negotiation_timer::kind::conclude) {
+    if (timer.question != question_) return;
+    is_answer_window_over_ = true;
     return conclude();
   }
-  looks_ = false;
-  const auto now = board_->now();
-  warn(now);
-  if (is_content(now))
-    pause_ = first_pause;
+  is_check_scheduled_ = false;
+  const auto status = schemas_->now();
+  update_warnings(status);
+  if (is_settled(status))
+    backoff_ = question_backoff_min;
   else
     ask();
 }
@@ -78,40 +82,42 @@ void schema_negotiator::take(forms_turn turn) {
 void schema_negotiator::ask() {
   self_.request(self_.replica_, 5s, get_replica_status{})
       .then(
-          [this](const replica_report& is) {
-            if (is.leader == 0 && self_.baseline_) self_.agreed_until_ = self_.clock().now() + baseline_delay;
-            if (is.leader == 0) return look_later(look_for_leader);
-            // If another one asks at the moment, everybody hears what follows from the answers.
-            if (self_.clock().now() - heard_question_ < 2 * answer_time) return look_later(answer_time);
-            look_later(answer_time + pause_);
-            pause_ = std::min(2 * pause_, last_pause);
-            ask(is);
+          [this](const replica_report& report) {
+            if (report.leader == 0 && self_.baseline_)
+              self_.first_agreement_deadline_ = self_.clock().now() + baseline_delay;
+            if (report.leader == 0) return schedule_check(leader_poll_interval);
+            // If another member is asking, the resulting agreement reaches this member too.
+            if (self_.clock().now() - peer_question_at_ < 2 * answer_window)
+              return schedule_check(answer_window);
+            schedule_check(answer_window + backoff_);
+            backoff_ = std::min(2 * backoff_, question_backoff_max);
+            ask(report);
           },
-          [this](const caf::error&) { look_later(first_pause); });
+          [this](const caf::error&) { schedule_check(question_backoff_min); });
 }
 
 void schema_negotiator::ask(const replica_report& group) {
   question_ = random_not_zero();
   members_ = group.voters;
   members_.insert(members_.end(), group.learners.begin(), group.learners.end());
-  is_due_ = false;
+  is_answer_window_over_ = false;
   answers_.clear();
   offered_schemas_.clear();
-  say(forms_question{question_});
-  self_.delayed_send(&self_, answer_time, forms_turn{forms_turn::kind::conclude, question_});
+  append_to_log(forms_question{question_});
+  self_.delayed_send(&self_, answer_window, negotiation_timer{negotiation_timer::kind::conclude, question_});
 }
 
-/// Members may take until the next question: nobody knows how slow the log is.
+/// Members may answer until the next question is asked, because the latency of the log is unknown.
 void schema_negotiator::conclude() {
   const auto has_answered = [this](std::uint32_t node) {
     return std::ranges::find(answers_, node, &forms_answer::node) != answers_.end();
   };
   if (!std::ranges::all_of(members_, has_answered)) return;
   question_ = 0;
-  const auto agreed = board_->now().agreed;
+  const auto agreed = schemas_->now().agreed;
   if (auto next = consensus::conclude(answers_, agreed, members_.size())) {
     next->number = random_not_zero();
-    say(*next);
+    append_to_log(*next);
     propose_schema(next->forms);
   } else if (agreed && agreed.schema().empty()) {
     propose_schema(agreed.text());
@@ -125,119 +131,123 @@ void schema_negotiator::propose_schema(const std::string& forms) {
   if (!std::ranges::all_of(answers_, has_offered)) return;
   const auto chosen =
       std::ranges::find_if(answers_, [&](const forms_answer& answer) { return answer.forms == forms; });
-  if (chosen != answers_.end()) say(schema_agreement{offered_schemas_.at(chosen->node)});
+  if (chosen != answers_.end()) append_to_log(schema_agreement{offered_schemas_.at(chosen->node)});
 }
 
-void schema_negotiator::hear(const forms_question& question, std::uint64_t said_ms) {
+void schema_negotiator::receive(const forms_question& question, std::uint64_t sent_ms) {
   const auto now_ms = command_time();
-  const std::chrono::milliseconds ago{now_ms > said_ms ? now_ms - said_ms : said_ms - now_ms};
-  if (ago > question_age_max) return;
-  if (question.token != question_ && ago < answer_time) heard_question_ = self_.clock().now();
-  // A log that is read again brings many at once, of which only the last may still matter.
-  if (std::exchange(to_be_answered_, question.token) == 0)
-    self_.delayed_send(&self_, answer_delay, forms_turn{forms_turn::kind::answer});
+  const std::chrono::milliseconds age{now_ms > sent_ms ? now_ms - sent_ms : sent_ms - now_ms};
+  if (age > question_age_max) return;
+  if (question.token != question_ && age < answer_window) peer_question_at_ = self_.clock().now();
+  // A log replay delivers many questions at once, and only the last one can still matter.
+  if (std::exchange(unanswered_question_, question.token) == 0)
+    self_.delayed_send(&self_, answer_delay, negotiation_timer{negotiation_timer::kind::answer});
 }
 
-/// A node that is restarted answers once more, as it reads its log, and perhaps with another program.
-void schema_negotiator::hear(const forms_answer& answer) {
+/// A restarted node answers again when it replays its log, possibly with a different program.
+void schema_negotiator::receive(const forms_answer& answer) {
   if (answer.to != question_) return;
-  std::erase_if(answers_, [&](const forms_answer& before) { return before.node == answer.node; });
+  std::erase_if(answers_, [&](const forms_answer& earlier) { return earlier.node == answer.node; });
   answers_.push_back(answer);
-  // The first agreement is waited for. A later one may take the time to hear of nodes that are no members
-  // yet.
-  if (is_due_ || !board_->now().agreed) conclude();
+  // Requests are waiting for the first agreement, so it is concluded as early as possible. Later agreements
+  // can wait for answers from nodes that are not members yet.
+  if (is_answer_window_over_ || !schemas_->now().agreed) conclude();
 }
 
-void schema_negotiator::answer() {
+void schema_negotiator::send_answer() {
   self_.request(self_.replica_, 5s, get_replica_status{})
       .then(
-          [this, question = std::exchange(to_be_answered_, 0)](const replica_report& is) {
-            if (is.node == 0) return;
-            const auto now = board_->now();
-            if (!self_.baseline_) say(schema_offer{question, is.node, own_.schema()});
-            say(forms_answer{question, token_, now.understands,
-                             now.conflict.empty() ? own_.text() : conflicting_forms, is.node});
+          [this, question = std::exchange(unanswered_question_, 0)](const replica_report& report) {
+            if (report.node == 0) return;
+            const auto status = schemas_->now();
+            if (!self_.baseline_) append_to_log(schema_offer{question, report.node, own_.schema()});
+            append_to_log(forms_answer{question, token_, status.understands,
+                                       status.conflict.empty() ? own_.text() : conflicting_forms,
+                                       report.node});
           },
-          [](const caf::error&) {});  // it is asked again
+          [](const caf::error&) {});  // The question will be repeated.
 }
 
-void schema_negotiator::take(schema_table::news what) {
-  if (what.state) {
-    giving_ = what.agreement;
-    return give(what.agreement, std::move(what.state), 0);
+void schema_negotiator::handle(schema_table::news notification) {
+  if (notification.state) {
+    transfer_agreement_ = notification.agreement;
+    return send_state(notification.agreement, std::move(notification.state), 0);
   }
-  if (!what.word) {
-    if (is_due_) question_ = 0;  // its answers tell how things were before
-    const auto now = board_->now();
-    warn(now);
-    if (!is_content(now)) look_later(pause_);
+  if (!notification.word) {
+    if (is_answer_window_over_) question_ = 0;  // The collected answers are out of date.
+    const auto status = schemas_->now();
+    update_warnings(status);
+    if (!is_settled(status)) schedule_check(backoff_);
     return;
   }
-  if (const auto* question = std::get_if<forms_question>(&*what.word)) return hear(*question, what.said_ms);
-  if (const auto* answer = std::get_if<forms_answer>(&*what.word)) hear(*answer);
-  if (const auto* offer = std::get_if<schema_offer>(&*what.word); offer && offer->question == question_)
+  if (const auto* question = std::get_if<forms_question>(&*notification.word))
+    return receive(*question, notification.said_ms);
+  if (const auto* answer = std::get_if<forms_answer>(&*notification.word)) receive(*answer);
+  if (const auto* offer = std::get_if<schema_offer>(&*notification.word);
+      offer && offer->question == question_)
     offered_schemas_[offer->node] = offer->schema;
 }
 
-/// Part by part, each once the one before is in the log.
-void schema_negotiator::give(std::uint64_t agreement, std::shared_ptr<const std::string> state,
-                             std::size_t offset) {
-  if (agreement != giving_ || offset >= state->size()) return;
-  state_part part{agreement, offset, state->size(), state->substr(offset, part_bytes)};
+/// Sends the state in chunks. Each chunk is submitted after the previous one is committed.
+void schema_negotiator::send_state(std::uint64_t agreement, std::shared_ptr<const std::string> state,
+                                   std::size_t offset) {
+  if (agreement != transfer_agreement_ || offset >= state->size()) return;
+  state_part part{agreement, offset, state->size(), state->substr(offset, state_chunk_bytes)};
   const auto next = offset + part.bytes.size();
-  say(std::move(part), [this, agreement, state = std::move(state), next](bool done) {
-    if (done) give(agreement, state, next);  // or else whoever lacks it asks again
+  append_to_log(std::move(part), [this, agreement, state = std::move(state), next](bool done) {
+    // After a failure, a member that lacks the state asks again.
+    if (done) send_state(agreement, state, next);
   });
 }
 
-void schema_negotiator::say(const forms_word& word, const std::function<void(bool)>& then) {
-  submit what{static_cast<std::uint8_t>(request_kind::write), make_command(word, command_time()), 0};
-  if (!self_.state_.empty()) what.payload = addressed_to(self_.state_, what.payload);
-  self_.request(self_.replica_, caf::infinite, std::move(what))
+void schema_negotiator::append_to_log(const forms_word& word, const std::function<void(bool)>& callback) {
+  submit submission{static_cast<std::uint8_t>(request_kind::write), make_command(word, command_time()), 0};
+  if (!self_.state_.empty()) submission.payload = addressed_to(self_.state_, submission.payload);
+  self_.request(self_.replica_, caf::infinite, std::move(submission))
       .then(
-          [then](const submit_result& result) {
-            if (then) then(outcome{result.outcome} == outcome::done);
+          [callback](const submit_result& result) {
+            if (callback) callback(outcome{result.outcome} == outcome::done);
           },
           [](const caf::error&) {});
 }
 
-void schema_negotiator::warn(const schema_table::standing& now) const {
-  const auto which =
+void schema_negotiator::update_warnings(const schema_table::standing& status) const {
+  const auto subject =
       self_.state_.empty() ? "the replicated state" : "the replicated state \"" + self_.state_ + '"';
-  const auto about = [&](const char* what) {
-    return self_.state_.empty() ? what : what + ('/' + self_.state_);
+  const auto warning_key = [&](const char* prefix) {
+    return self_.state_.empty() ? prefix : prefix + ('/' + self_.state_);
   };
-  const auto tell = [&](const char* what, bool holds, warning_level level, const std::string& text) {
+  const auto set_warning = [&](const char* prefix, bool is_active, warning_level level,
+                               const std::string& text) {
     const auto bars = level == warning_level::problem ? warning_bar::leading : warning_bar::nothing;
-    if (holds)
-      process_warnings().warn({about(what), level, text, bars});
+    if (is_active)
+      process_warnings().warn({warning_key(prefix), level, text, bars});
     else
-      process_warnings().clear(about(what));
+      process_warnings().clear(warning_key(prefix));
   };
-  auto conflict = now.conflict;
-  if (conflict.empty() && now.agreed) conflict = own_.conflict_with(now.agreed);
-  const bool is_behind = now.agreed && (!own_.covers(now.agreed) || !conflict.empty());
-  const bool is_older = is_behind && now.agreed.covers(own_) && conflict.empty();
+  auto conflict = status.conflict;
+  if (conflict.empty() && status.agreed) conflict = own_.conflict_with(status.agreed);
+  const bool is_behind = status.agreed && (!own_.covers(status.agreed) || !conflict.empty());
+  const bool is_older = is_behind && status.agreed.covers(own_) && conflict.empty();
   if (!conflict.empty()) conflict = " (" + conflict + ')';
-  tell(
-      "older-program", is_older, warning_level::problem,
-      which +
-          " has fields that this program does not know, as it is older than that of most nodes: this node "
-          "only "
-          "votes. Start it with the newer program, or go back on most nodes: then these fields are given up");
-  tell("other-program", is_behind && !is_older, warning_level::problem,
-       "this program has other fields than " + which +
-           ", not only more or fewer at the end: this node only votes. Start it with a program that keeps to "
-           "them" +
-           conflict);
-  tell("unreadable-state", !is_behind && !now.understands, warning_level::problem,
-       "this program does not understand " + which +
-           ": this node only votes, until another one hands over a state that it can read, or it is started "
-           "with the "
-           "program that wrote it");
-  tell("newer-program", !is_behind && now.understands && now.agreed && now.agreed.text() != own_.text(),
-       warning_level::note,
-       "new fields of " + which + " are not in use yet, as some nodes run an older program");
+  set_warning("older-program", is_older, warning_level::problem,
+              subject +
+                  " has fields that this node does not know, because its program is older than that of most "
+                  "nodes. This node only votes. Start it with the newer program, or roll back most nodes, "
+                  "which discards these fields");
+  set_warning("other-program", is_behind && !is_older, warning_level::problem,
+              "the fields of this program are incompatible with " + subject +
+                  ": fields may only be added or removed at the end. This node only votes. Start it with a "
+                  "compatible program" +
+                  conflict);
+  set_warning("unreadable-state", !is_behind && !status.understands, warning_level::problem,
+              "this program does not understand " + subject +
+                  ": this node only votes until another node sends it a state that it can read, or until it "
+                  "is started with the program that wrote the state");
+  set_warning("newer-program",
+              !is_behind && status.understands && status.agreed && status.agreed.text() != own_.text(),
+              warning_level::note,
+              "new fields of " + subject + " are not in use yet, as some nodes run an older program");
 }
 
 }  // namespace bulwark::consensus

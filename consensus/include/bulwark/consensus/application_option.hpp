@@ -11,33 +11,36 @@
 
 namespace bulwark {
 
-/// `--NAME VALUE` for a node, and `NAME = VALUE` in its file.
+/// An option of an application. A node accepts it as `--NAME VALUE` on the command line and as `NAME = VALUE`
+/// in its configuration file.
 struct application_option {
   std::string name;
   std::string help;
-  std::string shown_default{};  ///< in the help; never that of a text, which may be a secret
-  /// Throws std::invalid_argument that says what was expected.
+  /// The help shows this default. It is empty for a string option, whose value may be a secret.
+  std::string shown_default{};
+  /// Stores the value, or throws a std::invalid_argument that says what was expected.
   std::function<void(const std::string& value)> set{};
-  bool is_flag = false;  ///< without a value it gets "true"
+  bool is_flag = false;  ///< If a flag is given without a value, `set` receives "true".
 };
 
-/// One that sets a variable, which is a text, a number or a bool and outlives the program. It is set before
-/// any child is made; what it holds until then is the default.
+/// Returns an option that sets `variable`, which must be a string, a number or a bool and must stay valid
+/// while the program runs. The variable is set before any child is created, and its initial value is the
+/// default.
 template <class T>
 [[nodiscard]] application_option bind_option(std::string name, T& variable, std::string help) {
-  application_option made{std::move(name), std::move(help)};
+  application_option option{std::move(name), std::move(help)};
   if constexpr (std::is_same_v<T, std::string>) {
-    made.set = [&variable](const std::string& value) { variable = value; };
+    option.set = [&variable](const std::string& value) { variable = value; };
   } else if constexpr (std::is_same_v<T, bool>) {
-    made.is_flag = true;
-    made.set = [&variable](const std::string& value) {
+    option.is_flag = true;
+    option.set = [&variable](const std::string& value) {
       if (value != "true" && value != "false") throw std::invalid_argument{"expected true or false"};
       variable = value == "true";
     };
   } else {
     static_assert(std::is_arithmetic_v<T>, "an option is a std::string, a number or a bool");
-    made.shown_default = std::to_string(variable);
-    made.set = [&variable](const std::string& value) {
+    option.shown_default = std::to_string(variable);
+    option.set = [&variable](const std::string& value) {
       const auto [end, code] = std::from_chars(value.data(), value.data() + value.size(), variable);
       if (code == std::errc{} && end == value.data() + value.size()) return;
       if (std::is_floating_point_v<T>) throw std::invalid_argument{"expected a number"};
@@ -46,7 +49,7 @@ template <class T>
                                   std::to_string(std::numeric_limits<T>::max())};
     };
   }
-  return made;
+  return option;
 }
 
 }  // namespace bulwark

@@ -10,23 +10,24 @@
 
 namespace bulwark::consensus {
 
-/// Why a replicated service did not answer with a reply. Travels as a caf::error; its context says more.
+/// The reason why a request to a replicated service failed. It is delivered as a caf::error, whose context
+/// may contain details.
 enum class replicated_error : std::uint8_t {
   none = 0,
-  not_done = 1,        ///< certainly never applied: safe to ask again
-  no_leader = 2,       ///< certainly never applied: no leader with a majority was found in time
-  overloaded = 3,      ///< certainly never applied: queues are full
-  unknown = 4,         ///< may be applied, now or later; a session_key makes asking again safe
-  refused = 5,         ///< the state threw; the context is the text of the exception
-  not_understood = 6,  ///< the node that leads is of another version; nobody can tell what it did
-  stale_session = 7,   ///< a later command of this client was applied since
-  no_session = 8,      ///< the client is not known, and this is not its first command
-  not_kept = 9,        ///< it was applied before, but its reply was too large to be kept
-  too_large = 10,      ///< certainly never applied: the message is; the context says how large it may be
+  not_done = 1,        ///< The request was not applied and is safe to retry.
+  no_leader = 2,       ///< The request was not applied: no leader with a quorum was found in time.
+  overloaded = 3,      ///< The request was not applied: the queues are full.
+  unknown = 4,         ///< The request may be applied, now or later. A session_key makes a retry safe.
+  refused = 5,         ///< The state threw an exception, whose text is the context.
+  not_understood = 6,  ///< The leader runs another version, so the outcome is unknown.
+  stale_session = 7,   ///< A later command of this client has already been applied.
+  no_session = 8,      ///< The client is unknown, and this is not its first command.
+  not_kept = 9,        ///< The command was applied earlier, but its reply was too large to store.
+  too_large = 10,      ///< The request was too large and was not applied. The context has the limit.
 };
 
 [[nodiscard]] std::string to_string(replicated_error error);
-/// What it means for whoever asked, see explain_errors().
+/// Returns a sentence that explains the error to the caller. See explain_errors().
 [[nodiscard]] std::string meaning_of(replicated_error error);
 
 BULWARK_OBJECT(session_key, BULWARK_FIELD(client), BULWARK_FIELD(number))

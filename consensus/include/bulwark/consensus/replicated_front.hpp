@@ -24,128 +24,130 @@
 
 namespace bulwark::consensus {
 
-/// A message as this program writes it, and how to write it for those who know fewer of its fields.
+/// A serialized message, with a function that converts it for members that support fewer of its fields.
 struct written_message {
   std::string body;
-  const form_part* form = nullptr;  ///< lasts for ever; null: the members need not agree on it
-  /// False if something would be lost by that.
-  bool (*shorten)(std::string_view body, const form_part& as, std::string& shorter) = nullptr;
+  /// The layout has static lifetime. It is null if the members need not agree on it.
+  const form_part* form = nullptr;
+  /// Converts `body` to `layout`. Returns false if that would lose data.
+  bool (*shorten)(std::string_view body, const form_part& layout, std::string& shorter) = nullptr;
 };
 
 class schema_negotiator;
 using forms_speaker = schema_negotiator;  ///< Release 0.2.0 used this name.
 
-/// What stands before a replica and speaks the messages of a T; see replicated<T>.
+/// A proxy actor that translates the messages of a T into requests to a replica. See replicated<T>.
 class replicated_front : public system_actor {
  public:
-  /// Gets what the machine replied, and how old that is if that was asked; or the error that is to be
-  /// answered instead.
-  using when_answered = std::function<void(std::string_view reply, at_most old, const caf::error& problem)>;
-  /// The same with the form of the reply, which is empty if none is known.
-  using when_replied = std::function<void(std::string_view reply, std::string_view form, at_most old,
-                                          const caf::error& problem)>;
+  /// Receives the state machine's reply or an error. `staleness` is the age of the reply to a stale read.
+  using when_answered =
+      std::function<void(std::string_view reply, at_most staleness, const caf::error& error)>;
+  /// Like when_answered, but also receives the layout of the reply, which is empty if it is unknown.
+  using when_replied = std::function<void(std::string_view reply, std::string_view form, at_most staleness,
+                                          const caf::error& error)>;
 
-  /// `state`: name of the T among named_machines; empty if the replica's machine is that of the T alone.
-  /// `board`: the one of that machine; null if this actor takes no part in what members agree on.
+  /// `state` is the name of the T in named_machines, or empty if the T is the replica's only state. `schemas`
+  /// is the table of that state machine, or null if this actor takes no part in schema negotiation.
   replicated_front(caf::actor_config& config, caf::actor replica, std::string state = {},
-                   std::shared_ptr<schema_table> board = {});
+                   std::shared_ptr<schema_table> schemas = {});
   ~replicated_front() override;
   const char* name() const override { return "bulwark.replicated"; }
-  /// Whoever still waits is told that nobody can tell.
+  /// Fails pending commands with `unknown` and pending queries with `not_done`.
   void on_exit() override;
 
-  /// Hands a command or a query to the replica. One with fields that not all members know waits until they
-  /// do, for a while.
-  void submit_command(std::size_t kind, const session_key* session, written_message what, when_replied then);
+  /// Submits a command to the replica. A command or query that uses fields which some members do not support
+  /// waits for a limited time until they do.
+  void submit_command(std::size_t kind, const session_key* session, written_message content,
+                      when_replied callback);
   void submit_command(std::size_t kind, const session_key* session, std::string_view body,
-                      when_answered then);
-  /// `limit`: null for a query that nothing may be missing from.
-  void submit_query(std::size_t kind, const at_most* limit, written_message what, when_replied then);
-  void submit_query(std::size_t kind, const at_most* limit, std::string_view body, when_answered then);
+                      when_answered callback);
+  /// Submits a query. `limit` is the maximum staleness, or null for a linearizable read.
+  void submit_query(std::size_t kind, const at_most* limit, written_message content, when_replied callback);
+  void submit_query(std::size_t kind, const at_most* limit, std::string_view body, when_answered callback);
 
  protected:
-  /// Takes part in what members agree on from now on. `own`: what this program knows.
+  /// Starts schema negotiation. `own` has the layouts that this program supports.
   void speak_of_forms(const state_forms& own, state_forms baseline = {});
   bool takes(caf::mailbox_element& element) override;
 
  private:
   friend class schema_negotiator;
 
-  struct open_request {
-    std::uint8_t how;  ///< a request_kind
+  struct pending_request {
+    std::uint8_t access;  ///< This holds a request_kind.
     std::size_t kind;
     std::optional<session_key> session;
     std::uint64_t age_ms;
-    written_message what;
-    when_replied then;
-    instant until{};  ///< it waits to be handed to the replica
+    written_message content;
+    when_replied callback;
+    instant deadline{};  ///< A deferred request fails after this time.
   };
 
-  void submit_request(open_request what);
-  /// None if the members would not understand all of it.
-  std::optional<std::string> payload_of(const open_request& what);
-  /// Hands the request to the replica, holds it or refuses it.
+  void submit_request(pending_request pending);
+  /// Encodes the request in the agreed layout. Returns nullopt if it must wait for a new agreement.
+  std::optional<std::string> payload_of(const pending_request& pending);
+  /// Sends the request to the replica, defers it or rejects it.
   void dispatch(std::uint64_t number);
-  void hand_over(std::uint64_t number, std::string payload);
-  void hold(std::uint64_t number);
-  void try_again();
-  void take(std::uint64_t number, std::string_view reply, at_most old);
-  void answer(std::uint64_t number, std::string_view reply, std::string_view form, at_most old,
-              const caf::error& problem);
+  void send_to_replica(std::uint64_t number, std::string payload);
+  void defer(std::uint64_t number);
+  void retry_deferred();
+  void handle_reply(std::uint64_t number, std::string_view reply, at_most staleness);
+  void complete(std::uint64_t number, std::string_view reply, std::string_view form, at_most staleness,
+                const caf::error& error);
 
   caf::actor replica_;
   const std::string state_;
-  const std::shared_ptr<schema_table> board_;
-  state_forms baseline_;  ///< None unless this is a library_state.
-  std::unique_ptr<schema_negotiator> speaker_;
-  std::unordered_map<std::uint64_t, open_request> open_;
-  std::set<std::uint64_t> held_;  ///< of the open ones, those that the replica does not have
-  bool looks_again_ = false;      ///< a message to do so is on its way
-  instant agreed_until_{};        ///< the members have agreed on forms by then, or do not
-  std::uint64_t requests_ = 0;
+  const std::shared_ptr<schema_table> schemas_;
+  state_forms baseline_;  ///< This is empty unless the T is a library_state.
+  std::unique_ptr<schema_negotiator> negotiator_;
+  std::unordered_map<std::uint64_t, pending_request> pending_;
+  std::set<std::uint64_t> deferred_;  ///< These pending requests wait for an agreement.
+  bool is_retry_scheduled_ = false;
+  instant first_agreement_deadline_{};  ///< Requests wait for the first agreement until this time.
+  std::uint64_t request_count_ = 0;
   std::uint64_t seed_;
 };
 
 namespace detail {
 
 template <class Message>
-bool shorten_message(std::string_view body, const form_part& as, std::string& shorter) {
-  Message what{};
-  Message kept{};
-  if (!read_inspected(body, what) || !covers(form_of<Message>()->root(), as)) return false;
-  append_inspected(shorter, what, &as);
-  if (read_inspected_as(shorter, kept, &as) != reading::whole) return false;
-  std::string again;
-  append_inspected(again, kept);
-  return again == body;
+bool shorten_message(std::string_view body, const form_part& layout, std::string& shorter) {
+  Message original{};
+  Message truncated{};
+  if (!read_inspected(body, original) || !covers(form_of<Message>()->root(), layout)) return false;
+  append_inspected(shorter, original, &layout);
+  if (read_inspected_as(shorter, truncated, &layout) != reading::whole) return false;
+  std::string round_trip;
+  append_inspected(round_trip, truncated);
+  return round_trip == body;
 }
 
 template <class Message>
-written_message write_message(const Message& what) {
+written_message write_message(const Message& content) {
   written_message written{{}, &form_of<Message>()->root(), &shorten_message<Message>};
-  append_inspected(written.body, what);
+  append_inspected(written.body, content);
   return written;
 }
 
-/// A reply may have fields that are unknown here: who asked knows nothing of them.
+/// Decodes a reply. Fields that this program does not know are skipped, because the caller cannot use them.
 template <class Reply>
-bool read_reply(std::string_view bytes, std::string_view form, Reply& what) {
-  if (form.empty()) return read_inspected_as(bytes, what, nullptr) != reading::failed;
-  if (form == form_of<Reply>()->text()) return read_inspected(bytes, what);
-  const auto as = object_form::parse(form);
-  return as && read_inspected_as(bytes, what, &as->root()) != reading::failed;
+bool read_reply(std::string_view bytes, std::string_view form, Reply& decoded) {
+  if (form.empty()) return read_inspected_as(bytes, decoded, nullptr) != reading::failed;
+  if (form == form_of<Reply>()->text()) return read_inspected(bytes, decoded);
+  const auto layout = object_form::parse(form);
+  return layout && read_inspected_as(bytes, decoded, &layout->root()) != reading::failed;
 }
 
-/// `Age` is `at_most` if whoever asked wants to know how old the reply is, or nothing.
+/// `Age` is `at_most` if the caller expects the age of the reply, and an empty pack otherwise.
 template <class Reply, class... Age>
 replicated_front::when_replied deliver_to(caf::typed_response_promise<Reply, Age...> promise) {
-  return [promise](std::string_view reply, std::string_view form, [[maybe_unused]] at_most old,
-                   const caf::error& problem) mutable {
-    Reply what{};
-    if (problem)
-      promise.deliver(problem);
-    else if (read_reply(reply, form, what))
-      promise.deliver(std::move(what), Age{old}...);
+  return [promise](std::string_view reply, std::string_view form, [[maybe_unused]] at_most staleness,
+                   const caf::error& error) mutable {
+    Reply decoded{};
+    if (error)
+      promise.deliver(error);
+    else if (read_reply(reply, form, decoded))
+      promise.deliver(std::move(decoded), Age{staleness}...);
     else
       promise.deliver(caf::make_error(replicated_error::not_understood));
   };
@@ -154,40 +156,40 @@ replicated_front::when_replied deliver_to(caf::typed_response_promise<Reply, Age
 template <class T, class Command>
 caf::message_handler command_handlers(replicated_front* self, std::size_t kind) {
   using reply = reply_of_command<T, Command>;
-  const auto submit = [self, kind](const session_key* session, const Command& what) {
+  const auto submit = [self, kind](const session_key* session, const Command& content) {
     auto promise = self->make_response_promise<reply>();
-    self->submit_command(kind, session, write_message(what), deliver_to(promise));
+    self->submit_command(kind, session, write_message(content), deliver_to(promise));
     return promise;
   };
-  return {[submit](const Command& what) -> caf::result<reply> { return submit(nullptr, what); },
-          [submit](const session_key& session, const Command& what) -> caf::result<reply> {
-            return submit(&session, what);
+  return {[submit](const Command& content) -> caf::result<reply> { return submit(nullptr, content); },
+          [submit](const session_key& session, const Command& content) -> caf::result<reply> {
+            return submit(&session, content);
           }};
 }
 
 template <class T, class Query>
 caf::message_handler query_handler(replicated_front* self, std::size_t kind) {
   using reply = reply_of_query<T, Query>;
-  return {[self, kind](const Query& what) -> caf::result<reply> {
+  return {[self, kind](const Query& content) -> caf::result<reply> {
             auto promise = self->make_response_promise<reply>();
-            self->submit_query(kind, nullptr, write_message(what), deliver_to(promise));
+            self->submit_query(kind, nullptr, write_message(content), deliver_to(promise));
             return promise;
           },
-          [self, kind](const at_most& limit, const Query& what) -> caf::result<reply, at_most> {
+          [self, kind](const at_most& limit, const Query& content) -> caf::result<reply, at_most> {
             auto promise = self->make_response_promise<reply, at_most>();
-            self->submit_query(kind, &limit, write_message(what), deliver_to(promise));
+            self->submit_query(kind, &limit, write_message(content), deliver_to(promise));
             return promise;
           }};
 }
 
 template <class T, class... Commands, class... Queries>
 caf::behavior front_behavior(replicated_front* self, message_list<Commands...>, message_list<Queries...>) {
-  caf::message_handler all;
+  caf::message_handler combined;
   std::size_t kind = 0;
-  ((all = all.or_else(command_handlers<T, Commands>(self, kind++))), ...);
+  ((combined = combined.or_else(command_handlers<T, Commands>(self, kind++))), ...);
   kind = 0;
-  ((all = all.or_else(query_handler<T, Queries>(self, kind++))), ...);
-  return all;
+  ((combined = combined.or_else(query_handler<T, Queries>(self, kind++))), ...);
+  return combined;
 }
 
 template <class T>

@@ -92,7 +92,7 @@ using reply_of_query = decltype(std::declval<const T&>().answer(std::declval<con
 template <class X>
 void append_inspected(std::string& out, const X& what, const form_part* as = nullptr) {
   static_assert(!caf::allowed_unsafe_message_type<X>::value,
-                "CAF writes nothing of a type with CAF_ALLOW_UNSAFE_MESSAGE_TYPE: give it a type id");
+                "CAF cannot serialize a type with CAF_ALLOW_UNSAFE_MESSAGE_TYPE: give it a type id");
   std::string whole;  // `out` gets nothing of one that throws half-way
   if (!write_as(whole, what, as)) throw std::length_error{"a message or state that cannot be serialized"};
   out += whole;
@@ -166,7 +166,7 @@ class replicated_machine_base : public state_machine {
  public:
   /// `board`: shared with the actor in front; null if there is none that speaks of forms.
   explicit replicated_machine_base(std::shared_ptr<schema_table> board = {}, state_forms baseline = {})
-      : board_{std::move(board)}, baseline_{std::move(baseline)} {}
+      : schemas_{std::move(board)}, baseline_{std::move(baseline)} {}
 
   bytes apply(const bytes& command) final;
   [[nodiscard]] bytes query(const bytes& question) const final;
@@ -219,17 +219,17 @@ class replicated_machine_base : public state_machine {
   std::optional<laid_out> find_form(std::size_t kind, std::optional<std::string_view> form);
 
   // What members say of their programs.
-  void obey(const forms_word& word, std::uint64_t said_ms);
-  void adopt(const forms_agreement& what);
+  void apply_negotiation(const forms_word& word, std::uint64_t sent_ms);
+  void adopt(const forms_agreement& agreement);
   void adopt(const schema_agreement& agreement);
   void check_initial_values();
   void change_fields(const state_forms& before);
-  void gather(const state_part& what);
-  bytes put_off(const bytes& command);
-  void set_aside(std::string_view saved);
-  void show() const;
+  void receive_chunk(const state_part& chunk);
+  bytes buffer_command(const bytes& command);
+  void mark_unreadable(std::string_view saved);
+  void publish_status() const;
 
-  const std::shared_ptr<schema_table> board_;
+  const std::shared_ptr<schema_table> schemas_;
   const state_forms baseline_;
   std::string conflict_;  ///< With the last schema that was recorded.
   /// If set, the fields that these forms lack began with the defaults of this program, which no schema has
@@ -247,10 +247,10 @@ class replicated_machine_base : public state_machine {
   struct handover {
     std::uint64_t agreement = 0;  ///< 0: none
     std::string state;
-    std::vector<bytes> later;  ///< commands since
-    std::size_t later_bytes = 0;
+    std::vector<bytes> backlog;  ///< commands since
+    std::size_t backlog_bytes = 0;
   };
-  handover gathered_;
+  handover handover_;
 };
 
 template <replicable T>

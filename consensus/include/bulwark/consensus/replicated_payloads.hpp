@@ -10,42 +10,42 @@
 #include "bulwark/consensus/core/messages.hpp"
 #include "bulwark/consensus/replicated_forms.hpp"
 
-/// What a replicated_machine and those who ask it exchange, as replicas carry it.
+/// This header defines the payloads that replicas carry between a replicated_machine and its clients.
 namespace bulwark::consensus {
 
-/// Makes a command repeatable: one client numbers its commands 1, 2, 3 ... and has one under way at a time.
-/// A command that comes again is not applied again, and gets its first reply. See session_table.
+/// Makes a command safe to retry. A client numbers its commands 1, 2, 3 ... and has one in flight at a time.
+/// A repeated command is not applied again and receives its original reply. See session_table.
 struct session_key {
   std::string client;
   std::uint64_t number = 0;
 };
 
-/// What a replicated_machine says. Numbers stand in kept replies of sessions: never renumber.
+/// The first byte of a replicated_machine's reply. Sessions store these values, so never renumber them.
 enum class machine_answer : std::uint8_t {
-  reply = 0,           ///< what the state answered follows
-  refused = 1,         ///< the text of the exception follows
-  not_understood = 2,  ///< by this replica; see replicated_machine_base
-  stale_session = 3,   ///< a later command of this client was applied since
-  no_session = 4,      ///< the client is not known, and this is not its first command
-  not_kept = 5,        ///< it was applied before, but its reply was too large to be kept
-  other_form = 16,     ///< nothing was done: it is not written as the members have agreed. Ask again
-  formed_reply = 17,   ///< the form of the reply (u32 and bytes) follows, and then what the state answered
+  reply = 0,           ///< The state's reply follows.
+  refused = 1,         ///< The text of the exception follows.
+  not_understood = 2,  ///< This replica cannot read the request or the state.
+  stale_session = 3,   ///< A later command of this client has already been applied.
+  no_session = 4,      ///< The client is unknown, and this is not its first command.
+  not_kept = 5,        ///< The command was applied earlier, but its reply was too large to store.
+  other_form = 16,     ///< The command is not in the agreed layout and was not applied. Retry it.
+  formed_reply = 17,   ///< The layout of the reply (u32 and bytes) follows, then the state's reply.
 };
 
-/// The payload of a command for a replicated_machine; `body` is the inspected message.
+/// Encodes a command for a replicated_machine. `body` is the serialized message.
 [[nodiscard]] bytes make_command(std::size_t kind, std::uint64_t now_ms, std::uint64_t seed,
                                  const session_key* session, std::string_view body);
-/// The same with the form of the body, once the members have agreed on forms.
+/// Encodes a command with the layout of its body. This format is used once the members have an agreement.
 [[nodiscard]] bytes make_command(std::size_t kind, std::uint64_t now_ms, std::uint64_t seed,
                                  const session_key* session, std::string_view form, std::string_view body);
-/// The payload of a query.
+/// Encodes a query, without or with the layout of its body.
 [[nodiscard]] bytes make_query(std::size_t kind, std::string_view body);
 [[nodiscard]] bytes make_query(std::size_t kind, std::string_view form, std::string_view body);
-/// The payload of a command that changes no state. To programs that do not know such words it is a late
-/// command of a client that they never heard of, which they pass over.
+/// Encodes a schema negotiation message as a command. Releases without schema negotiation see the second
+/// command of an unknown client, and skip it.
 [[nodiscard]] bytes make_command(const forms_word& word, std::uint64_t now_ms);
 
-/// Splits what a replicated_machine replied. An empty or strange reply counts as not understood.
+/// Splits a reply into its status and the rest. An empty reply or an unknown status yields `not_understood`.
 [[nodiscard]] std::pair<machine_answer, std::string_view> split_reply(std::string_view reply);
 
 }  // namespace bulwark::consensus

@@ -12,14 +12,14 @@
 
 namespace bulwark::consensus {
 
-/// Shows the text in `status` and logs it, or withdraws it if it is empty. Whatever a deploy can fix is only
-/// a note, because a problem would stop that rolling restart.
-inline void set_status(const std::string& about, const std::string& text,
+/// Shows `text` in `status` and logs it, or clears the warning if `text` is empty. Use the level `note` for
+/// anything that a deployment can fix, because a `problem` would block the rolling restart.
+inline void set_status(const std::string& key, const std::string& text,
                        warning_level level = warning_level::note) {
   if (text.empty())
-    process_warnings().clear(about);
-  else if (process_warnings().warn({about, level, text}))
-    complain(about, text);
+    process_warnings().clear(key);
+  else if (process_warnings().warn({key, level, text}))
+    complain(key, text);
 }
 
 /// Returns a warning from 80 % of the limit on, and an empty string below that.

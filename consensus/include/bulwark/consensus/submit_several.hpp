@@ -8,15 +8,15 @@
 
 namespace bulwark::consensus {
 
-/// Like as many `submit`s, for the price of one message; it stays within the process. Answered by one
-/// `submit_results` when the last has ended, so put together only what takes equally long. An error: one of
-/// them would have got it, and nothing was done.
+/// A batch of `submit` requests in one process-local message. One `submit_results` is returned when the last
+/// request has finished, so batch only requests that take similar time. If any request is invalid, its error
+/// is returned and none is executed.
 struct submit_several {
   std::vector<submit> all;
 };
 
 struct submit_results {
-  std::vector<submit_result> all;  ///< in the order of the submits
+  std::vector<submit_result> all;  ///< The results are in the order of the requests.
 };
 
 }  // namespace bulwark::consensus
