@@ -10,21 +10,11 @@
 #include <vector>
 
 #include "bulwark/cluster/cluster_config.hpp"
+#include "bulwark/cluster/common_options.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/member_plan.hpp"
 
 namespace bulwark::cluster {
-
-/// What every command of the command line takes.
-struct common_options {
-  std::string directory;                   ///< empty: the default
-  bool json = false;                       ///< -o json
-  bool no_colour = false;                  ///< --no-color
-  std::chrono::milliseconds timeout{500};  ///< for one answer of one process
-  std::string at{};                        ///< HOST:PORT for administration of a node
-  std::string context{};                   ///< the cluster, of those that `login` has saved
-  std::string token_file{};                ///< with `at`: a person's token, in place of a context
-};
 
 /// The commands of the command line that look at a local cluster and work on it. Each prints to standard
 /// output and returns the program's exit code. Errors: they throw failure, for show_failure().
