@@ -2,26 +2,28 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 
 #include "bulwark/cluster/cluster_config.hpp"
 #include "bulwark/cluster/directory.hpp"
 #include "bulwark/consensus/core/snapshot.hpp"
+#include "store_support.hpp"
 
 namespace bulwark::cluster {
 
 /// What is known of a saved state that is whole.
 struct saved_facts {
   consensus::snapshot_id id;
-  std::size_t keys = 0;
+  std::optional<std::size_t> keys;  ///< A program without the store counts no keys.
 };
 
-/// Reads all of a saved state, and looks whether it is one of the key-value service. Errors: throws failure
+/// Reads all of a saved state, and looks whether `store` can restore it. Errors: throws failure
 /// (unhealthy) that says what is wrong.
-saved_facts verify_saved(const std::string& file);
+saved_facts verify_saved(const store_support& store, const std::string& file);
 
 /// Gives every node of a cluster that never ran the same state to begin with, durably. What an earlier
-/// attempt for this cluster left is replaced. Errors: throws failure (unhealthy). @pre verify_saved(file)
+/// attempt for this cluster left is replaced. Errors: throws failure (unhealthy). @pre verify_saved()
 void begin_with(const std::string& file, const cluster_directory& directory, const cluster_config& config);
 /// The same for one node, whose data is `directory`.
 void begin_with(const std::string& file, const std::filesystem::path& directory, const std::string& cluster,

@@ -30,8 +30,8 @@ std::uint64_t write_piece(const std::filesystem::path& file, std::uint64_t offse
   return offset + bytes.size();
 }
 
-control_answer fetch_state(cluster_contact& contact, const std::string& node, const std::string& file,
-                           std::chrono::milliseconds timeout) {
+control_answer fetch_state(const store_support& store, cluster_contact& contact, const std::string& node,
+                           const std::string& file, std::chrono::milliseconds timeout) {
   if (std::filesystem::exists(file) && !std::filesystem::is_regular_file(file))
     throw failure(exit_code::unhealthy, file + " is not a regular file");
   const auto saved = contact.require(node, {{"do", "keep_state"}}, timeout);
@@ -43,7 +43,7 @@ control_answer fetch_state(cluster_contact& contact, const std::string& node, co
                           std::chrono::minutes{1});
       previous = std::exchange(offset, write_piece(draft, offset, response.at("piece")));
     }
-    verify_saved(draft);
+    verify_saved(store, draft);
     rename_durably(draft, file);
   } catch (...) {
     std::error_code ignored;
@@ -53,8 +53,8 @@ control_answer fetch_state(cluster_contact& contact, const std::string& node, co
   return {control_answer::outcome::answered, compact(saved), {}};
 }
 
-exit_code send_state(const common_options& common, const std::string& file) {
-  const auto summary = verify_saved(file);
+exit_code send_state(const store_support& store, const common_options& common, const std::string& file) {
+  const auto summary = verify_saved(store, file);
   const auto contact = require_contact(common);
   for (std::uint64_t offset = 0, size = std::filesystem::file_size(file); offset < size;)
     offset =
@@ -69,10 +69,11 @@ exit_code send_state(const common_options& common, const std::string& file) {
   else  // An older release would keep serving, and discard those writes at its next start.
     end_node(*contact, "n1", restarts, std::chrono::hours{1});
   if (common.json)
-    std::cout << pretty({{"ok", true}, {"keys", summary.keys}, {"restarted", restarts}});
+    std::cout << pretty({{"ok", true}, {"keys", or_null(summary.keys)}, {"restarted", restarts}});
   else
     std::cout << (restarts ? "n1 has restarted with the restored " : "start n1 again to load the restored ")
-              << summary.keys << " keys; its previous log is kept as a backup" << std::endl;
+              << (summary.keys ? std::to_string(*summary.keys) + " keys" : "state")
+              << "; its previous log is kept as a backup" << std::endl;
   return exit_code::ok;
 }
 

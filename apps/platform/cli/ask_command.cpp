@@ -15,6 +15,7 @@
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/plain_text.hpp"
+#include "command_registry.hpp"
 
 namespace bulwark::cluster {
 
@@ -22,31 +23,32 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// Longer than a node gives the service.
-constexpr auto service_answer_limit = 16s;
+/// This exceeds the node's own timeout for the service.
+constexpr auto service_reply_timeout = 16s;
 
-/// A name is granted a moment after its service has started, and is free for a moment when it moves.
-constexpr auto name_patience = 2s;
-constexpr auto ask_again = 50ms;
+/// Requests are retried for this long, because a service's name is briefly unregistered after it starts and
+/// while it moves.
+constexpr auto name_lookup_timeout = 2s;
+constexpr auto name_lookup_interval = 50ms;
 
-/// Nothing came of the question, so that it may be asked again.
-bool is_passed_on(const std::optional<nlohmann::json>& told) {
-  return told && field<bool>(*told, "ask_another").value_or(false);
+/// Returns whether the request had no effect, so that it is safe to send again.
+bool is_safe_to_retry(const std::optional<nlohmann::json>& response) {
+  return response && field<bool>(*response, "ask_another").value_or(false);
 }
 
-/// What the first node says that takes the question, or else the last one that is there.
+/// Returns the response of the first node that accepts the request, or else of the last reachable node.
 std::optional<nlohmann::json> ask_in_turn(const cluster_directory& directory,
                                           const std::vector<std::string>& nodes, const std::string& request,
-                                          std::chrono::milliseconds limit) {
-  std::optional<nlohmann::json> told;
+                                          std::chrono::milliseconds timeout) {
+  std::optional<nlohmann::json> response;
   for (const auto& id : nodes) {
-    const auto answer = ask(to_node(directory, id, request), limit);
+    const auto answer = ask(to_node(directory, id, request), timeout);
     if (answer.how == control_answer::outcome::absent) continue;
     if (!answer.ok()) throw failure(exit_code::unreachable, id + " cannot be reached: " + answer.error);
-    told = parse_object(answer.line);
-    if (!is_passed_on(told)) break;
+    response = parse_object(answer.line);
+    if (!is_safe_to_retry(response)) break;
   }
-  return told;
+  return response;
 }
 
 }  // namespace
@@ -57,29 +59,52 @@ std::string ask_service(const common_options& common, const std::string& service
   const auto config = require_config(directory);
   if (!node.empty()) require_node(config, node);
   std::vector<std::string> nodes;
-  for (const auto& one : config.nodes)
-    if (node.empty() || one.id == node) nodes.push_back(one.id);
-  const auto limit = std::max<std::chrono::milliseconds>(common.timeout, service_answer_limit);
+  for (const auto& entry : config.nodes)
+    if (node.empty() || entry.id == node) nodes.push_back(entry.id);
+  const auto timeout = std::max<std::chrono::milliseconds>(common.timeout, service_reply_timeout);
   const auto request = compact({{"do", "ask"}, {"service", service}, {"text", text}});
-  const auto until = std::chrono::steady_clock::now() + name_patience;
-  auto told = ask_in_turn(directory, nodes, request, limit);
-  while (is_passed_on(told) && std::chrono::steady_clock::now() < until) {
-    std::this_thread::sleep_for(ask_again);
-    if (auto again = ask_in_turn(directory, nodes, request, limit)) told = std::move(again);
+  const auto deadline = std::chrono::steady_clock::now() + name_lookup_timeout;
+  auto response = ask_in_turn(directory, nodes, request, timeout);
+  while (is_safe_to_retry(response) && std::chrono::steady_clock::now() < deadline) {
+    std::this_thread::sleep_for(name_lookup_interval);
+    if (auto retried = ask_in_turn(directory, nodes, request, timeout)) response = std::move(retried);
   }
-  if (!told) throw nobody_answers(directory);
-  if (!field<bool>(*told, "ok").value_or(false))
-    throw failure(exit_code::unhealthy, refusal_in(*told), "`bulwark services` lists what can be asked");
-  return field<std::string>(*told, "answer").value_or("");
+  if (!response) throw nobody_answers(directory);
+  if (!field<bool>(*response, "ok").value_or(false))
+    throw failure(exit_code::unhealthy, refusal_in(*response),
+                  "`bulwark services` lists the available services");
+  return field<std::string>(*response, "answer").value_or("");
 }
 
 exit_code run_ask(const common_options& common, const std::string& service, const std::string& text,
                   const std::string& node) {
-  const auto answered = ask_service(common, service, text, node);
-  const nlohmann::json told{{"ok", true}, {"answer", answered}};
-  const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
-  std::cout << (common.json ? compact(told) : is_terminal ? harmless(answered) : answered) << std::endl;
+  const auto reply = ask_service(common, service, text, node);
+  if (common.json) {
+    const nlohmann::json result{{"ok", true}, {"answer", reply}};
+    std::cout << compact(result) << std::endl;
+  } else {
+    const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
+    std::cout << (is_terminal ? harmless(reply) : reply) << std::endl;
+  }
   return exit_code::ok;
+}
+
+void declare_ask_command(command_registry& commands) {
+  struct arguments {
+    std::string service;
+    std::string text;
+    std::string node;
+  };
+  auto& args = commands.make_arguments<arguments>();
+  auto& command = commands.add_bare({help_topic::application, 20}, "ask",
+                                    "Send a text message to a service and print its reply");
+  commands.accept_common_options(command, &args.node);
+  command.add_option("SERVICE", args.service, "Name of the service, as `services` lists it")->required();
+  command.add_option("TEXT", args.text,
+                     "Message, which the service receives as a std::string (default: empty)");
+  commands.set_action(command, [&](const common_options& common) {
+    return run_ask(common, args.service, args.text, args.node);
+  });
 }
 
 }  // namespace bulwark::cluster

@@ -8,6 +8,7 @@
 
 #include "bulwark/actors/certificates.hpp"
 #include "bulwark/cluster/commands.hpp"
+#include "command_registry.hpp"
 
 namespace bulwark::cluster {
 
@@ -25,10 +26,10 @@ std::string date_of(time_point when) {
 }
 
 std::string in_words(const certificate_facts& facts, time_point now) {
-  if (now < facts.not_before) return "not yet in force";
-  if (now > facts.not_after) return "over";
+  if (now < facts.not_before) return "not yet valid";
+  if (now > facts.not_after) return "expired";
   const auto days = std::chrono::floor<std::chrono::days>(facts.not_after - now).count();
-  return "in force, for " + std::to_string(days) + " days more";
+  return "valid for " + std::to_string(days) + " more days";
 }
 
 }  // namespace
@@ -43,7 +44,7 @@ exit_code run_certificate_make(const common_options& common, const certificate_o
     written = make_certificates(order);
   } catch (const std::runtime_error& problem) {
     throw failure(exit_code::unhealthy, problem.what(),
-                  "files that are there are kept: name another --dir, or remove those that do not fit");
+                  "existing files are kept: choose another --dir, or remove the files that cannot be used");
   }
   if (common.json) {
     nlohmann::ordered_json json{{"ok", true}, {"written", nlohmann::ordered_json::array()}};
@@ -52,8 +53,8 @@ exit_code run_certificate_make(const common_options& common, const certificate_o
     return exit_code::ok;
   }
   for (const auto& file : written) std::cout << "wrote " << file.string() << "\n";
-  if (written.empty()) std::cout << "all certificates are there already\n";
-  std::cout << "a node takes them by --tls-cert, --tls-key and --tls-ca; keep ca.key where no node runs"
+  if (written.empty()) std::cout << "all certificates already exist\n";
+  std::cout << "pass them to each node with --tls-cert, --tls-key and --tls-ca; keep ca.key off the nodes"
             << std::endl;
   return exit_code::ok;
 }
@@ -79,13 +80,54 @@ exit_code run_certificate_show(const common_options& common, const std::string& 
     std::cout << json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << std::endl;
     return in_force ? exit_code::ok : exit_code::unhealthy;
   }
-  std::cout << "subject     " << facts.subject << (facts.authority ? " (an authority)" : "") << "\n"
+  std::cout << "subject     " << facts.subject << (facts.authority ? " (CA)" : "") << "\n"
             << "issuer      " << facts.issuer << "\n";
   for (const auto& name : facts.names) std::cout << "name        " << name << "\n";
   std::cout << "not before  " << date_of(facts.not_before) << "\n"
             << "not after   " << date_of(facts.not_after) << "\n"
             << "now         " << in_words(facts, now) << std::endl;
   return in_force ? exit_code::ok : exit_code::unhealthy;
+}
+
+void declare_certificate_command(command_registry& commands) {
+  auto& group = commands.add_group({help_topic::access, 30}, "certificate",
+                                   "Create or inspect certificates for TLS between nodes");
+  group.alias("certificates");
+
+  auto& options = commands.make_arguments<certificate_options>();
+  auto& make =
+      *group.add_subcommand("make", "Create a certificate authority (CA) and a certificate for each node");
+  set_details(make,
+              "Existing certificates are kept unless they expire soon.\n"
+              "Example: `bulwark certificate make --dir tls --nodes 3`");
+  make.add_option("--dir", options.directory, "Directory for the certificates and keys")->required();
+  make.add_option("--nodes", options.nodes, "Number of nodes, which are named n1, n2 and so on")
+      ->required()
+      ->check(CLI::Range(1, 999));
+  make.add_option("--cluster", options.cluster,
+                  "Name of the cluster; must match the nodes' --cluster-id (default: default)");
+  make.add_option("--days", options.days, "Days until the node certificates expire (default 365)")
+      ->check(CLI::Range(1, 3650));
+  commands.accept_output_option(make);
+  commands.set_action(make, [&](const common_options& common) {
+    warn_about_remote_options(make);
+    return run_certificate_make(common, options);
+  });
+
+  auto& file = commands.make_arguments<std::string>();
+  auto& show =
+      *group.add_subcommand("show", "Print the subject, issuer and validity period of a certificate");
+  set_details(show, "Exits with 1 if the certificate has expired or is not yet valid.");
+  show.add_option("FILE", file, "Certificate file (PEM)")->required();
+  commands.accept_output_option(show);
+  commands.set_action(show, [&](const common_options& common) {
+    warn_about_remote_options(show);
+    return run_certificate_show(common, file);
+  });
+
+  // These options only cause a warning, so the help does not list them.
+  for (auto* command : {&group, &make, &show})
+    for (const auto* name : remote_option_names) command->add_option(name)->group("");
 }
 
 }  // namespace bulwark::cluster

@@ -115,7 +115,7 @@ start_outcome await_start(const background_process& process, std::chrono::second
     if (got < 0 && errno == EINTR) continue;
     if (got <= 0) {
       end_process(process.pid);
-      return {false, refused.value_or("the launcher ended"), refused.has_value()};
+      return {false, refused.value_or("the launcher exited"), refused.has_value()};
     }
     const std::string_view told{text, static_cast<std::size_t>(got)};
     const auto stop = refused ? 0 : std::min(told.find_first_of(last_signs), told.size());

@@ -11,6 +11,7 @@
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/events_view.hpp"
 #include "bulwark/cluster/table.hpp"
+#include "command_registry.hpp"
 
 namespace bulwark::cluster {
 
@@ -53,7 +54,7 @@ void print_events(const common_options& common, const watched_node& node, std::u
                   const nlohmann::json& events) {
   const bool colour = wants_colour(STDOUT_FILENO, common.no_colour);
   if (lost > 0 && !common.json)
-    std::cout << tinted(node.id + "  " + std::to_string(lost) + " events are gone", tint::dim, colour)
+    std::cout << tinted(node.id + "  " + std::to_string(lost) + " events were dropped", tint::dim, colour)
               << '\n';
   for (const auto& event : events) {
     if (common.json)
@@ -99,6 +100,21 @@ exit_code run_events(const common_options& common, const std::string& node, std:
     throw failure(exit_code::unreachable, node + " does not answer", "see `bulwark status`");
   if (answered == 0) throw nobody_answers(directory);
   return answered == nodes.size() ? exit_code::ok : exit_code::unhealthy;
+}
+
+void declare_events_command(command_registry& commands) {
+  struct arguments {
+    std::string node;
+    std::size_t lines = 100;
+    bool follow = false;
+  };
+  auto& args = commands.make_arguments<arguments>();
+  auto& command = commands.add(
+      {help_topic::monitor, 60}, "events", "Print recent starts, crashes and restarts of actors",
+      [&](const common_options& common) { return run_events(common, args.node, args.lines, args.follow); });
+  command.add_option("NODE", args.node, "Name of a node, such as n2 (default: all nodes)");
+  command.add_flag("-f,--follow", args.follow, "Keep printing new events until interrupted");
+  command.add_option("-n,--lines", args.lines, "Number of recent events to print per node (default 100)");
 }
 
 }  // namespace bulwark::cluster

@@ -11,6 +11,7 @@
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/table.hpp"
+#include "command_registry.hpp"
 
 namespace bulwark::cluster {
 
@@ -94,10 +95,12 @@ exit_code run_hash(const common_options& common) {
   const auto answered =
       std::count_if(all.begin(), all.end(), [](const node_hash& one) { return !one.hash.empty(); });
   if (answered == 0)
-    throw failure(exit_code::unreachable, "no node told its state: " + all.front().trouble,
+    throw failure(exit_code::unreachable, "no node returned a hash: " + all.front().trouble,
                   "see `bulwark ps`");
   if (!comparable(all))
-    throw failure(exit_code::unhealthy, "the nodes did not come to one slot", "try again");
+    throw failure(exit_code::unhealthy,
+                  "the states cannot be compared: the nodes did not reach the same log position",
+                  "try again");
   std::set<std::string> hashes;
   for (const auto& one : all)
     if (!one.hash.empty()) hashes.insert(one.hash);
@@ -111,7 +114,7 @@ exit_code run_hash(const common_options& common) {
     std::cout << pretty(out);
   } else {
     std::cout << "slot " << furthest(all) << ": "
-              << (equal ? "all states that were told are equal" : "THE STATES DIFFER") << "\n";
+              << (equal ? "all reported states are equal" : "THE STATES DIFFER") << "\n";
     for (const auto& one : all)
       std::cout << "  " << one.id << "  "
                 << (one.hash.empty() ? one.trouble : one.hash + "  " + std::to_string(one.bytes) + " bytes")
@@ -119,6 +122,14 @@ exit_code run_hash(const common_options& common) {
     std::cout << std::flush;
   }
   return fine ? exit_code::ok : exit_code::unhealthy;
+}
+
+void declare_hash_command(command_registry& commands) {
+  auto& command =
+      commands.add({help_topic::data, 20}, "hash", "Check that all nodes hold the same data", run_hash);
+  set_details(command,
+              "Compares a hash of each node's state at the same position in the log.\n"
+              "Exits with 1 if the hashes differ or one is missing.");
 }
 
 }  // namespace bulwark::cluster

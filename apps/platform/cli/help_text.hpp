@@ -8,10 +8,10 @@
 
 namespace bulwark {
 
-/// The help of a command. Those that read their own options are in `own`.
-std::string help_of(const CLI::App& command, const command_helps& own);
+/// Returns the help of a command. `external_helps` covers the commands that parse their own options.
+std::string help_of(const CLI::App& command, const command_helps& external_helps);
 
-/// The help of a command and of all below it.
-std::string all_help(const CLI::App& command, const command_helps& own);
+/// Returns the help of a command and of all its subcommands.
+std::string all_help(const CLI::App& command, const command_helps& external_helps);
 
 }  // namespace bulwark

@@ -9,6 +9,7 @@
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/rebuild_plan.hpp"
+#include "command_registry.hpp"
 
 namespace bulwark::cluster {
 
@@ -23,7 +24,7 @@ std::string leader_of(const cluster_view& view) {
   if (!view.any_answer())
     throw failure(exit_code::unreachable, "no node of " + view.directory + " answers",
                   advice_to_start(view.has_launcher));
-  throw failure(exit_code::no_quorum, "no node leads now", "see `bulwark status`");
+  throw failure(exit_code::no_quorum, "the cluster has no leader", "see `bulwark status`");
 }
 
 /// What a node says is wrong with it. The leader does not know that: it only sees who does not take over.
@@ -41,7 +42,7 @@ std::string leader_to_hand_over(const cluster_view& view, const std::string& nod
   const auto problems = problems_of(view, node);
   // Clients would wait until the transfer has timed out.
   if (const auto bar = std::ranges::find_if(problems, &warning_view::bars_leading); bar != problems.end())
-    throw failure(exit_code::unhealthy, node + " cannot lead: " + bar->text, leader + " goes on leading");
+    throw failure(exit_code::unhealthy, node + " cannot lead: " + bar->text, leader + " remains the leader");
   return leader;
 }
 
@@ -61,7 +62,7 @@ exit_code run_leader_move(const common_options& common, const std::string& node)
     auto why = refusal_in(told);
     for (const auto& one : problems_of(view, node)) why += "; " + node + " says: " + one.text;
     throw failure(exit_code::unhealthy, why,
-                  before + " goes on leading unless `bulwark ps` shows another node");
+                  before + " remains the leader unless `bulwark ps` shows another node");
   }
   if (common.json)
     std::cout << compact({{"ok", true}, {"leader", node}, {"before", before}}) << std::endl;
@@ -69,6 +70,16 @@ exit_code run_leader_move(const common_options& common, const std::string& node)
     std::cout << node << (node == before ? " leads already" : " leads now, before it was " + before)
               << std::endl;
   return exit_code::ok;
+}
+
+void declare_leader_command(command_registry& commands) {
+  auto& node = commands.make_arguments<std::string>();
+  auto& group =
+      commands.add_group({help_topic::maintain, 40}, "leader", "Transfer leadership to another node");
+  auto& move =
+      commands.add_to(group, "move", "Make a node the leader; requests wait briefly during the transfer",
+                      [&](const common_options& common) { return run_leader_move(common, node); });
+  add_node_argument(move, node);
 }
 
 }  // namespace bulwark::cluster

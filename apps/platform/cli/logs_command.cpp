@@ -12,10 +12,10 @@
 #include "admin/json_fields.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/log_file.hpp"
-#include "bulwark/cluster/log_view.hpp"
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
+#include "command_registry.hpp"
 
 namespace bulwark::cluster {
 
@@ -83,7 +83,7 @@ exit_code print_told_logs(const common_options& common, const cluster_directory&
     }
     if (follow && std::cout) continue;
     if (answered == 0)
-      throw failure(exit_code::unreachable, "no node tells its log: " + answers.front().error);
+      throw failure(exit_code::unreachable, "no node returned its log: " + answers.front().error);
     return answered == ids.size() ? exit_code::ok : exit_code::unhealthy;
   }
 }
@@ -118,18 +118,19 @@ exit_code run_logs(const common_options& common, const std::string& node, std::s
   return exit_code::ok;
 }
 
-exit_code run_log_inspect(const common_options& common, const std::string& where, bool records) {
-  if (!common.at.empty() || !common.context.empty() || !common.token_file.empty())
-    throw failure(exit_code::usage, "`log inspect` reads the disk of this machine only");
-  std::filesystem::path data = where;
-  if (!std::filesystem::is_directory(data)) {
-    const auto directory = resolve_directory(common.directory);
-    if (!require_config(directory).find(where))
-      throw failure(exit_code::usage, "\"" + where + "\" is no directory, and no node of this cluster",
-                    "expected n1, n2, …, or the data directory of a node");
-    data = directory.node_data(where);
-  }
-  return show_log(data, records ? log_detail::records : log_detail::segments, common.json, std::cout);
+void declare_logs_command(command_registry& commands) {
+  struct arguments {
+    std::string node;
+    std::size_t lines = 100;
+    bool follow = false;
+  };
+  auto& args = commands.make_arguments<arguments>();
+  auto& command = commands.add(
+      {help_topic::monitor, 50}, "logs", "Print the nodes' recent log messages",
+      [&](const common_options& common) { return run_logs(common, args.node, args.lines, args.follow); });
+  command.add_option("NODE", args.node, "Name of a node, such as n2 (default: all nodes)");
+  command.add_flag("-f,--follow", args.follow, "Keep printing new lines until interrupted");
+  command.add_option("-n,--lines", args.lines, "Number of recent lines to print per node (default 100)");
 }
 
 }  // namespace bulwark::cluster

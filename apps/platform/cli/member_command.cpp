@@ -16,6 +16,7 @@
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/member_plan.hpp"
 #include "bulwark/cluster/table.hpp"
+#include "command_registry.hpp"
 #include "member_change.hpp"
 
 namespace bulwark::cluster {
@@ -39,9 +40,9 @@ bool may_pass(const std::string& outcome) {
 }
 
 std::string advice_for(const std::string& outcome) {
-  if (outcome == "behind") return "it does not answer or lags: see `bulwark ps`";
+  if (outcome == "behind") return "the node is lagging or does not answer: see `bulwark ps`";
   if (outcome == "too few voters reached")
-    return "a majority of those who would vote must be up: see `bulwark member list`";
+    return "a majority of the new voters must be up: see `bulwark member list`";
   return "see `bulwark member list`";
 }
 
@@ -68,7 +69,7 @@ class member_work {
       const auto leader = view.leader();
       if (leader.empty()) {
         if (clock::now() >= until_)
-          throw failure(exit_code::no_quorum, "no node leads now", "see `bulwark status`");
+          throw failure(exit_code::no_quorum, "the cluster has no leader", "see `bulwark status`");
         continue;
       }
       if (!std::exchange(began_, true)) require_place(voting_in(view), goal_);
@@ -170,6 +171,40 @@ exit_code run_member_change(const common_options& common, const member_goal& goa
   else
     std::cout << text_of(group) << std::endl;
   return exit_code::ok;
+}
+
+void declare_member_command(command_registry& commands) {
+  using goal_kind = member_goal::kind;
+  struct arguments {
+    std::string node;
+    std::string replacement;
+    bool learner = false;
+    std::chrono::seconds wait = default_wait;
+  };
+  auto& args = commands.make_arguments<arguments>();
+  auto& group =
+      commands.add_group({help_topic::maintain, 50}, "member", "List or change the nodes that vote");
+  set_details(group,
+              "Voters elect the leader and confirm writes. Learners replicate the data but do not vote.");
+  commands.add_to(group, "list", "List the voters, the learners and the other nodes", run_member_list);
+
+  const auto add_change = [&](const std::string& name, const std::string& summary,
+                              goal_kind goal) -> CLI::App& {
+    auto& command = commands.add_to(group, name, summary, [&args, goal](const common_options& common) {
+      return run_member_change(common, {args.learner ? goal_kind::learns : goal, args.node, args.replacement},
+                               args.wait);
+    });
+    add_node_argument(command, args.node);
+    add_wait_option(command, args.wait, "Seconds to wait for the change");
+    return command;
+  };
+  add_change("add", "Make a node a voter once it has caught up", goal_kind::votes)
+      .add_flag("--learner", args.learner, "Make the node a learner instead of a voter");
+  add_change("remove", "Remove a voter or learner; the node keeps replicating until it is stopped",
+             goal_kind::is_gone);
+  add_change("replace", "Transfer a node's vote to another node in one step", goal_kind::is_replaced)
+      .add_option("BY", args.replacement, "Name of the node that receives the vote")
+      ->required();
 }
 
 }  // namespace bulwark::cluster

@@ -11,16 +11,16 @@
 
 namespace bulwark::cluster {
 
-/// By the answer of a node to `status`.
+/// Returns whether a node has read its log, given its response to `status`.
 [[nodiscard]] bool has_read_its_log(const nlohmann::json& status);
 
-/// One node of a cluster that does not run, started only to be asked: nothing but the program of a node can
-/// make a state of its log. Meanwhile nobody can start the cluster.
+/// Runs one node of a stopped cluster so that it can be queried; only a node can turn its log into a state.
+/// The cluster cannot be started while this object exists.
 ///
 /// Errors: the constructor throws failure (unhealthy) if the node cannot start, with its reason.
 class offline_node {
  public:
-  /// Returns when the node has applied all that it knows to be chosen.
+  /// Returns when the node has applied every log entry that it knows to be chosen.
   offline_node(const cluster_directory& directory, const std::string& id);
   ~offline_node();
   offline_node(const offline_node&) = delete;

@@ -5,7 +5,7 @@
 #include <iostream>
 
 #include "bulwark/cluster/table.hpp"
-#include "common_line.hpp"
+#include "command_options.hpp"
 
 namespace bulwark {
 
@@ -14,7 +14,7 @@ int run_part_command(CLI::App& app, int argc, char** argv, cluster::common_optio
   std::string format = "table";
   app.require_subcommand(0, 1);
   cluster::add_common_options(app, common, format);
-  app.get_option("--output")->check(CLI::IsMember({"table", "json"}));
+  app.get_option("--output")->type_name("TEXT")->check(CLI::IsMember({"table", "json"}));
   const auto fail = [&](const cluster::failure& cause) {
     cluster::show_failure(cause, format == "json", common.no_colour, common.directory);
     return number(cause.code());
@@ -45,7 +45,8 @@ nlohmann::ordered_json ask_part(const cluster::common_options& common, const std
 }
 
 std::string text_of_cell(const nlohmann::ordered_json& value) {
-  return value.is_string() ? value.get<std::string>() : value.is_null() ? "-" : value.dump();
+  if (value.is_string()) return value.get<std::string>();
+  return value.is_null() ? "-" : value.dump();
 }
 
 void print_rows(const nlohmann::ordered_json& rows, const std::vector<std::string>& fields) {
@@ -54,14 +55,14 @@ void print_rows(const nlohmann::ordered_json& rows, const std::vector<std::strin
     for (auto& letter : title) letter = static_cast<char>(std::toupper(letter));
     columns.push_back({title});
   }
-  cluster::table shown{columns};
+  cluster::table output{columns};
   for (const auto& row : rows) {
     std::vector<cluster::table::cell> cells;
     cells.reserve(fields.size());
-    for (const auto& one : fields) cells.push_back({text_of_cell(row.at(one))});
-    shown.add(std::move(cells));
+    for (const auto& name : fields) cells.push_back({text_of_cell(row.at(name))});
+    output.add(std::move(cells));
   }
-  std::cout << shown.render(false);
+  std::cout << output.render(false);
 }
 
 }  // namespace bulwark

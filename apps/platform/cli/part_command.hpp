@@ -9,7 +9,7 @@
 
 #include "bulwark/cluster/commands.hpp"
 
-/// What the commands on the parts of an application have in common.
+/// These functions are shared by the commands that manage an application's components, such as `jobs`.
 namespace bulwark {
 
 /// Adds the common options, parses the command line and runs `action`. Prints any failure, and returns the
@@ -22,7 +22,9 @@ int run_part_command(CLI::App& app, int argc, char** argv, cluster::common_optio
                                               const std::string& service,
                                               const nlohmann::ordered_json& request);
 
+/// Formats a JSON value for a table. Null becomes "-".
 [[nodiscard]] std::string text_of_cell(const nlohmann::ordered_json& value);
+/// Prints a JSON array of objects as a table with one column for each of `fields`.
 void print_rows(const nlohmann::ordered_json& rows, const std::vector<std::string>& fields);
 
 }  // namespace bulwark

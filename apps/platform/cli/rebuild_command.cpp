@@ -19,6 +19,7 @@
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/file_layer.hpp"
 #include "bulwark/consensus/log_inspector.hpp"
+#include "command_registry.hpp"
 #include "member_change.hpp"
 
 namespace bulwark::cluster {
@@ -127,7 +128,7 @@ class rebuild {
       try {
         require_quorum_of_others(view, node_);
         if (view.leader().empty())
-          throw failure(exit_code::no_quorum, "no node leads now", "see `bulwark status`");
+          throw failure(exit_code::no_quorum, "the cluster has no leader", "see `bulwark status`");
         return view;
       } catch (const failure&) {
         if (clock::now() >= until) throw;
@@ -182,8 +183,9 @@ class rebuild {
       const auto view = observe_cluster();
       const auto group = voting_in(view);
       if (group.votes(node_) || group.learns(node_))
-        throw failure(exit_code::unhealthy, node_ + " was taken into the group again meanwhile",
-                      "begin again; see `bulwark member list`");
+        throw failure(exit_code::unhealthy,
+                      node_ + " was added back as a voter or learner during the rebuild",
+                      "run the command again; see `bulwark member list`");
       for (const auto& one : view.nodes) {
         // Another one that leads by its own word may not know yet that it does not any more.
         if (one.role != "leader" || one.configured != group.configured || !most_go_by(group, view)) continue;
@@ -193,7 +195,7 @@ class rebuild {
       if (clock::now() >= until)
         throw failure(exit_code::no_quorum,
                       "no node leads, or most voters do not know yet that " + node_ + " is gone",
-                      "begin again once `bulwark status` is well");
+                      "try again once `bulwark status` reports a leader");
     }
   }
 
@@ -255,7 +257,7 @@ class rebuild {
     throw failure(answer.ok() ? exit_code::unhealthy : exit_code::unreachable,
                   answer.ok() ? field<std::string>(told, "error").value_or("the launcher refused")
                               : "the launcher does not answer: " + answer.error,
-                  "begin again once it is well: what was done so far is kept");
+                  "fix the cause and run the command again; it resumes where it stopped");
   }
 
   // -- what is told
@@ -276,7 +278,7 @@ class rebuild {
       return;
     }
     say(note_.was == "voter"     ? "has caught up and votes again"
-        : note_.was == "learner" ? "learns again"
+        : note_.was == "learner" ? "is a learner again"
                                  : "follows again, without a vote as before");
   }
 
@@ -296,16 +298,34 @@ class rebuild {
 exit_code run_rebuild(const common_options& common, const std::string& node, bool forced,
                       std::chrono::seconds patience) {
   if (!is_here(resolve_cluster(common), node))
-    throw failure(exit_code::usage, "only a node of a launcher is rebuilt, on its own machine",
-                  "let another take its place: `bulwark invite --replaces " + node + "`");
+    throw failure(exit_code::usage, "`rebuild` works only on a node that `up` runs on this machine",
+                  "replace the node instead: `bulwark invite --replaces " + node + "`");
   try {
     rebuild{common, node, forced, patience}.run();
   } catch (const consensus::log_failure& problem) {
     throw failure(exit_code::unhealthy, problem.what(), "see `bulwark logs " + node + "`");
   } catch (const std::system_error& problem) {
-    throw failure(exit_code::unhealthy, problem.what(), "begin again once that is repaired");
+    throw failure(exit_code::unhealthy, problem.what(), "fix the cause and run the command again");
   }
   return exit_code::ok;
+}
+
+void declare_rebuild_command(command_registry& commands) {
+  struct arguments {
+    std::string node;
+    bool force = false;
+    std::chrono::seconds wait = default_wait;
+  };
+  auto& args = commands.make_arguments<arguments>();
+  auto& command = commands.add(
+      {help_topic::data, 40}, "rebuild", "Replace a node's damaged log with data from the other nodes",
+      [&](const common_options& common) { return run_rebuild(common, args.node, args.force, args.wait); });
+  set_details(command,
+              "The old log is kept in the node's directory. The node does not vote until it has caught up.\n"
+              "Works only on the machine where `bulwark up` runs the cluster.");
+  add_node_argument(command, args.node);
+  command.add_flag("--force", args.force, "Rebuild the node even if its log is not damaged");
+  add_wait_option(command, args.wait, "Seconds to wait for each step");
 }
 
 }  // namespace bulwark::cluster

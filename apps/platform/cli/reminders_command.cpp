@@ -10,17 +10,17 @@
 namespace bulwark {
 
 int run_reminders_command(int argc, char** argv) {
-  CLI::App app{"Works on the reminders that were dead-lettered because they crashed their nodes.",
+  CLI::App app{"Manage reminders that were dead-lettered (suspended) because they crashed their nodes",
                cluster::program_name() + " reminders"};
   app.fallthrough();
   std::string action = "list", service, key, name;
-  const auto add_change = [&](const std::string& word, const std::string& help) {
-    auto* command = app.add_subcommand(word, help)->callback([&action, word] { action = word; });
-    command->add_option("SERVICE", service)->required();
-    command->add_option("KEY", key)->required();
-    command->add_option("NAME", name)->required();
+  const auto add_change = [&](const std::string& verb, const std::string& help) {
+    auto* command = app.add_subcommand(verb, help)->callback([&action, verb] { action = verb; });
+    command->add_option("SERVICE", service, "Name of the keyed service")->required();
+    command->add_option("KEY", key, "Key of the actor")->required();
+    command->add_option("NAME", name, "Name of the reminder")->required();
   };
-  app.add_subcommand("list", "List up to 1000 of each keyed service (default)");
+  app.add_subcommand("list", "List dead-lettered reminders, up to 1000 per keyed service (default)");
   add_change("retry", "Run a dead-lettered reminder now");
   add_change("delete", "Delete a dead-lettered reminder");
   cluster::common_options common;

@@ -7,6 +7,7 @@
 #include "admin/json_fields.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
+#include "command_registry.hpp"
 
 namespace bulwark::cluster {
 
@@ -40,6 +41,19 @@ exit_code run_remove(const common_options& common, const std::string& node) {
     return exit_code::ok;
   }
   throw nobody_answers(directory);
+}
+
+void declare_remove_command(command_registry& commands) {
+  auto& node = commands.make_arguments<std::string>();
+  auto& command =
+      commands.add({help_topic::maintain, 60}, "remove", "Mark a node that is down as not expected back",
+                   [&](const common_options& common) { return run_remove(common, node); });
+  set_details(
+      command,
+      "`bulwark status` stops reporting the node as a problem. It becomes a member again if it restarts.\n"
+      "See also `bulwark member remove`, which takes away its vote, and `bulwark retire`, which is "
+      "permanent.");
+  add_node_argument(command, node);
 }
 
 }  // namespace bulwark::cluster

@@ -12,6 +12,7 @@
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/rebuild_plan.hpp"
+#include "command_registry.hpp"
 
 namespace bulwark::cluster {
 
@@ -50,7 +51,7 @@ std::string trouble_in(const cluster_view& view) {
     if (!node.answered || !node.applied || !node.chosen) return node.id + " does not answer";
   }
   const auto leader = leader_of_all(view);
-  return leader.empty() ? "the nodes do not follow one leader" : std::string{};
+  return leader.empty() ? "the nodes do not agree on a leader" : std::string{};
 }
 
 /// What keeps a node from being well by its own word; empty if nothing does. `most_are_restarted`: if not, a
@@ -79,7 +80,8 @@ class rolling_restart {
     for (const auto& node : await_whole().nodes)
       if (!is_here(directory_, node.id) &&
           !directory_.contact()->require(node.id, {{"do", "status"}}).value("supervised", false))
-        give_up("nothing would start " + node.id + " again", "if something does, start it with --supervised");
+        give_up("nothing would start " + node.id + " again",
+                "run it under a process supervisor, and pass --supervised");
     const auto began = clock::now();
     for (auto view = await_whole(); done_.size() < view.nodes.size(); view = await_whole()) {
       for (const auto& node : view.nodes)  // all of them: half of this is worth nothing
@@ -119,7 +121,7 @@ class rolling_restart {
                       "`bulwark up` starts the cluster");
       if (clock::now() >= until) give_up(trouble);
       if (common_.json || clock::now() < tell_at) continue;
-      std::cout << "waits for at most " << patience_.count() << " s: " << trouble << std::endl;
+      std::cout << "waiting up to " << patience_.count() << " s: " << trouble << std::endl;
       tell_at = moment::max();
     }
   }
@@ -147,10 +149,9 @@ class rolling_restart {
         if (done_.contains(node.id) && why.empty()) unwell = node.id, why = problem_of(node, are_most);
       if (why.empty()) return;
       if (clock::now() >= until)
-        give_up(
-            unwell + " is not well after its restart: " + why,
-            "to go back, put the program that ran before in its place again, and restart these nodes with "
-            "`bulwark restart NODE`");
+        give_up(unwell + " is unhealthy after its restart: " + why,
+                "to roll back, reinstall the previous executable and restart these nodes with "
+                "`bulwark restart NODE`");
     }
   }
 
@@ -171,7 +172,7 @@ class rolling_restart {
 
   [[noreturn]] void give_up(
       const std::string& why,
-      const std::string& way_out = "see `bulwark status`, and begin again once it is well") const {
+      const std::string& way_out = "see `bulwark status`, and try again once the cluster is healthy") const {
     std::string restarted;
     for (const auto& id : done_) restarted += " " + id;
     throw failure(
@@ -205,6 +206,20 @@ class rolling_restart {
 exit_code run_rolling_restart(const common_options& common, std::chrono::seconds patience) {
   rolling_restart{common, patience}.run();
   return exit_code::ok;
+}
+
+void declare_rolling_restart_command(command_registry& commands) {
+  struct arguments {
+    std::chrono::seconds wait = default_wait;
+  };
+  auto& args = commands.make_arguments<arguments>();
+  auto& command =
+      commands.add({help_topic::maintain, 20}, "rolling-restart",
+                   "Restart all nodes one at a time while the cluster stays available",
+                   [&](const common_options& common) { return run_rolling_restart(common, args.wait); });
+  set_details(command,
+              "Needs at least three nodes. Restarts the leader last, and stops if a node does not recover.");
+  add_wait_option(command, args.wait, "Seconds to wait for each node to restart and catch up");
 }
 
 }  // namespace bulwark::cluster

@@ -16,8 +16,9 @@
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/file_log_store.hpp"
 #include "bulwark/consensus/saved_state.hpp"
-#include "bulwark/kv/core/machine.hpp"
+#include "command_registry.hpp"
 #include "offline_node.hpp"
+#include "store_commands.hpp"
 
 namespace bulwark::cluster {
 
@@ -40,30 +41,31 @@ void require_state(const cluster_directory& directory, const std::string& node,
       field<std::string>(status, "role") != "leader")
     throw failure(exit_code::unhealthy,
                   node + " has no state to save: it has lost its data, or never had any",
-                  "name a node that still has its own");
+                  "choose a node that still has its data");
 }
 
 }  // namespace
 
-saved_facts verify_saved(const std::string& file) {
-  const auto foreign = [&] {
-    return failure(exit_code::unhealthy, file + ": the state is whole, but none of the key-value service",
-                   "expected a file that `bulwark snapshot save` wrote, by this release or an older one");
-  };
-  try {
-    consensus::saved_state_reader saved{file};
-    // The states of an application stand beside the keys, and are kept as they are.
-    auto store = std::make_unique<kv::machine>();
-    const auto& keys = *store;
-    consensus::named_machines all{std::move(store), {}};
-    const auto restorer = all.begin_restore();
-    bool fits = true;
-    saved.read([&](std::string_view piece) { fits = fits && restorer->take(piece); });
-    if (!fits || !restorer->finish()) throw foreign();
-    return {saved.id(), keys.totals().keys};
-  } catch (const consensus::log_failure& problem) {
-    throw failure(exit_code::unhealthy, problem.what(), "expected a file that `bulwark snapshot save` wrote");
+saved_facts verify_saved(const store_support& store, const std::string& file) try {
+  consensus::saved_state_reader saved{file};
+  if (!store.make_machine) {
+    saved.read([](std::string_view) {});
+    return {saved.id(), std::nullopt};
   }
+  // The states of an application stand beside the keys, and are kept as they are.
+  auto machine = store.make_machine();
+  const auto& primary = *machine;
+  consensus::named_machines all{std::move(machine), {}};
+  const auto restorer = all.begin_restore();
+  bool fits = true;
+  saved.read([&](std::string_view piece) { fits = fits && restorer->take(piece); });
+  if (!fits || !restorer->finish())
+    throw failure(exit_code::unhealthy, file + ": the file is intact, but this program cannot load its data",
+                  "expected a file that `bulwark snapshot save` wrote, by this release or an older one");
+  if (!store.count_keys) return {saved.id(), std::nullopt};
+  return {saved.id(), store.count_keys(primary)};
+} catch (const consensus::log_failure& problem) {
+  throw failure(exit_code::unhealthy, problem.what(), "expected a file that `bulwark snapshot save` wrote");
 }
 
 void begin_with(const std::string& file, const std::filesystem::path& directory, const std::string& cluster,
@@ -87,18 +89,19 @@ void begin_with(const std::string& file, const cluster_directory& directory, con
     begin_with(file, directory.node_data(node.id), config.cluster, node.number);
 }
 
-exit_code run_snapshot_save(const common_options& common, const std::string& file) {
+exit_code run_snapshot_save(const store_support& store, const common_options& common,
+                            const std::string& file) {
   const auto view = observe(resolve_cluster(common), common.timeout);
   const auto leader = view.leader();
   if (leader.empty())
     throw failure(
-        view.any_answer() ? exit_code::no_quorum : exit_code::unreachable, "no node leads now",
+        view.any_answer() ? exit_code::no_quorum : exit_code::unreachable, "the cluster has no leader",
         "see `bulwark status`; `--from NODE` saves what one node has, if most others are lost for good");
-  return run_snapshot_save_from(common, file, leader);
+  return run_snapshot_save_from(store, common, file, leader);
 }
 
-exit_code run_snapshot_save_from(const common_options& common, const std::string& file,
-                                 const std::string& node) {
+exit_code run_snapshot_save_from(const store_support& store, const common_options& common,
+                                 const std::string& file, const std::string& node) {
   const auto directory = resolve_cluster(common);
   require_node(require_config(directory), node);
   // `up --detach` stops a cluster that has lost too much, just when this is needed.
@@ -109,7 +112,7 @@ exit_code run_snapshot_save_from(const common_options& common, const std::string
   require_state(directory, node, common.timeout);
   const ordered_json request{{"do", "save_state"}, {"file", std::filesystem::absolute(file).string()}};
   const auto answer = is_near ? ask(to_node(directory, node, compact(request)), save_limit)
-                              : fetch_state(*directory.contact(), node, file, save_limit);
+                              : fetch_state(store, *directory.contact(), node, file, save_limit);
   const auto told = parse_object(answer.line);
   if (!answer.ok() || !field<bool>(told, "ok").value_or(false))
     throw failure(exit_code::unhealthy,
@@ -125,15 +128,59 @@ exit_code run_snapshot_save_from(const common_options& common, const std::string
   return exit_code::ok;
 }
 
-exit_code run_snapshot_verify(const common_options& common, const std::string& file) {
-  const auto found = verify_saved(file);
+exit_code run_snapshot_verify(const store_support& store, const common_options& common,
+                              const std::string& file) {
+  const auto found = verify_saved(store, file);
   if (common.json)
-    std::cout << pretty(
-        {{"ok", true}, {"slot", number(found.id.at)}, {"bytes", found.id.total}, {"keys", found.keys}});
+    std::cout << pretty({{"ok", true},
+                         {"slot", number(found.id.at)},
+                         {"bytes", found.id.total},
+                         {"keys", or_null(found.keys)}});
   else
-    std::cout << file << " is whole: the state of slot " << number(found.id.at) << ", " << found.id.total
-              << " bytes, " << found.keys << " keys" << std::endl;
+    std::cout << file << " is intact: the state of slot " << number(found.id.at) << ", " << found.id.total
+              << " bytes" << (found.keys ? ", " + std::to_string(*found.keys) + " keys" : "") << std::endl;
   return exit_code::ok;
+}
+
+void declare_snapshot_command(command_registry& commands) {
+  struct arguments {
+    std::string file;
+    std::string source_node;
+    cluster_wish wish;
+  };
+  auto& args = commands.make_arguments<arguments>();
+  const auto& store = commands.program().store;
+  auto& group = commands.add_group({help_topic::data, 10}, "snapshot", "Save, verify or restore a backup");
+
+  auto& save = commands.add_to(group, "save", "Save the cluster's data to a backup file",
+                               [&](const common_options& common) {
+                                 if (args.source_node.empty())
+                                   return run_snapshot_save(store, common, args.file);
+                                 return run_snapshot_save_from(store, common, args.file, args.source_node);
+                               });
+  save.add_option("FILE", args.file, "Backup file to write")->required();
+  save.add_option("--from", args.source_node,
+                  "Save this node's data instead of the leader's; works without a quorum");
+
+  auto& verify = *group.add_subcommand("verify", "Check a backup file and summarize its contents");
+  set_details(verify, "Needs no running cluster. Exits with 1 if the file is damaged.");
+  commands.accept_common_options(verify);
+  verify.add_option("FILE", args.file, "Backup file to check")->required();
+  commands.set_action(verify, [&](const common_options& common) {
+    warn_about_remote_options(verify);
+    return run_snapshot_verify(store, common, args.file);
+  });
+
+  auto& restore = commands.add_to(group, "restore", "Restore a backup file into a new cluster",
+                                  [&](const common_options& common) {
+                                    return run_snapshot_restore(store, common, args.file, args.wish);
+                                  });
+  set_details(
+      restore,
+      "Prepares a local cluster in --dir, which you then start with `bulwark up`.\n"
+      "With --at or --context, replaces the data of a running cluster that no second node has joined yet.");
+  restore.add_option("FILE", args.file, "Backup file to restore")->required();
+  add_new_cluster_options(restore, args.wish, store.has_store);
 }
 
 }  // namespace bulwark::cluster

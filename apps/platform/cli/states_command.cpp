@@ -9,13 +9,13 @@
 namespace bulwark {
 
 int run_states_command(int argc, char** argv) {
-  CLI::App app{"Works on the replicated states that an earlier release had, and this program does not.",
+  CLI::App app{"Manage unclaimed states: replicated data that this program no longer declares",
                cluster::program_name() + " states"};
   app.fallthrough();
   std::string name;
   app.add_subcommand("list", "List the unclaimed states (default)");
   auto* drop = app.add_subcommand("drop", "Delete an unclaimed state with all its data");
-  drop->add_option("NAME", name)->required();
+  drop->add_option("NAME", name, "Name of the state, as `states list` shows it")->required();
   cluster::common_options common;
   return run_part_command(app, argc, argv, common, [&] {
     if (drop->parsed())

@@ -33,18 +33,18 @@ class unclaimed_states {
 
   void print() const {
     auto rows = nlohmann::ordered_json::array();
-    table shown{{{"NAME"}, {"UNCLAIMED ON"}}};
+    table output{{{"NAME"}, {"UNCLAIMED ON"}}};
     for (const auto& [name, nodes] : nodes_by_state_) {
       rows.push_back({{"name", name}, {"unclaimed_on", nodes}});
-      shown.add({{name},
-                 {std::to_string(nodes.size()) + " of " + std::to_string(config_.nodes.size()) + " nodes"}});
+      output.add({{name},
+                  {std::to_string(nodes.size()) + " of " + std::to_string(config_.nodes.size()) + " nodes"}});
     }
     if (common_.json)
       std::cout << compact({{"states", rows}}) << '\n';
     else if (rows.empty())
       std::cout << "No replicated state is unclaimed.\n";
     else
-      std::cout << shown.render(false);
+      std::cout << output.render(false);
   }
 
   void drop(const std::string& name) const {

@@ -7,7 +7,7 @@
 
 namespace bulwark::cluster {
 
-/// These carry out the command `states`. Both print their result, or throw a failure.
+/// These functions implement the `states` command. Both print their result, or throw a failure.
 void list_unclaimed_states(const common_options& common);
 void drop_unclaimed_state(const common_options& common, const std::string& name);
 

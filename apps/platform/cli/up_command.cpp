@@ -31,7 +31,9 @@
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/ports.hpp"
 #include "bulwark/cluster/table.hpp"
+#include "command_registry.hpp"
 #include "detached.hpp"
+#include "store_commands.hpp"
 #include "up_reporter.hpp"
 
 namespace bulwark::cluster {
@@ -63,30 +65,45 @@ void provide_certificates(const cluster_directory& directory, const cluster_conf
         {.directory = directory.certificates(), .cluster = config.cluster, .nodes = std::move(numbers)});
   } catch (const std::runtime_error& problem) {
     throw failure(exit_code::unhealthy, problem.what(),
-                  "remove what is wrong from " + directory.certificates().string() +
-                      "; what is missing there is made anew");
+                  "remove the invalid files from " + directory.certificates().string() +
+                      "; missing certificates are created again");
+  }
+}
+
+/// Only nodes with the store have a Redis port. The program may have gained or lost the store since it last
+/// ran.
+void assign_resp_addresses(cluster_config& config, bool has_store) {
+  for (auto& node : config.nodes) {
+    if (!has_store) {
+      node.resp.clear();
+    } else if (node.resp.empty()) {
+      node.resp = plan_cluster(node.number, config.base_port, config.cluster).nodes.back().resp;
+    }
   }
 }
 
 /// The cluster that is there, or else a new one.
-cluster_config settle_config(const cluster_directory& directory, const cluster_wish& wish,
-                             const std::string& restore) {
+cluster_config settle_config(const store_support& store, const cluster_directory& directory,
+                             const cluster_wish& wish, const std::string& restore) {
   const auto stored = load_config(directory);
   if (stored && !restore.empty())
     throw failure(exit_code::usage, "there is a cluster in " + directory.root().string() + " already",
-                  "a saved state is restored into a new one: name another --dir");
+                  "a backup can be restored only into a new cluster: choose another --dir");
   const auto unfinished = stored ? std::nullopt : load_unfinished(directory);
   if (unfinished && restore.empty())
     throw failure(exit_code::unhealthy,
                   "a saved state was restored into " + directory.root().string() + " only in part",
                   "restore it again, or name another --dir for a new cluster");
-  return settle(stored ? stored : unfinished, wish, fresh_name());
+  auto config = settle(stored ? stored : unfinished, wish, fresh_name());
+  assign_resp_addresses(config, store.has_store);
+  return config;
 }
 
 /// Makes what the nodes find there when they start.
-void provide(const cluster_directory& directory, const cluster_config& config, const std::string& restore) {
+void provide(const store_support& store, const cluster_directory& directory, const cluster_config& config,
+             const std::string& restore) {
   if (!restore.empty()) {
-    verify_saved(restore);
+    verify_saved(store, restore);
     // Before the first node has anything: a cluster that was restored in part must never run, and whoever
     // restores it again has to know its name.
     save_unfinished(directory, config);
@@ -131,13 +148,13 @@ std::chrono::milliseconds drain_time(const launcher_options& launch, const node_
          " cannot be the same for all nodes",
          "leave it out: --base-port chooses the ports, --dir where the data is kept");
   refuse(launch.node_arguments, {"--voters", "--accept-quorum", "--cluster-id"},
-         " is a matter of the cluster, not of its nodes",
-         "expected --voters and --accept-quorum in front of --, when the cluster is new; its name is given");
+         " applies to the whole cluster, not to single nodes",
+         "put --voters and --accept-quorum before -- when you create the cluster; its ID is generated");
   try {
     return read(node_command_line(launch, launch.config.nodes.front()));
   } catch (const std::exception& problem) {
-    throw failure(exit_code::usage, std::string{"the nodes cannot run so: "} + problem.what(),
-                  "expected options of `bulwark up`, and behind -- those of `bulwark node`");
+    throw failure(exit_code::usage, std::string{"invalid node options: "} + problem.what(),
+                  "expected options of `bulwark up`, and after -- those of `bulwark node`");
   }
 }
 
@@ -145,7 +162,8 @@ exit_code run_in_foreground(const common_options& common, launcher_options launc
   auto reporter = make_reporter(common, launch, false);
   // Whoever reads this may stand still, and the nodes are still to be looked after.
   const output_relay relay([json = common.json](std::uint64_t lines) {
-    const auto text = std::to_string(lines) + " lines were left out here, as nobody read them in time";
+    const auto text =
+        std::to_string(lines) + " lines were left out here, because the output was not read in time";
     return up_reporter({.json = json}).line_for({launcher_event::kind::trouble, {}, 0, text, 0});
   });
   launch.on_event = [&](const launcher_event& event) {
@@ -182,7 +200,7 @@ void run_in_background(const common_options& common, launcher_options launch, di
   running = &nodes;
   // A user who gives up waiting wants no cluster that comes up behind his back.
   nodes.watch_reader(starter.fd(), [&] {
-    if (!starter.dismissed()) nodes.stop("whoever started it went away before it was ready");
+    if (!starter.dismissed()) nodes.stop("`up -d` exited before the cluster was ready");
   });
   nodes.run([&] { lock.release(); });
 }
@@ -197,23 +215,50 @@ void print_tails(const launcher_options& launch) {
   std::cerr << std::flush;
 }
 
+/// Adds the options that `up` passes on to every node.
+void add_forwarded_options(CLI::App& up, std::vector<std::string>& forwarded, bool has_store) {
+  const std::string group = "Options for every node";
+  const auto forward = [&](const std::string& name, const std::string& help) {
+    const auto append = [&forwarded, name](const std::string& value) {
+      forwarded.insert(forwarded.end(), {name, value});
+    };
+    return up.add_option_function<std::string>(name, append, help)->type_name("INT")->group(group);
+  };
+  forward("--interval-ms", "Time between heartbeats");
+  forward("--timeout-ms", "How late a heartbeat may be before its node is considered down");
+  forward("--election-timeout-ms", "How late the leader's heartbeat may be before an election starts");
+  forward("--lease-ms", "Length of the lease that lets the leader read locally (default 0: no leases)");
+  forward("--replace-after-s",
+          "How long a voter may be down before a non-voter replaces it (default 30; 0: never)");
+  auto* sessions = forward("--sessions", "Number of workers that serve Redis connections");
+  if (!has_store) sessions->group("");  // This hides the option. run_up() explains why it is rejected.
+  forward("--log-level", "Minimum severity to log")->type_name("{trace,debug,info,warn,error,off}");
+  forward("--log-format", "Format of log lines")->type_name("{text,json}");
+  const auto append_config = [&forwarded](const std::string& file) {
+    forwarded.insert(forwarded.end(), {"--config", std::filesystem::absolute(file).string()});
+  };
+  up.add_option_function<std::string>("--config", append_config, "TOML file with node options")
+      ->type_name("FILE")
+      ->group(group);
+}
+
 }  // namespace
 
-exit_code run_snapshot_restore(const common_options& common, const std::string& file,
-                               const cluster_wish& wish) {
+exit_code run_snapshot_restore(const store_support& store, const common_options& common,
+                               const std::string& file, const cluster_wish& wish) {
   if (!common.at.empty() || !common.context.empty() || !common.token_file.empty()) {
     if (wish.nodes || wish.voters || wish.accept_quorum || wish.base_port)
       throw failure(
           exit_code::usage,
           "--nodes, --voters, --accept-quorum and --base-port are for a new cluster on this machine",
           "leave them out");
-    return send_state(common, file);
+    return send_state(store, common, file);
   }
   const auto directory = resolve_directory(common.directory);
   make_directory(directory);
   directory_lock lock(directory);
-  const auto config = settle_config(directory, wish, file);
-  provide(directory, config, file);
+  const auto config = settle_config(store, directory, wish, file);
+  provide(store, directory, config, file);
   lock.release();
   const auto where = directory.root().string();
   if (common.json)
@@ -225,12 +270,15 @@ exit_code run_snapshot_restore(const common_options& common, const std::string& 
   return exit_code::ok;
 }
 
-exit_code run_up(const common_options& common, const up_options& options) {
+exit_code run_up(const store_support& store, const common_options& common, const up_options& options) {
+  if (!store.has_store)
+    refuse(options.node_arguments, {"--sessions", "--resp", "--resp-cert", "--resp-key"},
+           " is an option of the key-value store, which this program does not include", "leave it out");
   const auto directory = resolve_directory(common.directory);
   make_directory(directory);
   directory_lock lock(directory);
   launcher_options launch{.directory = directory,
-                          .config = settle_config(directory, options.wish, options.restore),
+                          .config = settle_config(store, directory, options.wish, options.restore),
                           .program = {},
                           .node_arguments = options.node_arguments,
                           .policy = {},
@@ -238,7 +286,7 @@ exit_code run_up(const common_options& common, const up_options& options) {
   // Longer than a node takes to end by itself, see run_node().
   launch.policy.stop_deadline = drain_time(launch, options.drain_time) * 3 / 2 + std::chrono::seconds{8};
   require_free_ports(launch.config);
-  provide(directory, launch.config, options.restore);
+  provide(store, directory, launch.config, options.restore);
   if (!options.detach) return run_in_foreground(common, std::move(launch), lock);
 
   const auto background = detach(directory.launcher_log(), [&](starter_pipe& starter) {
@@ -252,6 +300,43 @@ exit_code run_up(const common_options& common, const up_options& options) {
   if (!common.json && !outcome.is_explained) print_tails(launch);
   throw failure(exit_code::unhealthy, "the cluster did not get ready: " + outcome.error,
                 "the logs are in " + directory.root().string());
+}
+
+void declare_up_command(command_registry& commands) {
+  const auto& program = commands.program();
+  auto& options = commands.make_arguments<up_options>();
+  auto& extra_arguments = commands.make_arguments<std::vector<std::string>>();
+  options.drain_time = program.drain_time;
+  auto& command =
+      commands.add_bare({help_topic::local, 10}, "up", "Start a local cluster, creating it if necessary");
+  set_details(command,
+              "Starts one process per node, and restarts those that crash, until Ctrl-C or `bulwark down`.\n"
+              "The data is kept in --dir for the next start. Example: `bulwark up -d --nodes 3`");
+  commands.accept_common_options(command);
+  command.add_flag("-d,--detach", options.detach,
+                   "Run in the background, and return once the cluster is ready");
+  add_wait_option(command, options.wait, "With -d: seconds to wait for the cluster to become ready");
+  add_new_cluster_options(command, options.wish, program.store.has_store);
+  command.add_flag("--tls", options.wish.tls,
+                   "Use TLS between nodes from now on; certificates are created in DIR/tls");
+  command
+      .add_option("--restore", options.restore,
+                  "Create the cluster from this backup, written by `snapshot save`")
+      ->check(CLI::ExistingFile);
+  add_forwarded_options(command, options.node_arguments, program.store.has_store);
+  command
+      .add_option("node_options", extra_arguments,
+                  "After --: any options of the `node` command, passed to every node")
+      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+  commands.set_action(command, [&](const common_options& common) {
+    if (!common.at.empty() || !common.context.empty() || !common.token_file.empty())
+      throw failure(exit_code::usage, "`up` runs a cluster on this machine only");
+    if (command.count("--wait") > 0 && !options.detach)
+      std::cerr << "warning: --wait has no effect without -d\n";
+    options.node_arguments.insert(options.node_arguments.end(), extra_arguments.begin(),
+                                  extra_arguments.end());
+    return run_up(program.store, common, options);
+  });
 }
 
 }  // namespace bulwark::cluster

@@ -50,13 +50,13 @@ std::string up_reporter::text_for(const launcher_event& event) {
     case kind::node_started: return {};
     case kind::node_ready:
       were_ready_.insert(event.id);
-      return mark("✔", tint::good) + event.id + "  pid " + std::to_string(event.pid) + "  " + event.text +
-             "  ready " + spoken_time(event.seconds) + "\n";
+      return mark("✔", tint::good) + event.id + "  pid " + std::to_string(event.pid) +
+             (event.text.empty() ? "" : "  " + event.text) + "  ready " + spoken_time(event.seconds) + "\n";
     case kind::node_ended:
-      return mark("✘", tint::bad) + event.id + " ended: " + event.text + "; starts again " + after() + "\n";
+      return mark("✘", tint::bad) + event.id + " exited: " + event.text + "; restarting " + after() + "\n";
     case kind::node_parked:
-      return mark("✘", tint::bad) + event.id + " fails too often (" + event.text + "); next try " + after() +
-             "\n";
+      return mark("✘", tint::bad) + event.id + " fails too often (" + event.text + "); next attempt " +
+             after() + "\n";
     case kind::node_stopped: return mark("■", tint::dim) + event.id + " stopped (" + event.text + ")\n";
     case kind::leader_changed:
       leader_ = event.id;
@@ -69,7 +69,7 @@ std::string up_reporter::text_for(const launcher_event& event) {
     case kind::trouble:
       return mark("!", tint::warn) + one_line(with_commands(event.text, how_.directory)) + "\n";
     case kind::cluster_stuck:
-      return mark("✘", tint::bad) + "too few nodes can start for one of them to lead: " + event.text + "\n";
+      return mark("✘", tint::bad) + "too few nodes can start to elect a leader: " + event.text + "\n";
   }
   return {};
 }
@@ -85,9 +85,10 @@ std::string up_reporter::summary(const launcher_event& event) const {
     text += "  look at it: " + page + "\n";
   const auto& program = own_command();
   if (!program.folder.empty())  // said once: three commands with a path are hard to read
-    text += "  first, for " + program.name + " to be found: PATH=$PATH:" + shell_word(program.folder) + "\n";
-  text += "  redis-cli -p " + port + "     state: " + program.name + " ps" + where +
-          "     logs: " + program.name + " logs -f" + where + "\n";
+    text += "  first add " + program.name + " to your path: PATH=$PATH:" + shell_word(program.folder) + "\n";
+  if (!port.empty()) text += "  redis-cli -p " + port + "   ";
+  text +=
+      "  state: " + program.name + " ps" + where + "     logs: " + program.name + " logs -f" + where + "\n";
   text += how_.detached ? "  stop: " + program.name + " down" + where + "\n" : "  Ctrl-C stops all\n";
   return text;
 }

@@ -20,7 +20,7 @@ class up_reporter {
     bool colour = false;
     bool detached = false;
     std::string directory{};   ///< for the hints; empty if it is the default
-    std::string first_resp{};  ///< host:port of a node, for the hints
+    std::string first_resp{};  ///< host:port of a node, for the hints; empty without the store
     /// The address of the page at that node; empty if it has none.
     std::function<std::string(const std::string& node)> page_of{};
   };

@@ -5,9 +5,8 @@
 
 namespace bulwark {
 
-/// Gets the command line from `jobs` on; returns the exit code.
+/// Each function runs one command and returns its exit code. `argv[0]` is the command's name.
 int run_jobs_command(int argc, char** argv);
-/// The same for the commands `reminders` and `states`.
 int run_reminders_command(int argc, char** argv);
 int run_states_command(int argc, char** argv);
 

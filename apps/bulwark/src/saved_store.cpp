@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "saved_store.hpp"
+
+#include <memory>
+#include <utility>
+
+#include "bulwark/kv/core/machine.hpp"
+#include "cli/store_commands.hpp"
+
+namespace bulwark::cluster {
+
+store_support key_value_store() {
+  return {.has_store = true,
+          .make_machine = [] { return std::make_unique<kv::machine>(); },
+          .count_keys =
+              [](const consensus::state_machine& machine) {
+                return static_cast<const kv::machine&>(machine).totals().keys;
+              }};
+}
+
+exit_code run_up(const common_options& common, const up_options& options) {
+  return run_up(key_value_store(), common, options);
+}
+
+exit_code run_snapshot_save(const common_options& common, const std::string& file) {
+  return run_snapshot_save(key_value_store(), common, file);
+}
+
+exit_code run_snapshot_save_from(const common_options& common, const std::string& file,
+                                 const std::string& node) {
+  return run_snapshot_save_from(key_value_store(), common, file, node);
+}
+
+exit_code run_snapshot_verify(const common_options& common, const std::string& file) {
+  return run_snapshot_verify(key_value_store(), common, file);
+}
+
+exit_code run_snapshot_restore(const common_options& common, const std::string& file,
+                               const cluster_wish& wish) {
+  return run_snapshot_restore(key_value_store(), common, file, wish);
+}
+
+}  // namespace bulwark::cluster
+
+namespace bulwark {
+
+int run_command_line(int argc, char** argv, cluster::node_line_reader drain_time,
+                     const std::vector<std::pair<std::string, std::string>>& others, command_helps helps) {
+  return run_command_line(cluster::key_value_store(), argc, argv, std::move(drain_time), others,
+                          std::move(helps));
+}
+
+}  // namespace bulwark

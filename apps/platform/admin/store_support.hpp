@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+
+#include "bulwark/consensus/core/state_machine.hpp"
+
+namespace bulwark::cluster {
+
+/// Describes the program's key-value store to the commands, so that they do not depend on its code.
+struct store_support {
+  /// Is true if the nodes run the store and serve Redis clients.
+  bool has_store = false;
+  /// Creates an empty primary state machine, as a node does. A backup is valid if this machine can restore
+  /// it. Without this function, only the checksums of a backup are verified.
+  std::function<std::unique_ptr<consensus::state_machine>()> make_machine{};
+  /// Counts the keys in a machine that `make_machine` created. This function is optional.
+  std::function<std::size_t(const consensus::state_machine&)> count_keys{};
+};
+
+}  // namespace bulwark::cluster

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "admin/store_support.hpp"
+#include "bulwark/cluster/commands.hpp"
+#include "bulwark/command_line.hpp"
+
+// These functions work like their public overloads, but with the given store. The public overloads are
+// defined in apps/bulwark/src/saved_store.cpp; calling one of them links the key-value store into the
+// program.
+
+namespace bulwark::cluster {
+
+exit_code run_up(const store_support& store, const common_options& common, const up_options& options);
+exit_code run_snapshot_save(const store_support& store, const common_options& common,
+                            const std::string& file);
+exit_code run_snapshot_save_from(const store_support& store, const common_options& common,
+                                 const std::string& file, const std::string& node);
+exit_code run_snapshot_verify(const store_support& store, const common_options& common,
+                              const std::string& file);
+exit_code run_snapshot_restore(const store_support& store, const common_options& common,
+                               const std::string& file, const cluster_wish& wish);
+
+}  // namespace bulwark::cluster
+
+namespace bulwark {
+
+int run_command_line(const cluster::store_support& store, int argc, char** argv,
+                     cluster::node_line_reader drain_time,
+                     const std::vector<std::pair<std::string, std::string>>& others, command_helps helps);
+
+}  // namespace bulwark
