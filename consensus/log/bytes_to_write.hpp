@@ -9,13 +9,14 @@
 
 namespace bulwark::consensus {
 
-/// No less than they take when they are encoded.
+/// Returns an upper bound on the encoded size of the records.
 inline std::size_t bytes_to_write(std::span<const group_record> records) {
-  constexpr std::size_t without_payload = 64;
-  auto bytes_used = records.size() * without_payload;
-  for (const auto& one : records)
-    if (const auto* entry = std::get_if<accepted_entry>(&one.what))
-      for (const auto& what : entry->what.commands) bytes_used += without_payload + what.payload.size();
+  constexpr std::size_t overhead_bytes = 64;
+  auto bytes_used = records.size() * overhead_bytes;
+  for (const auto& item : records)
+    if (const auto* entry = std::get_if<accepted_entry>(&item.what))
+      for (const auto& entry_command : entry->what.commands)
+        bytes_used += overhead_bytes + entry_command.payload.size();
   return bytes_used;
 }
 

@@ -25,8 +25,9 @@ std::string with_checksum(std::string text) {
 }
 
 bool has_checksum(std::string_view text) {
-  const auto at = text.rfind(checksum_key);
-  return at != std::string_view::npos && text.substr(at) == checksum_line(text.substr(0, at));
+  const auto position = text.rfind(checksum_key);
+  return position != std::string_view::npos &&
+         text.substr(position) == checksum_line(text.substr(0, position));
 }
 
 std::string take_field(std::istringstream& lines, const std::string& key) {

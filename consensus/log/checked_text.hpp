@@ -6,16 +6,17 @@
 #include <string>
 #include <string_view>
 
-/// Small text files of a node that end with a checksum of what stands before it.
+/// These functions handle small text files whose last line is a checksum of the preceding text.
 namespace bulwark::consensus {
 
 [[nodiscard]] std::string with_checksum(std::string text);
 [[nodiscard]] bool has_checksum(std::string_view text);
 
-/// The rest of the next line, if that starts with the key and a blank; else nothing.
+/// Reads the next line and returns its value if it has the form "KEY VALUE". Otherwise returns an empty
+/// string.
 [[nodiscard]] std::string take_field(std::istringstream& lines, const std::string& key);
 
-/// Replaces the file durably. A crash leaves it as it was, or as it is to be. Throws std::system_error.
+/// Replaces the file atomically and durably. Throws std::system_error.
 void write_whole(const std::filesystem::path& path, const std::string& contents);
 
 }  // namespace bulwark::consensus

@@ -66,7 +66,7 @@ bool is_printable(std::string_view text) {
 data_directory::data_directory(std::filesystem::path path, data_identity identity) : path_{std::move(path)} {
   if (identity.cluster.empty() || identity.cluster.size() > cluster_name_max ||
       !is_printable(identity.cluster))
-    throw log_failure{log_error::foreign, "a cluster id has 1 to 255 printable characters"};
+    throw log_failure{log_error::foreign, "a cluster id must have 1 to 255 printable characters"};
   try {
     system_files().create_directories(path_);
     lock();
@@ -174,7 +174,7 @@ void data_directory::read_lost() {
   found.no_vote_up_to = slot{next_number("no vote up to slot")};
   found.no_round_up_to = next_number("no ballot up to round");
   if (text != encode_lost(found))
-    throw log_failure{log_error::damaged, file_path.string() + ": not as it was written"};
+    throw log_failure{log_error::damaged, file_path.string() + ": the file is damaged"};
   lost_ = found;
 }
 

@@ -15,121 +15,125 @@ namespace {
 
 constexpr std::uint64_t gibibyte = 1u << 30;
 
-/// "12 MiB".
-std::string in_words(std::uint64_t bytes) {
+/// Returns a text such as "12 MiB".
+std::string format_disk_bytes(std::uint64_t bytes) {
   constexpr std::array units{" B", " KiB", " MiB", " GiB", " TiB"};
   std::size_t unit = 0;
   for (; bytes >= 10'000 && unit + 1 < units.size(); ++unit) bytes /= 1024;
   return std::to_string(bytes) + units.at(unit);
 }
 
-std::string in_words(const std::optional<disk_room>& room) {
-  if (!room) return "";
-  return ", where " + std::string{room->is_little() ? "only " : ""} + in_words(room->free_bytes) + " of " +
-         in_words(room->total_bytes) + " are free" + (room->takes_files ? "" : " and no file can be added");
+std::string describe_disk_space(const std::optional<disk_space>& space) {
+  if (!space) return "";
+  return ", where " + std::string{space->is_low() ? "only " : ""} + format_disk_bytes(space->free_bytes) +
+         " of " + format_disk_bytes(space->total_bytes) + " are free" +
+         (space->has_free_inodes ? "" : " and no file can be added");
 }
 
-/// What is wrong with the place, and the way out.
-struct trouble {
-  std::string what;
-  std::string way_out;
+struct disk_diagnosis {
+  std::string cause;
+  std::string remedy;
 };
 
-trouble trouble_of(const log_failure& why) {
-  if (why.code() == log_error::read_only)
+disk_diagnosis diagnose_disk(const log_failure& failure) {
+  if (failure.code() == log_error::read_only)
     return {"the file system is read-only",
-            "the kernel's log (dmesg) says why; mount it for writing, and the node goes on"};
-  if (why.cause() == EDQUOT)
+            "check the kernel log (dmesg) and remount it read-write, and the node will resume"};
+  if (failure.cause() == EDQUOT)
     return {"the disk quota is used up",
-            "remove other files of this user or raise the quota, and the node goes on"};
-  if (why.cause() == ENOSPC || why.cause() == 0)
-    return {"the disk is full", "remove other files or enlarge it, and the node goes on"};
-  return {std::string{"the disk cannot be written ("} + why.what() + ')', "it is tried again every second"};
+            "remove other files of this user or raise the quota, and the node will resume"};
+  if (failure.cause() == ENOSPC || failure.cause() == 0)
+    return {"the disk is full", "remove other files or enlarge the disk, and the node will resume"};
+  return {std::string{"the disk cannot be written ("} + failure.what() + ')',
+          "the node retries every second"};
 }
 
 }  // namespace
 
-bool disk_room::is_little() const {
-  return !takes_files || free_bytes < std::min<std::uint64_t>(gibibyte, total_bytes / 10);
+bool disk_space::is_low() const {
+  return !has_free_inodes || free_bytes < std::min<std::uint64_t>(gibibyte, total_bytes / 10);
 }
 
-std::optional<disk_room> room_at(const std::string& directory) {
-  struct statvfs facts {};
-  if (::statvfs(directory.c_str(), &facts) != 0 || facts.f_blocks == 0) return std::nullopt;
-  // Some file systems have no fixed number of files, and say 0 of 0.
-  return disk_room{facts.f_bavail * facts.f_frsize, facts.f_blocks * facts.f_frsize,
-                   facts.f_files == 0 || facts.f_favail > 0};
+std::optional<disk_space> query_disk_space(const std::string& directory) {
+  struct statvfs stats {};
+  if (::statvfs(directory.c_str(), &stats) != 0 || stats.f_blocks == 0) return std::nullopt;
+  // File systems without an inode limit report 0 of 0 inodes.
+  return disk_space{stats.f_bavail * stats.f_frsize, stats.f_blocks * stats.f_frsize,
+                    stats.f_files == 0 || stats.f_favail > 0};
 }
 
 std::optional<node_warning> disk_warning(const std::string& directory, const log_failure* log,
-                                         const log_failure* snapshot, const std::optional<disk_room>& room) {
+                                         const log_failure* snapshot,
+                                         const std::optional<disk_space>& space) {
   if (log != nullptr) {
-    const auto found = trouble_of(*log);
+    const auto diagnosis = diagnose_disk(*log);
     return node_warning{"disk", warning_level::problem,
-                        found.what + ": the log in " + directory + in_words(room) + (room ? "," : "") +
-                            " takes no records, so that the node neither votes nor leads; " + found.way_out,
+                        diagnosis.cause + ": the log in " + directory + describe_disk_space(space) +
+                            (space ? "," : "") + " cannot be written, so the node cannot vote or lead; " +
+                            diagnosis.remedy,
                         warning_bar::starting};
   }
   if (snapshot != nullptr) {
-    const auto found = trouble_of(*snapshot);
+    const auto diagnosis = diagnose_disk(*snapshot);
     return node_warning{"disk", warning_level::problem,
-                        found.what + ": there is no room for a snapshot in " + directory + in_words(room) +
-                            ", so that the log grows on; " + found.way_out};
+                        diagnosis.cause + ": there is no room for a snapshot in " + directory +
+                            describe_disk_space(space) + ", so the log keeps growing; " + diagnosis.remedy};
   }
-  if (!room || !room->is_little()) return std::nullopt;
+  if (!space || !space->is_low()) return std::nullopt;
   return node_warning{"disk", warning_level::note,
-                      "the disk is nearly full: the log is in " + directory + in_words(room)};
+                      "the disk is nearly full: the log is in " + directory + describe_disk_space(space)};
 }
 
-void disk_watch::log_takes(const std::string& directory) {
+void disk_watch::log_writable(const std::string& directory) {
   if (directory.empty()) return;
   const std::lock_guard guard{mutex_};
   directory_ = directory;
-  log_.reset();
-  tell();
+  log_failure_.reset();
+  update_warning();
 }
 
-void disk_watch::log_refuses(const log_failure& why) {
+void disk_watch::log_unwritable(const log_failure& failure) {
   const std::lock_guard guard{mutex_};
-  if (!why.directory().empty()) directory_ = why.directory();
-  log_ = why;
-  tell();
+  if (!failure.directory().empty()) directory_ = failure.directory();
+  log_failure_ = failure;
+  update_warning();
 }
 
 void disk_watch::snapshot_saved() {
   const std::lock_guard guard{mutex_};
-  if (std::exchange(snapshot_, std::nullopt)) tell();
+  if (std::exchange(snapshot_failure_, std::nullopt)) update_warning();
 }
 
-void disk_watch::snapshot_refused(const log_failure& why) {
+void disk_watch::snapshot_refused(const log_failure& failure) {
   const std::lock_guard guard{mutex_};
-  snapshot_ = why;
-  tell();
+  snapshot_failure_ = failure;
+  update_warning();
 }
 
-void disk_watch::look_again() {
+void disk_watch::refresh() {
   const std::lock_guard guard{mutex_};
-  tell();
+  update_warning();
 }
 
-void disk_watch::tell() {
+void disk_watch::update_warning() {
   if (directory_.empty()) return;
-  const auto room = room_at_(directory_);
-  // The next snapshot may be hours away; it will find room.
-  if (snapshot_ && snapshot_->code() == log_error::no_space && room && !room->is_little()) snapshot_.reset();
-  const auto found =
-      disk_warning(directory_, log_ ? &*log_ : nullptr, snapshot_ ? &*snapshot_ : nullptr, room);
-  const auto level = found ? std::optional{found->level} : std::nullopt;
-  if (std::exchange(logged_, level) != level) {
-    if (!found)
-      spdlog::info("the disk under the log in {} has room again", directory_);
-    else if (found->level == warning_level::problem)
-      spdlog::error("{}", found->text);
+  const auto space = query_space_(directory_);
+  // Clear the failure as soon as there is space, because the next snapshot may be hours away.
+  if (snapshot_failure_ && snapshot_failure_->code() == log_error::no_space && space && !space->is_low())
+    snapshot_failure_.reset();
+  const auto warning = disk_warning(directory_, log_failure_ ? &*log_failure_ : nullptr,
+                                    snapshot_failure_ ? &*snapshot_failure_ : nullptr, space);
+  const auto level = warning ? std::optional{warning->level} : std::nullopt;
+  if (std::exchange(logged_level_, level) != level) {
+    if (!warning)
+      spdlog::info("the disk of the log in {} has free space again", directory_);
+    else if (warning->level == warning_level::problem)
+      spdlog::error("{}", warning->text);
     else
-      spdlog::warn("{}", found->text);
+      spdlog::warn("{}", warning->text);
   }
-  if (found)
-    warnings_.warn(*found);
+  if (warning)
+    warnings_.warn(*warning);
   else
     warnings_.clear("disk");
 }

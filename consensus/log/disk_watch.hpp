@@ -12,56 +12,59 @@
 
 namespace bulwark::consensus {
 
-/// How much room a file system has for this process.
-struct disk_room {
+/// Describes the space that a file system has available for this process.
+struct disk_space {
   std::uint64_t free_bytes = 0;
   std::uint64_t total_bytes = 0;
-  bool takes_files = true;  ///< false: there is no room for the name of another one
+  bool has_free_inodes = true;  ///< If it is false, no file can be created.
 
-  /// So little that whoever looks after the node should know before it is none.
-  [[nodiscard]] bool is_little() const;
+  /// Returns whether the space is so low that the operator should be warned.
+  [[nodiscard]] bool is_low() const;
 };
 
-/// None if it cannot be told.
-std::optional<disk_room> room_at(const std::string& directory);
+/// Returns nullopt if the space cannot be determined.
+std::optional<disk_space> query_disk_space(const std::string& directory);
 
-/// What is to be said of the disk of a log; none if nothing is. `log` and `snapshot` are why the log takes no
-/// records now, and why the last snapshot of the state was given up; null: that is not so.
+/// Returns the warning about the disk of a log, if one is needed. `log` is the reason why the log cannot be
+/// written, and `snapshot` is the reason why the last snapshot was abandoned. Each is null if there is no
+/// such failure.
 std::optional<node_warning> disk_warning(const std::string& directory, const log_failure* log,
-                                         const log_failure* snapshot, const std::optional<disk_room>& room);
+                                         const log_failure* snapshot, const std::optional<disk_space>& space);
 
-/// Tells the people who look after this node, by its warnings and its log, when the disk under the log has no
-/// room, when it has little, and when that is over.
+/// Reports through the node's warnings and log messages when the log's disk is full or nearly full, and when
+/// it has recovered.
 ///
-/// If a process has several logs, the warning is that of the one that spoke last; who lacks room repeats it.
+/// If a process has several logs, the latest report wins. A log that lacks space repeats its report.
 /// Threads: any
 class disk_watch {
  public:
-  using look = std::function<std::optional<disk_room>(const std::string&)>;
+  using space_query = std::function<std::optional<disk_space>(const std::string&)>;
 
-  explicit disk_watch(look at_room = room_at, node_warnings& warnings = process_warnings())
-      : room_at_{std::move(at_room)}, warnings_{warnings} {}
+  explicit disk_watch(space_query query_space = query_disk_space,
+                      node_warnings& warnings = process_warnings())
+      : query_space_{std::move(query_space)}, warnings_{warnings} {}
 
-  /// The log is open, or took something again. An empty directory is on no disk: nothing is said of it.
-  void log_takes(const std::string& directory);
-  /// The log takes nothing for now. @pre may_pass(why.code())
-  void log_refuses(const log_failure& why);
+  /// Called when the log has been opened or accepts writes again. An empty `directory` means that the log is
+  /// not on a disk, and is ignored.
+  void log_writable(const std::string& directory);
+  /// Called when the log temporarily rejects writes. @pre may_pass(failure.code())
+  void log_unwritable(const log_failure& failure);
   void snapshot_saved();
-  /// A snapshot found no room. @pre may_pass(why.code())
-  void snapshot_refused(const log_failure& why);
-  /// Looks how much room there is; due now and then.
-  void look_again();
+  /// Called when there was no space for a snapshot. @pre may_pass(failure.code())
+  void snapshot_refused(const log_failure& failure);
+  /// Checks the free space. Call it periodically.
+  void refresh();
 
  private:
-  void tell();
+  void update_warning();
 
-  const look room_at_;
+  const space_query query_space_;
   node_warnings& warnings_;
   std::mutex mutex_;
   std::string directory_;
-  std::optional<log_failure> log_;
-  std::optional<log_failure> snapshot_;
-  std::optional<warning_level> logged_;
+  std::optional<log_failure> log_failure_;
+  std::optional<log_failure> snapshot_failure_;
+  std::optional<warning_level> logged_level_;
 };
 
 }  // namespace bulwark::consensus

@@ -83,7 +83,7 @@ class system_file_layer final : public file_layer {
     if (struct stat facts{}; ::stat(path.c_str(), &facts) == 0 &&
                              (facts.st_nlink > 1 || static_cast<std::uint64_t>(facts.st_size) > bytes))
       remove(path);
-    return past_the_cache(std::make_unique<system_file>(path, O_RDWR | O_CREAT), path, bytes);
+    return with_direct_io(std::make_unique<system_file>(path, O_RDWR | O_CREAT), path, bytes);
   }
 
   void create_directories(const fs::path& path) override { fs::create_directories(path); }

@@ -220,7 +220,7 @@ class file_log_store::impl {
     index_ = std::move(log.index);
     for (const auto group : snapshots_.groups()) index_.try_emplace(group);
     if (log.tail)
-      tail_.go_on(log.tail->header, log.tail->contents, log.next);
+      tail_.resume(log.tail->header, log.tail->contents, log.next);
     else
       tail_.begin();
   }
@@ -249,7 +249,7 @@ class file_log_store::impl {
   }
 
   [[noreturn]] void latch(const std::system_error& error) {
-    broken_ = std::string{error.what()} + " (the log takes nothing more until it is opened anew)";
+    broken_ = std::string{error.what()} + " (the log rejects all writes until it is reopened)";
     throw log_failure{log_error::failed, broken_};
   }
 

@@ -91,7 +91,7 @@ class log_store_actor final : public actor_base {
         quit(to_error(failure));
         return {};
       }
-      disk_->log_refuses(failure);
+      disk_->log_unwritable(failure);
       keep_unknown_messages();
       delayed_send(this, options_.retry, open_now{});
       return {[this](open_now) { become(open()); }};
@@ -99,7 +99,7 @@ class log_store_actor final : public actor_base {
     refuse_unknown_messages();
     snapshots_.open(store_);
     look();
-    disk_->log_takes(store_->directory());
+    disk_->log_writable(store_->directory());
     if (options_.on_ready) options_.on_ready();
     return serving();
   }
@@ -117,7 +117,7 @@ class log_store_actor final : public actor_base {
         [this](install_now) { snapshots_.install(); },
         [this](recover_now) { recover_all(); },
         [this](look_at_disk) {
-          disk_->look_again();
+          disk_->refresh();
           look();
         },
     };
@@ -188,7 +188,7 @@ class log_store_actor final : public actor_base {
 
   void wait_for_room(const log_failure& why) {
     refused_ = true;
-    disk_->log_refuses(why);
+    disk_->log_unwritable(why);
     for (auto& append : waiting_)
       if (!std::exchange(append.told_to_wait, true)) tell(append.sender, false);
     write_scheduled_ = true;
@@ -229,7 +229,7 @@ class log_store_actor final : public actor_base {
       } catch (const log_failure& failure) {
         if (!may_pass(failure.code())) return quit(to_error(failure));
         refused_ = true;
-        disk_->log_refuses(failure);
+        disk_->log_unwritable(failure);
         return void(delayed_send(this, options_.retry, recover_now{}));
       }
       out.store = store_;
@@ -239,7 +239,7 @@ class log_store_actor final : public actor_base {
   }
 
   void takes_again() {
-    if (std::exchange(refused_, false)) disk_->log_takes(store_->directory());
+    if (std::exchange(refused_, false)) disk_->log_writable(store_->directory());
   }
 
   caf::result<log_entries> read(const log_read& what) {

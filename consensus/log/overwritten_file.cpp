@@ -18,27 +18,27 @@
 namespace bulwark::consensus {
 namespace {
 
-/// Direct I/O takes whole blocks. It writes those that the page cache would write, so a power cut can do no
-/// more to their earlier bytes.
+/// Direct I/O writes whole blocks. They are the same blocks that the page cache would write, so a power cut
+/// puts their earlier bytes at no greater risk.
 class overwritten_file final : public file {
  public:
   overwritten_file(std::unique_ptr<file> cached, const std::filesystem::path& path, std::uint64_t capacity)
       : cached_{std::move(cached)},
         path_{path.string()},
-        direct_{capacity % block_bytes == 0 ? ::open(path_.c_str(), O_RDWR | O_DIRECT | O_CLOEXEC) : -1} {
-    // So that it lies in one piece. If that fails, the writes tell why.
-    if (direct_ >= 0) ::fallocate(direct_, FALLOC_FL_KEEP_SIZE, 0, static_cast<off_t>(capacity));
+        direct_fd_{capacity % block_bytes == 0 ? ::open(path_.c_str(), O_RDWR | O_DIRECT | O_CLOEXEC) : -1} {
+    // Preallocation keeps the file contiguous. If it fails, the writes will report the cause.
+    if (direct_fd_ >= 0) ::fallocate(direct_fd_, FALLOC_FL_KEEP_SIZE, 0, static_cast<off_t>(capacity));
   }
 
-  ~overwritten_file() override { give_direct_up(); }
+  ~overwritten_file() override { close_direct(); }
   overwritten_file(const overwritten_file&) = delete;
   overwritten_file& operator=(const overwritten_file&) = delete;
 
   std::size_t write_some_at(std::string_view data, std::uint64_t offset) override {
-    if (direct_ >= 0) {
+    if (direct_fd_ >= 0) {
       const auto part = data.substr(0, sizeof(blocks) - offset % block_bytes);
       if (write_directly(part, offset)) return part.size();
-      give_direct_up();
+      close_direct();
     }
     return write_to_cache(data, offset);
   }
@@ -48,53 +48,56 @@ class overwritten_file final : public file {
   }
   void sync() override {
     cached_->sync();
-    unsynced_ = 0;
+    unsynced_bytes_ = 0;
   }
   std::uint64_t size() override { return cached_->size(); }
-  [[nodiscard]] bool tears_between_sectors() const override { return direct_ >= 0; }
+  [[nodiscard]] bool tears_between_sectors() const override { return direct_fd_ >= 0; }
 
  private:
   static constexpr std::size_t block_bytes = direct_block_bytes;
 
   struct alignas(block_bytes) blocks {
-    std::array<char, 256 * block_bytes> all;
+    std::array<char, 256 * block_bytes> storage;
   };
 
   std::size_t write_to_cache(std::string_view data, std::uint64_t offset) {
     // One large flush would hold up the small ones of other files for as long as it takes.
-    if (unsynced_ >= 1u << 20) sync();
-    // Linux may cache what one call writes as one unit, and go through all of that for each append into it.
-    const auto put = cached_->write_some_at(data.substr(0, 32u << 10), offset);
-    unsynced_ += put;
-    return put;
+    if (unsynced_bytes_ >= 1u << 20) sync();
+    // Linux may cache the data of one write call as one unit, and traverse all of it for each later append.
+    const auto written = cached_->write_some_at(data.substr(0, 32u << 10), offset);
+    unsynced_bytes_ += written;
+    return written;
   }
 
-  /// False if the system does not take it this way.
+  /// Returns false if the system rejects direct I/O.
   bool write_directly(std::string_view data, std::uint64_t offset) {
-    const auto before = offset % block_bytes, begin = offset - before, used = before + data.size();
-    const auto last = (used - 1) / block_bytes * block_bytes, whole = last + block_bytes;
+    const auto prefix_bytes = offset % block_bytes, begin = offset - prefix_bytes,
+               used = prefix_bytes + data.size();
+    const auto last_block = (used - 1) / block_bytes * block_bytes, padded_bytes = last_block + block_bytes;
     const auto* out = data.data();
-    if (before > 0 || used < whole || !is_aligned(data)) {
-      auto* const copy = buffer_->all.data();
-      if (before > 0) load_block(copy, begin);
-      if (used < whole && (last > 0 || before == 0)) load_block(copy + last, begin + last);
-      data.copy(copy + before, data.size());
+    if (prefix_bytes > 0 || used < padded_bytes || !is_aligned(data)) {
+      auto* const copy = buffer_->storage.data();
+      if (prefix_bytes > 0) load_block(copy, begin);
+      if (used < padded_bytes && (last_block > 0 || prefix_bytes == 0))
+        load_block(copy + last_block, begin + last_block);
+      data.copy(copy + prefix_bytes, data.size());
       out = copy;
     }
     if (!all_zero(data)) zeros_from_ = std::max(zeros_from_, offset + data.size());
-    latest_at_.reset();
-    for (std::size_t done = 0; done < whole;) {
-      const auto put = ::pwrite(direct_, out + done, whole - done, static_cast<off_t>(begin + done));
-      if (put == 0) errno = ENOSPC;
-      if (put > 0)
-        done += static_cast<std::size_t>(put);
+    latest_offset_.reset();
+    for (std::size_t done = 0; done < padded_bytes;) {
+      const auto written =
+          ::pwrite(direct_fd_, out + done, padded_bytes - done, static_cast<off_t>(begin + done));
+      if (written == 0) errno = ENOSPC;
+      if (written > 0)
+        done += static_cast<std::size_t>(written);
       else if (errno == EINVAL)
         return false;
       else if (errno != EINTR)
         throw_errno("write " + path_);
     }
-    std::memcpy(latest_.data(), out + last, block_bytes);
-    latest_at_ = begin + last;
+    std::memcpy(latest_block_.data(), out + last_block, block_bytes);
+    latest_offset_ = begin + last_block;
     return true;
   }
 
@@ -102,33 +105,34 @@ class overwritten_file final : public file {
     return reinterpret_cast<std::uintptr_t>(data.data()) % block_bytes == 0;
   }
 
-  /// Who appends never reads for it.
-  void load_block(char* out, std::uint64_t at) {
-    if (latest_at_ == at) {
-      std::memcpy(out, latest_.data(), block_bytes);
+  /// Loads the current contents of a block. Sequential appends never need to read from the file.
+  void load_block(char* out, std::uint64_t offset) {
+    if (latest_offset_ == offset) {
+      std::memcpy(out, latest_block_.data(), block_bytes);
       return;
     }
-    const auto got = at < zeros_from_ ? cached_->read_at({out, block_bytes}, at) : 0;
-    std::memset(out + got, 0, block_bytes - got);
+    const auto bytes_read = offset < zeros_from_ ? cached_->read_at({out, block_bytes}, offset) : 0;
+    std::memset(out + bytes_read, 0, block_bytes - bytes_read);
   }
 
-  void give_direct_up() {
-    if (direct_ >= 0) ::close(std::exchange(direct_, -1));
+  void close_direct() {
+    if (direct_fd_ >= 0) ::close(std::exchange(direct_fd_, -1));
   }
 
   const std::unique_ptr<file> cached_;
   const std::string path_;
-  int direct_;
-  const std::unique_ptr<blocks> buffer_ = direct_ >= 0 ? std::make_unique_for_overwrite<blocks>() : nullptr;
-  std::size_t unsynced_ = 0;                ///< bytes in the cache
-  std::uint64_t zeros_from_ = 0;            ///< nothing else was written from here on
-  std::array<char, block_bytes> latest_{};  ///< the block that was written last
-  std::optional<std::uint64_t> latest_at_;
+  int direct_fd_;
+  const std::unique_ptr<blocks> buffer_ =
+      direct_fd_ >= 0 ? std::make_unique_for_overwrite<blocks>() : nullptr;
+  std::size_t unsynced_bytes_ = 0;  ///< Counts the bytes written to the page cache since the last sync.
+  std::uint64_t zeros_from_ = 0;    ///< Only zeros have been written from this offset on.
+  std::array<char, block_bytes> latest_block_{};  ///< Holds the last block written.
+  std::optional<std::uint64_t> latest_offset_;
 };
 
 }  // namespace
 
-std::unique_ptr<file> past_the_cache(std::unique_ptr<file> cached, const std::filesystem::path& path,
+std::unique_ptr<file> with_direct_io(std::unique_ptr<file> cached, const std::filesystem::path& path,
                                      std::uint64_t capacity) {
   return std::make_unique<overwritten_file>(std::move(cached), path, capacity);
 }

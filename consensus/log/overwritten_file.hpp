@@ -9,13 +9,14 @@
 
 namespace bulwark::consensus {
 
-/// Direct I/O takes whole blocks, from memory that is aligned likewise: other writes are copied first.
+/// Direct I/O requires whole blocks in block-aligned memory. Other writes are first copied to a buffer.
 inline constexpr std::size_t direct_block_bytes = 4096;
 
-/// Makes the writes of `cached`, which is open at `path`, go past the page cache: what is synced at once and
-/// seldom read only pays for it. Where the system has no direct I/O, they stay as they are.
-/// @pre nothing that stands in the blocks that are written is needed, and they lie within `capacity` bytes
-std::unique_ptr<file> past_the_cache(std::unique_ptr<file> cached, const std::filesystem::path& path,
+/// Wraps `cached`, which is open at `path`, so that writes bypass the page cache. The cache only adds cost
+/// for data that is synced immediately and rarely read. Without direct I/O, writes still use the cache.
+/// @pre The previous contents of the written blocks are not needed, and the blocks are within `capacity`
+/// bytes.
+std::unique_ptr<file> with_direct_io(std::unique_ptr<file> cached, const std::filesystem::path& path,
                                      std::uint64_t capacity);
 
 }  // namespace bulwark::consensus

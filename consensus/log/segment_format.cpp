@@ -64,14 +64,14 @@ class earlier_bytes {
 
   /// Whether a batch at `begin` has left more sectors as they were than it was to.
   [[nodiscard]] bool show_through(const batch_header& batch, std::uint64_t begin) const {
-    auto before = prints();
+    auto before = checksums();
     before.clear(begin, zeros_end(header_, begin));
     return before.matching(contents_, begin + 1, begin + batch_bytes(batch.payload_bytes)) > batch.unchanged;
   }
 
   /// Whether old bytes begin at `end`: the zeros behind the last batch were to be written with it.
   [[nodiscard]] bool begin_at(std::uint64_t end) const {
-    return header_.reused && prints().matching(contents_, end, end + 1) == 1;
+    return header_.reused && checksums().matching(contents_, end, end + 1) == 1;
   }
 
   /// Whether nothing was begun behind batches that end at `end`.
@@ -79,11 +79,11 @@ class earlier_bytes {
     if (all_zero(contents_.substr(end))) return true;
     const auto old = std::min(zeros_end(header_, end), room_);
     return header_.reused && all_zero(contents_.substr(end, old - end)) &&
-           prints().matching(contents_, old, room_) * sector_bytes == room_ - old;
+           checksums().matching(contents_, old, room_) * sector_bytes == room_ - old;
   }
 
  private:
-  [[nodiscard]] sector_checksums prints() const {
+  [[nodiscard]] sector_checksums checksums() const {
     return sector_checksums{contents_.size(), contents_.substr(room_)};
   }
 
@@ -144,11 +144,11 @@ std::optional<segment_header> decode_segment_header(std::string_view contents) {
   in.get(reserved);
   header.reused = reused != 0;
   if (!in.get(crc) || crc != crc32c(encoded.substr(0, segment_header_bytes - crc_bytes))) return std::nullopt;
-  if (header.reused && prints_offset(header.capacity) == 0) return std::nullopt;
+  if (header.reused && checksums_offset(header.capacity) == 0) return std::nullopt;
   return header;
 }
 
-std::uint64_t prints_offset(std::uint64_t capacity) {
+std::uint64_t checksums_offset(std::uint64_t capacity) {
   if (capacity % block_bytes != 0) return 0;
   return (capacity - capacity / sector_bytes * sector_checksums::bytes_each) / block_bytes * block_bytes;
 }
@@ -164,18 +164,18 @@ std::uint64_t batch_bytes(std::uint64_t payload_bytes) {
 }
 
 void seal_batch(std::string& out, std::uint64_t sequence, std::uint32_t salt, std::uint64_t offset,
-                sector_checksums& prints) {
+                sector_checksums& checksums) {
   const auto payload_bytes = out.size() - batch_header_bytes;
   BULWARK_INVARIANT(payload_bytes <= UINT32_MAX);
   out.resize(batch_bytes(payload_bytes), padding);
   batch_header header{static_cast<std::uint32_t>(payload_bytes), sequence, 0, 0};
   const auto in_first_sector = std::min(out.size(), sector_bytes - offset % sector_bytes);
-  header.unchanged = prints.write(std::string_view{out}.substr(in_first_sector), offset + in_first_sector);
+  header.unchanged = checksums.write(std::string_view{out}.substr(in_first_sector), offset + in_first_sector);
   header.body_crc = crc32c(std::string_view{out}.substr(batch_header_bytes), salt);
   std::string encoded;
   encode_batch_header(header, salt, encoded);
   out.replace(0, batch_header_bytes, encoded);
-  prints.write(std::string_view{out}.substr(0, in_first_sector), offset);
+  checksums.write(std::string_view{out}.substr(0, in_first_sector), offset);
 }
 
 scan_result scan_segment(std::string_view contents, const segment_header& header,

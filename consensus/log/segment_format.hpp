@@ -28,11 +28,12 @@
 /// the end of the block (4 KiB) in which the next would begin. Then come old bytes, and in the last blocks
 /// the sector_checksums of the earlier segment. Before another segment follows, all that becomes zeros.
 ///
-/// Torn or damaged? What a segment held before a batch is thus known: zeros, or the prints. A disk writes
-/// whole sectors, a batch header lies within one, and a finished batch ends in a byte that is not zero. Of
-/// the sectors behind its first, it leaves `unchanged` as they were. So a bad batch is torn, the last write
-/// before the process or the machine stopped, if it does not reach its end or more sectors than those are as
-/// they were, and no valid batch lies behind it; anything else is damage to bytes that were durable once.
+/// Torn or damaged? What a segment held before a batch is thus known: zeros, or the sector checksums. A disk
+/// writes whole sectors, a batch header lies within one, and a finished batch ends in a byte that is not
+/// zero. Of the sectors behind its first, it leaves `unchanged` as they were. So a bad batch is torn, the
+/// last write before the process or the machine stopped, if it does not reach its end or more sectors than
+/// those are as they were, and no valid batch lies behind it; anything else is damage to bytes that were
+/// durable once.
 namespace bulwark::consensus {
 
 inline constexpr std::size_t segment_header_bytes = 64;
@@ -48,12 +49,12 @@ struct segment_header {
   bool reused = false;
 };
 
-/// Where the prints begin in a reused segment of that capacity; 0 if there can be none such.
-std::uint64_t prints_offset(std::uint64_t capacity);
+/// Where the sector checksums begin in a reused segment of that capacity; 0 if there can be none such.
+std::uint64_t checksums_offset(std::uint64_t capacity);
 
 /// Where its batches end at the latest.
 inline std::uint64_t room_of(const segment_header& header) {
-  return header.reused ? prints_offset(header.capacity) : header.capacity;
+  return header.reused ? checksums_offset(header.capacity) : header.capacity;
 }
 
 /// How far it is known to be zeros behind batches that end at `end`.
@@ -68,9 +69,9 @@ std::optional<segment_header> decode_segment_header(std::string_view contents);
 std::uint64_t batch_bytes(std::uint64_t payload_bytes);
 
 /// Makes a batch of `out`, which holds batch_header_bytes of anything and then the payload. It is to be
-/// written at `offset` of a segment with these `prints`, which take it in.
+/// written at `offset` of a segment with these `checksums`, which take it in.
 void seal_batch(std::string& out, std::uint64_t sequence, std::uint32_t salt, std::uint64_t offset,
-                sector_checksums& prints);
+                sector_checksums& checksums);
 
 /// What scan_segment found.
 struct scan_result {

@@ -12,10 +12,10 @@
 namespace bulwark::consensus {
 namespace {
 
-/// Small, so that the appends of the log get in between.
+/// Chunks are small so that appends to the log can proceed between them.
 constexpr std::size_t chunk_bytes = 128u << 10;
 
-/// If even that fails, the next open of the log removes the file.
+/// If the removal fails, the file is removed when the log is next opened.
 void remove_if_possible(file_layer& files, const std::filesystem::path& path) {
   try {
     files.remove(path);
@@ -27,7 +27,7 @@ void remove_if_possible(file_layer& files, const std::filesystem::path& path) {
 
 void write_zeros(file& to, std::uint64_t begin, std::uint64_t end) {
   struct alignas(direct_block_bytes) chunk : std::array<char, chunk_bytes> {};
-  // On the heap: direct I/O is slower from static zeros, whose one page the system shares.
+  // The zeros are on the heap: direct I/O is slower from static zeros, which all map to one shared page.
   static const auto* const zeros = new chunk{};
   for (; begin < end; begin += chunk_bytes)
     write_all_at(to, {zeros->data(), std::min<std::uint64_t>(chunk_bytes, end - begin)}, begin);
@@ -43,15 +43,15 @@ spare_file make_spare(file_layer& files, const std::filesystem::path& path, std:
         return {};
       }
       const auto size = std::min<std::uint64_t>(chunk_bytes, capacity - done);
-      const auto given = front.substr(std::min<std::uint64_t>(done, front.size()), size);
-      write_all_at(*spare.handle, given, done);
-      write_zeros(*spare.handle, done + given.size(), done + size);
+      const auto front_chunk = front.substr(std::min<std::uint64_t>(done, front.size()), size);
+      write_all_at(*spare.handle, front_chunk, done);
+      write_zeros(*spare.handle, done + front_chunk.size(), done + size);
       done += size;
     }
     spare.handle->sync();
     return spare;
   } catch (const std::system_error&) {
-    remove_if_possible(files, path);  // gives the room back at once
+    remove_if_possible(files, path);  // This frees the space immediately.
     throw;
   }
 }
@@ -78,7 +78,7 @@ spare_file segment_preparer::take() {
   if (!background_) return spare_.handle ? std::move(spare_) : make_spare(files_, spare_path(), bytes_);
   std::unique_lock lock{mutex_};
   busy_until_ = std::chrono::steady_clock::now() + busy_for;
-  // A failure of the past may be over by now (a disk that was full): try again before reporting one.
+  // An earlier failure, such as a full disk, may have been resolved. Retry before reporting it.
   if (phase_ == phase::failed || phase_ == phase::idle) {
     phase_ = phase::wanted;
     changed_.notify_all();
@@ -96,14 +96,15 @@ void segment_preparer::give_back(spare_file unused) {
   phase_ = phase::ready;
 }
 
-void segment_preparer::discard(const std::filesystem::path& segment, std::optional<sector_checksums> prints) {
+void segment_preparer::discard(const std::filesystem::path& segment,
+                               std::optional<sector_checksums> checksums) {
   const std::lock_guard lock{mutex_};
   if (spent_.size() >= spent_max || std::chrono::steady_clock::now() >= busy_until_)
     return files_.remove(segment);
   auto name = segment;
   name += ".tmp";
   files_.rename(segment, name);
-  spent_.push_back({std::move(name), std::move(prints)});
+  spent_.push_back({std::move(name), std::move(checksums)});
   changed_.notify_all();
 }
 
@@ -111,9 +112,9 @@ void segment_preparer::run(const std::stop_token& stop) {
   std::unique_lock lock{mutex_};
   const auto is_wanted = [this] { return phase_ == phase::wanted; };
   while (changed_.wait(lock, stop, [&] { return is_wanted() || !spent_.empty(); })) {
-    // Also at the end, until all that is spent is gone.
-    const auto calm_at = busy_until_;
-    if (changed_.wait_until(lock, stop, calm_at, is_wanted) && !stop.stop_requested())
+    // After a stop request, the loop continues until all spent files are removed.
+    const auto idle_at = busy_until_;
+    if (changed_.wait_until(lock, stop, idle_at, is_wanted) && !stop.stop_requested())
       make_next(lock, stop);
     else if (!spent_.empty())
       remove_one_spent(lock);
@@ -125,28 +126,28 @@ void segment_preparer::run(const std::stop_token& stop) {
 void segment_preparer::make_next(std::unique_lock<std::mutex>& lock, const std::stop_token& stop) {
   auto old = take_spent();
   lock.unlock();
-  spare_file made;
+  spare_file prepared;
   std::exception_ptr failure;
   try {
-    made = make_of(std::move(old), stop);
+    prepared = make_of(std::move(old), stop);
   } catch (...) {
     failure = std::current_exception();
   }
   lock.lock();
-  spare_ = std::move(made);
+  spare_ = std::move(prepared);
   failure_ = failure;
   phase_ = failure ? phase::failed : phase::ready;
   changed_.notify_all();
 }
 
 spare_file segment_preparer::make_of(spent_file old, const std::stop_token& stop) {
-  if (old.prints && prints_offset(bytes_) > 0) {
+  if (old.checksums && checksums_offset(bytes_) > 0) {
     try {
-      spare_file spare{files_.overwrite(old.path, bytes_), old.path, std::move(old.prints)};
+      spare_file spare{files_.overwrite(old.path, bytes_), old.path, std::move(old.checksums)};
       if (spare.handle->size() == bytes_) {
         auto table = spare.old->encoded();
-        table.resize(bytes_ - prints_offset(bytes_));
-        write_all_at(*spare.handle, table, prints_offset(bytes_));
+        table.resize(bytes_ - checksums_offset(bytes_));
+        write_all_at(*spare.handle, table, checksums_offset(bytes_));
         spare.handle->sync();
         if (spare.handle->tears_between_sectors()) return spare;
       }
@@ -165,12 +166,12 @@ void segment_preparer::remove_one_spent(std::unique_lock<std::mutex>& lock) {
   lock.lock();
 }
 
-/// Its path is empty if there is none. @pre mutex_ is held
+/// Returns an empty path if there is no spent file. @pre mutex_ is held
 segment_preparer::spent_file segment_preparer::take_spent() {
   if (spent_.empty()) return {};
-  auto one = std::move(spent_.back());
+  auto newest = std::move(spent_.back());
   spent_.pop_back();
-  return one;
+  return newest;
 }
 
 }  // namespace bulwark::consensus

@@ -36,8 +36,8 @@ spare_file make_spare(file_layer& files, const std::filesystem::path& path, std:
 
 /// Keeps one file ready, so that a full segment is followed by the next without a pause: zeroing takes
 /// tens of milliseconds, and a file whose blocks were written before syncs faster (no metadata). A
-/// segment that is not needed any more gets no zeros if its prints are known: they would double what the disk
-/// has to write.
+/// segment that is not needed any more gets no zeros if its checksums are known: they would double what the
+/// disk has to write.
 ///
 /// Threads: all public members belong to one thread, the owner's; the zeroing runs on a thread of its own.
 class segment_preparer {
@@ -61,7 +61,7 @@ class segment_preparer {
 
   /// A segment is not needed any more. While the log is busy, it becomes a later one: to free its blocks and
   /// find others would hold up the appends. Otherwise it is removed. Throws std::system_error.
-  void discard(const std::filesystem::path& segment, std::optional<sector_checksums> prints);
+  void discard(const std::filesystem::path& segment, std::optional<sector_checksums> checksums);
 
  private:
   static constexpr std::size_t spent_max = 8;
@@ -71,7 +71,7 @@ class segment_preparer {
 
   struct spent_file {
     std::filesystem::path path;
-    std::optional<sector_checksums> prints;
+    std::optional<sector_checksums> checksums;
   };
 
   void run(const std::stop_token& stop);

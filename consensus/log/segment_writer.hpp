@@ -16,48 +16,48 @@
 
 namespace bulwark::consensus {
 
-/// The end of a log: the last segment, to which batches are written, and the way to the next.
+/// Appends batches to the last segment of a log, and switches to a new segment when that one is full.
 ///
-/// Errors: log_failure. After `no_space` and `read_only` all is as it was, and the same call may succeed
-/// later; after `failed` nothing more may be written.
+/// Errors: It throws log_failure. After `no_space` and `read_only`, the log is unchanged and the same call
+///         may succeed later. After `failed`, nothing more may be written.
 ///
-/// A batch that found no room may stand in the segment in part, or as a whole; and once a sync failed,
-/// nothing is known of what was written since the one before. So nothing more is written to that file: a copy
-/// of what is durable takes its place first.
+/// A batch that ran out of space may be in the segment partly or completely. After a failed sync, the state
+/// of everything written since the previous sync is unknown. Such a file is therefore never written again: it
+/// is first replaced with a copy of its durable prefix.
 class segment_writer {
  public:
-  /// `on_replaced` is called with the number of a segment that is another file from now on.
+  /// `on_replaced` is called with the number of a segment whose file has been replaced.
   segment_writer(file_layer& files, const file_log_options& options,
                  std::function<void(std::uint64_t)> on_replaced);
 
-  /// Begins a log with its first segment, or goes on behind the good part of its last one, which it copies.
-  /// Throws std::system_error.
+  /// begin() creates the first segment of a log. resume() copies the valid prefix of the last segment and
+  /// continues after it. Both throw std::system_error.
   void begin();
-  void go_on(const segment_header& header, std::string_view good, std::uint64_t next);
-  /// Begins to make the next segment ahead of its use.
+  void resume(const segment_header& header, std::string_view valid_prefix, std::uint64_t next_sequence);
+  /// Starts preparing the next segment in advance.
   void prepare();
 
-  /// Takes a segment before the last out of the directory. Throws std::system_error. @pre behind prepare()
+  /// Removes a segment other than the last. Throws std::system_error. @pre prepare() has been called
   void discard(std::uint64_t number);
 
   /// Seals the batch (see seal_batch) and returns once it is durable.
   void write(std::string& batch);
 
-  /// The segment that is written to.
+  /// Returns the number of the active segment.
   [[nodiscard]] std::uint64_t number() const { return segment_.number; }
-  /// Where in it the next batch goes: behind write(), where that one ends.
+  /// Returns the offset of the next batch in the active segment, which is the end of the last one written.
   [[nodiscard]] std::uint64_t end() const { return end_; }
 
  private:
   [[nodiscard]] segment_header new_header(std::uint64_t number, std::uint64_t capacity) const;
-  void place(spare_file& spare, segment_header header);
-  void copy(segment_header header, std::string_view good);
-  void renew();
+  void activate(spare_file& spare, segment_header header);
+  void replace_with_copy(segment_header header, std::string_view valid_prefix);
+  void recover_segment();
   void wipe_old_bytes();
   void start_next(std::uint64_t needed);
-  void sync_names();
-  [[noreturn]] void leave(const std::system_error& error);
-  [[nodiscard]] log_failure refused(const std::system_error& error) const;
+  void sync_log_directory();
+  [[noreturn]] void abandon_segment(const std::system_error& error);
+  [[nodiscard]] log_failure retryable_failure(const std::system_error& error) const;
 
   file_layer& files_;
   const file_log_options& options_;
@@ -66,11 +66,12 @@ class segment_writer {
   segment_header segment_;
   std::unique_ptr<file> file_;
   std::uint64_t end_ = 0;
-  std::uint64_t next_ = 1;  ///< sequence number of the next batch
-  bool unsure_ = false;     ///< more may stand behind its end, or its name may not be durable: see leave()
-  sector_checksums prints_;
-  bool holds_old_bytes_ = false;                              ///< behind its end
-  std::map<std::uint64_t, sector_checksums> earlier_prints_;  ///< of some segments before it, by number
+  std::uint64_t next_sequence_ = 1;
+  /// The file may have data after `end_`, or its name may not be durable; see abandon_segment().
+  bool needs_recovery_ = false;
+  sector_checksums checksums_;
+  bool holds_old_bytes_ = false;  ///< A reused segment has old data after `end_`.
+  std::map<std::uint64_t, sector_checksums> earlier_checksums_;  ///< The key is the segment number.
   std::optional<segment_preparer> preparer_;
 };
 

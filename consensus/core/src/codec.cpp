@@ -253,7 +253,8 @@ std::string decode_frame(std::string_view frame, std::vector<std::pair<group_id,
   if (!in.get(version)) return "an empty frame";
   if (version != frame_version)
     return "version " + std::to_string(version) + ", expected " + std::to_string(frame_version);
-  if (!in.get(kind_number) || !in.get(group) || !in.get(from) || !in.get(to)) return "a cut frame header";
+  if (!in.get(kind_number) || !in.get(group) || !in.get(from) || !in.get(to))
+    return "a truncated frame header";
   auto& [frame_group, what] = out.emplace_back();
   frame_group = group_id{group};
   what.from = node_id{from};
@@ -295,7 +296,7 @@ std::string decode_packet(std::string_view packet, std::vector<std::pair<group_i
   while (in.left() > 0) {
     const auto at = packet.size() - in.left();
     std::string_view frame;
-    auto error = in.get_bytes(frame) ? decode_frame(frame, out) : std::string{"a cut frame"};
+    auto error = in.get_bytes(frame) ? decode_frame(frame, out) : std::string{"a truncated frame"};
     if (error.empty()) continue;
     out.erase(out.begin() + static_cast<std::ptrdiff_t>(before), out.end());
     return error + " (at byte " + std::to_string(at) + " of the packet)";

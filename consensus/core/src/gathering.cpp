@@ -7,37 +7,39 @@
 namespace bulwark::consensus {
 
 bool gathering::holds(std::size_t waiting, std::size_t payload_bytes, instant now) const {
-  return bets() && payload_bytes < bulk_bytes && (flying_ > 0 || (waiting < expected_ && now < until_));
+  return is_active() && payload_bytes < bulk_bytes &&
+         (in_flight_ > 0 || (waiting < expected_ && now < deadline_));
 }
 
-instant gathering::ends(std::size_t waiting) const {
-  return bets() && flying_ == 0 && waiting > 0 && waiting < expected_ ? until_ : instant::max();
+instant gathering::deadline(std::size_t waiting) const {
+  return is_active() && in_flight_ == 0 && waiting > 0 && waiting < expected_ ? deadline_ : instant::max();
 }
 
 void gathering::on_opened(std::size_t commands, instant now) {
-  if (rest_left_ > 0)
-    --rest_left_;
+  if (backoff_left_ > 0)
+    --backoff_left_;
   else if (expected_ > 1)
-    settle_bet(commands >= expected_ && now <= until_);
+    record_outcome(commands >= expected_ && now <= deadline_);
   expected_ = 0;
-  flying_ = commands;
+  in_flight_ = commands;
   opened_at_ = now;
 }
 
-void gathering::on_landed(std::size_t waiting, instant now) {
-  if (flying_ == 0) return;
-  expected_ = std::exchange(flying_, 0) + waiting;
-  slot_takes_ += (std::min(now - opened_at_, wait_max_) - slot_takes_) / 4;
-  until_ = now + std::min(2 * slot_takes_, wait_max_);
+void gathering::on_idle(std::size_t waiting, instant now) {
+  if (in_flight_ == 0) return;
+  expected_ = std::exchange(in_flight_, 0) + waiting;
+  slot_latency_ += (std::min(now - opened_at_, wait_max_) - slot_latency_) / 4;
+  deadline_ = now + std::min(2 * slot_latency_, wait_max_);
 }
 
-void gathering::settle_bet(bool won) {
-  if (won) {
-    if (++wins_ >= wins_to_forgive) rest_slots_ = 0;
+void gathering::record_outcome(bool is_hit) {
+  if (is_hit) {
+    if (++hits_ >= hits_to_reset) backoff_slots_ = 0;
     return;
   }
-  wins_ = 0;
-  rest_left_ = std::exchange(rest_slots_, std::clamp<std::size_t>(2 * rest_slots_, 1, rest_slots_max));
+  hits_ = 0;
+  backoff_left_ =
+      std::exchange(backoff_slots_, std::clamp<std::size_t>(2 * backoff_slots_, 1, backoff_slots_max));
 }
 
 }  // namespace bulwark::consensus

@@ -8,8 +8,8 @@ namespace bulwark::consensus {
 namespace {
 
 constexpr std::size_t seen_processes_max = 16;
-/// Start times are estimated from delayed messages. Closer ones do not decide, as all peers must decide
-/// alike.
+/// Start times are estimated from delayed messages. A smaller difference than this is ignored, because all
+/// peers must reach the same decision.
 constexpr auto start_time_tolerance = std::chrono::seconds{3};
 
 /// Later releases may append fields.

@@ -76,7 +76,7 @@ bool leader::is_stuck(instant now) const {
 
 instant leader::next_deadline() const {
   const bool may_open = phase_ == phase::proposing && flying_.empty() && !paused_ && !closed_;
-  return may_open ? gathering_.ends(waiting_.size()) : instant::max();
+  return may_open ? gathering_.deadline(waiting_.size()) : instant::max();
 }
 
 value leader::next_batch(instant now, const std::function<bool(const command&)>& still_wanted) {
@@ -130,7 +130,7 @@ void leader::advance(const election& links, instant now,
     if (log_.chosen() >= catch_up_to_) start_proposing();
   }
   if (phase_ != phase::proposing) return;
-  if (flying_.empty()) gathering_.on_landed(waiting_.size(), now);
+  if (flying_.empty()) gathering_.on_idle(waiting_.size(), now);
 
   const auto first = next_;
   const auto governing = roster_.current().at;

@@ -30,7 +30,7 @@ std::string check_members(const replica_options& options) {
   std::sort(sorted.begin(), sorted.end());
   if (sorted.front() == node_id::none) return "a member has the id 0, which means no node";
   if (const auto twice = std::adjacent_find(sorted.begin(), sorted.end()); twice != sorted.end())
-    return "member " + to_string(*twice) + " stands twice";
+    return "member " + to_string(*twice) + " is listed twice";
   const bool is_member = std::binary_search(sorted.begin(), sorted.end(), options.self);
   if (!is_member && !options.joins) return "self, " + to_string(options.self) + ", is not among the members";
   if (is_member && options.joins)

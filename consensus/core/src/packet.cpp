@@ -20,7 +20,7 @@ std::string split_packet(std::string_view packet, std::vector<std::pair<group_id
     wire_reader header{frame};
     if (!whole || !header.get(skipped) || !header.get(skipped) || !header.get(group)) {
       out.erase(out.begin() + static_cast<std::ptrdiff_t>(before), out.end());
-      return "a cut frame (at byte " + std::to_string(at) + " of the packet)";
+      return "a truncated frame (at byte " + std::to_string(at) + " of the packet)";
     }
     if (out.size() == before || out.back().first != group_id{group}) {
       begin = at;

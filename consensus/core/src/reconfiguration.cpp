@@ -32,7 +32,7 @@ bool reconfiguration::name_disks(std::vector<group_node>& nodes, std::uint64_t r
     one.begins_behind = 0;
     const auto index = roster_.index_of(one.id);
     if (!index) continue;
-    if (!disks_.has_told(*index)) return false;
+    if (!disks_.is_support_known(*index)) return false;
     if (!disks_.understands(*index)) continue;
     const auto* shown = disks_.shown_by(*index, now);
     if (!shown) return false;

@@ -26,21 +26,21 @@ bool state_machine_decorator::may_take_long(std::string_view payload) const {
 }
 
 bytes state_machine_decorator::header() const {
-  const auto own = save_own();
-  return own ? saved_header(saved_mark_, *own) : bytes{};
+  const auto own_state = save_own();
+  return own_state ? saved_header(saved_mark_, *own_state) : bytes{};
 }
 
 std::optional<bytes> state_machine_decorator::save() const {
-  const auto rest = service_->save();
-  return rest ? std::optional{header() + *rest} : std::nullopt;
+  const auto service_state = service_->save();
+  return service_state ? std::optional{header() + *service_state} : std::nullopt;
 }
 
 bool state_machine_decorator::restore(std::string_view saved) {
   const auto parts = split_header(saved_mark_, saved);
   if (!parts) return false;
-  const auto become = read_own(parts->own);
-  if (!become || !service_->restore(parts->rest)) return false;
-  become();
+  const auto install = read_own(parts->own);
+  if (!install || !service_->restore(parts->rest)) return false;
+  install();
   return true;
 }
 
@@ -53,12 +53,12 @@ std::unique_ptr<state_cursor> state_machine_decorator::begin_comparison() {
 }
 
 std::unique_ptr<state_restorer> state_machine_decorator::begin_restore() {
-  const auto become = std::make_shared<std::function<void()>>();
-  const auto read = [this, become](std::optional<std::string_view> saved) {
-    *become = read_own(saved);
-    return *become != nullptr;
+  const auto install = std::make_shared<std::function<void()>>();
+  const auto read = [this, install](std::optional<std::string_view> saved) {
+    *install = read_own(saved);
+    return *install != nullptr;
   };
-  return restore_behind(saved_mark_, service_->begin_restore(), read, [become] { (*become)(); });
+  return restore_behind(saved_mark_, service_->begin_restore(), read, [install] { (*install)(); });
 }
 
 }  // namespace bulwark::consensus

@@ -25,7 +25,7 @@ bool is_no_file(const std::filesystem::path& path) {
 
 const std::filesystem::path& readable(const std::filesystem::path& path) {
   if (is_no_file(path))
-    throw log_failure{log_error::failed, "cannot read " + path.string() + ": it is no regular file"};
+    throw log_failure{log_error::failed, "cannot read " + path.string() + ": it is not a regular file"};
   return path;
 }
 
@@ -49,7 +49,7 @@ class saved_state_writer final : public snapshot_writer {
 
  private:
   void open() {
-    if (is_no_file(path_)) throw log_failure{log_error::failed, "something is there that is no regular file"};
+    if (is_no_file(path_)) throw log_failure{log_error::failed, "it exists and is not a regular file"};
     out_.emplace(files_, path_, header_);
   }
 
@@ -88,7 +88,7 @@ saved_state_reader::saved_state_reader(const std::filesystem::path& path, file_l
   std::string head(snapshot_header_bytes, '\0');
   head.resize(in_->read_at(head, 0));
   const auto header = decode_snapshot_header(head);
-  if (!header) complain("no saved state, or its header is damaged");
+  if (!header) complain("it is not a saved state, or its header is damaged");
   id_ = header->which;
   crc_ = header->state_crc;
   const auto size = in_->size() - snapshot_header_bytes;
@@ -110,12 +110,12 @@ void saved_state_reader::read(const std::function<void(std::string_view)>& take,
   while (hash.size() < id_.total) {
     piece.resize(std::min<std::uint64_t>(piece_bytes, id_.total - hash.size()));
     piece.resize(in_->read_at(piece, snapshot_header_bytes + hash.size()));
-    if (piece.empty()) complain("it has become shorter while it was read");
+    if (piece.empty()) complain("it was truncated while being read");
     hash.add(piece);
     crc = crc32c(piece, crc);
     take(piece);
   }
-  if (crc != crc_ || hash.hash() != id_.hash) complain("the state is not as it was written");
+  if (crc != crc_ || hash.hash() != id_.hash) complain("the state does not match its checksum");
 } catch (const std::system_error& problem) {
   throw log_failure{log_error::failed, "cannot read " + path_.string() + ": " + problem.code().message()};
 }

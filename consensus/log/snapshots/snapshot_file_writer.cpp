@@ -82,7 +82,7 @@ void snapshot_file_writer::lose_all() {
 
 void snapshot_file_writer::seal() {
   if (broken_) throw log_failure{log_error::failed, path_.string() + ": an earlier write failed"};
-  if (lost_) throw log_failure{log_error::no_space, path_.string() + ": there was no room for it"};
+  if (lost_) throw log_failure{log_error::no_space, path_.string() + ": not enough disk space"};
   header_.which = id();
   try {
     write_all_at(*out_, encode_snapshot_header(header_), 0);

@@ -133,7 +133,8 @@ void snapshot_files::load(const log_beginning& beginning) {
       continue;
     }
     if (one.cluster != cluster_hash(options_.cluster) || one.node != number(options_.node))
-      throw log_failure{log_error::foreign, one.path.string() + ": the snapshot of another cluster or node"};
+      throw log_failure{log_error::foreign,
+                        one.path.string() + ": the snapshot belongs to another cluster or node"};
     all_[one.group].push_back(one.which);
   }
   for (auto& [group, snapshots] : all_)
@@ -141,7 +142,7 @@ void snapshot_files::load(const log_beginning& beginning) {
   for (const auto& [group, kept] : beginning.kept) {
     if (newest(group) < kept)
       throw_damaged(path_of(group, kept),
-                    "no whole snapshot of this slot or a later one, and the log before it is gone");
+                    "no intact snapshot covers this slot, and the log before it has been deleted");
     while (oldest(group) < kept) keep(group, count(group) - 1);
   }
   damaged_ = std::move(damaged);  // only now: they stay if the log does not open

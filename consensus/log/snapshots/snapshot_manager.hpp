@@ -13,66 +13,66 @@
 
 namespace bulwark::consensus {
 
-/// Where the actor of a log takes in the snapshots of all groups: one own and one of another member at a time
-/// for each. They are written by actors of their own; once sealed, they get their place in the log in their
-/// order.
+/// Handles the snapshots of all groups for a log_store_actor. Each group can write one local snapshot and one
+/// received from another member at a time. Each snapshot has its own writer actor. Snapshots are installed in
+/// the log in the order in which they were sealed.
 ///
-///   begun --written--> sealed --room for its place--> saved
-///     '--no room, or discarded--> given up
-/// One of another member waits for room once it is sealed, since its replica can do nothing else meanwhile.
+///   begun --written--> sealed --installed--> saved
+///     '--no space, or discarded--> abandoned
+/// Once sealed, a received snapshot waits for disk space, because its replica cannot proceed without it.
 ///
-/// Owner: one log_store_actor, whose actor it acts as
+/// Owner: one log_store_actor, on whose behalf it sends and answers messages
 class snapshot_manager {
  public:
-  /// `retry`: between attempts to find room; `detached`: see log_store_actor_options.
-  snapshot_manager(actor_base& self, std::shared_ptr<disk_watch> disk, duration retry, bool detached)
-      : self_{self}, disk_{std::move(disk)}, retry_{retry}, detached_{detached} {}
+  /// `retry_interval` separates the attempts on a full disk. For `detached`, see log_store_actor_options.
+  snapshot_manager(actor_base& self, std::shared_ptr<disk_watch> disk, duration retry_interval, bool detached)
+      : self_{self}, disk_{std::move(disk)}, retry_interval_{retry_interval}, detached_{detached} {}
 
-  /// Before anything else. The store must outlive close().
+  /// Must be called first. The store must outlive close().
   void open(std::shared_ptr<shared_log_store> store) { store_ = std::move(store); }
   void close();
 
-  caf::result<log_snapshot_written> write(log_write_snapshot& what);
-  caf::result<log_snapshot_saved> finish(const log_finish_snapshot& what);
-  void discard(const log_discard_snapshot& what);
-  /// The group has another replica now, which is told nothing of what the one before had begun.
+  caf::result<log_snapshot_written> write(log_write_snapshot& request);
+  caf::result<log_snapshot_saved> finish(const log_finish_snapshot& request);
+  void discard(const log_discard_snapshot& request);
+  /// Drops the group's unfinished snapshots, because a new incarnation of its replica has taken over.
   void forget(group_id group);
-  /// There may be room again: to be called when install_now comes.
+  /// Tries to install the sealed snapshots. Call it when install_now arrives.
   void install();
 
  private:
-  /// A group, and whether the snapshot is another member's.
-  using kind = std::pair<group_id, bool>;
+  /// Holds the group, and whether the snapshot was received from another member.
+  using snapshot_key = std::pair<group_id, bool>;
 
   struct open_snapshot {
     slot at{};
-    std::shared_ptr<snapshot_writer> to;
+    std::shared_ptr<snapshot_writer> output;
     caf::actor writer;
   };
   struct sealed_snapshot {
-    kind of;
-    std::shared_ptr<snapshot_writer> what;
+    snapshot_key key;
+    std::shared_ptr<snapshot_writer> output;
     caf::typed_response_promise<log_snapshot_saved> promise;
   };
 
-  void begin(const kind& of, slot at);
-  void discard(const kind& of);
-  void take(const kind& of, const std::shared_ptr<snapshot_writer>& to, bool sealed,
-            caf::typed_response_promise<log_snapshot_saved> promise);
+  void begin(const snapshot_key& key, slot at);
+  void discard(const snapshot_key& key);
+  void on_sealed(const snapshot_key& key, const std::shared_ptr<snapshot_writer>& output, bool sealed,
+                 caf::typed_response_promise<log_snapshot_saved> promise);
 
   actor_base& self_;
   const std::shared_ptr<disk_watch> disk_;
-  const duration retry_;
+  const duration retry_interval_;
   const bool detached_;
   std::shared_ptr<shared_log_store> store_;
-  std::map<kind, open_snapshot> writing_;
+  std::map<snapshot_key, open_snapshot> writing_;
   std::deque<sealed_snapshot> sealed_;
 };
 
-/// What the actor sends itself for snapshot_manager::install().
+/// The actor sends this message to itself to retry snapshot_manager::install().
 struct install_now {};
 
-/// What a replica hears that is not the latest of its group any more.
+/// Returns the error for a replica that has been replaced by a later incarnation.
 caf::error replaced_replica();
 
 }  // namespace bulwark::consensus

@@ -13,12 +13,12 @@
 
 namespace bulwark::consensus {
 
-/// Why a process may not be the peer of this one.
+/// The reason for rejecting a process as a peer.
 enum class identity_fault : std::uint8_t { none, malformed, other_architecture, outdated_disk, duplicate };
 
 struct identity_verdict {
   identity_fault fault = identity_fault::none;
-  /// This node must give its disk a new number before it exchanges any packet with the peer.
+  /// This node must give its disk a new ID before it exchanges any packet with the peer.
   bool is_own_disk_outdated = false;
   /// Two processes have just been found to run as that peer.
   bool has_found_duplicate = false;
@@ -56,7 +56,7 @@ class identity_check {
     bool is_duplicate = false;
   };
 
-  /// Returns whether that has revealed a duplicate.
+  /// Records that the process is running, and returns whether this reveals a duplicate.
   bool note_alive(node_id peer, seen_process current);
   [[nodiscard]] std::vector<std::uint64_t> duplicates_of(node_id peer) const;
 

@@ -91,7 +91,7 @@ struct replica_options {
   own_disk disk{};  ///< of self
 
   /// How long a leader may wait with its next slot for the clients that it has just answered, see
-  /// docs/protocol.md#gathering; 0: not at all.
+  /// docs/protocol.md#batching; 0: not at all.
   duration gather_max{0};
 
   /// A snapshot is taken after so many bytes of the log already, if they are eight times what the last one

@@ -10,12 +10,12 @@
 
 namespace bulwark::consensus {
 
-/// The base of a machine that keeps a small state of its own beside a service, in one log. Commands and
-/// questions that begin with its mark are its own; the service gets all others as they are, and is asked
-/// whatever else a replica asks of its machine.
+/// Base class of a state machine that adds a small state of its own to a service, in the same log. It handles
+/// the commands and queries that start with its mark, and forwards all other payloads and calls to the
+/// service unchanged.
 ///
-/// Saved: as saved_header.hpp says. A backup has the service alone, as another cluster has its own of the
-///        rest
+/// Saved: saved_header.hpp describes the format. A backup contains only the service, because the added state
+///         is specific to one cluster.
 /// Owner: one replica_actor or a test; not thread-safe
 class state_machine_decorator : public state_machine {
  public:
@@ -36,12 +36,13 @@ class state_machine_decorator : public state_machine {
   state_machine_decorator(std::unique_ptr<state_machine> service, std::string_view mark, char saved_mark);
 
  private:
-  /// Both get what stands behind the mark.
+  /// Both functions receive the payload without the mark.
   virtual bytes apply_own(std::string_view command) = 0;
   [[nodiscard]] virtual bytes query_own(std::string_view question) const = 0;
-  /// None as long as there is nothing to save.
+  /// Returns nullopt while there is nothing to save.
   [[nodiscard]] virtual std::optional<bytes> save_own() const = 0;
-  /// Changes nothing, but returns what makes it that state; null if the bytes are none that save_own() gives.
+  /// Decodes a saved state without changing the current one, and returns a function that installs it. Returns
+  /// null if the bytes are not a valid result of save_own().
   [[nodiscard]] virtual std::function<void()> read_own(std::optional<std::string_view> saved) = 0;
 
   [[nodiscard]] bytes header() const;

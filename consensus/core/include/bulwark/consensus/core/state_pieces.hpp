@@ -11,7 +11,7 @@
 /// Building blocks for states that are saved and restored piece by piece.
 namespace bulwark::consensus {
 
-/// Gives the bytes of several cursors, one after the other.
+/// Concatenates the output of several cursors.
 class cursor_chain final : public state_cursor {
  public:
   void add(std::unique_ptr<state_cursor> cursor) { cursors_.push_back(std::move(cursor)); }
@@ -24,7 +24,8 @@ class cursor_chain final : public state_cursor {
   std::deque<std::unique_ptr<state_cursor>> cursors_;
 };
 
-/// Moves bytes from `piece` to `buffer` until that has at least `size` of them. Returns whether it has.
+/// Moves bytes from `piece` to `buffer` until the buffer has at least `size` bytes. Returns false if `piece`
+/// runs out first.
 bool fill_buffer(bytes& buffer, std::size_t size, std::string_view& piece);
 
 }  // namespace bulwark::consensus
