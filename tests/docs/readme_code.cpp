@@ -13,7 +13,7 @@ struct quote {
 BULWARK_MESSAGES(shop, 1000, quote)
 
 caf::behavior pricing(service_actor* self, int cents_each) {
-  return handlers(self, [=](const shop::quote& what) { return what.pieces * cents_each; });
+  return handlers(self, [=](const shop::quote& request) { return request.pieces * cents_each; });
 }
 int main(int argc, char** argv) {
   return run_program(argc, argv,

@@ -11,6 +11,7 @@
 #include <stdexcept>
 #include <string>
 
+#include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/supervision/messages.hpp"
@@ -19,11 +20,11 @@
 
 namespace {
 
-/// What is worth remembering. BULWARK_OBJECT tells what a point holds.
+/// A recovery point holds this state. BULWARK_FIELDS makes it serializable.
 struct guest_book {
   std::map<std::string, int> visits;
 };
-BULWARK_OBJECT(guest_book, BULWARK_FIELD(visits))
+BULWARK_FIELDS(guest_book)
 
 class porter : public bulwark::recoverable_actor<guest_book> {
  public:

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <iostream>
 
+#include "bulwark/actors/declared_messages.hpp"
 #include "three_members.hpp"
 
 namespace counting {
@@ -14,32 +15,26 @@ struct add {
 };
 struct get {};
 
-BULWARK_OBJECT(add, BULWARK_FIELD(amount))
-BULWARK_EMPTY_OBJECT(get)
-
 /// The state. Nothing in it knows of nodes, logs or messages.
 struct counter {
   using commands = bulwark::consensus::message_list<add>;
   using queries = bulwark::consensus::message_list<get>;
 
-  std::int64_t apply(const add& what) { return total += what.amount; }
+  std::int64_t apply(const add& request) { return total += request.amount; }
   [[nodiscard]] std::int64_t answer(const get&) const { return total; }
 
   std::int64_t total = 0;
 };
 
-BULWARK_OBJECT(counter, BULWARK_FIELD(total))
+BULWARK_FIELDS(counter)
 
 }  // namespace counting
 
-CAF_BEGIN_TYPE_ID_BLOCK(counting, caf::first_custom_type_id + 1000)
-CAF_ADD_TYPE_ID(counting, (counting::add))
-CAF_ADD_TYPE_ID(counting, (counting::get))
-CAF_END_TYPE_ID_BLOCK(counting)
+BULWARK_MESSAGES(counting, 1000, add, get)
 
 int main() {
   using namespace counting;
-  example::three_members<counter, caf::id_block::counting> group;
+  example::three_members<counter> group;
 
   std::int64_t total = 0;
   for (std::uint32_t member = 1; member <= 3; ++member) total = group.ask<std::int64_t>(member, add{5});

@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <string>
 
+#include "bulwark/actors/declared_messages.hpp"
 #include "three_members.hpp"
 
 namespace locking {
@@ -31,43 +32,39 @@ struct grant {
   std::string owner;
 };
 
-BULWARK_OBJECT(acquire, BULWARK_FIELD(lock), BULWARK_FIELD(owner), BULWARK_FIELD(hold_ms))
-BULWARK_OBJECT(release, BULWARK_FIELD(lock), BULWARK_FIELD(token))
-BULWARK_OBJECT(who_holds, BULWARK_FIELD(lock))
-BULWARK_OBJECT(grant, BULWARK_FIELD(token), BULWARK_FIELD(owner))
-
 struct held_lock {
   grant to;
   std::int64_t until_ms = 0;  ///< of log time
 };
-BULWARK_OBJECT(held_lock, BULWARK_FIELD(to), BULWARK_FIELD(until_ms))
+BULWARK_FIELDS(held_lock)
 
 /// All locks. Time comes with each command, so that every node decides alike, also when it replays its log.
 struct locks {
   using commands = bulwark::consensus::message_list<acquire, release>;
   using queries = bulwark::consensus::message_list<who_holds>;
 
-  grant apply(const acquire& what, const bulwark::consensus::apply_context& around) {
-    if (what.hold_ms <= 0) throw std::invalid_argument{"hold_ms is not positive"};
+  grant apply(const acquire& request, const bulwark::consensus::apply_context& around) {
+    if (request.hold_ms <= 0) throw std::invalid_argument{"hold_ms is not positive"};
     const auto now_ms = around.log_time.count();
-    auto& one = held[what.lock];
+    auto& one = held[request.lock];
     const bool free = one.to.token == 0 || one.until_ms <= now_ms;
-    if (!free && one.to.owner != what.owner) return {0, one.to.owner};
+    if (!free && one.to.owner != request.owner) return {0, one.to.owner};
     // Whoever holds it already prolongs it, and keeps the token.
-    if (free) one.to = {++last_token, what.owner};
-    one.until_ms = now_ms + what.hold_ms;
+    if (free) one.to = {++last_token, request.owner};
+    one.until_ms = now_ms + request.hold_ms;
     return one.to;
   }
 
-  bool apply(const release& what) {
-    const auto found = held.find(what.lock);
-    if (found == held.end() || found->second.to.token != what.token) return false;  // it is another's by now
+  bool apply(const release& request) {
+    const auto found = held.find(request.lock);
+    if (found == held.end() || found->second.to.token != request.token)
+      return false;  // it is another's by now
     held.erase(found);
     return true;
   }
 
-  [[nodiscard]] grant answer(const who_holds& what) const {
-    const auto found = held.find(what.lock);
+  [[nodiscard]] grant answer(const who_holds& request) const {
+    const auto found = held.find(request.lock);
     return found == held.end() ? grant{} : found->second.to;
   }
 
@@ -75,15 +72,15 @@ struct locks {
   std::uint64_t last_token = 0;
 };
 
-BULWARK_OBJECT(locks, BULWARK_FIELD(held), BULWARK_FIELD(last_token))
+BULWARK_FIELDS(locks)
 
 /// What a lock protects: it takes no write of a holder with a token lower than one that it has seen.
 class printer {
  public:
-  bool print(const grant& by, const std::string& what) {
+  bool print(const grant& by, const std::string& text) {
     const bool taken = by.token >= highest_;
     if (taken) highest_ = by.token;
-    std::cout << (taken ? "printed: " : "refused: ") << what << "\n";
+    std::cout << (taken ? "printed: " : "refused: ") << text << "\n";
     return taken;
   }
 
@@ -93,16 +90,11 @@ class printer {
 
 }  // namespace locking
 
-CAF_BEGIN_TYPE_ID_BLOCK(locking, caf::first_custom_type_id + 1000)
-CAF_ADD_TYPE_ID(locking, (locking::acquire))
-CAF_ADD_TYPE_ID(locking, (locking::release))
-CAF_ADD_TYPE_ID(locking, (locking::who_holds))
-CAF_ADD_TYPE_ID(locking, (locking::grant))
-CAF_END_TYPE_ID_BLOCK(locking)
+BULWARK_MESSAGES(locking, 1000, acquire, release, who_holds, grant)
 
 int main() {
   using namespace locking;
-  example::three_members<locks, caf::id_block::locking> group;
+  example::three_members<locks> group;
   printer shared;
 
   const auto ann = group.ask<grant>(1, acquire{"printer", "ann", 2000});

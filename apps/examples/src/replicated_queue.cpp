@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "bulwark/actors/declared_messages.hpp"
 #include "three_members.hpp"
 
 namespace queueing {
@@ -29,37 +30,31 @@ struct job {
   std::string text;
 };
 
-BULWARK_OBJECT(push, BULWARK_FIELD(text))
-BULWARK_OBJECT(take, BULWARK_FIELD(hold_ms))
-BULWARK_OBJECT(done, BULWARK_FIELD(job))
-BULWARK_EMPTY_OBJECT(left)
-BULWARK_OBJECT(job, BULWARK_FIELD(number), BULWARK_FIELD(text))
-
 struct waiting_job {
   std::string text;
   std::int64_t taken_until_ms = 0;  ///< of log time; 0: nobody has it
 };
-BULWARK_OBJECT(waiting_job, BULWARK_FIELD(text), BULWARK_FIELD(taken_until_ms))
+BULWARK_FIELDS(waiting_job)
 
 struct job_queue {
   using commands = bulwark::consensus::message_list<push, take, done>;
   using queries = bulwark::consensus::message_list<left>;
 
-  std::uint64_t apply(const push& what) {
-    jobs[++last].text = what.text;
+  std::uint64_t apply(const push& request) {
+    jobs[++last].text = request.text;
     return last;
   }
 
-  job apply(const take& what, const bulwark::consensus::apply_context& around) {
+  job apply(const take& request, const bulwark::consensus::apply_context& around) {
     for (auto& [number, one] : jobs) {
       if (one.taken_until_ms > around.log_time.count()) continue;
-      one.taken_until_ms = around.log_time.count() + what.hold_ms;
+      one.taken_until_ms = around.log_time.count() + request.hold_ms;
       return {number, one.text};
     }
     return {};
   }
 
-  bool apply(const done& what) { return jobs.erase(what.job) == 1; }
+  bool apply(const done& request) { return jobs.erase(request.job) == 1; }
 
   [[nodiscard]] std::uint64_t answer(const left&) const { return jobs.size(); }
 
@@ -67,21 +62,15 @@ struct job_queue {
   std::uint64_t last = 0;
 };
 
-BULWARK_OBJECT(job_queue, BULWARK_FIELD(jobs), BULWARK_FIELD(last))
+BULWARK_FIELDS(job_queue)
 
 }  // namespace queueing
 
-CAF_BEGIN_TYPE_ID_BLOCK(queueing, caf::first_custom_type_id + 1000)
-CAF_ADD_TYPE_ID(queueing, (queueing::push))
-CAF_ADD_TYPE_ID(queueing, (queueing::take))
-CAF_ADD_TYPE_ID(queueing, (queueing::done))
-CAF_ADD_TYPE_ID(queueing, (queueing::left))
-CAF_ADD_TYPE_ID(queueing, (queueing::job))
-CAF_END_TYPE_ID_BLOCK(queueing)
+BULWARK_MESSAGES(queueing, 1000, push, take, done, left, job)
 
 int main() {
   using namespace queueing;
-  example::three_members<job_queue, caf::id_block::queueing> group;
+  example::three_members<job_queue> group;
   for (const char* text : {"sweep", "cook", "wash", "mend"}) group.ask<std::uint64_t>(1, push{text});
 
   const auto lost = group.ask<job>(2, take{30});

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/reply_promise.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "bulwark/program.hpp"
@@ -23,7 +24,12 @@ using namespace std::chrono_literals;
 struct sale {
   std::int32_t cents = 0;
 };
-BULWARK_OBJECT(sale, BULWARK_FIELD(cents))
+
+}  // namespace shop
+
+BULWARK_MESSAGES(shop, 1000, sale)
+
+namespace shop {
 
 /// What all nodes keep in common, and no crash of a minority loses.
 struct ledger {
@@ -32,7 +38,7 @@ struct ledger {
   std::int64_t apply(const sale& one) { return total += one.cents; }
   std::int64_t total = 0;
 };
-BULWARK_OBJECT(ledger, BULWARK_FIELD(total))
+BULWARK_FIELDS(ledger)
 
 caf::behavior pricing(bulwark::service_actor*, std::int32_t cents_each) {
   return {[cents_each](std::int32_t pieces) { return pieces * cents_each; }};
@@ -68,15 +74,9 @@ std::vector<bulwark::child> counters(const bulwark::services& names) {
 
 }  // namespace shop
 
-CAF_BEGIN_TYPE_ID_BLOCK(shop, caf::first_custom_type_id + 1000)
-CAF_ADD_TYPE_ID(shop, (shop::sale))
-CAF_END_TYPE_ID_BLOCK(shop)
-
 int main(int argc, char** argv) {
-  return bulwark::run_program(
-      argc, argv,
-      {.name = "example_shop",
-       .children = shop::counters,
-       .states = {bulwark::consensus::replicate<shop::ledger>("ledger")},
-       .configure = [](auto& config) { bulwark::add_messages<caf::id_block::shop>(config); }});
+  return bulwark::run_program(argc, argv,
+                              {.name = "example_shop",
+                               .children = shop::counters,
+                               .states = {bulwark::consensus::replicate<shop::ledger>("ledger")}});
 }

@@ -21,8 +21,8 @@ namespace example {
 /// Three members of a group, as three nodes would run them: each has an actor system, a port on loopback and
 /// a directory of its own. Here they live in one process, so that the example can stop and start them.
 ///
-/// `Messages` is the caf::id_block with the type ids of T's messages.
-template <class T, class Messages>
+/// T's messages must be declared with BULWARK_MESSAGES.
+template <class T>
 class three_members {
  public:
   three_members() {
@@ -55,7 +55,7 @@ class three_members {
     auto& one = *members_[number - 1];
     caf::scoped_actor self{one.system};
     self->request(one.service.ref(), std::chrono::seconds{10}, words...)
-        .receive([&](const Reply& what) { reply = what; },
+        .receive([&](const Reply& received) { reply = received; },
                  [&](const caf::error& why) {
                    std::cout << "member " << number << ": " << bulwark::error_sentence(why) << "\n";
                  });
@@ -64,10 +64,7 @@ class three_members {
 
  private:
   struct config : bulwark::node_config {
-    config() : node_config{{.threads = 2}} {
-      bulwark::consensus::add_replicated_messages(*this);
-      bulwark::add_messages<Messages>(*this);
-    }
+    config() : node_config{{.threads = 2}} { bulwark::consensus::add_replicated_messages(*this); }
   };
 
   struct member {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// docs/tutorial.md, step 2: its tree.
+// docs/tutorial.md, step 2: a supervision tree.
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/supervision/actor_child.hpp"
 #include "bulwark/supervision/messages.hpp"

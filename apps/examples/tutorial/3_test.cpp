@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// docs/tutorial.md, step 3: its test.
+// docs/tutorial.md, step 3: a test of the service.
 #include "bulwark/supervision/actor_child.hpp"
 #include "bulwark/testkit/matchers.hpp"
 #include "bulwark/testkit/started.hpp"

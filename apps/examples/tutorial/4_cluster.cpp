@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// docs/tutorial.md, step 4: a cluster of it.
+// docs/tutorial.md, step 4: a cluster.
 #include "till.hpp"
 
 int main(int argc, char** argv) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// docs/tutorial.md, step 6: an actor for each key, and a front.
+// docs/tutorial.md, step 6: an actor for each key, and an HTTP frontend.
 #include "shipping.hpp"
 
 namespace carts {
@@ -14,8 +14,8 @@ struct add {
 BULWARK_MESSAGES(carts, 1200, cart, add)
 
 caf::behavior shopping(keyed_actor<carts::cart>* self) {
-  return handlers(self, [self](const carts::add& what) {
-    self->kept().pieces += what.pieces;
+  return handlers(self, [self](const carts::add& request) {
+    self->kept().pieces += request.pieces;
     return self->kept();
   });
 }

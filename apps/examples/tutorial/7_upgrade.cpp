@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// docs/tutorial.md, step 7: the same with a field more.
+// docs/tutorial.md, step 7: the application of step 6 with an added field.
 #include "shipping.hpp"
 
 namespace carts {
@@ -16,9 +16,9 @@ struct add {
 BULWARK_MESSAGES(carts, 1200, cart, add)
 
 caf::behavior shopping(keyed_actor<carts::cart>* self) {
-  return handlers(self, [self](const carts::add& what) {
-    self->kept().pieces += what.pieces;
-    if (!what.coupon.empty()) self->kept().coupon = what.coupon;
+  return handlers(self, [self](const carts::add& request) {
+    self->kept().pieces += request.pieces;
+    if (!request.coupon.empty()) self->kept().coupon = request.coupon;
     return self->kept();
   });
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// The service of docs/tutorial.md, which all its steps share.
+// All steps of docs/tutorial.md share this service.
 #pragma once
 
 #include <stdexcept>
@@ -15,8 +15,8 @@ struct quote {
 BULWARK_MESSAGES(shop, 1000, quote)
 
 inline caf::behavior pricing(bulwark::service_actor* self, int cents_each) {
-  return bulwark::handlers(self, [cents_each](const shop::quote& what) {
-    if (what.pieces < 0 || what.pieces > 1000) throw std::out_of_range{"nobody buys so many"};
-    return what.pieces * cents_each;
+  return bulwark::handlers(self, [cents_each](const shop::quote& request) {
+    if (request.pieces < 0 || request.pieces > 1000) throw std::out_of_range{"nobody buys so many"};
+    return request.pieces * cents_each;
   });
 }

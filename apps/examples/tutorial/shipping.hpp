@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// The jobs of docs/tutorial.md, from its step 5 on.
+// docs/tutorial.md uses these jobs from step 5 on.
 #pragma once
 
 #include <stdexcept>
@@ -15,9 +15,9 @@ struct parcel {
 }  // namespace post
 BULWARK_MESSAGES(post, 1100, parcel)
 
-inline std::string ship(const post::parcel& what, const job_attempt& at) {
-  if (at.number == 1) throw std::runtime_error{"the van is away"};
-  return what.order + " is on its way";
+inline std::string ship(const post::parcel& parcel, const job_attempt& attempt) {
+  if (attempt.number == 1) throw std::runtime_error{"the van is away"};
+  return parcel.order + " is on its way";
 }
 
 inline caf::behavior ordering(service_actor* self, const services& names) {

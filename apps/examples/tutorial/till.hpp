@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What answers `shop ask till PIECES`, from step 4 of docs/tutorial.md on.
+// This service answers `shop ask till PIECES`. docs/tutorial.md uses it from step 4 on.
 #pragma once
 
 #include <chrono>
