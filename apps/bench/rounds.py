@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""What the benchmarks in Python share: servers to compare with, and figures with their spread."""
+"""Starts baseline servers and summarizes results for the Python benchmarks."""
 import contextlib
 import pathlib
 import re
@@ -17,17 +17,17 @@ from nodes import free_base, say, until  # noqa: E402
 Figures = dict[str, float]
 
 
-def require(what: str, *programs: str) -> None:
-    for one in programs:
-        if not shutil.which(one):
-            raise SystemExit(f"{what} needs {one}, which is not installed")
+def require(benchmark: str, *programs: str) -> None:
+    for program in programs:
+        if not shutil.which(program):
+            raise SystemExit(f"{benchmark} needs {program}, which is not installed")
 
 
 @contextlib.contextmanager
-def server(port: int, *line: object) -> Iterator[subprocess.Popen[bytes]]:
-    with subprocess.Popen(list(map(str, line)), stdout=subprocess.DEVNULL) as process:
+def server(port: int, *command: object) -> Iterator[subprocess.Popen[bytes]]:
+    with subprocess.Popen(list(map(str, command)), stdout=subprocess.DEVNULL) as process:
         try:
-            until(lambda: say(port, ["PING\r"], 0.2)[1] != "refused", "it listens")
+            until(lambda: say(port, ["PING\r"], 0.2)[1] != "refused", "the server listens")
             yield process
         finally:
             process.kill()
@@ -35,7 +35,7 @@ def server(port: int, *line: object) -> Iterator[subprocess.Popen[bytes]]:
 
 @contextlib.contextmanager
 def durable_redis() -> Iterator[tuple[int, int]]:
-    """One that syncs each write; its port and its process id."""
+    """Runs a Redis server that syncs each write, and yields its port and process ID."""
     port = free_base()
     with tempfile.TemporaryDirectory() as folder, server(port, "redis-server", "--port", port, "--bind", "127.0.0.1", "--dir", folder,
                                                          "--save", "", "--appendonly", "yes", "--appendfsync", "always") as process:
@@ -46,9 +46,9 @@ def resident_bytes(pid: int, field: str = "VmRSS") -> int:
     return int(re.findall(field + r":\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) * 1024
 
 
-def tell(rounds: list[Figures]) -> None:
-    """Each round is a dict of figures: prints their medians and ranges."""
+def print_summary(rounds: list[Figures]) -> None:
+    """Prints the median and range of each figure over all rounds."""
     for name in rounds[0]:
-        values = [one[name] for one in rounds]
-        middle, least, most = (f"{one:.2f}" if one < 100 else f"{one:.0f}" for one in (statistics.median(values), min(values), max(values)))
-        print(f"{name}: {middle} ({least} to {most})", flush=True)
+        values = [figures[name] for figures in rounds]
+        median, lowest, highest = (f"{value:.2f}" if value < 100 else f"{value:.0f}" for value in (statistics.median(values), min(values), max(values)))
+        print(f"{name}: {median} ({lowest} to {highest})", flush=True)

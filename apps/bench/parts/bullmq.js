@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What jobs are compared with: node bullmq.js PORT JOBS AT_ONCE WORKERS. Prints the jobs a second, from the first that is
-// submitted to the last that is done. Jobs have ids and results, and are kept when they are done, as bulwark's.
+// This is the baseline for jobs: node bullmq.js PORT JOBS AT_ONCE WORKERS. It prints the jobs per second,
+// from the first submission to the last completion. As in bulwark, jobs have IDs and results and are kept
+// after completion.
 const { Queue, Worker } = require("bullmq");
 const { fork } = require("child_process");
 
@@ -13,10 +14,10 @@ async function measure() {
   const queue = new Queue("doubling", { connection });
   const began = performance.now();
   for (let first = 0; first < jobs; first += atOnce) {
-    const some = Array.from({ length: Math.min(atOnce, jobs - first) }, (_, at) => first + at);
-    await queue.addBulk(some.map((number) => ({ name: "doubling", data: { number }, opts: { jobId: `j${number}` } })));
+    const numbers = Array.from({ length: Math.min(atOnce, jobs - first) }, (_, index) => first + index);
+    await queue.addBulk(numbers.map((number) => ({ name: "doubling", data: { number }, opts: { jobId: `j${number}` } })));
   }
-  while ((await queue.getCompletedCount()) < jobs) await new Promise((go) => setTimeout(go, 10));
+  while ((await queue.getCompletedCount()) < jobs) await new Promise((resolve) => setTimeout(resolve, 10));
   console.log((1000 * jobs) / (performance.now() - began));
   worker.kill("SIGKILL");
   process.exit(0);

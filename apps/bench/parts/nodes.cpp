@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// An application with one of each part, and nothing to do in any. Its lines:
+// This application has one part of each kind, with trivial handlers. Its line frontend accepts:
 //
-//     J ID N    submits the job ID, whose result is 2 N      C    counts of the jobs
-//     K KEY     raises that key, and tells its value         S    "NODE:SHARDS:KEYS" of each host
-//     G KEY     only tells it                                R    asks a router of plain actors
-//     B KEY     blocks its actor for 8 s
+//     J ID N    submits the job ID, whose result is 2 N
+//     C         returns the job counts
+//     K KEY     increments the key and returns its value
+//     G KEY     returns the key's value
+//     B KEY     blocks the key's actor for 8 s
+//     S         returns "NODE:SHARDS:KEYS" for each host
+//     R         asks a router of plain actors
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -32,11 +35,11 @@ struct block {
   using answer = std::int64_t;
 };
 
-/// Of a key, and also a replicated state.
+/// This is used both as the state of a key and as a replicated state.
 struct sum {
   using commands = bulwark::consensus::message_list<add>;
   using queries = bulwark::consensus::message_list<total>;
-  std::int64_t apply(const add& what) { return value += what.amount; }
+  std::int64_t apply(const add& request) { return value += request.amount; }
   [[nodiscard]] std::int64_t answer(const total&) const { return value; }
   std::int64_t value = 0;
 };
@@ -58,20 +61,22 @@ std::uint32_t idle_ms = 120'000;
 bool is_faulty = false;
 std::string trace_file;
 
-const metric_counter tries{"parts_tries_total", "Tries of jobs that began here."};
-const metric_histogram amounts{"parts_amounts", "What was added to keys.", {0, 1, 10}};
+const metric_counter attempts{"parts_tries_total", "Job attempts started on this node."};
+const metric_histogram amounts{"parts_amounts", "Amounts added to keys.", {0, 1, 10}};
 
-later<std::uint64_t> double_it(const doubling& what, const job_attempt& at) {
-  tries.add();
-  if (is_faulty && at.number == 1 && what.number % 100 == 7) throw std::runtime_error{"the first try fails"};
-  if (is_faulty && at.number == 1 && what.number % 10'000 == 13) std::this_thread::sleep_for(4s);
-  if (is_faulty) return wait_for(10ms).then([what] { return 2 * what.number; });
-  return 2 * what.number;
+later<std::uint64_t> double_it(const doubling& request, const job_attempt& attempt) {
+  attempts.add();
+  if (is_faulty && attempt.number == 1 && request.number % 100 == 7)
+    throw std::runtime_error{"the first attempt fails"};
+  if (is_faulty && attempt.number == 1 && request.number % 10'000 == 13) std::this_thread::sleep_for(4s);
+  if (is_faulty) return wait_for(10ms).then([request] { return 2 * request.number; });
+  return 2 * request.number;
 }
 
 std::int64_t nanoseconds_now() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
 
-/// The trace gets "KEY TOKEN NODE BEGAN ENDED"; processes of a machine share that clock.
+/// Runs `work` and appends "KEY TOKEN NODE BEGAN ENDED" to the trace. All processes of a machine share the
+/// clock.
 template <class Work>
 void traced(const keyed_actor_base& self, std::uint32_t node, Work work) {
   static const int trace =
@@ -83,15 +88,15 @@ void traced(const keyed_actor_base& self, std::uint32_t node, Work work) {
   line << self.key() << ' ' << self.token() << ' ' << node << ' ' << began << ' ' << nanoseconds_now()
        << '\n';
   if (::write(trace, line.view().data(), line.view().size()) < 0)
-    throw std::runtime_error{"the trace is lost"};
+    throw std::runtime_error{"cannot write the trace file"};
 }
 
 caf::behavior summing(keyed_actor<measured::sum>* self, const services& names) {
   return handlers(
       self,
-      [self, node = names.node()](const add& what) {
-        amounts.observe(static_cast<double>(what.amount));
-        traced(*self, node, [&] { self->kept().apply(what); });
+      [self, node = names.node()](const add& request) {
+        amounts.observe(static_cast<double>(request.amount));
+        traced(*self, node, [&] { self->kept().apply(request); });
         return self->kept().value;
       },
       [self, node = names.node()](measured::block) {
@@ -101,29 +106,31 @@ caf::behavior summing(keyed_actor<measured::sum>* self, const services& names) {
 }
 
 caf::behavior echoing(service_actor* self) {
-  return handlers(self, [](const add& what) { return what.amount; });
+  return handlers(self, [](const add& request) { return request.amount; });
 }
 
-later<std::string> tell_counts(const services& names) {
-  return job_queue{names}.counts().then([](consensus::jobs::counts all) {
-    const auto& its = all.kinds["doubling"];
+later<std::string> report_counts(const services& names) {
+  return job_queue{names}.counts().then([](consensus::jobs::counts counts) {
+    const auto& totals = counts.kinds["doubling"];
     std::ostringstream out;
-    out << its.so_far.done << ' ' << its.waiting + its.ready + its.running << ' ' << its.put_aside << ' '
-        << its.so_far.retries << ' ' << its.so_far.late;
+    out << totals.so_far.done << ' ' << totals.waiting + totals.ready + totals.running << ' '
+        << totals.put_aside << ' ' << totals.so_far.retries << ' ' << totals.so_far.late;
     return out.str();
   });
 }
 
-later<std::string> tell_shares(const services& names) {
+later<std::string> report_shares(const services& names) {
   namespace keys = consensus::keys;
-  return ask(names.own_state(keys::state_name("sum")), 5s, keys::count{}).then([](const keys::shares& all) {
-    std::ostringstream out;
-    for (const auto& one : all.hosts) out << one.node << ':' << one.shards << ':' << one.keys << ' ';
-    return out.str();
-  });
+  return ask(names.own_state(keys::state_name("sum")), 5s, keys::count{})
+      .then([](const keys::shares& shares) {
+        std::ostringstream out;
+        for (const auto& host : shares.hosts)
+          out << host.node << ':' << host.shards << ':' << host.keys << ' ';
+        return out.str();
+      });
 }
 
-later<std::string> obey(const services& names, const std::string& line) {
+later<std::string> handle_line(const services& names, const std::string& line) {
   const auto as_text = [](std::int64_t number) { return std::to_string(number); };
   const auto rest = line.size() > 2 ? line.substr(2) : std::string{};
   switch (line[0]) {
@@ -135,8 +142,8 @@ later<std::string> obey(const services& names, const std::string& line) {
     case 'G': return ask(names.keyed("sum")[rest], 10s, add{0}).then(as_text);
     case 'B': return ask(names.keyed("sum")[rest], 10s, measured::block{}).then(as_text);
     case 'R': return ask(names.router("plain"), 10s, add{1}).then(as_text);
-    case 'C': return tell_counts(names);
-    case 'S': return tell_shares(names);
+    case 'C': return report_counts(names);
+    case 'S': return report_shares(names);
     default: log_warning("not understood: " + line); return line;
   }
 }
@@ -155,14 +162,13 @@ int main(int argc, char** argv) {
   return run_program(
       argc, argv,
       {.name = "bulwark-parts",
-       .options = {bind_option("workers", workers, "of jobs, on each node"),
-                   bind_option("idle-ms", idle_ms, "after which the actor of a key stops"),
+       .options = {bind_option("workers", workers, "number of job workers on each node"),
+                   bind_option("idle-ms", idle_ms, "idle time after which a keyed actor stops"),
                    bind_option("faulty", is_faulty,
-                               "jobs take 10 ms, and some fail or hang on their first try"),
-                   bind_option("trace", trace_file,
-                               "a file that is there, for when which actor of a key was at work")},
+                               "jobs take 10 ms, and some fail or hang on their first attempt"),
+                   bind_option("trace", trace_file, "existing file that records when each keyed actor ran")},
        .parts = {service("echo", echoing), service("plain", echoing), shared_state<measured::sum>("ledger"),
-                 durable_jobs(kinds), consensus::keyed_part("sum", sums), line_front(obey),
+                 durable_jobs(kinds), consensus::keyed_part("sum", sums), line_front(handle_line),
                  http_front({offer<add>("echo"), offer_keyed<add>("sum"), offer_job<doubling>(),
                              offer_state<measured::sum, add, measured::total>("ledger")})}});
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What an HTTP front is compared with: Beast in one thread, which sends each body back.
+// This single-threaded Beast echo server is the baseline for the HTTP frontend.
 //
 //     bulwark-plain-http PORT
 #include <boost/asio/ip/tcp.hpp>
@@ -15,12 +15,14 @@ namespace http = boost::beast::http;
 using tcp = boost::asio::ip::tcp;
 
 struct echo : std::enable_shared_from_this<echo> {
-  explicit echo(tcp::socket given) : socket{std::move(given)} { socket.set_option(tcp::no_delay{true}); }
+  explicit echo(tcp::socket accepted) : socket{std::move(accepted)} {
+    socket.set_option(tcp::no_delay{true});
+  }
 
   void read() {
     request = {};
-    http::async_read(socket, input, request, [self = shared_from_this()](auto problem, std::size_t) {
-      if (!problem) self->write();
+    http::async_read(socket, input, request, [self = shared_from_this()](auto error, std::size_t) {
+      if (!error) self->write();
     });
   }
 
@@ -28,8 +30,8 @@ struct echo : std::enable_shared_from_this<echo> {
     response = {http::status::ok, request.version(), std::move(request.body())};
     response.set(http::field::content_type, "application/json");
     response.prepare_payload();
-    http::async_write(socket, response, [self = shared_from_this()](auto problem, std::size_t) {
-      if (!problem) self->read();
+    http::async_write(socket, response, [self = shared_from_this()](auto error, std::size_t) {
+      if (!error) self->read();
     });
   }
 
@@ -39,10 +41,10 @@ struct echo : std::enable_shared_from_this<echo> {
   http::response<http::string_body> response;
 };
 
-void accept(tcp::acceptor& door) {
-  door.async_accept([&door](auto problem, tcp::socket socket) {
-    if (!problem) std::make_shared<echo>(std::move(socket))->read();
-    accept(door);
+void accept(tcp::acceptor& acceptor) {
+  acceptor.async_accept([&acceptor](auto error, tcp::socket socket) {
+    if (!error) std::make_shared<echo>(std::move(socket))->read();
+    accept(acceptor);
   });
 }
 
@@ -51,8 +53,8 @@ void accept(tcp::acceptor& door) {
 int main(int argc, char** argv) {
   if (argc != 2) return 2;
   boost::asio::io_context io{1};
-  tcp::acceptor door{
+  tcp::acceptor acceptor{
       io, {boost::asio::ip::address_v4::loopback(), static_cast<std::uint16_t>(std::stoi(argv[1]))}};
-  accept(door);
+  accept(acceptor);
   io.run();
 }

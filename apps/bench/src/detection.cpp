@@ -73,7 +73,7 @@ std::vector<std::uint64_t> elections_seen(const load::local_cluster& cluster) {
   std::vector<std::uint64_t> seen;
   for (const auto& id : cluster.ids()) {
     const auto status = cluster.status(id, std::chrono::seconds(5));
-    if (!status) throw std::runtime_error(id + " does not say how it is");
+    if (!status) throw std::runtime_error(id + " does not report its status");
     seen.push_back(status->elections);
   }
   return seen;
@@ -111,7 +111,7 @@ void time_detection(const load::local_cluster& cluster, int signal, unsigned rou
 
 quiet_load measure_quiet_load(const load::local_cluster& cluster, const quiet_load_options& options) {
   if (!cluster.await_all_up(std::chrono::seconds(30)))
-    throw std::runtime_error("the cluster is not well before the load");
+    throw std::runtime_error("the cluster is not healthy before the load");
   quiet_load result{.busy_threads = std::max(1u, std::thread::hardware_concurrency()),
                     .clients = options.clients};
   const log_watch logs(cluster, cluster.ids());

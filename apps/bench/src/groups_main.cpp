@@ -143,7 +143,7 @@ class three_members {
           continue;
         }
         if (steady::now() - begin > plan_.patience)
-          throw std::runtime_error{"the groups do not come to rest"};
+          throw std::runtime_error{"the groups did not become quiet"};
         std::this_thread::sleep_for(5ms);
       }
     return std::chrono::duration<double>(steady::now() - begin).count();
@@ -219,14 +219,16 @@ int main(int argc, char** argv) {
   std::int64_t quiet_ms = what.quiet_after.count();
   std::int64_t seconds = what.idle.count();
   CLI::App app{"Measures many Paxos groups in one process.", "bulwark-groups-bench"};
-  app.add_option("--groups", what.groups, "how many, separated by commas")
+  app.add_option("--groups", what.groups, "numbers of groups, separated by commas")
       ->delimiter(',')
       ->check(CLI::Range(1, 10'000));
   app.add_option("--quiet-ms", quiet_ms, "idle time before a group falls quiet; 0: never")
       ->capture_default_str()
       ->check(CLI::Range(0, 60'000));
-  app.add_option("--seconds", seconds, "of each measure")->capture_default_str()->check(CLI::Range(1, 600));
-  app.add_option("--clients", what.clients, "commands of the busy group that are open at a time")
+  app.add_option("--seconds", seconds, "duration of each measurement")
+      ->capture_default_str()
+      ->check(CLI::Range(1, 600));
+  app.add_option("--clients", what.clients, "concurrent commands in the busy group")
       ->capture_default_str()
       ->check(CLI::Range(1, 4096));
   CLI11_PARSE(app, argc, argv);

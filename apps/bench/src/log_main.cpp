@@ -204,13 +204,16 @@ int main(int argc, char** argv) {
   CLI::App app{"Measures the log: durable appends beside the disk's own limit, and recovery.",
                "bulwark-log-bench"};
   app.add_option("--dir", plan.directory, "a new folder on the disk to be measured; removed at the end");
-  app.add_option("--entries", plan.entries, "to recover")->capture_default_str()->check(CLI::PositiveNumber);
+  app.add_option("--entries", plan.entries, "number of entries to recover")
+      ->capture_default_str()
+      ->check(CLI::PositiveNumber);
   app.add_option("--value-bytes", plan.value_bytes, "size of a value")->capture_default_str();
-  app.add_option("--seconds", plan.seconds, "of each measure of appends")->check(CLI::PositiveNumber);
+  app.add_option("--seconds", plan.seconds, "duration of each append measurement")
+      ->check(CLI::PositiveNumber);
   CLI11_PARSE(app, argc, argv);
   try {
     if (!fs::create_directories(plan.directory))
-      throw std::runtime_error{"--dir: expected a folder that is not there yet, found " +
+      throw std::runtime_error{"--dir: expected a folder that does not exist yet, found " +
                                plan.directory.string()};
     bulwark::bench::measure_appends(plan);
     bulwark::bench::measure_recovery(plan);

@@ -197,8 +197,8 @@ int main(int argc, char** argv) {
   app.add_option(
          "--what", options.what,
          "put, get, stale (a get that may be old), failover (kill -9 of the leader), pause (SIGSTOP of it), "
-         "snapshot, detect (until the other nodes say of a killed, then of a stopped one that it is not up), "
-         "quiet-load (how often nodes suspect each other while the machine has far too much to do), "
+         "snapshot, detect (time until the other nodes detect a killed node, and then a stopped one), "
+         "quiet-load (how often nodes suspect each other while the machine is overloaded), "
          "idle (processor time at rest), blocked (puts while handlers sleep; needs --program "
          "bulwark-sleepers), "
          "separated by commas")
@@ -207,7 +207,7 @@ int main(int argc, char** argv) {
                              "idle", "blocked"}));
   app.add_option("--value-bytes", options.value_bytes, "size of a value")->capture_default_str();
   app.add_option("--seconds", options.seconds,
-                 "per point and round (default 5), or of the load of quiet-load (default 60)")
+                 "duration of each measurement (default 5), or of quiet-load (default 60)")
       ->check(CLI::PositiveNumber);
   app.add_option("--rounds", options.rounds, "how often each point is measured, interleaved")
       ->capture_default_str();
@@ -217,11 +217,11 @@ int main(int argc, char** argv) {
       ->capture_default_str();
   app.add_option("--at-most-ms", options.at_most_ms, "how old a stale get may be")->capture_default_str();
   app.add_flag("--spread", options.spread, "clients at all nodes, not at the leader alone");
-  app.add_option("--lease-ms", options.lease_ms, "leases of the cluster's leader; 0: none")
+  app.add_option("--lease-ms", options.lease_ms, "duration of the leader lease; 0 disables leases")
       ->capture_default_str();
-  app.add_option("--state-mib", options.state_mib, "values in the state of which snapshots are measured")
+  app.add_option("--state-mib", options.state_mib, "size of the state for the snapshot benchmark")
       ->capture_default_str();
-  app.add_flag("--tls", options.tls, "nodes of the cluster talk by TLS");
+  app.add_flag("--tls", options.tls, "use TLS between the nodes");
   app.add_option("-o,--output", options.output, "table or json")->check(CLI::IsMember({"table", "json"}));
   CLI11_PARSE(app, argc, argv);
   allow_many_connections();

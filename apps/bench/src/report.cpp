@@ -37,10 +37,10 @@ std::string line_of(const char* strike, const detections& what) {
   if (what.ms.empty() && what.missed == 0) return {};
   char line[160];
   std::snprintf(line, sizeof line,
-                "detection, %s to the word of each other node: %.1f ms (%.1f..%.1f), %zu words", strike,
+                "detection, %s until each other node reports it: %.1f ms (%.1f..%.1f), %zu reports", strike,
                 median(what.ms), least(what.ms), greatest(what.ms), what.ms.size());
   std::string text = line;
-  if (what.missed > 0) text += ", " + std::to_string(what.missed) + " NOT SAID IN TIME";
+  if (what.missed > 0) text += ", " + std::to_string(what.missed) + " NOT DETECTED IN TIME";
   return text + "\n";
 }
 

@@ -19,13 +19,13 @@ int main(int argc, char** argv) {
   app.add_option("--what", what, "latency, storm, children, groups, reference, separated by commas")
       ->delimiter(',')
       ->check(CLI::IsMember({"latency", "storm", "children", "groups", "reference"}));
-  app.add_option("--repetitions", effort.repetitions, "of each measure")
+  app.add_option("--repetitions", effort.repetitions, "repetitions of each measurement")
       ->capture_default_str()
       ->check(CLI::Range(1, 1000));
-  app.add_option("--crashes", effort.crashes, "that are timed one by one")
+  app.add_option("--crashes", effort.crashes, "number of individually timed crashes")
       ->capture_default_str()
       ->check(CLI::Range(10, 1'000'000));
-  app.add_option("--children", effort.many, "of the large trees")
+  app.add_option("--children", effort.many, "number of children in the large trees")
       ->capture_default_str()
       ->check(CLI::Range(1000, 1'000'000));
   app.add_option("--storm", effort.storm_max, "restarts of the longest storm")

@@ -89,12 +89,12 @@ std::uint32_t subject_of(const witnessed_event& event) {
 // -- details --------------------------------------------------------------------------------------
 
 witnessed_matcher SeenBy(std::uint32_t node) {
-  return event_shape{"is told by " + node_text(node),
+  return event_shape{"is reported by " + node_text(node),
                      [node](const witnessed_event& event) { return event.node == node; }};
 }
 
 witnessed_matcher At(duration time) {
-  return event_shape{"is told after " + time_text(time),
+  return event_shape{"is reported after " + time_text(time),
                      [time](const witnessed_event& event) { return event.at == time; }};
 }
 

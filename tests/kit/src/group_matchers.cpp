@@ -72,7 +72,7 @@ class owner_audit {
   std::string problem_of(const witnessed_event& event, const name_news& news, const holder& before) {
     const auto& now = news.entry;
     if (now.token <= before.highest)
-      return "a token came again, or a lower one: first \"" + before.told + "\", then \"" + to_string(event) +
+      return "a fencing token did not increase: first \"" + before.told + "\", then \"" + to_string(event) +
              '"';
     if (before.entry.token != 0 && before.entry.owner != now.owner && !news.after_gap)
       return "it was not free in between: first \"" + before.told + "\", then \"" + to_string(event) + '"';
@@ -97,7 +97,7 @@ std::string problem_of_owners(const std::vector<witnessed_event>& events) {
 }  // namespace
 
 expected_events<witnessed_event> SameViews() {
-  return {"each view is the same for all who tell of it", problem_of_views};
+  return {"each view is the same on all nodes that report it", problem_of_views};
 }
 
 expected_events<witnessed_event> NeverTwoOwners() {
@@ -129,7 +129,7 @@ bool expected_group::judge(const group_ptr& group, std::ostream* out) const {
 
 bool expected_group::judge(const witness& seen, std::ostream* out) const {
   const auto nodes = seen_by_.empty() ? seen.nodes() : seen_by_;
-  if (nodes.empty() && out) *out << "no node told of its group";
+  if (nodes.empty() && out) *out << "no node reported its group";
   for (const auto node : nodes)
     if (const auto problem = problem_of(seen.group(node)); !problem.empty()) {
       if (out) *out << node_text(node) << ": " << problem;

@@ -54,14 +54,14 @@ void probe::watch(const caf::actor& whom) {
 void probe::expect_none(duration within) {
   world_.advance(within);
   if (!memory_->messages.empty())
-    fail("expected no message, and there is " + to_string(memory_->messages.front()));
+    fail("expected no message, but received " + to_string(memory_->messages.front()));
 }
 
 std::optional<caf::error> probe::expect_down(const caf::actor& whom) {
   world_.drain();
   const auto found = memory_->ends.find(caf::actor_cast<caf::actor_addr>(whom));
   if (found != memory_->ends.end()) return found->second;
-  fail("expected the end of an actor that goes on, or is not watched");
+  fail("expected an actor to exit, but it is still running or is not watched");
   return std::nullopt;
 }
 

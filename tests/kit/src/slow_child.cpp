@@ -11,29 +11,33 @@ namespace bulwark::testkit {
 
 namespace {
 
-caf::behavior dawdling(service_actor* self, const caf::actor_addr& supervisor, slowness takes) {
-  const auto in = [self](duration length, const std::function<void()>& then) {
-    length > duration::zero() ? bulwark::detail::wait_then(self, length, then) : then();
+caf::behavior slow_behavior(service_actor* self, const caf::actor_addr& supervisor, slowness delays) {
+  const auto run_after = [self](duration delay, const std::function<void()>& callback) {
+    if (delay > duration::zero()) {
+      bulwark::detail::wait_then(self, delay, callback);
+    } else {
+      callback();
+    }
   };
-  in(takes.to_start, [self, supervisor] {
-    if (const auto above = caf::actor_cast<caf::actor>(supervisor)) self->send(above, child_ready{});
+  run_after(delays.to_start, [self, supervisor] {
+    if (const auto parent = caf::actor_cast<caf::actor>(supervisor)) self->send(parent, child_ready{});
   });
-  self->set_exit_handler([=](const caf::exit_msg& order) {
-    in(takes.to_stop, [self, reason = order.reason] { self->quit(reason); });
+  self->set_exit_handler([=](const caf::exit_msg& request) {
+    run_after(delays.to_stop, [self, reason = request.reason] { self->quit(reason); });
   });
   return {[](child_ready) {}};
 }
 
 }  // namespace
 
-child slow_child(std::string id, slowness takes) {
-  child one;
-  one.spec.id = std::move(id);
-  one.reports_ready = true;
-  one.start = [takes](caf::actor_system& system, const caf::actor& supervisor) {
-    return caf::actor{system.spawn(dawdling, supervisor.address(), takes)};
+child slow_child(std::string id, slowness delays) {
+  child result;
+  result.spec.id = std::move(id);
+  result.reports_ready = true;
+  result.start = [delays](caf::actor_system& system, const caf::actor& supervisor) {
+    return caf::actor{system.spawn(slow_behavior, supervisor.address(), delays)};
   };
-  return one;
+  return result;
 }
 
 }  // namespace bulwark::testkit

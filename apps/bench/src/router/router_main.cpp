@@ -23,16 +23,16 @@ int main(int argc, char** argv) {
   app.add_option("--what", what, "overhead S1, uniform S2, slow worker S3, churn S4, overload S5, stale S6")
       ->delimiter(',')
       ->check(CLI::IsMember(all));
-  app.add_option("--runs", effort.runs, "of each measure, interleaved")
+  app.add_option("--runs", effort.runs, "runs of each measurement, interleaved")
       ->capture_default_str()
       ->check(CLI::Range(1, 1000));
-  app.add_option("--seconds", effort.seconds, "of offered load, per run")
+  app.add_option("--seconds", effort.seconds, "duration of the load in each run")
       ->capture_default_str()
       ->check(CLI::Range(0.1, 3600.0));
-  app.add_option("--messages", effort.messages, "of one measure of overhead")
+  app.add_option("--messages", effort.messages, "messages in each overhead measurement")
       ->capture_default_str()
       ->check(CLI::Range(1000, 100'000'000));
-  app.add_option("--policies", effort.policies, "the only ones to measure in S2, S3 and S6 (default: all)")
+  app.add_option("--policies", effort.policies, "policies to measure in S2, S3 and S6 (default: all)")
       ->delimiter(',')
       ->check([](const std::string& name) {
         return parse_policy(name) ? std::string{} : name + " is not the name of a policy";

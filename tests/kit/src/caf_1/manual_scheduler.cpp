@@ -14,19 +14,19 @@ namespace bulwark::testkit {
 
 namespace {
 
-struct still_clock final : bulwark::detail::virtual_clock {
+struct manual_clock final : bulwark::detail::virtual_clock {
   time_point now() const noexcept override { return time; }
 
   using virtual_clock::schedule;
-  caf::disposable schedule(time_point when, caf::action what) override {
-    return timers.emplace(when, std::move(what))->second.as_disposable();
+  caf::disposable schedule(time_point when, caf::action callback) override {
+    return timers.emplace(when, std::move(callback))->second.as_disposable();
   }
 
   instant time{};
   std::multimap<instant, caf::action> timers;
 };
 
-struct job_line final : caf::scheduler {
+struct manual_run_queue final : caf::scheduler {
   void schedule(caf::resumable* job) override { jobs.push_back(job); }
   void delay(caf::resumable* job) override { jobs.push_back(job); }
   void start() override {}
@@ -49,26 +49,28 @@ struct job_line final : caf::scheduler {
   std::deque<caf::resumable*> jobs;
 };
 
-/// A system asks the hooks of its configuration before it makes a clock and a scheduler of its own.
+/// A system calls the hooks of its configuration before it creates its default clock and scheduler.
 struct manual_hook final : caf::thread_hook {
   void init(caf::actor_system& system) override {
     caf::detail::actor_system_access access{system};
-    access.clock(std::make_unique<still_clock>());
-    access.scheduler(std::make_unique<job_line>());
+    access.clock(std::make_unique<manual_clock>());
+    access.scheduler(std::make_unique<manual_run_queue>());
   }
   void thread_started(caf::thread_owner) override {}
   void thread_terminates() override {}
 };
 
-job_line& line_of(caf::actor_system* system) { return dynamic_cast<job_line&>(system->scheduler()); }
-still_clock& clock_of(caf::actor_system* system) { return dynamic_cast<still_clock&>(system->clock()); }
+manual_run_queue& run_queue_of(caf::actor_system* system) {
+  return dynamic_cast<manual_run_queue&>(system->scheduler());
+}
+manual_clock& clock_of(caf::actor_system* system) { return dynamic_cast<manual_clock&>(system->clock()); }
 
 }  // namespace
 
 void manual_scheduler::use_for(caf::actor_system_config& config) { config.add_thread_hook<manual_hook>(); }
 
-std::deque<caf::resumable*>& manual_scheduler::jobs() const { return line_of(system_).jobs; }
-bool manual_scheduler::run_once() const { return line_of(system_).run_once(); }
+std::deque<caf::resumable*>& manual_scheduler::jobs() const { return run_queue_of(system_).jobs; }
+bool manual_scheduler::run_once() const { return run_queue_of(system_).run_once(); }
 instant& manual_scheduler::time() const { return clock_of(system_).time; }
 
 std::optional<instant> manual_scheduler::next_timer() const {

@@ -4,13 +4,13 @@
 #include <ostream>
 #include <type_traits>
 
-/// Has GoogleTest print bulwark's enumerators by their names. The matchers include it.
+/// Makes GoogleTest print bulwark's enumerators by name. The matchers include this header.
 namespace bulwark {
 
 template <class Enum>
-requires std::is_enum_v<Enum> && requires(Enum one) { to_string(one); }
-// NOLINTNEXTLINE(readability-identifier-naming): as GoogleTest calls it
-void PrintTo(const Enum& one, std::ostream* out) { *out << to_string(one); }
+requires std::is_enum_v<Enum> && requires(Enum enumerator) { to_string(enumerator); }
+// NOLINTNEXTLINE(readability-identifier-naming): GoogleTest requires this name
+void PrintTo(const Enum& enumerator, std::ostream* out) { *out << to_string(enumerator); }
 
 namespace consensus {
 using bulwark::PrintTo;

@@ -10,28 +10,29 @@
 
 namespace bulwark::testkit {
 
-/// The scheduler and the clock of a system in which nothing happens by itself, turn by turn and timer by
-/// timer; deterministic_system is built on it. A view: the system owns them. For the thread of the test only.
+/// Drives an actor system manually, one turn and one timer at a time. deterministic_system is built on it. It
+/// is a view of the scheduler and the clock, which the system owns. Use it only from the test's thread.
 class manual_scheduler {
  public:
-  /// Has systems of this configuration get one.
+  /// Makes systems with this configuration use a manual scheduler and clock.
   static void use_for(caf::actor_system_config& config);
 
-  /// @pre it was made with such a configuration
+  /// @pre use_for() was called on the system's configuration
   explicit manual_scheduler(caf::actor_system& system) : system_{&system} {}
 
-  /// The actors that have something to do; the first is next.
+  /// Returns the runnable actors. The first one runs next.
   [[nodiscard]] std::deque<caf::resumable*>& jobs() const;
-  /// Lets the first one handle one message. False if there is none.
+  /// Lets the first runnable actor handle one message. Returns false if no actor is runnable.
   bool run_once() const;
 
-  /// To set it delivers nothing.
+  /// Returns the virtual time. Setting it does not fire any timer.
   [[nodiscard]] instant& time() const;
   [[nodiscard]] std::optional<instant> next_timer() const;
-  /// Delivers what is due at that time.
+  /// Fires the timers that are due at time().
   void ring() const;
 
-  /// Lets time pass, timer by timer; `drain` runs the actors before the first and after each.
+  /// Advances the time from timer to timer. `drain` runs the actors before the first timer and after each
+  /// one.
   template <class Drain>
   void advance(duration length, Drain drain) const {
     const auto end = time() + length;

@@ -9,11 +9,11 @@
 namespace bulwark::testkit {
 
 struct slowness {
-  duration to_start{};  ///< until it reports that it is ready
-  duration to_stop{};   ///< from being asked to stop until it has; a kill ends it at once
+  duration to_start{};  ///< The child reports that it is ready after this delay.
+  duration to_stop{};   ///< It exits this long after a stop request. A kill takes effect immediately.
 };
 
-/// A child that does nothing, and takes its time to begin and to end that.
-[[nodiscard]] child slow_child(std::string id, slowness takes);
+/// Returns an idle child that is slow to start and to stop.
+[[nodiscard]] child slow_child(std::string id, slowness delays);
 
 }  // namespace bulwark::testkit

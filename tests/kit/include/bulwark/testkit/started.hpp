@@ -9,17 +9,17 @@
 
 namespace bulwark::testkit {
 
-/// Starts a later<> in an actor of its own. Run the system, then look at the reply.
+/// Starts the future in a new actor. Run the system, and then inspect the reply.
 template <class T>
-std::shared_ptr<const reply<T>> started(caf::actor_system& system, later<T> what) {
+std::shared_ptr<const reply<T>> started(caf::actor_system& system, later<T> future) {
   auto result = std::make_shared<reply<T>>();
   system.spawn(
-      [what = std::move(what)](service_actor* self, std::shared_ptr<reply<T>> into) {
-        what.start(self, [self, into](caf::expected<T> got) {
-          if (got)
-            into->value = std::move(*got);
+      [future = std::move(future)](service_actor* self, std::shared_ptr<reply<T>> destination) {
+        future.start(self, [self, destination](caf::expected<T> outcome) {
+          if (outcome)
+            destination->value = std::move(*outcome);
           else
-            into->error = std::move(got.error());
+            destination->error = std::move(outcome.error());
           self->quit();
         });
       },
