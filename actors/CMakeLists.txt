@@ -31,11 +31,11 @@ elseif(CAF_VERSION VERSION_GREATER_EQUAL 1.1 AND CAF_VERSION VERSION_LESS 2 AND 
     runtime/caf_1/scheduler.cpp
     runtime/caf_1/types.cpp)
 else()
-  set(wanted "0.17, or 1 from 1.1 on")
+  set(wanted "0.17, or 1.1 or a later 1.x")
   if(BULWARK_CAF)
     set(wanted "${BULWARK_CAF}, as BULWARK_CAF says")
   endif()
-  message(FATAL_ERROR "CAF ${CAF_VERSION} was found, but bulwark needs ${wanted}. Name the prefix of such a one in CMAKE_PREFIX_PATH")
+  message(FATAL_ERROR "CAF ${CAF_VERSION} was found, but bulwark needs ${wanted}. Add the install prefix of a supported version to CMAKE_PREFIX_PATH")
 endif()
 message(STATUS "bulwark is built on CAF ${CAF_VERSION}")
 find_package(OpenSSL 3.0 REQUIRED)
@@ -49,7 +49,8 @@ bulwark_library(certificates
   SOURCES
     links/tls/certificate_holder.cpp
     links/tls/certificate_maker.cpp
-    links/tls/certificates.cpp)
+    links/tls/certificates.cpp
+    links/tls/tls_context.cpp)
 
 bulwark_library(actors
   UNITY_GROUPS "^links/" "^(refs|routing)/"

@@ -19,35 +19,36 @@
 
 namespace bulwark {
 
-/// How both ends speak TLS. Does not judge the files. Throws std::runtime_error.
+/// Loads the context for both ends of a link, without the checks of problem_with(). Throws
+/// std::runtime_error.
 [[nodiscard]] ssl_context_ptr make_tls_context(const tls_files& files);
 
 struct tls_credentials_options {
-  /// Of the wall, by which certificates end.
+  /// Reads the wall clock, against which certificates expire.
   std::function<std::chrono::system_clock::time_point()> date = std::chrono::system_clock::now;
   node_warnings* warnings = &process_warnings();
 };
 
-/// A node's certificate, key and authorities, as its files have them at the moment: new ones are taken up for
-/// the next handshake. Files that do not fit, such as a certificate whose key is not there yet, leave those
-/// of before in use; if that lasts, somebody is told, as before a certificate ends.
+/// Holds a node's certificate, key and CAs, and reloads changed files for the next handshake. If the new
+/// files are unusable, such as a certificate whose key has not arrived yet, the previous ones stay in use. A
+/// warning is raised if that persists, and also before a certificate expires.
 ///
-/// Thread-safe.
+/// The class is thread-safe.
 class tls_credentials {
  public:
   using context_ptr = std::shared_ptr<SSL_CTX>;
 
-  /// Errors: throws std::runtime_error; see problem_with().
+  /// Throws std::runtime_error if the files are unusable. See problem_with().
   tls_credentials(tls_files files, std::string name, tls_credentials_options options = {});
-  /// These for ever.
+  /// Uses a fixed context, which is never reloaded.
   explicit tls_credentials(ssl_context_ptr context);
   ~tls_credentials();
   tls_credentials(const tls_credentials&) = delete;
   tls_credentials& operator=(const tls_credentials&) = delete;
 
-  /// For a handshake that begins now.
+  /// Returns the context for a new handshake.
   [[nodiscard]] context_ptr context(instant now);
-  /// To be called now and then, each second or so: files may change, and certificates end, while nobody
+  /// Call this about once per second, because files can change and certificates can expire while no peer
   /// connects.
   void look_after(instant now);
 
@@ -55,24 +56,24 @@ class tls_credentials {
   using digest = std::array<unsigned char, 32>;
 
   void check_files(instant now);
-  /// Returns why not.
-  [[nodiscard]] std::string take_up();
-  void judge_age(instant now);
-  void complain(node_warning what, instant now);
+  /// Returns the error, or an empty string on success.
+  [[nodiscard]] std::string reload();
+  void check_expiry(instant now);
+  void raise_warning(node_warning warning, instant now);
 
   const tls_files files_;
   const std::string name_;
   const tls_credentials_options options_;
 
-  std::mutex mutex_;  ///< guards all below
+  std::mutex mutex_;  ///< Guards all members below.
   context_ptr context_;
   std::vector<certificate_span> chain_;
-  std::string stamps_;  ///< of the files when they were last read
-  digest taken_{};      ///< of what is in use
+  std::string stamps_;      ///< Holds the metadata of the files when they were last read.
+  digest loaded_digest_{};  ///< Identifies the file contents that are in use.
   instant read_at_{};
-  std::optional<instant> misfit_since_;
-  instant aged_at_{};
-  complaint_log complaints_{std::chrono::hours{24}};
+  std::optional<instant> unusable_since_;
+  instant expiry_checked_at_{};
+  complaint_log log_limiter_{std::chrono::hours{24}};
 };
 
 }  // namespace bulwark

@@ -3,6 +3,7 @@
 
 #include <openssl/err.h>
 
+#include <array>
 #include <stdexcept>
 #include <utility>
 
@@ -12,32 +13,33 @@ namespace bulwark::kv {
 
 namespace {
 
-/// OpenSSL works on memory; the connection below moves the bytes.
+/// OpenSSL works on memory buffers here. The underlying connection does the I/O.
 class tls_channel final : public channel {
  public:
   tls_channel(SSL_CTX& context, std::shared_ptr<channel> wire)
       : wire_{std::move(wire)}, ssl_{SSL_new(&context), SSL_free} {
     if (!ssl_) throw std::bad_alloc{};
     SSL_set_bio(ssl_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+    SSL_set_mode(ssl_.get(), SSL_MODE_RELEASE_BUFFERS);
     SSL_set_accept_state(ssl_.get());
   }
 
-  /// Appends what the client means. False if nothing more will come.
+  /// Appends the decrypted data to `plain`. Returns false if the TLS stream has closed or failed.
   bool decrypt(std::string_view data, std::string& plain) {
     const std::lock_guard lock{mutex_};
     ERR_clear_error();
     BIO_write(SSL_get_rbio(ssl_.get()), data.data(), static_cast<int>(data.size()));
-    std::array<char, 16'384> piece;
+    std::array<char, 16'384> buffer;
     int count = 0;
-    while ((count = SSL_read(ssl_.get(), piece.data(), piece.size())) > 0)
-      plain.append(piece.data(), static_cast<std::size_t>(count));
-    const bool goes_on = SSL_get_error(ssl_.get(), count) == SSL_ERROR_WANT_READ;
+    while ((count = SSL_read(ssl_.get(), buffer.data(), buffer.size())) > 0)
+      plain.append(buffer.data(), static_cast<std::size_t>(count));
+    const bool is_open = SSL_get_error(ssl_.get(), count) == SSL_ERROR_WANT_READ;
     ERR_clear_error();
     unconsumed_ += data.size();
     unread_ += plain.size();
-    settle();
-    if (const auto out = encrypted({}); !out.empty()) wire_->send(out);
-    return goes_on;
+    release_wire_input();
+    if (const auto ciphertext = encrypted({}); !ciphertext.empty()) wire_->send(ciphertext);
+    return is_open;
   }
 
   void ignore(std::size_t bytes) { wire_->consumed(bytes); }
@@ -50,7 +52,7 @@ class tls_channel final : public channel {
   void consumed(std::size_t bytes) override {
     const std::lock_guard lock{mutex_};
     unread_ -= bytes;
-    settle();
+    release_wire_input();
   }
 
   bool must_pause() override { return wire_->must_pause(); }
@@ -60,34 +62,36 @@ class tls_channel final : public channel {
 
   void finish(std::string_view last) override {
     const std::lock_guard lock{mutex_};
-    auto out = encrypted(last);
+    auto ciphertext = encrypted(last);
     if (SSL_is_init_finished(ssl_.get()) == 1) SSL_shutdown(ssl_.get());
-    wire_->finish(out + encrypted({}));
+    wire_->finish(ciphertext + encrypted({}));
     ERR_clear_error();
   }
 
  private:
-  /// The wire holds back as many bytes as the session has yet to read, so that its bounds hold for these.
-  void settle() {
+  /// Leaves as many bytes unconsumed on the connection as the session has yet to read, so that the
+  /// connection's input limits also cover decrypted data.
+  void release_wire_input() {
     if (unconsumed_ > unread_) wire_->consumed(std::exchange(unconsumed_, unread_) - unread_);
   }
 
-  /// With all that OpenSSL has to say besides.
+  /// Returns the encrypted data, together with any pending handshake messages and alerts.
   std::string encrypted(std::string_view data) {
     if (!data.empty() && SSL_write(ssl_.get(), data.data(), static_cast<int>(data.size())) <= 0)
       ERR_clear_error();
-    auto* said = SSL_get_wbio(ssl_.get());
-    std::string out(BIO_ctrl_pending(said), '\0');
-    if (!out.empty()) BIO_read(said, out.data(), static_cast<int>(out.size()));
-    if (out.size() > 65'536) SSL_set0_wbio(ssl_.get(), BIO_new(BIO_s_mem()));  // it would keep that room
-    return out;
+    auto* output_bio = SSL_get_wbio(ssl_.get());
+    std::string ciphertext(BIO_ctrl_pending(output_bio), '\0');
+    if (!ciphertext.empty()) BIO_read(output_bio, ciphertext.data(), static_cast<int>(ciphertext.size()));
+    // A memory BIO never shrinks, so a large one is replaced.
+    if (ciphertext.size() > 65'536) SSL_set0_wbio(ssl_.get(), BIO_new(BIO_s_mem()));
+    return ciphertext;
   }
 
   const std::shared_ptr<channel> wire_;
   std::mutex mutex_;
   const std::unique_ptr<SSL, void (*)(SSL*)> ssl_;
-  std::size_t unconsumed_ = 0;  ///< of the wire
-  std::size_t unread_ = 0;      ///< by the session
+  std::size_t unconsumed_ = 0;  ///< Counts encrypted bytes that were not yet reported as consumed.
+  std::size_t unread_ = 0;      ///< Counts decrypted bytes that the session has not read yet.
 };
 
 class tls_sink final : public client_sink {
@@ -101,15 +105,15 @@ class tls_sink final : public client_sink {
   }
 
   void received(std::string data) override {
-    if (has_ended_) return channel_->ignore(data.size());
+    if (is_input_closed_) return channel_->ignore(data.size());
     std::string plain;
-    const bool goes_on = channel_->decrypt(data, plain);
+    const bool is_open = channel_->decrypt(data, plain);
     if (!plain.empty()) plain_->received(std::move(plain));
-    if (!goes_on) input_ended();
+    if (!is_open) input_ended();
   }
 
   void input_ended() override {
-    if (!std::exchange(has_ended_, true)) plain_->input_ended();
+    if (!std::exchange(is_input_closed_, true)) plain_->input_ended();
   }
   void drained() override { plain_->drained(); }
   void parted() override { plain_->parted(); }
@@ -119,50 +123,29 @@ class tls_sink final : public client_sink {
   const std::shared_ptr<SSL_CTX> context_;
   const std::unique_ptr<client_sink> plain_;
   std::shared_ptr<tls_channel> channel_;
-  bool has_ended_ = false;
+  bool is_input_closed_ = false;
 };
+
+reloading_tls_context load_client_port_context(tls_files files) try {
+  return {std::move(files),
+          {.version_min = TLS1_2_VERSION, .peer_check = tls_peer_check::none, .resumes_sessions = true},
+          reloading_tls_context::retry::on_next_call};
+} catch (const std::runtime_error& error) {
+  throw std::invalid_argument{error.what()};
+}
 
 }  // namespace
 
 tls_clients::tls_clients(std::filesystem::path certificate, std::filesystem::path key)
-    : certificate_{std::move(certificate)}, key_{std::move(key)}, read_at_{times_now()}, context_{read()} {}
-
-tls_clients::file_times tls_clients::times_now() const {
-  std::error_code ignored;
-  return {std::filesystem::last_write_time(certificate_, ignored),
-          std::filesystem::last_write_time(key_, ignored)};
-}
-
-std::shared_ptr<SSL_CTX> tls_clients::read() const {
-  std::shared_ptr<SSL_CTX> made{SSL_CTX_new(TLS_server_method()), SSL_CTX_free};
-  if (!made) throw std::bad_alloc{};
-  SSL_CTX_set_min_proto_version(made.get(), TLS1_2_VERSION);
-  SSL_CTX_set_options(made.get(), SSL_OP_NO_RENEGOTIATION);
-  SSL_CTX_set_mode(made.get(), SSL_MODE_RELEASE_BUFFERS);
-  SSL_CTX_set_default_passwd_cb(made.get(),
-                                [](char*, int, int, void*) { return 0; });  // nobody would type it
-  const bool has_certificate = SSL_CTX_use_certificate_chain_file(made.get(), certificate_.c_str()) == 1;
-  const bool has_key = has_certificate &&
-                       SSL_CTX_use_PrivateKey_file(made.get(), key_.c_str(), SSL_FILETYPE_PEM) == 1 &&
-                       SSL_CTX_check_private_key(made.get()) == 1;
-  ERR_clear_error();
-  if (!has_certificate)
-    throw std::invalid_argument{certificate_.string() +
-                                " cannot be read; expected a certificate for clients, as PEM"};
-  if (!has_key)
-    throw std::invalid_argument{key_.string() + " cannot be read; expected the key of " +
-                                certificate_.string() + ", as PEM and without a password"};
-  return made;
-}
+    : context_{load_client_port_context({std::move(certificate), std::move(key), {}})} {}
 
 std::unique_ptr<client_sink> tls_clients::in_front_of(std::unique_ptr<client_sink> plain) {
   const std::lock_guard lock{mutex_};
-  if (const auto now = std::chrono::steady_clock::now(); now >= looks_at_) {
-    looks_at_ = now + std::chrono::seconds{1};
-    if (const auto times = times_now(); times != read_at_)
-      contain("the new certificate for clients", [&] { context_ = read(), read_at_ = times; });
+  if (const auto now = std::chrono::steady_clock::now(); now >= next_reload_check_) {
+    next_reload_check_ = now + std::chrono::seconds{1};
+    contain("reloading the certificate of the client port", [&] { context_.reload_if_changed(); });
   }
-  return std::make_unique<tls_sink>(context_, std::move(plain));
+  return std::make_unique<tls_sink>(context_.current(), std::move(plain));
 }
 
 }  // namespace bulwark::kv

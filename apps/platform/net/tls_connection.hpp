@@ -13,48 +13,50 @@
 
 namespace bulwark::cluster {
 
-/// Nothing was sent, as who answers is not who was expected.
+/// Reports that the server is not the expected one. No data has been sent to it.
 struct wrong_peer : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-/// A connection by TLS 1.3 for one line in each direction. Each function waits for at most `limit`, and
-/// throws std::runtime_error that says why it has failed. Not thread-safe.
+/// Exchanges one line in each direction over TLS 1.3. Each function waits for at most `timeout`, and throws
+/// std::runtime_error with the cause if it fails. The class is not thread-safe.
 class tls_connection {
  public:
   static constexpr std::size_t bytes_max = 4u << 20;
 
-  /// Shows the certificate of `own`, if that has one. The other end must have one from the authority of `own`
-  /// or, if that has none, from the one whose key is `authority_key`; else it throws wrong_peer.
-  static tls_connection dial(const peer_address& to, const tls_files& own, const std::string& authority_key,
-                             std::chrono::milliseconds limit);
-  /// Takes anybody.
-  static tls_connection accept(unique_fd socket, const tls_files& own, std::chrono::milliseconds limit);
+  /// Connects, and presents the certificate in `own` if there is one. The server's certificate must come from
+  /// the CA in `own` or, if `own` has no CA, from the CA whose key has the fingerprint `authority_key`.
+  /// Throws wrong_peer otherwise.
+  static tls_connection dial(const peer_address& address, const tls_files& own,
+                             const std::string& authority_key, std::chrono::milliseconds timeout);
+  /// Accepts any client, with or without a certificate. The caller must authorize it.
+  static tls_connection accept(unique_fd socket, const tls_files& own, std::chrono::milliseconds timeout);
 
-  /// Who holds the key that the other end has shown; empty if it has shown none.
+  /// Returns the names and the key of the peer's certificate. They are empty if it has presented none.
   [[nodiscard]] certificate_holder peer() const;
-  /// The authority stands behind its names.
+  /// Returns whether the CA has certified the peer's names.
   [[nodiscard]] bool is_vouched_for() const;
   [[nodiscard]] std::string own_host() const;
   [[nodiscard]] std::string peer_host() const;
 
-  void send(const std::string& line, std::chrono::milliseconds limit);
-  [[nodiscard]] std::string receive(std::chrono::milliseconds limit);
+  void send(const std::string& line, std::chrono::milliseconds timeout);
+  [[nodiscard]] std::string receive(std::chrono::milliseconds timeout);
 
  private:
   struct impl;
-  explicit tls_connection(std::shared_ptr<impl> made) : impl_{std::move(made)} {}
+  explicit tls_connection(std::shared_ptr<impl> state) : impl_{std::move(state)} {}
 
   std::shared_ptr<impl> impl_;
 };
 
-/// Why no connection to it can be made; empty if one can.
-[[nodiscard]] std::string connection_error_for(const peer_address& where, std::chrono::milliseconds limit);
+/// Tries a TCP connection. Returns the error, or an empty string on success.
+[[nodiscard]] std::string connection_error_for(const peer_address& address,
+                                               std::chrono::milliseconds timeout);
 
-/// One for each address that its name has, up to 32; itself if there is none.
-[[nodiscard]] std::vector<peer_address> each_address_of(const peer_address& where);
+/// Resolves the host to at most 32 addresses. Returns the argument itself if it cannot be resolved.
+[[nodiscard]] std::vector<peer_address> each_address_of(const peer_address& address);
 
-/// Reads "host:port", "[::1]:port", or a host alone, which gets `port`. Throws std::invalid_argument.
+/// Parses "host:port", "[::1]:port", or a bare host, which gets `port`. Throws std::invalid_argument.
 [[nodiscard]] peer_address parse_address(const std::string& text, std::uint16_t port = 0);
 
 }  // namespace bulwark::cluster
