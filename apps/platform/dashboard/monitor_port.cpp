@@ -2,58 +2,64 @@
 #include "monitor_port.hpp"
 
 #include <fstream>
+#include <functional>
+#include <optional>
 
 #include "admin/json_fields.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/metrics_view.hpp"
-#include "net/slow_port.hpp"
+#include "net/web_port.hpp"
 #include "page_routes.hpp"
 
 namespace bulwark::node {
 
 namespace {
 
-/// By the control socket. None for other paths.
+/// Answers a probe or a metrics request through the control socket. Returns nothing for other paths.
 std::optional<web_answer> answer_probe(const monitor_options& options, const std::string& path) {
-  const auto told = [&](const std::string& what) {
-    return cluster::ask({options.data, R"({"do":")" + what + "\"}"}, std::chrono::seconds{2}).line;
+  const auto query = [&](const std::string& operation) {
+    return cluster::ask({options.data, R"({"do":")" + operation + "\"}"}, std::chrono::seconds{2}).line;
   };
   const auto& node = options.node;
   if (path == "/metrics")
-    return web_answer{"200 OK", cluster::all_metrics_text({{node, told("status")}}, {{node, told("tree")}},
-                                                          {{node, told("application_metrics")}})};
+    return web_answer{200, cluster::all_metrics_text({{node, query("status")}}, {{node, query("tree")}},
+                                                     {{node, query("application_metrics")}})};
   if (path != "/livez" && path != "/readyz") return std::nullopt;
-  const auto status = cluster::parse_object(told("status"));
+  const auto status = cluster::parse_object(query("status"));
   const auto state = cluster::field<std::string>(status, "state");
-  if (!state) return web_answer{"503 Service Unavailable", "it does not answer\n"};
-  if (path == "/livez" || status.value("ready", false)) return web_answer{"200 OK", "ok\n"};
-  return web_answer{"503 Service Unavailable", *state != "up"                  ? "it is " + *state + '\n'
-                                               : status.at("leader").is_null() ? "it knows no leader\n"
-                                                                               : "it catches up\n"};
+  if (!state) return web_answer{503, "the node does not respond\n"};
+  if (path == "/livez" || status.value("ready", false)) return web_answer{200, "ok\n"};
+  if (*state != "up") return web_answer{503, "the node is " + *state + '\n'};
+  if (status.at("leader").is_null()) return web_answer{503, "the node knows no leader\n"};
+  return web_answer{503, "the node is catching up\n"};
 }
 
-void serve_monitor(const monitor_options& options, const cluster::unique_fd& socket) {
-  const auto asked = read_request(socket);
-  if (!asked) return;
-  const auto of_probe =
-      asked->method == "GET" || asked->method == "HEAD" ? answer_probe(options, asked->path) : std::nullopt;
-  write_answer(socket, *asked, of_probe ? *of_probe : answer_for_page(options, *asked));
+web_answer answer_monitor_request(const monitor_options& options, const web_request& request) {
+  if (request.method == "GET" || request.method == "HEAD") {
+    if (auto answer = answer_probe(options, request.path)) return std::move(*answer);
+  }
+  return answer_for_page(options, request);
 }
 
 }  // namespace
 
-/// So that a page which is open, or a bookmark, finds the node again behind a restart.
 std::uint16_t open_monitor_port(const monitor_options& options) {
-  const auto serve = [options](const cluster::unique_fd& socket) { serve_monitor(options, socket); };
-  if (options.at.port != 0) return open_slow_port(options.at, serve);
-  const auto note = options.data / "monitor.port";
-  if (std::uint16_t last = 0; std::ifstream{note} >> last && last != 0) try {
-      return open_slow_port({options.at.host, last}, serve);
+  const auto open_port = [&](std::uint16_t number) {
+    return net::open_web_port("the monitoring port", {options.at.host, number},
+                              std::bind_front(answer_monitor_request, options));
+  };
+  if (options.at.port != 0) return open_port(options.at.port);
+  // The previous port is reused, so that an open dashboard or a bookmark still works after a restart.
+  const auto port_file = options.data / "monitor.port";
+  if (std::uint16_t previous = 0; std::ifstream{port_file} >> previous && previous != 0) {
+    try {
+      return open_port(previous);
     } catch (const std::runtime_error&) {
-      // Somebody else has it by now.
+      // Another process has taken the port.
     }
-  const auto port = open_slow_port(options.at, serve);
-  std::ofstream{note} << port << '\n';  // if that fails, the next start takes another
+  }
+  const auto port = open_port(0);
+  std::ofstream{port_file} << port << '\n';  // If this fails, the next start picks another port.
   return port;
 }
 

@@ -12,17 +12,18 @@
 namespace bulwark::node {
 
 struct monitor_options {
-  endpoint at;  ///< port 0: the one that it had last, or else any
+  endpoint at;  ///< Port 0 selects the previous port if it is free, and otherwise any free port.
   std::filesystem::path data;
   std::string node;
-  std::string host;    ///< as other nodes know this one
-  caf::actor lookout;  ///< stable reference
+  std::string host;    ///< Other nodes know this node under this host.
+  caf::actor lookout;  ///< Holds a stable reference to the status collector.
   std::shared_ptr<const peer_directory> peers;
-  bool is_insecure = false;     ///< tokens are taken from other machines, too
+  bool is_insecure = false;     ///< Tokens are also accepted from other machines.
   std::string allowed_hosts{};  ///< See node_options.
 };
 
-/// Serves probes, metrics and the page, as open_slow_port() does. Returns the port.
+/// Serves probes, metrics and the dashboard, and returns the port. See net::open_web_port() for lifetime,
+/// limits and errors.
 std::uint16_t open_monitor_port(const monitor_options& options);
 
 }  // namespace bulwark::node

@@ -2,11 +2,14 @@
 #pragma once
 
 #include "monitor_port.hpp"
-#include "net/http_exchange.hpp"
+#include "net/web_port.hpp"
 
 namespace bulwark::node {
 
-/// The files of the page, /look and /change, and who may have them. Blocks.
-[[nodiscard]] web_answer answer_for_page(const monitor_options& options, const web_request& asked);
+using net::web_answer;
+using net::web_request;
+
+/// Serves the dashboard's files, /look and /change, after checking host, origin and token. It blocks.
+[[nodiscard]] web_answer answer_for_page(const monitor_options& options, const web_request& request);
 
 }  // namespace bulwark::node

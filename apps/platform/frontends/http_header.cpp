@@ -57,10 +57,10 @@ const std::string& current_date() {
 }  // namespace
 
 std::optional<http_answer> check_header(request_header& header, const server& listener) {
-  const auto shown = header[header_field::authorization];
+  const auto authorization = header[header_field::authorization];
   constexpr boost::beast::string_view scheme = "Bearer ";
-  if (listener.has_token() &&
-      !(iequals(shown.substr(0, scheme.size()), scheme) && listener.is_token(shown.substr(scheme.size()))))
+  if (listener.has_token() && !(iequals(authorization.substr(0, scheme.size()), scheme) &&
+                                listener.is_token(authorization.substr(scheme.size()))))
     return http_routes::refusal(401, "expected the header \"Authorization: Bearer TOKEN\"");
   const bool is_http_1_1 = header.version() >= 11;
   if (const auto hosts = header.count(header_field::host); hosts > 1 || (hosts == 0 && is_http_1_1))
@@ -75,16 +75,16 @@ std::optional<http_answer> check_header(request_header& header, const server& li
   return listener.has_token() ? std::nullopt : refuse_web_page(header, listener);
 }
 
-std::string header_of(const http_answer& answer, bool keeps_alive) {
-  auto text = "HTTP/1.1 " + std::to_string(answer.status) + ' ';
-  text += boost::beast::http::obsolete_reason(boost::beast::http::int_to_status(answer.status));
-  text.append("\r\nDate: ").append(current_date());
-  text += "\r\nContent-Type: application/json\r\nContent-Length: " + std::to_string(answer.body.size() + 1);
-  if (answer.status == 401) text += "\r\nWWW-Authenticate: Bearer";
-  if (answer.status == 405) text += "\r\nAllow: " + answer.allowed_methods;
-  if (answer.status == 503) text += "\r\nRetry-After: 1";
-  text += keeps_alive ? "\r\nConnection: keep-alive\r\n\r\n" : "\r\nConnection: close\r\n\r\n";
-  return text;
+net::response_header header_of(const http_answer& answer, bool keeps_alive) {
+  net::response_header header{answer.status};
+  header.add("Date", current_date());
+  header.add("Content-Type", "application/json");
+  header.add("Content-Length", std::to_string(answer.body.size()));
+  if (answer.status == 401) header.add("WWW-Authenticate", "Bearer");
+  if (answer.status == 405) header.add("Allow", answer.allowed_methods);
+  if (answer.status == 503) header.add("Retry-After", "1");
+  header.add("Connection", keeps_alive ? "keep-alive" : "close");
+  return header;
 }
 
 }  // namespace bulwark::fronts

@@ -3,10 +3,10 @@
 
 #include <boost/beast/http/message.hpp>
 #include <optional>
-#include <string>
 
 #include "bulwark/parts/http_routes.hpp"
 #include "front_server.hpp"
+#include "net/http_connection.hpp"
 
 namespace bulwark::fronts {
 
@@ -15,7 +15,7 @@ namespace bulwark::fronts {
 [[nodiscard]] std::optional<http_answer> check_header(boost::beast::http::request_header<>& header,
                                                       const server& listener);
 
-/// Returns the status line and the header of an answer whose body is followed by a line break.
-[[nodiscard]] std::string header_of(const http_answer& answer, bool keeps_alive);
+/// Returns the status line and the header fields for an answer.
+[[nodiscard]] net::response_header header_of(const http_answer& answer, bool keeps_alive);
 
 }  // namespace bulwark::fronts

@@ -10,46 +10,46 @@ namespace {
 
 constexpr int json_depth_max = 64;
 
-// NOLINTBEGIN(misc-no-recursion): as deep as the value
+// NOLINTBEGIN(misc-no-recursion): The recursion is only as deep as the value.
 
-json_value taken_from(nlohmann::json& from, int depth) {
-  if (depth > json_depth_max) throw json_mismatch{"this JSON is nested deeper than 64 levels"};
-  if (from.is_boolean()) return {from.get<bool>()};
-  if (from.is_number_unsigned()) return {from.get<std::uint64_t>()};
-  if (from.is_number_integer()) return {from.get<std::int64_t>()};
-  if (from.is_number()) return {from.get<double>()};
-  if (from.is_string()) return {std::move(from.get_ref<std::string&>())};
-  if (from.is_array()) {
-    json_value::list all;
-    for (auto& one : from) all.push_back(taken_from(one, depth + 1));
-    return {std::move(all)};
+json_value take_json_value(nlohmann::json& source, int depth) {
+  if (depth > json_depth_max) throw json_mismatch{"the JSON is nested deeper than 64 levels"};
+  if (source.is_boolean()) return {source.get<bool>()};
+  if (source.is_number_unsigned()) return {source.get<std::uint64_t>()};
+  if (source.is_number_integer()) return {source.get<std::int64_t>()};
+  if (source.is_number()) return {source.get<double>()};
+  if (source.is_string()) return {std::move(source.get_ref<std::string&>())};
+  if (source.is_array()) {
+    json_value::list elements;
+    for (auto& element : source) elements.push_back(take_json_value(element, depth + 1));
+    return {std::move(elements)};
   }
-  if (!from.is_object()) return {};
-  json_value::object all;
-  for (auto& [name, one] : from.get_ref<nlohmann::json::object_t&>())
-    all.push_back({name, taken_from(one, depth + 1)});
-  return {std::move(all)};
+  if (!source.is_object()) return {};
+  json_value::object members;
+  for (auto& [name, member] : source.get_ref<nlohmann::json::object_t&>())
+    members.push_back({name, take_json_value(member, depth + 1)});
+  return {std::move(members)};
 }
 
-nlohmann::ordered_json to_be_written(const json_value& what) {
-  using written = nlohmann::ordered_json;
-  const auto convert = []<class Part>(const Part& one) -> written {
-    if constexpr (std::is_same_v<Part, json_value::list>) {
-      written::array_t all;
-      for (const auto& each : one) all.push_back(to_be_written(each));
-      return all;
-    } else if constexpr (std::is_same_v<Part, json_value::object>) {
-      written::object_t all;
-      all.reserve(one.size());
-      for (const auto& [name, each] : one) all.emplace_back(name, to_be_written(each));
-      return all;
-    } else if constexpr (std::is_same_v<Part, std::monostate>) {
+nlohmann::ordered_json to_ordered_json(const json_value& value) {
+  using nlohmann::ordered_json;
+  const auto convert = []<class Content>(const Content& content) -> ordered_json {
+    if constexpr (std::is_same_v<Content, json_value::list>) {
+      ordered_json::array_t elements;
+      for (const auto& element : content) elements.push_back(to_ordered_json(element));
+      return elements;
+    } else if constexpr (std::is_same_v<Content, json_value::object>) {
+      ordered_json::object_t members;
+      members.reserve(content.size());
+      for (const auto& [name, member] : content) members.emplace_back(name, to_ordered_json(member));
+      return members;
+    } else if constexpr (std::is_same_v<Content, std::monostate>) {
       return nullptr;
     } else {
-      return one;
+      return content;
     }
   };
-  return std::visit(convert, what.is);
+  return std::visit(convert, value.is);
 }
 
 // NOLINTEND(misc-no-recursion)
@@ -57,18 +57,18 @@ nlohmann::ordered_json to_be_written(const json_value& what) {
 }  // namespace
 
 json_value read_json(std::string_view text) {
-  nlohmann::json read;
+  nlohmann::json parsed;
   try {
-    read = nlohmann::json::parse(text);
-  } catch (const nlohmann::json::exception& problem) {
-    const std::string_view said = problem.what();  // "[json.exception.parse_error.101] parse error at ..."
-    throw json_mismatch{"this is no JSON:" + std::string{said.substr(said.find(']') + 1, 300)}};
+    parsed = nlohmann::json::parse(text);
+  } catch (const nlohmann::json::exception& error) {
+    const std::string_view message = error.what();  // "[json.exception.parse_error.101] parse error at ..."
+    throw json_mismatch{"invalid JSON:" + std::string{message.substr(message.find(']') + 1, 300)}};
   }
-  return taken_from(read, 0);
+  return take_json_value(parsed, 0);
 }
 
-std::string json_text_of(const json_value& what) {
-  return to_be_written(what).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+std::string json_text_of(const json_value& value) {
+  return to_ordered_json(value).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 }  // namespace bulwark

@@ -8,10 +8,10 @@
 
 namespace bulwark {
 
-/// Throws json_mismatch that says where it is no JSON, or that it is nested deeper than 64 levels.
+/// Parses JSON. Throws json_mismatch with the position of a syntax error, or if nesting exceeds 64 levels.
 [[nodiscard]] json_value read_json(std::string_view text);
 
-/// On one line. What is no UTF-8 becomes U+FFFD, a number that is not finite null.
-[[nodiscard]] std::string json_text_of(const json_value& what);
+/// Formats JSON on one line. Invalid UTF-8 becomes U+FFFD, and a non-finite number becomes null.
+[[nodiscard]] std::string json_text_of(const json_value& value);
 
 }  // namespace bulwark

@@ -18,8 +18,14 @@ namespace {
 
 using bound_line_handler = std::function<later<std::string>(const std::string& line)>;
 
-std::string error_line(const caf::error& why) {
-  return std::string{"ERROR "} + to_string(outcome_of(why)) + ' ' + one_line(error_sentence(why));
+std::string error_line(const caf::error& error) {
+  return std::string{"ERROR "} + to_string(outcome_of(error)) + ' ' + one_line(error_sentence(error));
+}
+
+std::string response_line(caf::expected<std::string> result) {
+  if (!result) return error_line(result.error());
+  if (result->find_first_of("\r\n") != std::string::npos) return one_line(*result);
+  return std::move(*result);
 }
 
 /// A web page can make a browser send these requests without asking first.
@@ -29,162 +35,166 @@ bool is_browser_request(std::string_view line) {
   return has_method && (line.ends_with(" HTTP/1.1") || line.ends_with(" HTTP/1.0"));
 }
 
-/// Several lines are at work at a time, and answered in their order. Each that was begun is answered before
-/// the connection is ended from this side.
+/// Handles several lines concurrently, and responds in request order. Every dispatched line gets its response
+/// before the server closes the connection.
 class line_connection final : public fronts::connection {
  public:
-  line_connection(std::shared_ptr<fronts::server> of, fronts::tcp::socket given,
-                  std::shared_ptr<const bound_line_handler> obey)
-      : connection{std::move(of), std::move(given)},
-        obey_{std::move(obey)},
-        is_admitted_{!home_->has_token()} {}
+  line_connection(const std::shared_ptr<fronts::server>& owner, net::tcp::socket socket,
+                  std::shared_ptr<const bound_line_handler> handler)
+      : connection{owner, std::move(socket)},
+        handler_{std::move(handler)},
+        is_authenticated_{!frontend_.has_token()} {}
 
   void start() override {
-    expect_request();
-    go_on();
+    restart_idle_timeout();
+    advance();
   }
 
   void on_drain(bool) override {
-    ends_ = true;
-    go_on();
+    is_finishing_ = true;
+    advance();
   }
 
  private:
-  static constexpr std::size_t open_max = 64;
+  static constexpr std::size_t pending_max = 64;
   static constexpr std::size_t unwritten_max = 64u << 10;
 
-  using input_piece = std::array<char, 16'384>;
+  using read_buffer = std::array<char, 16'384>;
 
-  struct open_line {
+  struct pending_line {
     std::size_t bytes = 0;
     std::optional<std::string> answer{};
   };
 
   [[nodiscard]] bool has_room() const {
-    return !ends_ && open_.size() < open_max && unwritten_.size() < unwritten_max;
+    return !is_finishing_ && pending_.size() < pending_max && unwritten_.size() < unwritten_max;
   }
 
-  void go_on() {
-    if (is_parting() || !is_open()) return;
-    for (; !open_.empty() && open_.front().answer; open_.pop_front()) {
-      (unwritten_ += *open_.front().answer) += '\n';
-      open_bytes_ -= open_.front().bytes;
-      if (open_.size() == 1) expect_request();
+  void advance() {
+    if (is_closing()) return;
+    for (; !pending_.empty() && pending_.front().answer; pending_.pop_front()) {
+      (unwritten_ += *pending_.front().answer) += '\n';
+      pending_bytes_ -= pending_.front().bytes;
+      if (pending_.size() == 1) restart_idle_timeout();
     }
-    const bool needs_more = take_lines();
-    if (!open_.empty() && open_.front().answer) return go_on();
+    const bool needs_input = dispatch_lines();
+    if (!pending_.empty() && pending_.front().answer) return advance();
     write();
-    if (ends_ && open_.empty() && output_.empty()) return part();
-    if (needs_more) read();
+    if (is_finishing_ && pending_.empty() && output_.empty()) return close_gracefully();
+    if (needs_input) read();
   }
 
-  /// True if there is room for a further one, and none is there.
-  bool take_lines() {
-    std::string_view left = input_;
+  /// Dispatches the complete lines in the input. Returns true if there is room for more.
+  bool dispatch_lines() {
+    std::string_view remaining = input_;
     while (has_room()) {
-      const auto end = left.find('\n', std::exchange(without_end_, 0));
-      if (end == std::string_view::npos) without_end_ = left.size();
-      if (std::min(end, left.size()) > home_->options.request_bytes_max)
+      const auto end = remaining.find('\n', std::exchange(scanned_bytes_, 0));
+      if (end == std::string_view::npos) scanned_bytes_ = remaining.size();
+      if (std::min(end, remaining.size()) > frontend_.options.request_bytes_max)
         refuse(caf::sec::invalid_argument, "the line is too long; expected at most " +
-                                               std::to_string(home_->options.request_bytes_max) + " bytes");
-      if (ends_ || end == std::string_view::npos) break;
-      auto line = left.substr(0, end);
-      left.remove_prefix(end + 1);
+                                               std::to_string(frontend_.options.request_bytes_max) +
+                                               " bytes");
+      if (is_finishing_ || end == std::string_view::npos) break;
+      auto line = remaining.substr(0, end);
+      remaining.remove_prefix(end + 1);
       if (line.ends_with('\r')) line.remove_suffix(1);
-      begin(line);
+      dispatch_line(line);
     }
-    input_.erase(0, input_.size() - left.size());
+    input_.erase(0, input_.size() - remaining.size());
     if (input_.empty()) std::string{}.swap(input_);
-    if (!holds(input_.size() + open_bytes_) && !ends_) refuse(service_error::overloaded, "the front is full");
-    ends_ = ends_ || (has_ended_input_ && has_room());
+    if (!set_buffered_bytes(input_.size() + pending_bytes_) && !is_finishing_)
+      refuse(service_error::overloaded, "the frontend's request buffers are full");
+    is_finishing_ = is_finishing_ || (is_input_closed_ && has_room());
     return has_room();
   }
 
-  void begin(std::string_view line) {
+  void dispatch_line(std::string_view line) {
     if (std::exchange(is_first_line_, false) && is_browser_request(line))
-      return refuse(caf::sec::invalid_argument, "this port takes lines, not HTTP");
-    if (!is_admitted_) {
-      is_admitted_ = line.starts_with("TOKEN ") && home_->is_token(line.substr(6));
-      return is_admitted_ ? open_.push_back({0, "OK"})
-                          : refuse(caf::sec::invalid_argument, "expected TOKEN and the token");
+      return refuse(caf::sec::invalid_argument, "this port uses a line protocol, not HTTP");
+    if (!is_authenticated_) {
+      is_authenticated_ = line.starts_with("TOKEN ") && frontend_.is_token(line.substr(6));
+      if (!is_authenticated_)
+        return refuse(caf::sec::invalid_argument,
+                      "authentication failed; the first line must be TOKEN and a valid token");
+      pending_.push_back({0, "OK"});
+      return;
     }
-    open_bytes_ += line.size();
-    work<std::string>(
-        [obey = obey_, text = std::string{line}] { return (*obey)(text); },
-        [this, its = &open_.emplace_back(open_line{line.size()})](caf::expected<std::string> got) {
-          const bool is_line = got && got->find_first_of("\r\n") == std::string::npos;
-          its->answer = is_line ? std::move(*got) : got ? one_line(*got) : error_line(got.error());
-          go_on();
-        });
+    pending_bytes_ += line.size();
+    work<std::string>([handler = handler_, text = std::string{line}] { return (*handler)(text); },
+                      [this, pending = &pending_.emplace_back(pending_line{line.size()})](
+                          caf::expected<std::string> result) {
+                        pending->answer = response_line(std::move(result));
+                        advance();
+                      });
   }
 
   template <class Code>
-  void refuse(Code code, const std::string& why) {
-    open_.push_back({0, error_line(caf::make_error(code, why))});
-    ends_ = true;
+  void refuse(Code code, const std::string& reason) {
+    pending_.push_back({0, error_line(caf::make_error(code, reason))});
+    is_finishing_ = true;
   }
 
   void read() {
     if (std::exchange(is_reading_, true)) return;
     if (stream_.has_tls()) {
-      const auto piece = std::make_shared<input_piece>();
-      return stream_.async_read_some(boost::asio::buffer(*piece), [this, self = shared_from_this(), piece](
-                                                                      auto problem, std::size_t bytes) {
-        guarded([&] { take(problem, {piece->data(), bytes}); });
-      });
+      const auto chunk = std::make_shared<read_buffer>();
+      return stream_.async_read_some(boost::asio::buffer(*chunk),
+                                     [this, self = shared_from_this(), chunk](auto error, std::size_t bytes) {
+                                       guarded([&] { on_read(error, {chunk->data(), bytes}); });
+                                     });
     }
-    // Without a buffer of its own while it waits: most connections do.
-    stream_.socket.async_wait(
-        fronts::tcp::socket::wait_read, [this, self = shared_from_this()](auto problem) {
-          input_piece piece;
-          if (!problem) stream_.socket.non_blocking(true, problem);
-          const auto bytes = problem ? 0 : stream_.socket.read_some(boost::asio::buffer(piece), problem);
-          guarded([&] { take(problem, {piece.data(), bytes}); });
-        });
+    // Most connections are idle, so a connection holds no buffer while it waits.
+    stream_.socket.async_wait(net::tcp::socket::wait_read, [this, self = shared_from_this()](auto error) {
+      read_buffer chunk;
+      if (!error) stream_.socket.non_blocking(true, error);
+      const auto bytes = error ? 0 : stream_.socket.read_some(boost::asio::buffer(chunk), error);
+      guarded([&] { on_read(error, {chunk.data(), bytes}); });
+    });
   }
 
-  void take(boost::system::error_code problem, std::string_view piece) {
+  void on_read(boost::system::error_code error, std::string_view chunk) {
     is_reading_ = false;
-    if (is_parting() || !is_open()) return;
-    input_ += piece;
-    has_ended_input_ = problem == boost::asio::error::eof;
-    problem && !has_ended_input_ && problem != boost::asio::error::would_block ? close() : go_on();
+    if (is_closing()) return;
+    input_ += chunk;
+    is_input_closed_ = error == boost::asio::error::eof;
+    if (error && !is_input_closed_ && error != boost::asio::error::would_block) return close();
+    advance();
   }
 
   void write() {
     if (!output_.empty() || unwritten_.empty()) return;
     output_ = std::exchange(unwritten_, {});
     boost::asio::async_write(stream_, boost::asio::buffer(output_),
-                             [this, self = shared_from_this()](auto problem, std::size_t) {
+                             [this, self = shared_from_this()](auto error, std::size_t) {
                                std::string{}.swap(output_);
-                               if (problem) return close();
-                               guarded([&] { go_on(); });
+                               if (error) return close();
+                               guarded([&] { advance(); });
                              });
   }
 
-  const std::shared_ptr<const bound_line_handler> obey_;
+  const std::shared_ptr<const bound_line_handler> handler_;
   std::string input_;
-  std::size_t without_end_ = 0;  ///< so many of its first bytes are known to end no line
-  std::deque<open_line> open_;
-  std::size_t open_bytes_ = 0;
+  std::size_t scanned_bytes_ = 0;  ///< This prefix of the input is known to contain no line break.
+  std::deque<pending_line> pending_;
+  std::size_t pending_bytes_ = 0;
   std::string unwritten_;
-  std::string output_;  ///< being written
-  bool is_admitted_;
+  std::string output_;  ///< Holds the data of the write in progress.
+  bool is_authenticated_;
   bool is_first_line_ = true;
   bool is_reading_ = false;
-  bool has_ended_input_ = false;
-  bool ends_ = false;  ///< no further line is begun
+  bool is_input_closed_ = false;
+  bool is_finishing_ = false;  ///< No more lines are dispatched.
 };
 
 }  // namespace
 
-application_part line_front(line_handler obey, front_options options) {
+application_part line_front(line_handler handler, front_options options) {
   return fronts::front_part(
       "lines", std::make_shared<front_options>(std::move(options)),
-      [obey = std::move(obey)](const services& names) {
-        return [bound = std::make_shared<const bound_line_handler>(std::bind_front(obey, names))](
-                   std::shared_ptr<fronts::server> of, fronts::tcp::socket socket) {
-          return std::make_shared<line_connection>(std::move(of), std::move(socket), bound);
+      [handler = std::move(handler)](const services& names) {
+        return [bound = std::make_shared<const bound_line_handler>(std::bind_front(handler, names))](
+                   const std::shared_ptr<fronts::server>& owner, net::tcp::socket socket) {
+          return std::make_shared<line_connection>(owner, std::move(socket), bound);
         };
       });
 }

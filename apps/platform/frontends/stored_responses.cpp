@@ -15,40 +15,42 @@ namespace bulwark::fronts {
 
 namespace {
 
-[[maybe_unused]] const bool knows_given_answers = detail::declare_block<bulwark_messages>("bulwark's fronts");
+[[maybe_unused]] const bool are_frontend_messages_declared =
+    detail::declare_block<bulwark_messages>("bulwark's fronts");
 
 constexpr std::size_t swept_per_request = 8, swept_when_full = 1024;
-/// The other half of a state's sessions is left for those of the application.
+/// The other half of a state's sessions is reserved for the application.
 constexpr std::uint64_t sessions_trusted = consensus::session_limits{}.sessions_max / 2;
 
-void forget_answer(stored_responses& all, std::map<std::string, given_answer>::iterator which) {
-  all.by_key.before_change(which->first);
-  all.by_place.before_change(which->second.place);
-  all.bytes -= which->second.body.size();
-  all.by_place.erase(which->second.place);
-  all.by_key.erase(which);
+void forget_answer(stored_responses& state, std::map<std::string, given_answer>::iterator entry) {
+  state.by_key.before_change(entry->first);
+  state.by_place.before_change(entry->second.place);
+  state.bytes -= entry->second.body.size();
+  state.by_place.erase(entry->second.place);
+  state.by_key.erase(entry);
 }
 
-void keep_to_bounds(stored_responses& all) {
-  while (all.by_key.size() > stored_responses::count_max || all.bytes > stored_responses::bytes_max)
-    forget_answer(all, all.by_key.find(all.by_place.begin()->second));
+void evict_oldest_answers(stored_responses& state) {
+  while (state.by_key.size() > stored_responses::count_max || state.bytes > stored_responses::bytes_max)
+    forget_answer(state, state.by_key.find(state.by_place.begin()->second));
 }
 
 template <class Message>
-auto tell_given_answers(const caf::actor& state, Message what) {
-  return ask(state, std::chrono::seconds{10}, std::move(what)).retry({.is_repeatable = true});
+auto submit_to_stored_responses(const caf::actor& state, Message command) {
+  return ask(state, std::chrono::seconds{10}, std::move(command)).retry({.is_repeatable = true});
 }
 
-http_answer in_doubt_for(const std::string& why) {
-  return http_routes::failure(caf::make_error(service_error::partly_done, why));
+http_answer unknown_outcome_answer(const std::string& reason) {
+  return http_routes::failure(caf::make_error(service_error::partly_done, reason));
 }
 
-given_answer as_remembered(std::uint64_t attempt, const http_answer& got) {
-  if (got.status == 503) return {attempt};
-  const auto kept = got.body.size() <= stored_responses::body_bytes_max
-                        ? got
-                        : in_doubt_for("this key was answered before, with more than can be remembered");
-  return {attempt, kept.status, kept.body};
+given_answer to_stored_answer(std::uint64_t attempt, const http_answer& answer) {
+  if (answer.status == 503) return {attempt};
+  const auto stored =
+      answer.body.size() <= stored_responses::body_bytes_max
+          ? answer
+          : unknown_outcome_answer("this key was answered before, with more than can be remembered");
+  return {attempt, stored.status, stored.body};
 }
 
 given_answer begin_in_version_1(stored_responses& state, const begin_once& request) {
@@ -58,7 +60,7 @@ given_answer begin_in_version_1(stored_responses& state, const begin_once& reque
   state.by_place.before_change(begun.place);
   state.by_key[request.key] = begun;
   state.by_place[begun.place] = request.key;
-  keep_to_bounds(state);
+  evict_oldest_answers(state);
   return begun;
 }
 
@@ -94,15 +96,15 @@ given_answer begin_in_version_2(stored_responses& state, const begin_once& reque
   return entry;
 }
 
-later<http_answer> run_and_remember(const caf::actor& state, const begin_once& request, bool is_first_attempt,
-                                    const later<http_answer>& work) {
+later<http_answer> run_and_store(const caf::actor& state, const begin_once& request, bool is_first_attempt,
+                                 const later<http_answer>& work) {
   return work.then([=](const http_answer& answer) -> later<http_answer> {
     const bool stays_open =
         request.uses_session && (answer.status == 504 || (answer.status == 503 && !is_first_attempt));
     if (stays_open) return answer;
-    // If this is lost, a repetition is told that the outcome is unknown.
-    return tell_given_answers(state,
-                              end_once{request.key, as_remembered(request.attempt, answer), request.id})
+    // If this command is lost, a retry of the request gets the outcome "unknown".
+    return submit_to_stored_responses(
+               state, end_once{request.key, to_stored_answer(request.attempt, answer), request.id})
         .otherwise([](const caf::error&) { return false; })
         .then([answer](bool) { return answer; });
   });
@@ -110,41 +112,42 @@ later<http_answer> run_and_remember(const caf::actor& state, const begin_once& r
 
 }  // namespace
 
-given_answer stored_responses::apply(const begin_once& what, const consensus::apply_context& context) {
-  // The time of the log moves in small steps, so one wrong clock does not expire all keys at once.
+given_answer stored_responses::apply(const begin_once& command, const consensus::apply_context& context) {
+  // Log time advances in small steps, so one wrong clock does not expire all keys at once.
   const std::int64_t log_ms = context.log_time.count();
-  const auto now_ms = std::min(what.now_ms, log_ms);
-  if (!what.id.empty()) expire_answers(*this, what, now_ms);
-  if (const auto known = by_key.find(what.key); known != by_key.end()) return known->second;
-  if (what.id.empty()) return begin_in_version_1(*this, what);
-  auto reply = begin_in_version_2(*this, what, now_ms, std::max(what.now_ms, log_ms) + what.retention_ms);
+  const auto now_ms = std::min(command.now_ms, log_ms);
+  if (!command.id.empty()) expire_answers(*this, command, now_ms);
+  if (const auto known = by_key.find(command.key); known != by_key.end()) return known->second;
+  if (command.id.empty()) return begin_in_version_1(*this, command);
+  auto reply =
+      begin_in_version_2(*this, command, now_ms, std::max(command.now_ms, log_ms) + command.retention_ms);
   reply.table_bytes = by_id.bytes;
   return reply;
 }
 
-bool stored_responses::apply(const end_once& what) {
+bool stored_responses::apply(const end_once& command) {
   const auto is_running = [&](const given_answer& entry) {
-    return entry.attempt == what.with.attempt && entry.status == 0;
+    return entry.attempt == command.with.attempt && entry.status == 0;
   };
-  if (const auto* entry = by_id.find(what.id, 0); entry && is_running(*entry)) {
-    if (what.with.status == 0)
-      by_id.erase(what.id);
+  if (const auto* entry = by_id.find(command.id, 0); entry && is_running(*entry)) {
+    if (command.with.status == 0)
+      by_id.erase(command.id);
     else
-      by_id.put(what.id, {entry->attempt, what.with.status, what.with.body, entry->place, entry->route,
-                          entry->expires_ms});
+      by_id.put(command.id, {entry->attempt, command.with.status, command.with.body, entry->place,
+                             entry->route, entry->expires_ms});
     return true;
   }
-  const auto known = by_key.find(what.key);
+  const auto known = by_key.find(command.key);
   if (known == by_key.end() || !is_running(known->second)) return false;
-  if (what.with.status == 0) {
+  if (command.with.status == 0) {
     forget_answer(*this, known);
     return true;
   }
-  by_key.before_change(what.key);
-  known->second.status = what.with.status;
-  known->second.body = what.with.body;
-  bytes += what.with.body.size();
-  keep_to_bounds(*this);
+  by_key.before_change(command.key);
+  known->second.status = command.with.status;
+  known->second.body = command.with.body;
+  bytes += command.with.body.size();
+  evict_oldest_answers(*this);
   return true;
 }
 
@@ -172,12 +175,13 @@ later<http_answer> answer_once(const caf::actor& state, begin_once request, cons
           service_error::overloaded, std::string{"the HTTP frontend has no room for more idempotency keys"}));
     if (known.status != 0) return http_answer{known.status, known.body};
     if (known.attempt == request.attempt)
-      return run_and_remember(state, request, known.verdict != key_verdict::run_again, work);
+      return run_and_store(state, request, known.verdict != key_verdict::run_again, work);
     const bool is_version_1 = known.expires_ms == 0;
     if (is_version_1 && request.uses_session) return work;
-    return in_doubt_for("a request with this key is at work, or its node was lost");
+    return unknown_outcome_answer(
+        "a request with this idempotency key is still in progress, or its node has failed");
   };
-  return tell_given_answers(state, request).then(proceed).otherwise(http_routes::failure);
+  return submit_to_stored_responses(state, request).then(proceed).otherwise(http_routes::failure);
 }
 
 }  // namespace bulwark::fronts

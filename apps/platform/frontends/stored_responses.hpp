@@ -20,23 +20,23 @@ enum class key_verdict : std::uint8_t {
   no_room,
 };
 
-/// A request with an idempotency key, and its answer; status 0 while there is none.
+/// Records a request with an idempotency key, and its response. The status is 0 until there is a response.
 struct given_answer {
-  std::uint64_t attempt = 0;  ///< drawn by whoever does it
+  std::uint64_t attempt = 0;  ///< The node that executes the request picks this random ID.
   std::uint32_t status = 0;
   std::string body{};
-  std::uint64_t place = 0;  ///< in the order of their coming
+  std::uint64_t place = 0;  ///< Orders the entries by arrival.
 
   // Version 2
   std::uint64_t route = 0;
   std::int64_t expires_ms = 0;
   key_verdict verdict = key_verdict::none;
-  std::uint64_t table_bytes = 0;  ///< Is only set in a reply.
+  std::uint64_t table_bytes = 0;  ///< This field is set only in a reply.
 
   [[nodiscard]] std::size_t size() const noexcept { return body.size(); }
 };
 
-/// Answered with what there is for the key: this attempt, unless another came first.
+/// Claims a key for an attempt. The reply is the key's entry, which names another attempt if that came first.
 struct begin_once {
   using answer = given_answer;
   std::string key{};
@@ -51,7 +51,7 @@ struct begin_once {
   std::int64_t now_ms = 0;
 };
 
-/// With status 0 nothing was done, and the key is free again.
+/// Stores the response of an attempt. Status 0 means that nothing was executed, and releases the key.
 struct end_once {
   using answer = bool;
   std::string key{};
@@ -61,8 +61,8 @@ struct end_once {
 
 BULWARK_FIELDS(consensus::expiring_table<given_answer>)
 
-/// The replicated state by which a request is done at most once. Version 1 forgets the oldest keys beyond its
-/// bounds. Version 2 remembers them by time.
+/// This replicated state ensures that a request is executed at most once. Version 1 evicts the oldest keys
+/// when it exceeds its limits. Version 2 keeps keys until they expire.
 struct stored_responses {
   using commands = consensus::message_list<begin_once, end_once>;
   using queries = consensus::message_list<>;
@@ -72,16 +72,16 @@ struct stored_responses {
   static constexpr std::size_t bytes_max = 64u << 20;
   static constexpr std::size_t body_bytes_max = 256u << 10;
 
-  given_answer apply(const begin_once& what, const consensus::apply_context& context = {});
-  /// False if that attempt is not at work.
-  bool apply(const end_once& what);
+  given_answer apply(const begin_once& command, const consensus::apply_context& context = {});
+  /// Returns false if the attempt is not in progress.
+  bool apply(const end_once& command);
 
   std::unique_ptr<consensus::state_cursor> begin_save(const form_part& schema);
   std::unique_ptr<consensus::state_restorer> begin_restore(const form_part& schema);
 
   consensus::large_map<std::string, given_answer> by_key{};
   consensus::large_map<std::uint64_t, std::string> by_place{};
-  std::uint64_t bytes = 0;  ///< of all bodies
+  std::uint64_t bytes = 0;  ///< Sums the sizes of the bodies in `by_key`.
 
   // Version 2
   consensus::expiring_table<given_answer> by_id{};
@@ -90,7 +90,7 @@ struct stored_responses {
 };
 BULWARK_FIELDS(stored_responses)
 
-/// Starts `work` unless `state` knows the key; then the answer is that of the first time.
+/// Starts `work` unless `state` knows the key. In that case, the stored response is returned.
 [[nodiscard]] later<http_answer> answer_once(const caf::actor& state, begin_once request,
                                              const later<http_answer>& work);
 

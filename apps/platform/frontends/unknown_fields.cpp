@@ -15,7 +15,7 @@ const json_value* find_json_member(const json_value& object, std::string_view na
   return nullptr;
 }
 
-// NOLINTNEXTLINE(misc-no-recursion): as deep as the schema
+// NOLINTNEXTLINE(misc-no-recursion): The recursion is only as deep as the schema.
 void drop_unknown_fields(json_value& value, const json_value* schema) {
   if (!schema) return;
   if (auto* elements = std::get_if<json_value::list>(&value.is))

@@ -3,14 +3,15 @@
 
 #include <functional>
 
+#include "bulwark/actors/core/peer_address.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
-#include "bulwark/node/options.hpp"
 
 namespace bulwark::node {
 
-/// A port for requests that are rare and may wait: each connection gets a thread, 64 at most; more are
-/// closed. It stays open until the process ends, whatever becomes of the node's actors. Returns the port.
-/// Throws std::runtime_error if it cannot listen.
-std::uint16_t open_slow_port(const endpoint& at, std::function<void(cluster::unique_fd)> serve);
+/// Opens a port for infrequent requests whose handler blocks on the socket, such as the admin port. Each
+/// connection gets a thread, and connections beyond 64 are closed. The port does not depend on any actor, and
+/// stays open until the process exits. Returns the port number. Throws std::runtime_error if it cannot
+/// listen.
+std::uint16_t open_slow_port(const peer_address& address, std::function<void(cluster::unique_fd)> serve);
 
 }  // namespace bulwark::node

@@ -10,32 +10,39 @@
 
 namespace bulwark {
 
-/// How the HTTP frontend remembers idempotency keys. Keyed services and jobs have their own options.
+/// Controls how the HTTP frontend stores idempotency keys. Keyed services and jobs have their own options.
 struct idempotency_options {
   duration retention = std::chrono::hours{24};
-  std::uint64_t bytes_max =
-      1u << 30;  ///< Once the keys and their answers take this much, new keys are refused.
+  /// New keys are rejected once the stored keys and responses reach this size.
+  std::uint64_t bytes_max = 1u << 30;
 };
 
-/// Of a way in for clients. Nodes take the first seven as options, too: `--http-port`, `--lines-base-port` …
+/// Configures a frontend. The first seven fields are also node options, such as `--http-port` and
+/// `--lines-base-port`.
 struct front_options {
-  std::uint16_t port = 0;          ///< 0: see base_port
-  std::uint16_t base_port = 0;     ///< node N listens at this plus N. With neither, the front is off
-  std::string host = "127.0.0.1";  ///< an IP address; if other machines reach it, a token or tls_ca is needed
-  std::string token_file{};        ///< holds what clients must show: 16 to 1024 letters, digits and the like
-  std::string tls_cert{};          ///< file in PEM; with it and the next, clients speak TLS
+  std::uint16_t port = 0;  ///< If this is 0, `base_port` applies.
+  /// Node N listens on this port plus N. If both ports are 0, the frontend is disabled.
+  std::uint16_t base_port = 0;
+  /// The frontend listens on this IP address. A non-loopback address requires `token_file` or `tls_ca`.
+  std::string host = "127.0.0.1";
+  /// This file holds the token that clients must send: 16 to 1024 printable ASCII characters without spaces.
+  std::string token_file{};
+  /// This PEM file holds the server certificate. Together with `tls_key`, it enables TLS.
+  std::string tls_cert{};
   std::string tls_key{};
-  std::string tls_ca{};  ///< file in PEM; clients must show a certificate that this authority has issued
+  std::string tls_ca{};  ///< Clients must present a certificate from the CA in this PEM file.
   std::size_t connections_max = 16'384;
-  std::size_t request_bytes_max = 1u << 20;     ///< of a body, or a line
-  std::size_t buffered_bytes_max = 256u << 20;  ///< of all requests that are being read or handled
+  std::size_t request_bytes_max = 1u << 20;  ///< Limits one body or one line.
+  /// Limits the total size of all requests that are being read or handled.
+  std::size_t buffered_bytes_max = 256u << 20;
   duration answer_limit = std::chrono::seconds{10};
-  duration idle_limit = std::chrono::minutes{5};  ///< a connection that brings no whole request is closed
+  /// A connection is closed if no complete request arrives within this time.
+  duration idle_limit = std::chrono::minutes{5};
   idempotency_options idempotency{};
   /// Lets clients send a new JSON field before all nodes know it. A misspelt field then goes unnoticed, too.
   bool ignores_unknown_fields = false;
-  /// Public DNS names, with commas, under which an HTTP frontend without a token or TLS is served at its own
-  /// port.
+  /// Lists, separated by commas, the public DNS names under which clients may reach the port of an HTTP
+  /// frontend that has neither a token nor TLS.
   std::string allowed_hosts{};
 };
 

@@ -17,18 +17,19 @@
 
 namespace bulwark {
 
-/// What a front offers, made once its node runs.
+/// Creates routes for a frontend. It is called when the node starts.
 using http_offer = std::function<std::vector<http_route>(const services& names)>;
 
-/// HTTP/1.1 with JSON, and an OpenAPI page; see docs/fronts.md. Only what is offered can be called.
+/// Returns an HTTP/1.1 frontend with JSON bodies and an OpenAPI document. Clients can call only the offered
+/// routes. See docs/fronts.md.
 [[nodiscard]] application_part http_front(std::vector<http_offer> offers, front_options options = {});
 
 namespace detail {
 
-/// The front's own limit is what counts.
+/// This timeout is long so that front_options::answer_limit takes effect first.
 inline constexpr duration offer_limit = std::chrono::hours{1};
 
-/// Throws std::invalid_argument with `name` and the error.
+/// Returns the actor, or throws std::invalid_argument with `name` and the error.
 [[nodiscard]] caf::actor offered(const caf::expected<caf::actor>& found, const std::string& name);
 
 template <class Message, class... Commands>
@@ -36,19 +37,19 @@ constexpr bool is_among(consensus::message_list<Commands...>) {
   return (std::is_same_v<Message, Commands> || ...);
 }
 
-/// `send(call, message)` gives a later<Answer>.
+/// `send(call, message)` must return a later<Answer>.
 template <class Message, class Answer, class Send>
-http_route route_for(const std::string& below, bool is_once, Send send) {
-  constexpr bool has_field = requires(Message one) { one.idempotency_key = std::string{}; };
-  return {.path = below + '/' + std::string{short_name_of_type<Message>()},
+http_route route_for(const std::string& prefix, bool deduplicates, Send send) {
+  constexpr bool has_field = requires(Message message) { message.idempotency_key = std::string{}; };
+  return {.path = prefix + '/' + std::string{short_name_of_type<Message>()},
           .request_schema = json_schema<Message>(),
           .answer_schema = json_schema<Answer>(),
-          .takes_idempotency_key = is_once || has_field,
+          .takes_idempotency_key = deduplicates || has_field,
           .call = [send = std::move(send)](const http_call& call) {
-            auto what = from_json<Message>(call.body);
+            auto message = from_json<Message>(call.body);
             if constexpr (has_field)
-              if (!call.idempotency_key.empty()) what.idempotency_key = call.idempotency_key;
-            return send(call, std::move(what)).then([](const Answer& got) { return as_json(got); });
+              if (!call.idempotency_key.empty()) message.idempotency_key = call.idempotency_key;
+            return send(call, std::move(message)).then([](const Answer& result) { return as_json(result); });
           }};
 }
 
@@ -59,66 +60,66 @@ struct job_in_json {
   packed (*read_input)(const json_value&);
   json_value (*write_output)(const packed&);
 };
-[[nodiscard]] std::vector<http_route> job_routes(const job_queue& all, const job_in_json& kind);
+[[nodiscard]] std::vector<http_route> job_routes(const job_queue& queue, const job_in_json& kind);
 
 }  // namespace detail
 
-/// POST BELOW/MESSAGE asks this actor.
+/// POST PREFIX/MESSAGE sends a request to the receiver.
 template <class Message>
-[[nodiscard]] http_route actor_route(const std::string& below, caf::actor whom) {
+[[nodiscard]] http_route actor_route(const std::string& prefix, caf::actor receiver) {
   return detail::route_for<Message, answer_to<Message>>(
-      below, false, [whom = std::move(whom)](const http_call&, Message what) {
-        return ask(whom, detail::offer_limit, std::move(what));
+      prefix, false, [receiver = std::move(receiver)](const http_call&, Message message) {
+        return ask(receiver, detail::offer_limit, std::move(message));
       });
 }
 
-/// POST /services/NAME/MESSAGE asks an instance of that service, rather here than on another node.
+/// POST /services/NAME/MESSAGE sends a request to an instance of the service, preferably on this node.
 template <class... Messages>
 [[nodiscard]] http_offer offer(std::string name) {
   return [name = std::move(name)](const services& names) {
-    auto near = patient_router();
-    near.policy.kind = routing_kind::least_loaded;
-    near.remote_weight = 0.25;  // the way to another node costs more than most handlers
+    auto routing = patient_router();
+    routing.policy.kind = routing_kind::least_loaded;
+    routing.remote_weight = 0.25;  // A round trip to another node costs more than most handlers.
     return std::vector{
-        actor_route<Messages>("/services/" + name, detail::offered(names.router(name, near), name))...};
+        actor_route<Messages>("/services/" + name, detail::offered(names.router(name, routing), name))...};
   };
 }
 
-/// POST /keyed/NAME/KEY/MESSAGE asks the actor of that key.
+/// POST /keyed/NAME/KEY/MESSAGE sends a request to the actor of the key.
 template <class... Messages>
 [[nodiscard]] http_offer offer_keyed(std::string name) {
   return [name = std::move(name)](const services& names) {
-    const auto send = [all = names.keyed(name)](const http_call& call, auto what) {
-      if (call.idempotency_key.empty()) return ask(all[call.key], detail::offer_limit, std::move(what));
-      return ask_once(all[call.key], detail::offer_limit, call.idempotency_key, std::move(what));
+    const auto send = [actors = names.keyed(name)](const http_call& call, auto message) {
+      if (call.idempotency_key.empty()) return ask(actors[call.key], detail::offer_limit, std::move(message));
+      return ask_once(actors[call.key], detail::offer_limit, call.idempotency_key, std::move(message));
     };
     return std::vector{
         detail::route_for<Messages, answer_to<Messages>>("/keyed/" + name + "/{key}", true, send)...};
   };
 }
 
-/// POST /states/NAME/MESSAGE for commands and queries of a replicated state.
+/// POST /states/NAME/MESSAGE runs a command or a query on a replicated state.
 template <consensus::replicable State, class... Messages>
 [[nodiscard]] http_offer offer_state(std::string name) {
   return [name = std::move(name)](const services& names) {
     const auto route = [&, state = consensus::ties_of(names, name).state]<class Message>(const Message*) {
-      const auto below = "/states/" + name;
+      const auto prefix = "/states/" + name;
       if constexpr (detail::is_among<Message>(typename State::commands{})) {
         using reply = consensus::detail::reply_of_command<State, Message>;
-        const auto client = below + '/' + std::string{detail::short_name_of_type<Message>()} + ' ';
+        const auto client = prefix + '/' + std::string{detail::short_name_of_type<Message>()} + ' ';
         auto command =
-            detail::route_for<Message, reply>(below, true, [=](const http_call& call, Message what) {
+            detail::route_for<Message, reply>(prefix, true, [=](const http_call& call, Message message) {
               if (call.idempotency_key.empty())
-                return ask<reply>(state, detail::offer_limit, std::move(what));
+                return ask<reply>(state, detail::offer_limit, std::move(message));
               return ask<reply>(state, detail::offer_limit,
-                                consensus::session_key{client + call.idempotency_key, 1}, std::move(what));
+                                consensus::session_key{client + call.idempotency_key, 1}, std::move(message));
             });
         command.uses_session = true;
         return command;
       } else {
         using reply = consensus::detail::reply_of_query<State, Message>;
-        return detail::route_for<Message, reply>(below, true, [=](const http_call&, Message what) {
-          return ask<reply>(state, detail::offer_limit, std::move(what));
+        return detail::route_for<Message, reply>(prefix, true, [=](const http_call&, Message message) {
+          return ask<reply>(state, detail::offer_limit, std::move(message));
         });
       }
     };
@@ -126,13 +127,13 @@ template <consensus::replicable State, class... Messages>
   };
 }
 
-/// POST /jobs/KIND submits one, GET /jobs/KIND/ID tells what has become of it.
+/// POST /jobs/KIND submits a job, and GET /jobs/KIND/ID returns its state and result.
 template <class Job>
-[[nodiscard]] std::vector<http_route> job_routes(const job_queue& all) {
+[[nodiscard]] std::vector<http_route> job_routes(const job_queue& queue) {
   return detail::job_routes(
-      all, {detail::job_kind_name<Job>(), json_schema<Job>(), json_schema<answer_to<Job>>(),
-            [](const json_value& body) { return pack(from_json<Job>(body)); },
-            [](const packed& got) { return as_json(detail::unpack_result<answer_to<Job>>(got)); }});
+      queue, {detail::job_kind_name<Job>(), json_schema<Job>(), json_schema<answer_to<Job>>(),
+              [](const json_value& body) { return pack(from_json<Job>(body)); },
+              [](const packed& result) { return as_json(detail::unpack_result<answer_to<Job>>(result)); }});
 }
 
 template <class Job>

@@ -17,26 +17,27 @@ namespace consensus {
 struct replicated_state;
 }
 
-/// A request, taken apart.
+/// Holds a parsed request, as the handler of a route receives it.
 struct http_call {
-  std::string key{};  ///< what stands for {key} in the path
+  std::string key{};  ///< Holds the decoded path segment that matches {key}.
   std::string idempotency_key{};
   std::map<std::string, std::string> query{};
   json_value body{};
 };
 
-/// One thing that can be called.
+/// Describes one HTTP endpoint and its handler.
 struct http_route {
   std::string method = "POST";
-  std::string path{};           ///< "/keyed/cart/{key}/add"
-  json_value request_schema{};  ///< null: it takes no body
+  std::string path{};           ///< An example is "/keyed/cart/{key}/add".
+  json_value request_schema{};  ///< The schema is null if the route takes no body.
   json_value answer_schema{};
   std::vector<std::string> query_names{};
-  bool takes_idempotency_key = false;  ///< `call` sees to that; else the front remembers its answers
-  /// May throw json_mismatch. Must not block.
+  /// Set this if `call` deduplicates requests itself. Otherwise, the frontend stores the responses.
+  bool takes_idempotency_key = false;
+  /// Handles a request. It may throw json_mismatch, and must not block.
   std::function<later<json_value>(const http_call&)> call{};
-  /// Goes with takes_idempotency_key: `call` uses a session_key, which does not last, so the frontend
-  /// remembers the answers as well.
+  /// Set this with `takes_idempotency_key` if `call` deduplicates with a session_key. Sessions can be
+  /// evicted, so the frontend then stores the responses as well.
   bool uses_session = false;
 };
 
@@ -45,43 +46,45 @@ struct http_route {
 
 struct http_request {
   std::string method = "POST";
-  std::string target{};  ///< path and query, as they were sent
+  std::string target{};  ///< Holds the path and the query as the client sent them.
   std::string body{};
   std::string idempotency_key{};
 };
 
 struct http_answer {
   unsigned status = 200;
-  std::string body{};             ///< JSON
-  std::string allowed_methods{};  ///< For the Allow header of a 405.
+  std::string body{};             ///< The body is JSON.
+  std::string allowed_methods{};  ///< Fills the Allow header of a 405 response.
 };
 
-/// All of an HTTP front but its sockets, so that it can be tested in virtual time. Thread-safe.
+/// Implements an HTTP frontend without its sockets, so that it can be tested in virtual time. It is
+/// thread-safe.
 class http_routes {
  public:
-  /// Adds GET /openapi.json. Throws std::invalid_argument if two have the same method and path.
-  /// `answers`: the actor of given_answers_state(); without, an idempotency key that no route takes is
-  /// refused.
-  explicit http_routes(std::vector<http_route> all, const std::string& title = "bulwark",
+  /// Adds GET /openapi.json. Throws std::invalid_argument if two routes have the same method and path.
+  /// `answers` is the actor of given_answers_state(). Without it, an idempotency key is rejected unless the
+  /// route deduplicates requests itself.
+  explicit http_routes(std::vector<http_route> routes, const std::string& title = "bulwark",
                        caf::actor answers = {}, idempotency_options idempotency = {},
                        bool needs_token = false);
 
-  /// Never an error: those are answers with their status.
-  [[nodiscard]] later<http_answer> answer(const http_request& what) const;
+  /// Handles a request. The result is never an error, because errors become responses with an HTTP status.
+  [[nodiscard]] later<http_answer> answer(const http_request& request) const;
 
-  /// `{"outcome": "refused", "error": ...}` with a status of 4xx.
-  [[nodiscard]] static http_answer refusal(unsigned status, const std::string& why,
+  /// Returns `{"outcome": "refused", "error": ...}` with the given 4xx status.
+  [[nodiscard]] static http_answer refusal(unsigned status, const std::string& reason,
                                            const std::string& field = {});
-  /// 503 if it was not done, 504 if nobody knows, else 4xx.
-  [[nodiscard]] static http_answer failure(const caf::error& why);
+  /// Returns 503 if the request was not executed, 504 if its outcome is unknown, and 4xx otherwise.
+  [[nodiscard]] static http_answer failure(const caf::error& error);
 
  private:
-  std::vector<http_route> all_;
+  std::vector<http_route> routes_;
   caf::actor answers_;
   idempotency_options idempotency_;
 };
 
-/// Where the fronts of all nodes remember what they answered to idempotency keys; http_front() brings it.
+/// Returns the replicated state in which the frontends of all nodes store their responses by idempotency key.
+/// http_front() adds it automatically.
 [[nodiscard]] consensus::replicated_state given_answers_state();
 
 }  // namespace bulwark

@@ -10,11 +10,12 @@
 
 namespace bulwark {
 
-/// Gets a line without its end, and gives the one that answers it. Runs in the actor of the front, so it must
-/// not block.
+/// Receives a request line without its line break, and returns the response line. The handler runs in the
+/// frontend's actor, so it must not block.
 using line_handler = std::function<later<std::string>(const services& names, const std::string& line)>;
 
-/// Lines over TCP, answered in their order; an error becomes "ERROR OUTCOME TEXT". See docs/fronts.md.
-[[nodiscard]] application_part line_front(line_handler obey, front_options options = {});
+/// Returns a frontend for a line protocol over TCP. Responses are sent in request order, and an error becomes
+/// "ERROR OUTCOME TEXT". See docs/fronts.md.
+[[nodiscard]] application_part line_front(line_handler handler, front_options options = {});
 
 }  // namespace bulwark

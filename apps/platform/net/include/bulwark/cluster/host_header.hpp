@@ -10,7 +10,7 @@ namespace bulwark::cluster {
 /// Returns the host of "Name:7300" or "[::1]", in lower case.
 [[nodiscard]] std::string host_without_port(std::string_view authority);
 
-/// Returns whether the host is in a list with commas. "*" stands for all.
+/// Returns whether the host is in a comma-separated list. "*" matches every host.
 [[nodiscard]] bool is_listed_host(std::string_view authority, std::string_view list);
 
 /// Returns whether a request with this Host header may come from a web page whose DNS name was pointed at a

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "http_connection.hpp"
+
+#include <algorithm>
+#include <boost/asio/write.hpp>
+#include <boost/beast/http/read.hpp>
+
+namespace bulwark::net {
+
+using boost::system::error_code;
+
+namespace {
+
+/// Larger buffers are released between requests.
+constexpr std::size_t idle_buffer_bytes_max = 4096;
+
+}  // namespace
+
+response_header::response_header(unsigned status) : text_{"HTTP/1.1 " + std::to_string(status) + ' '} {
+  text_ += http::obsolete_reason(http::int_to_status(status));
+  text_ += "\r\n";
+}
+
+void response_header::add(std::string_view name, std::string_view value) {
+  text_.append(name).append(": ").append(value).append("\r\n");
+}
+
+http_connection::http_connection(std::shared_ptr<server> owner, tcp::socket socket,
+                                 const http_settings& settings)
+    : connection{std::move(owner), std::move(socket)},
+      settings_{settings},
+      input_{settings.unparsed_bytes_max} {}
+
+template <class Callback>
+void http_connection::write(Callback on_written) {
+  boost::asio::async_write(stream_, boost::asio::buffer(output_),
+                           [this, self = shared_from_this(), on_written](error_code error, std::size_t) {
+                             if (error) return close();
+                             on_written();
+                           });
+}
+
+void http_connection::start() {
+  restart_idle_timeout();
+  parser_.emplace();
+  parser_->header_limit(settings_.header_bytes_max);
+  parser_->body_limit(settings_.body_bytes_max);
+  has_header_ = false;
+  await_request();
+}
+
+void http_connection::on_drain(bool is_grace_over) {
+  error_code ignored;
+  const bool is_between_requests = parser_ && !parser_->got_some() && input_.size() == 0;
+  if (is_grace_over && is_between_requests && stream_.socket.available(ignored) == 0) close_gracefully();
+}
+
+/// Skips empty lines before a request, which Beast would reject (RFC 9112, section 2.2).
+void http_connection::await_request() {
+  const std::string_view buffered{static_cast<const char*>(input_.data().data()), input_.size()};
+  input_.consume(std::min(buffered.find_first_not_of("\r\n"), buffered.size()));
+  if (input_.size() > 0) return read();
+  stream_.async_read_some(input_.prepare(std::max<std::size_t>(input_.capacity(), 512)),
+                          [this, self = shared_from_this()](error_code error, std::size_t bytes) {
+                            if (is_closing()) return;
+                            if (error) return close();
+                            input_.commit(bytes);
+                            await_request();
+                          });
+}
+
+void http_connection::read() {
+  http::async_read_some(stream_, input_, *parser_,
+                        [this, self = shared_from_this()](error_code error, std::size_t) {
+                          if (is_closing()) return;
+                          if (error) return fail(error);
+                          if (parser_->is_header_done() && !has_header_) return accept_header();
+                          continue_parsing();
+                        });
+}
+
+void http_connection::accept_header() {
+  auto& request = parser_->get();
+  has_header_ = true;
+  is_head_ = request.method() == http::verb::head;
+  if (!on_header(request)) return;
+  const bool owes_continue = settings_.sends_continue && !parser_->is_done() &&
+                             boost::beast::iequals(request[http::field::expect], "100-continue");
+  if (!owes_continue) return continue_parsing();
+  output_ = response_header{100}.finish();
+  write([this] { continue_parsing(); });
+}
+
+void http_connection::continue_parsing() {
+  // A body that arrived with the header is parsed without another turn of the event loop.
+  error_code error;
+  parser_->eager(has_header_);
+  if (has_header_ && !parser_->is_done() && input_.size() > 0)
+    input_.consume(parser_->put(input_.data(), error));
+  if (error && error != http::error::need_more) return fail(error);
+  if (!set_buffered_bytes(parser_->get().body().capacity() + input_.capacity())) return on_overload();
+  if (!parser_->is_done()) return read();
+  auto request = parser_->release();
+  parser_.reset();
+  deadline = instant::max();
+  on_request(std::move(request));
+}
+
+void http_connection::fail(error_code error) {
+  if (error == http::error::end_of_stream || !parser_->got_some()) return close();
+  on_bad_request(error);
+}
+
+void http_connection::respond(response_header header, std::string_view body, bool keeps_alive) {
+  parser_.reset();
+  output_ = std::move(header).finish();
+  if (!std::exchange(is_head_, false)) output_ += body;
+  restart_idle_timeout();  // The client may never read the response.
+  write([this, keeps_alive] {
+    if (output_.capacity() > idle_buffer_bytes_max) std::string{}.swap(output_);
+    if (input_.capacity() > idle_buffer_bytes_max) input_.shrink_to_fit();
+    set_buffered_bytes(0);
+    if (!keeps_alive) return close_gracefully();
+    start();
+  });
+}
+
+}  // namespace bulwark::net

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/string_body.hpp>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "connection.hpp"
+
+namespace bulwark::net {
+
+namespace http = boost::beast::http;
+
+struct http_settings {
+  std::uint32_t header_bytes_max = 0;
+  std::size_t body_bytes_max = 0;
+  std::size_t unparsed_bytes_max = 0;  ///< Bounds chunk headers and trailers, for which Beast has no limit.
+  bool sends_continue = false;         ///< Enables the interim response to "Expect: 100-continue".
+};
+
+/// Formats the status line and the header fields of a response.
+class response_header {
+ public:
+  explicit response_header(unsigned status);
+
+  /// Neither the name nor the value may contain a line break.
+  void add(std::string_view name, std::string_view value);
+  [[nodiscard]] std::string finish() && { return std::move(text_) + "\r\n"; }
+
+ private:
+  std::string text_;
+};
+
+/// Serves HTTP/1.1, one request at a time. A subclass must answer each request with respond() or close().
+class http_connection : public connection {
+ public:
+  http_connection(std::shared_ptr<server> owner, tcp::socket socket, const http_settings& settings);
+
+  void on_drain(bool is_grace_over) final;
+
+ protected:
+  using parsed_request = http::request<http::string_body>;
+
+  /// Runs before the body is read or given memory. Returns false if it has rejected the request.
+  virtual bool on_header(http::request_header<>&) { return true; }
+  /// Handles a complete request. No timeout applies until the response is sent.
+  virtual void on_request(parsed_request request) = 0;
+  /// Handles a request that is malformed, too large or cut off.
+  virtual void on_bad_request(boost::system::error_code error) = 0;
+  /// Handles a request that does not fit into server_settings::buffered_bytes_max.
+  virtual void on_overload() { close(); }
+
+  /// Sends a response, without the body if the method was HEAD. The header must have Content-Length and
+  /// Connection fields that match the other arguments.
+  void respond(response_header header, std::string_view body, bool keeps_alive);
+
+ private:
+  void start() final;
+  void await_request();
+  void read();
+  void accept_header();
+  void continue_parsing();
+  void fail(boost::system::error_code error);
+  template <class Callback>
+  void write(Callback on_written);
+
+  const http_settings settings_;
+  boost::beast::flat_buffer input_;
+  /// The parser exists only while a request is awaited or being read.
+  std::optional<http::request_parser<http::string_body>> parser_;
+  std::string output_;
+  bool has_header_ = false;
+  bool is_head_ = false;
+};
+
+}  // namespace bulwark::net
