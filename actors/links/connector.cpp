@@ -207,7 +207,7 @@ class connector final : public system_actor {
     if (!find(peer)) return;
     auto& to = *find(peer);
     auto [socket, problem, answered] = std::move(outcome);
-    if (problem.empty() && !(to.connection = socket.duplicate())) problem = "no more descriptors";
+    if (problem.empty() && !(to.connection = socket.duplicate())) problem = "out of file descriptors";
     if (!problem.empty()) return failed(peer, problem);
     // Who listens there may be somebody else: then the next address of the name has its turn.
     to.answered = answered;
@@ -239,13 +239,14 @@ class connector final : public system_actor {
             find(peer)->address.port)
         .then(
             [this, peer](const caf::node_id&, caf::strong_actor_ptr& door, const std::set<std::string>&) {
-              if (!door) return failed(peer, "something else than a node listens there");
+              if (!door) return failed(peer, "the server at that address is not a node");
               if (auto* to = find(peer)) found(*to, caf::actor_cast<caf::actor>(door));
             },
             [this, peer, objection](caf::error& why) {
               // After a timeout the network's thread may still write to it.
               if (why != caf::sec::request_timeout && !objection->empty()) return failed(peer, *objection);
-              failed(peer, "what listens there does not answer as a node does (" + error_text(why) + ")");
+              failed(peer,
+                     "the server at that address does not respond like a node (" + error_text(why) + ")");
             });
   }
 

@@ -177,7 +177,7 @@ class link final : public system_actor {
   }
 
   void retry_greeting(std::uint64_t session) {
-    if (!report_.up && session == session_) ask_for_door("it takes the connection, but does not answer");
+    if (!report_.up && session == session_) ask_for_door("it accepts the connection, but does not answer");
   }
 
   /// The connector has checked who it comes from.
@@ -186,7 +186,7 @@ class link final : public system_actor {
     if (const auto reason = guard_.check(from_peer.statement); !reason.empty())
       return caf::anon_send(from_peer.link, wire::refusal{from_peer.session, reason, guard_.statement()});
     // The peer would not greet again if the session still were of use to it.
-    if (report_.up) lost("it starts anew");
+    if (report_.up) lost("the peer started a new session");
     session_ = from_peer.session;
     send(from_peer.link, wire::welcome{session_, options_.self.node, options_.self.incarnation,
                                        offered_windows(), caf::actor{this}, guard_.statement()});
@@ -284,7 +284,7 @@ class link final : public system_actor {
     const auto late = now() - std::exchange(ticked_, now()) > keepalive_every;
     if (late)
       traffic_.hear(now());  // it is this process that stood still: what the peer said meanwhile waits
-    if (now() - traffic_.heard_at() > silence_max) return lost("it is silent");
+    if (now() - traffic_.heard_at() > silence_max) return lost("the peer is silent");
     const bool keeps_alive = now() - kept_alive_ >= keepalive_every;
     for (std::size_t i = 0; i < link_channels; ++i)
       if (keeps_alive || !traffic_.can_wait(i)) settle(i);
@@ -300,7 +300,7 @@ class link final : public system_actor {
   void complain() {
     const auto dropped = report().dropped_credit;
     if (dropped == complained_ || now() - complained_at_ < complaint_every) return;
-    spdlog::warn("link n{}: {} packets dropped, since the peer does not take what it was sent", options_.peer,
+    spdlog::warn("link n{}: {} packets dropped, because the peer is not keeping up", options_.peer,
                  dropped - std::exchange(complained_, dropped));
     complained_at_ = now();
   }

@@ -11,19 +11,20 @@
 
 namespace bulwark {
 
-/// Names in the log the peers that cannot be reached, with their addresses and why: at once, and then rarely.
+/// Logs unreachable peers with their address and the cause. The first failure is logged immediately, and
+/// repetitions are rate-limited.
 ///
-/// Owner: a connector; not thread-safe
+/// A connector owns this object. It is not thread-safe.
 class link_failure_log {
  public:
-  /// A dial came to nothing.
-  void unreached(std::uint32_t peer, const peer_address& at, const std::string& why, instant now);
-  /// A peer that should dial this node has not done so for a while.
-  void unheard(std::uint32_t peer, const peer_address& at, instant now);
-  /// There is a session.
-  void reached(std::uint32_t peer, const peer_address& at, instant now);
-  /// Somebody who dialled this node was refused.
-  void refused(const std::string& why, instant now);
+  /// Records a failed connection attempt.
+  void unreached(std::uint32_t peer, const peer_address& address, const std::string& reason, instant now);
+  /// Records that a peer that should connect to this node has not done so for a while.
+  void unheard(std::uint32_t peer, const peer_address& address, instant now);
+  /// Records that a session was established.
+  void reached(std::uint32_t peer, const peer_address& address, instant now);
+  /// Records that an incoming connection was rejected.
+  void refused(const std::string& reason, instant now);
 
  private:
   std::map<std::uint32_t, outage_log> outages_;

@@ -9,7 +9,7 @@ namespace bulwark {
 
 namespace {
 
-/// Session, channel, and the length of the bytes.
+/// The session, the channel and the length prefix take at most this many bytes.
 constexpr std::size_t numbers_bytes_max = 8 + 1 + 5;
 
 void put_fields(std::string& out, const wire::packet& packet) {
@@ -39,9 +39,9 @@ std::string packet_frames::frame_of(const wire::packet& packet) const {
   return frame;
 }
 
-bool packet_frames::is_announced(std::string_view header, std::string_view behind) const {
+bool packet_frames::is_announced(std::string_view header, std::string_view lookahead) const {
   return is_same_but_for_length(header, header_) &&
-         behind.substr(0, payload_bytes_of(header)).starts_with(type_);
+         lookahead.substr(0, payload_bytes_of(header)).starts_with(type_);
 }
 
 std::optional<wire::packet> packet_frames::packet_in(std::string_view payload) const {

@@ -5,8 +5,8 @@
 
 namespace bulwark {
 
-/// A link asks this of a subscriber, behind packets. It need not know it: any answer will do, an error too,
-/// since it comes after the packets were taken.
+/// A link sends this request to a subscriber after a batch of packets. The subscriber needs no handler for
+/// it: any response, even an error, shows that the packets have been processed.
 struct packets_taken {};
 
 }  // namespace bulwark

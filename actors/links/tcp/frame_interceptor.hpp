@@ -7,16 +7,16 @@
 
 namespace bulwark {
 
-/// Takes some of the frames that come by a connection in the place of CAF's actor for connections, each in
-/// its turn. For the network's thread.
+/// Handles selected incoming frames of a connection in place of CAF's broker, in order of arrival. It runs in
+/// the network thread.
 class frame_interceptor {
  public:
   virtual ~frame_interceptor() = default;
 
-  /// `behind`: what has come behind the header so far, which may be less than its payload, or more.
-  [[nodiscard]] virtual bool wants(std::string_view header, std::string_view behind) const = 0;
+  /// `lookahead` holds the bytes received after the header, which may be less or more than the payload.
+  [[nodiscard]] virtual bool wants(std::string_view header, std::string_view lookahead) const = 0;
 
-  /// The payload of the frame that it wanted. False: it is malformed, and the connection ends.
+  /// Handles the payload of a wanted frame. Returns false if it is malformed, which closes the connection.
   virtual bool take(std::string_view payload, detail::host_of_caf* host) const = 0;
 };
 

@@ -15,11 +15,11 @@ namespace bulwark {
 
 namespace {
 
-bool is_same(const socket_address& one, const socket_address& other) {
-  return one.size == other.size && std::memcmp(&one.bytes, &other.bytes, one.size) == 0;
+bool is_same(const socket_address& left, const socket_address& right) {
+  return left.size == right.size && std::memcmp(&left.bytes, &right.bytes, left.size) == 0;
 }
 
-host_addresses ask(const std::string& host, int flags) {
+host_addresses query_resolver(const std::string& host, int flags) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = flags;
@@ -29,12 +29,12 @@ host_addresses ask(const std::string& host, int flags) {
   const int system_error = errno;
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner{failure == 0 ? found : nullptr,
                                                                    &::freeaddrinfo};
-  for (const auto* one = owner.get(); one != nullptr; one = one->ai_next) {
+  for (const auto* entry = owner.get(); entry != nullptr; entry = entry->ai_next) {
     socket_address address;
-    address.size = one->ai_addrlen;
-    std::memcpy(&address.bytes, one->ai_addr, one->ai_addrlen);
-    const auto known = [&](const socket_address& other) { return is_same(address, other); };
-    if (std::ranges::none_of(result.all, known)) result.all.push_back(address);
+    address.size = entry->ai_addrlen;
+    std::memcpy(&address.bytes, entry->ai_addr, entry->ai_addrlen);
+    const auto is_duplicate = [&](const socket_address& other) { return is_same(address, other); };
+    if (std::ranges::none_of(result.all, is_duplicate)) result.all.push_back(address);
   }
   if (failure == EAI_SYSTEM)
     result.problem = std::generic_category().message(system_error);
@@ -68,23 +68,24 @@ std::string to_string(const socket_address& address) {
 bool is_localhost(std::string_view host) {
   constexpr std::string_view name = "localhost";
   if (host.ends_with('.')) host.remove_suffix(1);
-  return std::ranges::equal(host, name, [](char one, char other) { return (one | 0x20) == other; });
+  return std::ranges::equal(host, name,
+                            [](char actual, char expected) { return (actual | 0x20) == expected; });
 }
 
 std::optional<host_addresses> known_addresses(const std::string& host) {
   if (is_localhost(host)) {
-    auto both = ask("127.0.0.1", AI_NUMERICHOST);
-    const auto other = ask("::1", AI_NUMERICHOST);
-    both.all.insert(both.all.end(), other.all.begin(), other.all.end());
-    return both;
+    auto loopback = query_resolver("127.0.0.1", AI_NUMERICHOST);
+    const auto ipv6 = query_resolver("::1", AI_NUMERICHOST);
+    loopback.all.insert(loopback.all.end(), ipv6.all.begin(), ipv6.all.end());
+    return loopback;
   }
-  auto written = ask(host, AI_NUMERICHOST);
-  if (written.all.empty()) return std::nullopt;
-  return written;
+  auto numeric = query_resolver(host, AI_NUMERICHOST);
+  if (numeric.all.empty()) return std::nullopt;
+  return numeric;
 }
 
 host_addresses look_up(const std::string& host) {
-  auto found = ask(host, 0);
+  auto found = query_resolver(host, 0);
   found.is_name = true;
   return found;
 }

@@ -11,7 +11,7 @@
 
 namespace bulwark {
 
-/// One address, as connect() and bind() take it.
+/// Holds an address in the format of connect() and bind().
 struct socket_address {
   sockaddr_storage bytes{};
   socklen_t size = 0;
@@ -21,27 +21,27 @@ struct socket_address {
   [[nodiscard]] std::uint16_t port() const;
 };
 
-/// As numbers, without the port; "?" if there is none.
+/// Returns the numeric address without the port, or "?" if the address is invalid.
 [[nodiscard]] std::string to_string(const socket_address& address);
 
-/// What a host stands for.
+/// Holds the result of resolving a host.
 struct host_addresses {
-  std::vector<socket_address> all;  ///< each once; their ports are 0
-  std::string problem{};            ///< why there is none, for people
-  bool is_name = false;             ///< it may stand for others the next time
+  std::vector<socket_address> all;  ///< The addresses are unique, and their ports are 0.
+  std::string problem{};            ///< Holds the error message if there is no address.
+  bool is_name = false;             ///< A name may resolve to other addresses next time.
 };
 
-/// Whether this is the name that every machine has for itself, in any spelling.
+/// Returns whether the host is "localhost", ignoring case and a trailing dot.
 [[nodiscard]] bool is_localhost(std::string_view host);
 
-/// Without asking anybody: of an address that is written as numbers, and of "localhost", which is this
-/// machine by both families. None: it is another name.
+/// Resolves a numeric address or "localhost" (127.0.0.1 and ::1) without DNS. Returns nothing for other
+/// names.
 [[nodiscard]] std::optional<host_addresses> known_addresses(const std::string& host);
 
-/// Asks the system. Blocks for as long as that waits for name servers, which may be a minute.
+/// Calls the system resolver, which may block for a minute while it waits for name servers.
 [[nodiscard]] host_addresses look_up(const std::string& host);
 
-/// By one of the two.
+/// Tries known_addresses(), and then look_up().
 [[nodiscard]] host_addresses addresses_of(const std::string& host);
 
 }  // namespace bulwark

@@ -18,40 +18,41 @@ namespace bulwark {
 
 namespace {
 
-/// Ports that are tried when any will do; a busy machine may have one taken at the second address.
-constexpr int ports_tried_max = 32;
+/// Limits the attempts to find a free port. A port that is free on one address may be in use on the next.
+constexpr int port_attempts_max = 32;
 
-struct opened {
+struct bound_sockets {
   std::vector<tcp_socket> sockets{};
   std::uint16_t port = 0;
-  int error = 0;  ///< of the address that is named in `where`
-  std::string where{};
+  int error = 0;  ///< Holds the errno for `failed_address`.
+  std::string failed_address{};
 };
 
-int open_at(const socket_address& address, bool only_one, tcp_socket& result) {
-  tcp_socket made{::socket(address.bytes.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
+int open_at(const socket_address& address, bool is_only_address, tcp_socket& result) {
+  tcp_socket candidate{::socket(address.bytes.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
   const int on = 1;
-  if (!made || ::setsockopt(made.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0) return errno;
-  if (address.bytes.ss_family == AF_INET6 && !only_one)
-    ::setsockopt(made.get(), IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);  // IPv4 has a socket of its own
-  if (::bind(made.get(), address.get(), address.size) != 0 || ::listen(made.get(), SOMAXCONN) != 0)
+  if (!candidate || ::setsockopt(candidate.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0)
     return errno;
-  result = std::move(made);
+  if (address.bytes.ss_family == AF_INET6 && !is_only_address)
+    ::setsockopt(candidate.get(), IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);  // IPv4 has its own socket.
+  if (::bind(candidate.get(), address.get(), address.size) != 0 || ::listen(candidate.get(), SOMAXCONN) != 0)
+    return errno;
+  result = std::move(candidate);
   return 0;
 }
 
-/// A machine without IPv6 has no ::1, though its names may say so.
+/// A machine without IPv6 has no ::1, although its host names may resolve to it.
 bool is_missing(int error) { return error == EADDRNOTAVAIL || error == EAFNOSUPPORT; }
 
-opened open_all(const host_addresses& host, std::uint16_t port) {
-  opened result{.port = port};
+bound_sockets open_all(const host_addresses& host, std::uint16_t port) {
+  bound_sockets result{.port = port};
   for (auto address : host.all) {
     address.set_port(result.port);
     tcp_socket socket;
     const int error = open_at(address, host.all.size() == 1, socket);
     if (error != 0) {
       result.error = error;
-      result.where = to_string(peer_address{to_string(address), result.port});
+      result.failed_address = to_string(peer_address{to_string(address), result.port});
       if (is_missing(error)) continue;
       result.sockets.clear();
       return result;
@@ -62,47 +63,48 @@ opened open_all(const host_addresses& host, std::uint16_t port) {
   return result;
 }
 
-/// Throws if there is none.
-opened open_any(const peer_address& where) {
-  const auto host = addresses_of(where.host);
+/// Throws std::runtime_error if it cannot listen.
+bound_sockets open_any(const peer_address& address) {
+  const auto host = addresses_of(address.host);
   if (host.all.empty()) throw std::runtime_error{host.problem};
-  auto result = open_all(host, where.port);
-  for (int tried = 1; where.port == 0 && result.error == EADDRINUSE && tried < ports_tried_max; ++tried)
+  auto result = open_all(host, address.port);
+  for (int attempts = 1; address.port == 0 && result.error == EADDRINUSE && attempts < port_attempts_max;
+       ++attempts)
     result = open_all(host, 0);
   if (!result.sockets.empty()) return result;
-  const auto why = std::generic_category().message(result.error);
-  throw std::runtime_error{host.all.size() == 1 ? why : result.where + ": " + why};
+  const auto reason = std::generic_category().message(result.error);
+  throw std::runtime_error{host.all.size() == 1 ? reason : result.failed_address + ": " + reason};
 }
 
 }  // namespace
 
-tcp_listener::tcp_listener(const peer_address& where) : owned_{::epoll_create1(EPOLL_CLOEXEC)} {
+tcp_listener::tcp_listener(const peer_address& address) : owned_{::epoll_create1(EPOLL_CLOEXEC)} {
   if (!owned_) throw std::system_error{errno, std::generic_category()};
   descriptor_ = owned_.get();
-  auto found = open_any(where);
-  for (const auto& one : found.sockets) {
-    limit_pauses(one);
-    epoll_event wanted{.events = EPOLLIN, .data = {}};
-    if (::epoll_ctl(descriptor_, EPOLL_CTL_ADD, one.get(), &wanted) != 0)
+  auto bound = open_any(address);
+  for (const auto& socket : bound.sockets) {
+    limit_pauses(socket);
+    epoll_event interest{.events = EPOLLIN, .data = {}};
+    if (::epoll_ctl(descriptor_, EPOLL_CTL_ADD, socket.get(), &interest) != 0)
       throw std::system_error{errno, std::generic_category()};
   }
-  sockets_ = std::move(found.sockets);
-  port_ = found.port;
+  sockets_ = std::move(bound.sockets);
+  port_ = bound.port;
 }
 
 tcp_socket tcp_listener::accept() {
-  for (const auto& one : sockets_) {
-    tcp_socket guest{::accept4(one.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
-    if (guest || !is_passing(errno)) return guest;
+  for (const auto& socket : sockets_) {
+    tcp_socket client{::accept4(socket.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
+    if (client || !is_passing(errno)) return client;
   }
   return {};
 }
 
-listening listen_at(const peer_address& where) {
-  auto found = open_any(where);
-  listening result{.sockets = {}, .port = found.port};
-  result.sockets.reserve(found.sockets.size());
-  for (auto& one : found.sockets) result.sockets.push_back(one.release());
+listening listen_at(const peer_address& address) {
+  auto bound = open_any(address);
+  listening result{.sockets = {}, .port = bound.port};
+  result.sockets.reserve(bound.sockets.size());
+  for (auto& socket : bound.sockets) result.sockets.push_back(socket.release());
   return result;
 }
 

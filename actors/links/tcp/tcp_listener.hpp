@@ -9,28 +9,28 @@
 
 namespace bulwark {
 
-/// Listens at all addresses of a host with one port, and is waited for as one. Not thread-safe.
+/// Listens on one port at all addresses of a host, with one descriptor to poll. It is not thread-safe.
 class tcp_listener {
  public:
   tcp_listener() = default;
   /// See listen_at() about addresses, ports and errors.
-  explicit tcp_listener(const peer_address& where);
+  explicit tcp_listener(const peer_address& address);
 
   explicit operator bool() const { return !sockets_.empty(); }
   [[nodiscard]] std::uint16_t port() const { return port_; }
-  /// Readable while somebody waits to be let in.
+  /// The descriptor is readable while a connection is pending.
   [[nodiscard]] int descriptor() const { return descriptor_; }
-  /// Somebody else closes the descriptor from now on; this goes on listening.
+  /// Passes ownership of the descriptor to the caller. The listener keeps listening.
   [[nodiscard]] int release_descriptor() { return owned_.release(); }
 
-  /// The next one who waits, with a socket that does not block. None: see errno.
+  /// Returns the next pending connection as a non-blocking socket, or an empty socket with errno set.
   [[nodiscard]] tcp_socket accept();
-  /// Nobody is let in any more.
+  /// Stops listening.
   void close() { sockets_.clear(); }
 
  private:
   std::vector<tcp_socket> sockets_;
-  tcp_socket owned_;  ///< the descriptor, unless somebody else closes it
+  tcp_socket owned_;  ///< Owns the descriptor until it is released.
   int descriptor_ = -1;
   std::uint16_t port_ = 0;
 };

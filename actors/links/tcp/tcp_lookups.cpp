@@ -12,27 +12,29 @@
 namespace bulwark {
 
 struct tcp_lookups::state : std::enable_shared_from_this<state> {
-  struct asked_by {
-    std::weak_ptr<void> wanted;
-    answer done;
+  struct lookup_request {
+    std::weak_ptr<void> requester;
+    callback on_resolved;
   };
 
-  state(std::size_t most, asker given) : threads_max{most}, ask{std::move(given)} {}
+  state(std::size_t thread_limit, resolver function)
+      : threads_max{thread_limit}, resolve{std::move(function)} {}
 
-  void begin_some();
+  void start_queued();
   void run(const std::string& host);
-  void answer_all(const std::string& host, const host_addresses& found);
+  void complete(const std::string& host, const host_addresses& addresses);
 
   const std::size_t threads_max;
-  const asker ask;
+  const resolver resolve;
 
-  std::mutex mutex;  ///< guards all below
+  std::mutex mutex;  ///< Guards all members below.
   std::size_t threads = 0;
-  std::deque<std::string> waiting;                      ///< for a thread
-  std::map<std::string, std::vector<asked_by>> askers;  ///< of the names that wait or are looked up
+  std::deque<std::string> waiting;  ///< These names wait for a thread.
+  /// Has an entry for each name that is queued or being resolved.
+  std::map<std::string, std::vector<lookup_request>> requests;
 };
 
-void tcp_lookups::state::begin_some() {
+void tcp_lookups::state::start_queued() {
   std::vector<std::pair<std::string, std::string>> failed;
   {
     const std::lock_guard guard{mutex};
@@ -42,52 +44,55 @@ void tcp_lookups::state::begin_some() {
       try {
         std::thread{[self = shared_from_this(), host] { self->run(host); }}.detach();
         ++threads;
-      } catch (const std::system_error& none) {
-        failed.emplace_back(std::move(host), none.what());
+      } catch (const std::system_error& error) {
+        failed.emplace_back(std::move(host), error.what());
       }
     }
   }
-  for (const auto& [host, why] : failed)
-    answer_all(host, {.all = {}, .problem = "no thread to look it up: " + why, .is_name = true});
+  for (const auto& [host, reason] : failed)
+    complete(host,
+             {.all = {}, .problem = "cannot start a thread to resolve the name: " + reason, .is_name = true});
 }
 
 void tcp_lookups::state::run(const std::string& host) {
-  answer_all(host, ask(host));
+  complete(host, resolve(host));
   {
     const std::lock_guard guard{mutex};
     --threads;
   }
-  begin_some();
+  start_queued();
 }
 
-void tcp_lookups::state::answer_all(const std::string& host, const host_addresses& found) {
-  std::vector<asked_by> all;
+void tcp_lookups::state::complete(const std::string& host, const host_addresses& addresses) {
+  std::vector<lookup_request> recipients;
   {
     const std::lock_guard guard{mutex};
-    if (auto node = askers.extract(host)) all = std::move(node.mapped());
+    if (auto node = requests.extract(host)) recipients = std::move(node.mapped());
   }
-  for (const auto& one : all)
-    if (const auto alive = one.wanted.lock()) one.done(found);
+  for (const auto& request : recipients)
+    if (const auto alive = request.requester.lock()) request.on_resolved(addresses);
 }
 
-tcp_lookups::tcp_lookups(std::size_t threads_max, asker ask)
-    : state_{std::make_shared<state>(threads_max, std::move(ask))} {}
+tcp_lookups::tcp_lookups(std::size_t threads_max, resolver resolve)
+    : state_{std::make_shared<state>(threads_max, std::move(resolve))} {}
 
-void tcp_lookups::find(const std::string& host, std::weak_ptr<void> wanted, answer done) {
+void tcp_lookups::find(const std::string& host, std::weak_ptr<void> requester, callback on_resolved) {
   {
     const std::lock_guard guard{state_->mutex};
-    const auto [known, is_new] = state_->askers.try_emplace(host);
-    std::erase_if(known->second, [](const state::asked_by& one) { return one.wanted.expired(); });
-    known->second.push_back({std::move(wanted), std::move(done)});
+    const auto [entry, is_new] = state_->requests.try_emplace(host);
+    std::erase_if(entry->second,
+                  [](const state::lookup_request& request) { return request.requester.expired(); });
+    entry->second.push_back({std::move(requester), std::move(on_resolved)});
     if (!is_new) return;
     state_->waiting.push_back(host);
   }
-  state_->begin_some();
+  state_->start_queued();
 }
 
 tcp_lookups& process_lookups() {
-  static auto& of_process = *new tcp_lookups;  // look-ups may still be under way while the process ends
-  return of_process;
+  // The object is never destroyed, because lookups may still run while the process exits.
+  static auto& lookups = *new tcp_lookups;
+  return lookups;
 }
 
 }  // namespace bulwark

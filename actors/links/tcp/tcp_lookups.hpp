@@ -10,22 +10,21 @@
 
 namespace bulwark {
 
-/// Looks names up beside each other. The system's own function blocks until the name servers have answered or
-/// been given up, and cannot be told to end: each look-up has a thread of its own, which nobody waits for.
+/// Resolves host names concurrently. The system resolver blocks until the name servers respond or time out,
+/// and cannot be cancelled, so each lookup runs in a detached thread.
 ///
-/// Bounds: `threads_max` at a time, those included that nobody waits for any more; one for each name, which
-/// all
-///         share who ask for it meanwhile. Further names wait for a thread.
-/// Thread-safe. Callbacks run in the threads of the look-ups and must be quick.
+/// At most `threads_max` lookups run at a time, including abandoned ones, and further names are queued.
+/// Concurrent requests for the same name share one lookup. The class is thread-safe. Callbacks run in the
+/// lookup threads and must return quickly.
 class tcp_lookups {
  public:
-  using answer = std::function<void(const host_addresses&)>;
-  using asker = std::function<host_addresses(const std::string& host)>;
+  using callback = std::function<void(const host_addresses&)>;
+  using resolver = std::function<host_addresses(const std::string& host)>;
 
-  explicit tcp_lookups(std::size_t threads_max = 64, asker ask = look_up);
+  explicit tcp_lookups(std::size_t threads_max = 64, resolver resolve = look_up);
 
-  /// The callback is called once, unless `wanted` has ended by then.
-  void find(const std::string& host, std::weak_ptr<void> wanted, answer done);
+  /// The callback is called once, unless `requester` has expired by then.
+  void find(const std::string& host, std::weak_ptr<void> requester, callback on_resolved);
 
  private:
   struct state;
@@ -33,7 +32,7 @@ class tcp_lookups {
   std::shared_ptr<state> state_;
 };
 
-/// Those of this process: its name servers are the same for all that runs in it.
+/// Returns the process-wide instance. All nodes in a process use the same name servers.
 tcp_lookups& process_lookups();
 
 }  // namespace bulwark

@@ -15,8 +15,8 @@ namespace {
 
 std::string first_128_bits(const std::array<unsigned char, SHA256_DIGEST_LENGTH>& bytes) {
   std::string text;
-  for (std::size_t at = 0; at < 32; ++at)
-    text += "0123456789abcdef"[bytes[at / 2] >> (at % 2 == 0 ? 4 : 0) & 15];
+  for (std::size_t digit = 0; digit < 32; ++digit)
+    text += "0123456789abcdef"[bytes[digit / 2] >> (digit % 2 == 0 ? 4 : 0) & 15];
   return text;
 }
 
@@ -41,15 +41,15 @@ certificate_holder read_holder(const std::filesystem::path& file) {
 std::string fingerprint_of(std::string_view bytes) {
   std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
   if (!SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(), digest.data()))
-    throw std::runtime_error{"no SHA-256: " + openssl_problem()};
+    throw std::runtime_error{"cannot compute SHA-256: " + openssl_problem()};
   return first_128_bits(digest);
 }
 
 std::string draw_secret() {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> drawn{};
-  if (RAND_bytes(drawn.data(), SHA256_DIGEST_LENGTH) != 1)
-    throw std::runtime_error{"no random numbers: " + openssl_problem()};
-  return first_128_bits(drawn);
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> random_bytes{};
+  if (RAND_bytes(random_bytes.data(), SHA256_DIGEST_LENGTH) != 1)
+    throw std::runtime_error{"cannot generate random numbers: " + openssl_problem()};
+  return first_128_bits(random_bytes);
 }
 
 }  // namespace bulwark

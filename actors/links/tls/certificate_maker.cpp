@@ -183,11 +183,11 @@ void write(const key_pair& made, const path& certificate, const path& key) {
 }
 
 key_pair read_authority(const path& certificate, const path& key) {
-  auto chain = read_pem_certificates(certificate, "the authority's certificate");
+  auto chain = read_pem_certificates(certificate, "the CA certificate");
   key_pair found{std::move(chain.front()), read_pem_key(key)};
   if (X509_check_private_key(found.certificate.get(), found.key.get()) != 1)
     throw std::runtime_error(key.string() + " is not the key of " + certificate.string() +
-                             "; expected the two that were made together");
+                             "; expected a matching pair");
   return found;
 }
 

@@ -11,27 +11,27 @@
 
 namespace bulwark {
 
-/// How long one of the certificates is in force that a node's identity hangs by.
+/// Holds the validity period of one certificate in a node's chain.
 struct certificate_span {
-  std::string whose;  ///< "the certificate in n1.crt", "the authority CN=…"
+  std::string whose;  ///< Names it in messages, as in "the certificate in n1.crt" or "the CA CN=…".
   std::chrono::system_clock::time_point begins;
   std::chrono::system_clock::time_point ends;
 };
 
 struct certificate_verdict {
-  std::string problem;  ///< see problem_with()
-  std::vector<certificate_span>
-      chain;  ///< from the node's own to the one that is trusted; if there is no problem
+  std::string problem;  ///< See problem_with().
+  /// If there is no problem, this lists the certificates from the node's own to the trusted CA.
+  std::vector<certificate_span> chain;
 };
 
-/// How soon a certificate has to be replaced.
+/// Says how soon a certificate has to be replaced.
 enum class certificate_urgency : std::uint8_t {
   none,
-  soon,  ///< it ends within three weeks, or a quarter of its life
-  now,   ///< it ends within five days, or an eighth of its life; or it has ended
+  soon,  ///< It expires within three weeks, or a quarter of its validity period.
+  now,   ///< It has expired, or expires within five days or an eighth of its validity period.
 };
 
-/// By the shorter of the two, so that a certificate for a day is given hours and not weeks.
+/// Applies the shorter of the two thresholds, so that a one-day certificate is not urgent from the start.
 [[nodiscard]] certificate_urgency urgency_of(std::chrono::system_clock::time_point not_before,
                                              std::chrono::system_clock::time_point not_after,
                                              std::chrono::system_clock::time_point now);
@@ -40,11 +40,10 @@ enum class certificate_urgency : std::uint8_t {
     const tls_files& files, const std::string& name,
     std::chrono::system_clock::time_point now = std::chrono::system_clock::now());
 
-/// Adds those that may sign others. Each is trusted by itself: one that was signed by a root needs no root
-/// beside it.
+/// Adds the CA certificates to the store. Each is a trust anchor, so an intermediate CA needs no root.
 void trust(X509_STORE& store, const std::vector<x509_ptr>& authorities);
 
-/// "2027-01-05 12:00:00 UTC"
+/// Formats a time as in "2027-01-05 12:00:00 UTC".
 [[nodiscard]] std::string date_text(std::chrono::system_clock::time_point when);
 
 }  // namespace bulwark

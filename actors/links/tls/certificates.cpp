@@ -75,7 +75,7 @@ std::string signing_problem(const std::vector<x509_ptr>& chain, const std::vecto
     const auto* const found = X509_STORE_CTX_get0_chain(context.get());
     for (int at = 1; at < sk_X509_num(found); ++at) {
       const auto& one = *sk_X509_value(found, at);
-      signers.push_back(span_of(one, "the authority " + subject_text(X509_get_subject_name(&one))));
+      signers.push_back(span_of(one, "the CA " + subject_text(X509_get_subject_name(&one))));
     }
   }
   sk_X509_free(between);
@@ -90,28 +90,28 @@ std::string problem_with_certificate(const tls_files& files, const std::string& 
   const auto authorities = read_pem_certificates(files.authority, "--tls-ca");
   if (std::ranges::none_of(authorities, [](const auto& one) { return is_authority(*one); }))
     return files.authority.string() +
-           " (--tls-ca) holds no certificate of an authority; expected that of who signs for the nodes";
+           " (--tls-ca) holds no CA certificate; expected the CA that signs the node certificates";
   const auto& own = *chain.front();
   const auto file = files.certificate.string();
   if (X509_check_private_key(&own, key.get()) != 1) {
     ERR_clear_error();
-    return "the private key in " + files.key.string() + " is not that of the certificate in " + file +
-           "; expected the two that were made together";
+    return "the private key in " + files.key.string() + " does not match the certificate in " + file +
+           "; expected a matching pair";
   }
   if (X509_cmp_time(X509_get0_notAfter(&own), &now) < 0)
-    return "the certificate in " + file + " ended on " + date_text(X509_get0_notAfter(&own)) +
-           "; expected one that is in force";
+    return "the certificate in " + file + " expired on " + date_text(X509_get0_notAfter(&own)) +
+           "; expected a currently valid certificate";
   if (X509_cmp_time(X509_get0_notBefore(&own), &now) > 0)
-    return "the certificate in " + file + " begins on " + date_text(X509_get0_notBefore(&own)) +
-           "; expected one that is in force";
+    return "the certificate in " + file + " is not valid before " + date_text(X509_get0_notBefore(&own)) +
+           "; expected a currently valid certificate";
   if (const auto problem = signing_problem(chain, authorities, now, spans); !problem.empty())
-    return "the certificate in " + file + " does not hold before " + files.authority.string() + ": " +
-           problem + "; expected one that it signed, for TLS clients and servers";
+    return "the certificate in " + file + " cannot be verified against " + files.authority.string() + ": " +
+           problem + "; expected a certificate from that CA for TLS clients and servers";
   spans.insert(spans.begin(), span_of(own, "the certificate in " + file));
   const auto names = names_in(own);
   for (const auto& one : names)
     if (one == name) return {};
-  return "the certificate in " + file + " is that of " + joined(names) + "; expected the name " + name +
+  return "the certificate in " + file + " was issued for " + joined(names) + "; expected the name " + name +
          " (subjectAltName, DNS)";
 }
 
@@ -164,7 +164,7 @@ bio_ptr open_pem(const std::filesystem::path& file, const std::string& role) {
   bio_ptr bio{regular ? BIO_new_file(file.c_str(), "r") : nullptr};
   if (!bio) {
     const auto why = error      ? error.message()
-                     : !regular ? std::string{"it is no regular file"}
+                     : !regular ? std::string{"not a regular file"}
                                 : std::generic_category().message(errno);
     ERR_clear_error();
     throw std::runtime_error("cannot read " + file.string() + " (" + role + "): " + why +
@@ -217,7 +217,7 @@ certificate_verdict judge(const tls_files& files, const std::string& name,
                           std::chrono::system_clock::time_point now) {
   if (!files.complete())
     return {.problem =
-                "TLS needs a certificate, its key and the authority's certificate; expected all three of "
+                "TLS needs a certificate, its key and the CA certificate; expected all three of "
                 "--tls-cert, --tls-key and --tls-ca",
             .chain = {}};
   certificate_verdict verdict;

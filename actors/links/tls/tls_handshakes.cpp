@@ -129,7 +129,7 @@ void tls_handshakes::state::push_out_oldest() {
   const auto count = std::count_if(under_way.begin(), under_way.end(), is_stranger);
   if (static_cast<std::size_t>(count) < options.strangers_max) return;
   finish(*std::find_if(under_way.begin(), under_way.end(), is_stranger),
-         "too many others knocked before it had said who it is");
+         "too many other connections arrived before it completed the handshake");
 }
 
 void tls_handshakes::state::welcome(tcp_socket socket, instant now) {
@@ -158,11 +158,11 @@ std::string tls_handshakes::state::objection_to(const handshake& one,
   if (one.stranger) {
     const auto fits = [&](const std::string& name) { return node_named(name, options.cluster) != 0; };
     if (std::any_of(names.begin(), names.end(), fits)) return {};
-    return "its certificate is that of " + in_words(names) + "; expected a node of the cluster \"" +
+    return "its certificate was issued for " + in_words(names) + "; expected a node of the cluster \"" +
            options.cluster + "\"";
   }
   if (std::find(names.begin(), names.end(), one.expected_name) != names.end()) return {};
-  return "its certificate is that of " + in_words(names) + "; expected " + one.expected_name;
+  return "its certificate was issued for " + in_words(names) + "; expected " + one.expected_name;
 }
 
 std::string tls_handshakes::state::doorkeeper_says(const certificate_holder& peer) const {
@@ -245,7 +245,7 @@ void tls_handshakes::state::run() {
     auto ready = waits.begin() + 2;
     for (auto& one : under_way) {
       if (something && ready++->revents != 0 && !one.over) advance(one);
-      if (!one.over && now >= one.deadline) finish(one, "it did not say who it is within " + limit_text());
+      if (!one.over && now >= one.deadline) finish(one, "the handshake timed out after " + limit_text());
     }
     if (something && waits[1].revents != 0) accept_some(now);
     under_way.remove_if([](const handshake& one) { return one.over; });

@@ -164,7 +164,7 @@ void tls_session::explain(int kind) {
   const int system_error = errno;
   const auto code = ERR_peek_error();
   if (const auto verdict = SSL_get_verify_result(ssl_.get()); verdict != X509_V_OK) {
-    problem_ = std::string{"its certificate does not hold: "} + X509_verify_cert_error_string(verdict);
+    problem_ = std::string{"its certificate failed verification: "} + X509_verify_cert_error_string(verdict);
   } else if (kind == SSL_ERROR_ZERO_RETURN || ERR_GET_REASON(code) == SSL_R_UNEXPECTED_EOF_WHILE_READING) {
     problem_ = "it closed the connection";
   } else if (code != 0) {
