@@ -17,7 +17,7 @@ foreach(name IN ITEMS actors_core supervision_core consensus_core consensus_stor
   endif()
 endforeach()
 # What bulwark::program consists of; by the CMake package only.
-foreach(name IN ITEMS kv_core kv os net cluster platform node parts command_line program)
+foreach(name IN ITEMS kv_core kv os net cluster platform parts assembly node command_line program program_without_store)
   if(TARGET bulwark_${name})
     list(APPEND libraries bulwark_${name})
   endif()

@@ -13,6 +13,7 @@
 #include "bulwark/node/event_ring.hpp"
 #include "bulwark/node/node_status.hpp"
 #include "bulwark/node/options.hpp"
+#include "node_assembly.hpp"
 
 namespace bulwark::node {
 
@@ -24,11 +25,12 @@ struct node_parts {
   const consensus::data_directory* data = nullptr;  ///< likewise
   std::shared_ptr<node_facts> facts;
   event_sink sink;
-  std::shared_ptr<const event_ring> events;  ///< filled by the sink
-  caf::actor parent;                         ///< gets child_ready once everything serves
-  std::shared_ptr<tls_endpoint> tls;         ///< null: peers talk without TLS
-  std::function<void()> drain;               ///< ends the node as SIGTERM does
-  std::shared_ptr<local_registry> own;       ///< null unless other machines may join it
+  std::shared_ptr<const event_ring> events;          ///< filled by the sink
+  caf::actor parent;                                 ///< gets child_ready once everything serves
+  std::shared_ptr<tls_endpoint> tls;                 ///< null: peers talk without TLS
+  std::function<void()> drain;                       ///< ends the node as SIGTERM does
+  std::shared_ptr<local_registry> own;               ///< null unless other machines may join it
+  const primary_service_factory* primary = nullptr;  ///< outlives the tree
 };
 
 /// The supervision tree of one node:
@@ -36,9 +38,9 @@ struct node_parts {
 /// root (one_for_one)
 /// ├─ links, heartbeats, consensus, ...   see consensus::node_branches
 /// ├─ control                             the control socket
-/// ├─ lookout                             looks at the cluster for the page
-/// ├─ membership_reconciler, greeter                    if other machines may join it, see
-/// enrollment_context.hpp ├─ clients (rest_for_one)              sessions (one_for_one): session1, ...; front
+/// ├─ collector                           collects the cluster's status for the dashboard
+/// ├─ reconciler, discovery               if other machines may join it, see enrollment_context.hpp
+/// ├─ clients                             the children of the primary service, if it has any
 /// └─ app                                 the children of the application, if it has any
 /// ```
 class node_tree {
@@ -52,7 +54,7 @@ class node_tree {
   [[nodiscard]] const caf::actor& root() const;
   [[nodiscard]] const bulwark::services& services() const;
 
-  /// Where clients are served, "host:port" with the real port.
+  /// Where clients are served, "host:port" with the real port. Empty without the store.
   [[nodiscard]] std::string resp() const;
 
   /// If this node leads, lets the follower that knows most of the log lead instead, and waits for that; if it

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "bulwark/program.hpp"
-
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -26,29 +24,32 @@
 #include "bulwark/command_line.hpp"
 #include "bulwark/jobs_command.hpp"
 #include "bulwark/node/options.hpp"
-#include "bulwark/node/run_node.hpp"
 #include "bulwark/parts/reminder_admin.hpp"
 #include "bulwark/supervision/supervisor.hpp"
+#include "cli/store_commands.hpp"
+#include "node/option_parser.hpp"
+#include "node_assembly.hpp"
 
 namespace bulwark {
 
 namespace {
 
-node::node_options read(const application& app, std::vector<std::string> node_line) {
+node::node_options read(const application& app, bool has_store, std::vector<std::string> node_line) {
   std::vector<char*> words;
   for (auto& word : node_line) words.push_back(word.data());
   // Without the name of the program, as run_node() gets it.
-  return node::parse_options(static_cast<int>(words.size()) - 1, words.data() + 1, app.name, app.options);
+  return node::parse_node_options(static_cast<int>(words.size()) - 1, words.data() + 1, app.name, app.options,
+                                  has_store);
 }
 
 /// The launcher tells its nodes who decides, so what their file says of that goes unheard. Whoever wrote it
 /// there has to know: an earlier version heard it. Errors: throws std::invalid_argument.
-void refuse_unheard(const application& app, std::vector<std::string> node_line,
+void refuse_unheard(const application& app, bool has_store, std::vector<std::string> node_line,
                     const node::node_options& heard) {
   for (const auto* told : {"--voters", "--accept-quorum"})
     if (const auto at = std::find(node_line.begin(), node_line.end(), told); at != node_line.end())
       node_line.erase(at, at + 2);
-  auto by_file = read(app, std::move(node_line));
+  auto by_file = read(app, has_store, std::move(node_line));
   std::ranges::sort(by_file.voters);
   const auto refuse = [](const std::string& setting, const std::string& option, const std::string& so_far) {
     throw std::invalid_argument{"their file says " + setting + ", and the cluster does not; expected " +
@@ -66,9 +67,10 @@ void refuse_unheard(const application& app, std::vector<std::string> node_line,
          are_first ? "\"voters\" in cluster.json" : "`bulwark node --voters " + voters + "` for each node");
 }
 
-std::chrono::milliseconds drain_time(const application& app, std::vector<std::string> node_line) {
-  const auto options = read(app, node_line);
-  refuse_unheard(app, std::move(node_line), options);
+std::chrono::milliseconds drain_time(const application& app, bool has_store,
+                                     std::vector<std::string> node_line) {
+  const auto options = read(app, has_store, node_line);
+  refuse_unheard(app, has_store, std::move(node_line), options);
   for (const auto& doubt : options.doubts())
     std::fprintf(stderr, "%s: %s\n", cluster::program_name().c_str(), doubt.c_str());
   return options.drain;
@@ -125,11 +127,11 @@ application with_administration(application app) {
   return app;
 }
 
-std::string node_help(const application& app, std::string name) {
+std::string node_help(const application& app, bool has_store, std::string name) {
   std::string help = "--help";
   std::array<char*, 2> words{name.data(), help.data()};
   try {
-    node::parse_options(static_cast<int>(words.size()), words.data(), app.name, app.options);
+    node::parse_node_options(static_cast<int>(words.size()), words.data(), app.name, app.options, has_store);
   } catch (const node::options_exit& end) {
     return end.what();
   }
@@ -153,7 +155,8 @@ void fill_closed_descriptors(bool is_node) {
 
 }  // namespace
 
-int run_program(int argc, char** argv, const application& given) {
+int node::run_program_with(const primary_service_factory& primary, int argc, char** argv,
+                           const application& given) {
   const auto app = with_administration(given);
   cluster::set_program_name(app.name);
   const std::string_view command = argc > 1 ? argv[1] : "";
@@ -164,19 +167,22 @@ int run_program(int argc, char** argv, const application& given) {
   if (!command.starts_with("certificate")) ::umask(::umask(0) | S_IRWXG | S_IRWXO);
   if (runs_node) {
     cluster::launcher_link::of_process();  // first of all: it may be gone already
-    return with_output(app.name, run_node(argc - 1, argv + 1, patient(app)));
+    return with_output(app.name, run_node_with(primary, argc - 1, argv + 1, patient(app)));
   }
   std::vector<std::pair<std::string, std::string>> others;
   for (const auto& one : app.commands) {
     if (command == one.name) return with_output(app.name, one.run(argc - 1, argv + 1));
     others.emplace_back(one.name, one.help);
   }
-  const auto read_line = [&](std::vector<std::string> line) { return drain_time(app, std::move(line)); };
+  const bool has_store = primary.store.has_store;
+  const auto read_line = [&](std::vector<std::string> line) {
+    return drain_time(app, has_store, std::move(line));
+  };
   command_helps helps;
   for (const std::string name : {"node", "create", "join"})
     if (std::ranges::count(app.commands, name, &program_command::name) == 0)
-      helps[name] = [&app, name] { return node_help(app, name); };
-  return run_command_line(argc, argv, read_line, others, std::move(helps));
+      helps[name] = [&app, has_store, name] { return node_help(app, has_store, name); };
+  return run_command_line(primary.store, argc, argv, read_line, others, std::move(helps));
 }
 
 }  // namespace bulwark

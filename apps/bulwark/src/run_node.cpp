@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "bulwark/node/run_node.hpp"
-
 #include <pthread.h>
 #include <unistd.h>
 
@@ -33,6 +31,7 @@
 #include "enrollment/local_registry.hpp"
 #include "node/architecture.hpp"
 #include "node/logging.hpp"
+#include "node/option_parser.hpp"
 #include "node/process_end.hpp"
 #include "node/resource_watch.hpp"
 #include "node/service_manager.hpp"
@@ -115,9 +114,10 @@ std::uint64_t draw_incarnation() {
 /// Runs until the tree has ended; returns the exit code.
 class node_run {
  public:
-  node_run(const node::node_options& options, const application& app, const consensus::data_directory& data,
-           std::shared_ptr<tls_endpoint> tls, std::shared_ptr<node::local_registry> own,
-           caf::actor_system& system, const sigset_t& signals, bool is_restart)
+  node_run(const node::primary_service_factory& primary, const node::node_options& options,
+           const application& app, const consensus::data_directory& data, std::shared_ptr<tls_endpoint> tls,
+           std::shared_ptr<node::local_registry> own, caf::actor_system& system, const sigset_t& signals,
+           bool is_restart)
       : options_{options}, app_{app}, signals_{signals}, facts_{std::make_shared<node::node_facts>()} {
     facts_->id = "n" + std::to_string(options.id);
     facts_->cluster = options.cluster;
@@ -139,7 +139,8 @@ class node_run {
                                                                .parent = parent_,
                                                                .tls = std::move(tls),
                                                                .drain = [] { ::kill(::getpid(), SIGTERM); },
-                                                               .own = std::move(own)});
+                                                               .own = std::move(own),
+                                                               .primary = &primary});
     tree_->root()->attach_functor(
         [main_thread](const caf::error&) { pthread_kill(main_thread, signal_ended); });
   }
@@ -154,19 +155,19 @@ class node_run {
       const int got = await_signal(signals_, clock::now() + 1s);
       log_.tick(clock::now());
       if (got == signal_ready) announce();
-      resources_.look(clock::now());
+      resources_.check(clock::now());
       if (is_duplicate()) node::end_process(exit_data);
       if (is_watched_ && cluster::ask({options_.data, R"({"do":"status"})"}, 1s).ok())
-        node::tell_service_manager("WATCHDOG=1");
+        node::notify_service_manager("WATCHDOG=1");
       if (facts_->phase == node::node_phase::starting)
-        node::tell_service_manager("EXTEND_TIMEOUT_USEC=10000000");
+        node::notify_service_manager("EXTEND_TIMEOUT_USEC=10000000");
       if (got == 0 && facts_->phase == node::node_phase::starting) tell_what_it_waits_for();
       if (got == signal_ended && facts_->phase == node::node_phase::starting) {
         spdlog::critical("the node could not start");
         return exit_not_started;
       }
       if (got == signal_ended) {
-        spdlog::critical("the root supervisor gave up; the process ends for its launcher to start a new one");
+        spdlog::critical("the root supervisor gave up; the process exits so that it can be restarted");
         return exit_gave_up;
       }
       if (is_stop(got)) return stop(got);
@@ -184,13 +185,18 @@ class node_run {
 
   void announce() {
     if (facts_->phase.exchange(node::node_phase::up) != node::node_phase::starting) return;
-    spdlog::info("serves clients at {} and peers at {}", tree_->resp(), facts_->listen);
-    std::printf("ready id=%s resp=%s listen=%s\n", facts_->id.c_str(), tree_->resp().c_str(),
-                facts_->listen.c_str());
+    if (const auto resp = tree_->resp(); resp.empty()) {
+      spdlog::info("serves peers at {}", facts_->listen);
+      std::printf("ready id=%s listen=%s\n", facts_->id.c_str(), facts_->listen.c_str());
+    } else {
+      spdlog::info("serves clients at {} and peers at {}", resp, facts_->listen);
+      std::printf("ready id=%s resp=%s listen=%s\n", facts_->id.c_str(), resp.c_str(),
+                  facts_->listen.c_str());
+    }
     std::fflush(stdout);
     if (!facts_->monitor.empty())
-      spdlog::info("the page, probes and metrics are at http://{}", facts_->monitor);
-    node::tell_service_manager("READY=1\nSTATUS=serves");
+      spdlog::info("the dashboard, probes and metrics are at http://{}", facts_->monitor);
+    node::notify_service_manager("READY=1\nSTATUS=serves");
   }
 
   /// To its launcher: the control socket is not there yet, and the log may lie on the disk that is full.
@@ -213,7 +219,7 @@ class node_run {
 
   int stop(int signal) {
     spdlog::info("got {}; drains for at most {} ms", strsignal(signal), options_.drain.count());
-    node::tell_service_manager("STOPPING=1");
+    node::notify_service_manager("STOPPING=1");
     const auto before = facts_->phase.exchange(node::node_phase::draining);
     const auto open_until = clock::now() + std::min<clock::duration>(options_.drain, ready_grace);
     // While clients are still served: their requests go on to the next leader, which need not be elected
@@ -242,7 +248,7 @@ class node_run {
       if (got == signal_ended) break;
       if (is_stop(got)) node::end_process(128 + got);
       if (got == 0) {
-        spdlog::error("the tree did not stop in time; the process ends without waiting for it");
+        spdlog::error("the tree did not stop in time; the process exits without waiting for it");
         node::end_process(exit_gave_up);
       }
     }
@@ -274,8 +280,8 @@ class node_run {
   const bool is_watched_ = std::getenv("WATCHDOG_USEC") != nullptr;
 };
 
-int run(node::node_options options, const application& app) {
-  auto file = node::enrol(options, [] {
+int run(const node::primary_service_factory& primary, node::node_options options, const application& app) {
+  auto file = node::enrol(options, primary.store, [] {
     // A signal ends the process as long as it is not blocked, unless that is the first of a container.
     const auto stops = block_signals();
     return !is_stop(await_signal(stops, clock::now() + 500ms));
@@ -310,14 +316,9 @@ int run(node::node_options options, const application& app) {
   system.await_actors_before_shutdown(false);
   int code = 0;
   try {
-    code = node_run{options,
-                    app,
-                    *data,
-                    tls,
-                    file ? std::make_shared<node::local_registry>(options, *file) : nullptr,
-                    system,
-                    signals,
-                    is_restart}
+    code = node_run{primary, options, app,
+                    *data,   tls,     file ? std::make_shared<node::local_registry>(options, *file) : nullptr,
+                    system,  signals, is_restart}
                .run();
   } catch (const std::invalid_argument& problem) {
     spdlog::critical("{}", problem.what());
@@ -334,15 +335,16 @@ int run(node::node_options options, const application& app) {
 
 }  // namespace
 
-int run_node(int argc, char** argv, const application& given) {
+int node::run_node_with(const primary_service_factory& primary, int argc, char** argv,
+                        const application& given) {
   const auto app = with_parts_taken_in(given);
   try {
-    auto options = node::parse_options(argc, argv, app.name, app.options);
+    auto options = node::parse_node_options(argc, argv, app.name, app.options, primary.store.has_store);
     // Whoever lists the processes would see it for as long as the node runs.
     for (int at = 1; at < argc; ++at)
       if (options.token.size() > 1 && argv[at] == options.token)
         std::memset(argv[at], 'x', options.token.size());
-    return run(std::move(options), app);
+    return run(primary, std::move(options), app);
   } catch (const node::options_exit& end) {
     if (end.code == exit_data) cluster::launcher_link::of_process().leave({end.what(), true});
     if (end.code == 0)

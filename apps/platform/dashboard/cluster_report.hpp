@@ -6,21 +6,21 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "bulwark/node/node_status.hpp"
-#include "bulwark/supervision/core/membership_group.hpp"
+#include "node/control.hpp"
 
-/// What the glances at all nodes come to. Pure. A glance stands under its node's name, and may be anything:
-/// null if that has not answered, or of another release.
+/// Combines the reports of all nodes. `reports` maps node names to their reports. A report is null if its
+/// node has not responded, and may come from another release.
 namespace bulwark::node {
 
 using node_hosts = std::map<std::uint32_t, std::string>;
 
-/// `group` may be null. What else `glances` holds is passed on.
-[[nodiscard]] nlohmann::json look_json(const node_facts& own, const node_hosts& hosts,
-                                       const membership_group* group, nlohmann::json glances);
+/// Builds the response to /look on the node `local`. Other fields of `reports` are passed through.
+[[nodiscard]] nlohmann::json cluster_report_json(const control_options& local, const node_hosts& hosts,
+                                                 nlohmann::json reports);
 
-/// The node that is to do `drain` or `move_leader` for `node`. Throws cluster::failure if none should.
-[[nodiscard]] std::uint32_t carrier_of(const std::string& verb, const std::string& node,
-                                       const node_hosts& hosts, const nlohmann::json& glances);
+/// Returns the node that executes an operation that names `node`, for the routes that depend on the cluster's
+/// status. Throws cluster::failure if the operation is unsafe or impossible.
+[[nodiscard]] std::uint32_t executing_node(dashboard_route route, const std::string& node,
+                                           const node_hosts& hosts, const nlohmann::json& reports);
 
 }  // namespace bulwark::node

@@ -16,42 +16,31 @@ using nlohmann::json;
 
 std::int64_t ms_in(duration length) { return length / std::chrono::milliseconds{1}; }
 
-/// In a storm the newest, so that who looks never falls behind.
+/// Returns the newest events if there are too many, so that the dashboard never falls behind.
 json events_after(const event_ring& ring, std::uint64_t seen, std::size_t count, instant now) {
   auto page = ring.read(seen, count);
   if (page.events.size() == count) page = ring.read(std::nullopt, count);
   auto list = json::array();
-  for (const auto& one : page.events) list.push_back(cluster::parse_object(to_json(one, now)));
+  for (const auto& event : page.events) list.push_back(cluster::parse_object(to_json(event, now)));
   const auto before = page.last - page.events.size();
   return {{"last", page.last}, {"skipped", before - std::min(before, seen)}, {"list", std::move(list)}};
 }
 
-json samples_json(const kv::traffic_meter& traffic, std::uint64_t seen, instant now) {
-  auto list = json::array();
-  for (const auto& one : traffic.samples_after(seen)) {
-    std::vector waits(one.waits.counts.begin(), one.waits.counts.end());
-    while (!waits.empty() && waits.back() == 0) waits.pop_back();
-    list.push_back({{"number", one.number},
-                    {"ago_ms", ms_in(now - one.end)},
-                    {"ms", ms_in(one.length)},
-                    {"commands", one.commands},
-                    {"waits", waits}});
-  }
-  return list;
+const char* worker_state(bool is_ejected, bool is_draining) {
+  if (is_ejected) return "ejected";
+  return is_draining ? "draining" : "up";
 }
 
 json routers_with_workers(const services& names) {
   auto list = json::array();
   for (const auto& [service, router] : names.routers()) {
     auto workers = json::array();
-    for (const auto& one : worker_loads(router))
-      workers.push_back({{"name", is_stable_ref(one.worker) ? ref_stats(one.worker).name : ""},
-                         {"load", one.load},
-                         {"done", one.done},
-                         {"failed", one.failed},
-                         {"state", one.ejected    ? "ejected"
-                                   : one.draining ? "draining"
-                                                  : "up"}});
+    for (const auto& entry : worker_loads(router))
+      workers.push_back({{"name", is_stable_ref(entry.worker) ? ref_stats(entry.worker).name : ""},
+                         {"load", entry.load},
+                         {"done", entry.done},
+                         {"failed", entry.failed},
+                         {"state", worker_state(entry.ejected, entry.draining)}});
     const auto counts = counts_of(router);
     list.push_back({{"service", service},
                     {"done", counts.done},
@@ -65,17 +54,18 @@ json routers_with_workers(const services& names) {
 
 }  // namespace
 
-json glance_json(const control_options& of, const json& asked) {
-  const auto life = std::to_string(of.facts->incarnation);  // too large for a number of JavaScript
-  auto seen = asked.value("seen", json{});
-  if (field<std::string>(seen, "life") != life) seen = nullptr;
+json node_report_json(const control_options& node, const json& request) {
+  // The incarnation is too large for a JavaScript number.
+  const auto incarnation = std::to_string(node.facts->incarnation);
+  auto seen = request.value("seen", json{});
+  if (field<std::string>(seen, "life") != incarnation) seen = nullptr;
   const auto now = std::chrono::steady_clock::now();
-  return {{"life", life},
-          {"is_restart", of.facts->is_restart},
-          {"events", events_after(*of.events, field<std::uint64_t>(seen, "events").value_or(0),
-                                  field<std::uint64_t>(asked, "events_max").value_or(0), now)},
-          {"samples", samples_json(*of.traffic, field<std::uint64_t>(seen, "samples").value_or(0), now)},
-          {"routers", asked.contains("routers") ? routers_with_workers(*of.names) : json::array()}};
+  return {{"life", incarnation},
+          {"is_restart", node.facts->is_restart},
+          {"events", events_after(*node.events, field<std::uint64_t>(seen, "events").value_or(0),
+                                  field<std::uint64_t>(request, "events_max").value_or(0), now)},
+          {"samples", node.primary->samples_after(field<std::uint64_t>(seen, "samples").value_or(0), now)},
+          {"routers", request.contains("routers") ? routers_with_workers(*node.names) : json::array()}};
 }
 
 json spec_json(const child_spec& spec) {

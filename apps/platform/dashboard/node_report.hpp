@@ -6,11 +6,12 @@
 #include "bulwark/supervision/core/child_spec.hpp"
 #include "node/control.hpp"
 
-/// What one node tells a lookout of itself.
+/// Builds the report that a node sends to a status collector.
 namespace bulwark::node {
 
-/// All that it takes no actor to know: `life`, `routers`, and of `events` and `samples` those behind `seen`.
-[[nodiscard]] nlohmann::json glance_json(const control_options& of, const nlohmann::json& asked);
+/// Returns the fields that need no request to an actor: `life`, `routers`, and the `events` and `samples`
+/// after the cursor `seen`.
+[[nodiscard]] nlohmann::json node_report_json(const control_options& node, const nlohmann::json& request);
 
 [[nodiscard]] nlohmann::json spec_json(const child_spec& spec);
 

@@ -11,7 +11,7 @@ struct page_file {
   std::string_view contents;
 };
 
-/// All of apps/platform/dashboard/web/src, which cmake/embed_page.cmake makes a part of the program.
+/// Returns the files of dashboard/web/src, which cmake/embed_page.cmake embeds in the program.
 [[nodiscard]] std::span<const page_file> page_files();
 
 }  // namespace bulwark::node

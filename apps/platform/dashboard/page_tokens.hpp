@@ -2,19 +2,21 @@
 #pragma once
 
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
+#include <vector>
 
-/// The tokens by which the page may change things. Each node keeps their fingerprints in its data, so they
-/// count without a quorum and behind a restart.
+#include "node/operation_table.hpp"
+
+/// Tokens authorize operations from the dashboard. Each node stores their fingerprints in its data directory,
+/// so they work without a quorum and after a restart.
 namespace bulwark::node {
 
-/// Answers `page_token` and `revoke_page_tokens`. Blocks; by one thread at a time.
-[[nodiscard]] nlohmann::json change_page_tokens(const std::filesystem::path& data,
-                                                const nlohmann::json& request);
+/// Returns the operations `page_token` and `revoke_page_tokens`. Both always run in the control socket's
+/// thread, which serializes their writes.
+[[nodiscard]] std::vector<admin_operation> page_token_operations(const std::filesystem::path& data);
 
-/// Whom it was made for; none if it is not known, or has ended.
+/// Returns the user for whom the token was issued, or nothing if it is unknown or has expired.
 [[nodiscard]] std::optional<std::string> holder_of_page_token(const std::filesystem::path& data,
                                                               const std::string& secret);
 

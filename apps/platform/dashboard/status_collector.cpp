@@ -5,7 +5,6 @@
 #include <map>
 #include <set>
 
-#include "admin/job_admin_service_name.hpp"
 #include "admin/json_fields.hpp"
 #include "admin/node_file.hpp"
 #include "bulwark/actors/error_names.hpp"
@@ -17,58 +16,60 @@
 #include "bulwark/supervision/supervisor.hpp"
 #include "cluster_report.hpp"
 #include "node/group_json.hpp"
+#include "node/job_admin_request.hpp"
 #include "node/json_parcel.hpp"
 #include "node_report.hpp"
 
 namespace bulwark::node {
 namespace {
 
-struct answer_overdue {
+struct response_timeout {
   std::uint64_t number = 0;
 };
 
 }  // namespace
 }  // namespace bulwark::node
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::node::answer_overdue)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::node::response_timeout)
 
 namespace bulwark::node {
 namespace {
 
 using cluster::field;
 using nlohmann::json;
-using json_taker = std::function<void(json)>;
+using json_callback = std::function<void(json)>;
 
-constexpr duration change_patience = std::chrono::seconds{12};
-constexpr std::size_t events_by_look = 1000;
+constexpr duration dashboard_operation_timeout = std::chrono::seconds{12};
+constexpr std::size_t events_per_report = 1000;
 
-/// Gives out takers for the fields of an object, and passes that on once each has been called.
-class json_gathering {
+/// Hands out one callback for each field of an object, and delivers the object once all have been called.
+class json_collection {
  public:
-  json_gathering(json first, json_taker then)
-      : shared_{std::make_shared<state>(std::move(first), std::move(then))} {}
-  json_gathering(const json_gathering&) = delete;
-  json_gathering& operator=(const json_gathering&) = delete;
+  json_collection(json initial, json_callback on_complete)
+      : shared_{std::make_shared<state>(std::move(initial), std::move(on_complete))} {}
+  json_collection(const json_collection&) = delete;
+  json_collection& operator=(const json_collection&) = delete;
 
-  [[nodiscard]] json_taker taker_of(std::string name) {
+  [[nodiscard]] json_callback callback_for(std::string name) {
     ++shared_->missing;
-    return [shared = shared_, name = std::move(name)](json part) {
-      shared->all[name] = std::move(part);
-      shared->count_one();
+    return [shared = shared_, name = std::move(name)](json value) {
+      shared->fields[name] = std::move(value);
+      shared->count_down();
     };
   }
-  /// No more are given out.
-  void close() { shared_->count_one(); }
+  /// Declares that no more callbacks will be requested.
+  void close() { shared_->count_down(); }
 
  private:
   struct state {
-    state(json first, json_taker taker) : all(std::move(first)), then{std::move(taker)} {}
-    void count_one() {
-      if (--missing == 0) then(std::move(all));
+    state(json initial, json_callback callback)
+        : fields(std::move(initial)), on_complete{std::move(callback)} {}
+    void count_down() {
+      if (--missing == 0) on_complete(std::move(fields));
     }
 
-    json all;
-    json_taker then;
+    json fields;
+    json_callback on_complete;
     std::size_t missing = 1;
   };
   std::shared_ptr<state> shared_;
@@ -79,206 +80,233 @@ class status_collector final : public service_actor {
   status_collector(caf::actor_config& config, collector_options options)
       : service_actor{config}, options_{std::move(options)} {}
 
-  const char* name() const override { return "bulwark.lookout"; }
+  const char* name() const override { return "bulwark.collector"; }
 
   caf::behavior make_behavior() override {
-    return {[this](const json_parcel& asked) -> caf::result<json_parcel> {
+    return {[this](const json_parcel& parcel) -> caf::result<json_parcel> {
               auto promise = make_response_promise<json_parcel>();
-              const json_taker then = [promise](json told) mutable {
-                promise.deliver(json_parcel{std::move(told)});
+              const json_callback respond = [promise](json response) mutable {
+                promise.deliver(json_parcel{std::move(response)});
               };
-              field<std::string>(asked.what, "do") == "look" ? look(asked.what, then)
-                                                             : change(asked.what, then);
+              if (field<std::string>(parcel.what, "do") == "look") {
+                report_cluster(parcel.what, respond);
+              } else {
+                route_operation(parcel.what, respond);
+              }
               return promise;
             },
-            [this](const peer_packet& packet) { take(packet); },
+            [this](const peer_packet& packet) { receive_packet(packet); },
             [this](const peer_link_state& link) {
-              if (options_.on_link) options_.on_link(link.peer, link.up);
-              if (!link.up) return lose(link.peer);
+              options_.primary->peer_link_changed(link.peer, link.up);
+              if (!link.up) return on_link_down(link.peer);
               unlinked_.erase(link.peer);
             },
-            [this](answer_overdue late) { finish(late.number, nullptr); }};
+            [this](response_timeout expired) { finish(expired.number, nullptr); }};
   }
 
-  /// Both hold references to this actor.
-  void on_exit() override { open_.clear(), options_ = {}; }
+  /// Breaks the reference cycles through the callbacks and the options.
+  void on_exit() override {
+    pending_.clear();
+    options_ = {};
+  }
 
  private:
-  // -- for the page
+  // -- requests from the dashboard
 
-  void look(const json& asked, const json_taker& then) {
+  void report_cluster(const json& query, const json_callback& respond) {
     const auto hosts = hosts_by_node();
-    json_gathering all{
-        json::object(), [this, hosts, then](json parts) {
-          then(look_json(*options_.node.facts, hosts, options_.node.board->latest().get(), std::move(parts)));
-        }};
-    glance_at(hosts, asked, all);
-    if (field<bool>(asked, "jobs").value_or(false))
-      ask_desk({{"what", "counts"}}, options_.patience, all.taker_of("job_counts"));
-    if (const auto after = field<std::string>(asked, "jobs_after"))
-      ask_desk({{"what", "list"}, {"states", {"put_aside"}}, {"after", *after}, {"count", 20}},
-               options_.patience, all.taker_of("jobs_put_aside"));
-    all.close();
+    json_collection collection{json::object(), [this, hosts, respond](json reports) {
+                                 respond(cluster_report_json(options_.node, hosts, std::move(reports)));
+                               }};
+    request_node_reports(hosts, query, collection);
+    if (field<bool>(query, "jobs").value_or(false))
+      ask_job_admin({{"what", "counts"}}, options_.timeout, collection.callback_for("job_counts"));
+    if (const auto after = field<std::string>(query, "jobs_after"))
+      ask_job_admin({{"what", "list"}, {"states", {"put_aside"}}, {"after", *after}, {"count", 20}},
+                    options_.timeout, collection.callback_for("jobs_put_aside"));
+    collection.close();
   }
 
-  void glance_at(const node_hosts& hosts, const json& asked, json_gathering& all) {
-    const auto seen = asked.find("seen");
+  void request_node_reports(const node_hosts& hosts, const json& query, json_collection& collection) {
+    const auto seen = query.find("seen");
     for (const auto& [number, host] : hosts) {
       const auto id = cluster::name_of_node(number);
-      json its{{"do", "glance"}, {"events_max", std::max<std::size_t>(50, events_by_look / hosts.size())}};
-      if (seen != asked.end() && seen->contains(id)) its["seen"] = seen->at(id);
-      if (field<std::string>(asked, "node") == id)
+      json node_query{{"do", "glance"},
+                      {"events_max", std::max<std::size_t>(50, events_per_report / hosts.size())}};
+      if (seen != query.end() && seen->contains(id)) node_query["seen"] = seen->at(id);
+      if (field<std::string>(query, "node") == id)
         for (const auto* detail : {"tree", "actor", "routers"})
-          if (asked.contains(detail)) its[detail] = asked.at(detail);
-      ask_node(number, its, options_.patience, all.taker_of(id));
+          if (query.contains(detail)) node_query[detail] = query.at(detail);
+      ask_node(number, node_query, options_.timeout, collection.callback_for(id));
     }
   }
 
-  void change(const json& asked, const json_taker& then) {
-    const auto verb = field<std::string>(asked, "do");
-    const auto id = field<std::string>(asked, "node").value_or("");
+  void route_operation(const json& query, const json_callback& respond) {
+    const auto* operation = find_operation(query);
+    if (operation && operation->route == dashboard_route::this_node)
+      return execute(*operation, query, respond);
+    const auto id = field<std::string>(query, "node").value_or("");
     const auto node = cluster::number_of(id);
-    if (verb == "retry_job") return retry_job(field<std::string>(asked, "job").value_or(""), then);
     const auto hosts = hosts_by_node();
-    if (!hosts.contains(node)) return then(failure("expected a node of the cluster in \"node\""));
-    if (verb == "kill") return order(node, asked, then);
-    if (verb != "drain" && verb != "move_leader")
-      return then(failure("expected kill, drain, move_leader or retry_job in \"do\""));
-    json_gathering all{json::object(), [this, verb = *verb, id, hosts, then](const json& glances) {
-                         try {
-                           order(carrier_of(verb, id, hosts, glances), {{"do", verb}, {"to", id}}, then);
-                         } catch (const cluster::failure& why) {
-                           then(failure(why.what()));
-                         }
-                       }};
-    glance_at(hosts, json::object(), all);
-    all.close();
+    if (!hosts.contains(node)) return respond(failure("expected a node of the cluster in \"node\""));
+    if (!operation)
+      return respond(
+          failure("expected " + options_.node.operations->list_names(transport::dashboard) + " in \"do\""));
+    if (operation->route == dashboard_route::named_node) return execute_on(node, query, respond);
+    const auto on_reports = [this, operation, id, hosts, respond](const json& reports) {
+      try {
+        execute_on(executing_node(operation->route, id, hosts, reports),
+                   {{"do", operation->name}, {"to", id}}, respond);
+      } catch (const cluster::failure& error) {
+        respond(failure(error.what()));
+      }
+    };
+    json_collection collection{json::object(), on_reports};
+    request_node_reports(hosts, json::object(), collection);
+    collection.close();
   }
 
-  void order(std::uint32_t node, const json& what, const json_taker& then) {
-    ask_node(node, what, change_patience, [node, then](json told) {
-      then(told.is_null()
-               ? failure(cluster::name_of_node(node) + " does not answer; that may have been done or not")
-               : std::move(told));
+  void execute_on(std::uint32_t node, const json& query, const json_callback& respond) {
+    ask_node(node, query, dashboard_operation_timeout, [node, respond](json response) {
+      respond(response.is_null()
+                  ? failure(cluster::name_of_node(node) +
+                            " does not answer; the operation may or may not have been executed")
+                  : std::move(response));
     });
   }
 
-  void retry_job(const std::string& job, const json_taker& then) {
-    ask_desk({{"what", "retry"}, {"whom", job}}, change_patience, [then](const json& told) {
-      if (told.contains("error")) return then(failure(cluster::refusal_in(told)));
-      then(field<std::uint64_t>(told, "changed") > 0
-               ? json{{"ok", true}}
-               : failure("there is no such job that waits or was put aside"));
-    });
+  // -- requests that this node executes
+
+  [[nodiscard]] const admin_operation* find_operation(const json& query) const {
+    return options_.node.operations->find(field<std::string>(query, "do").value_or(""), transport::dashboard);
   }
 
-  // -- for any lookout
-
-  void answer(const json& asked, const json_taker& then) {
-    const auto verb = field<std::string>(asked, "do");
-    if (verb == "kill" || verb == "move_leader") return ask_control(asked, change_patience, then);
-    if (verb == "drain") return then({{"ok", true}}), options_.stop();
-    if (verb != "glance") return then(failure("this request is not understood here"));
-    // Less than who asks waits: a part that is stuck must not hide the others.
-    const auto limit = options_.patience * 2 / 3;
-    json_gathering all{glance_json(options_.node, asked), then};
-    ask_control({{"do", "status"}, {"brief", true}}, limit, all.taker_of("status"));
-    if (field<bool>(asked, "tree").value_or(false))
-      ask_control({{"do", "tree"}}, limit, all.taker_of("tree"));
-    if (const auto path = field<std::string>(asked, "actor"))
-      ask_spec(options_.node.root(), *path, clock().now() + limit, all.taker_of("spec"));
-    all.close();
+  void execute(const admin_operation& operation, const json& query, const json_callback& respond) {
+    if (const auto* handler = std::get_if<direct_handler>(&operation.handler))
+      return respond((*handler)(query));
+    ask_control(query, dashboard_operation_timeout, respond, transport::dashboard);
   }
 
-  void ask_control(json what, duration limit, const json_taker& then) {
-    request(options_.control, limit, json_parcel{std::move(what)})
-        .then([then](json_parcel& told) { then(std::move(told.what)); },
-              [then](const caf::error& why) { then(failure(error_sentence(why))); });
+  void serve(const json& query, const json_callback& respond) {
+    if (const auto* operation = find_operation(query);
+        operation && operation->route != dashboard_route::this_node)
+      return execute(*operation, query, respond);
+    if (field<std::string>(query, "do") != "glance")
+      return respond(failure("this node does not support the requested operation"));
+    // This timeout is shorter than the caller's, so that one stuck actor does not hide the rest of the
+    // report.
+    const auto timeout = options_.timeout * 2 / 3;
+    json_collection collection{node_report_json(options_.node, query), respond};
+    ask_control({{"do", "status"}, {"brief", true}}, timeout, collection.callback_for("status"));
+    if (field<bool>(query, "tree").value_or(false))
+      ask_control({{"do", "tree"}}, timeout, collection.callback_for("tree"));
+    if (const auto path = field<std::string>(query, "actor"))
+      ask_spec(options_.node.root(), *path, clock().now() + timeout, collection.callback_for("spec"));
+    collection.close();
   }
 
-  void ask_desk(const json& what, duration limit, const json_taker& then) {
-    ask_control({{"do", "ask"}, {"service", job_admin_service_name}, {"text", cluster::compact(what)}}, limit,
-                [then](json told) {
-                  const auto text = field<std::string>(told, "answer");
-                  then(text ? cluster::parse_object(*text) : std::move(told));
-                });
+  void ask_control(json query, duration timeout, const json_callback& respond,
+                   transport via = transport::socket) {
+    request(options_.control, timeout, json_parcel{std::move(query), via})
+        .then([respond](json_parcel& response) { respond(std::move(response.what)); },
+              [respond](const caf::error& error) { respond(failure(error_sentence(error))); });
   }
 
-  /// Null if there is no such child.
-  void ask_spec(const caf::actor& supervisor, const std::string& path, instant until,
-                const json_taker& then) {
-    const duration limit = until - clock().now();
-    if (!supervisor || limit <= duration::zero()) return then(nullptr);
-    const auto without = [then](const caf::error&) { then(nullptr); };
+  void ask_job_admin(const json& query, duration timeout, const json_callback& respond) {
+    ask_control(wrap_job_admin_request(query), timeout,
+                [respond](const json& response) { respond(unwrap_job_admin_response(response)); });
+  }
+
+  /// Responds with null if there is no such child.
+  void ask_spec(const caf::actor& supervisor, const std::string& path, instant deadline,
+                const json_callback& respond) {
+    const duration timeout = deadline - clock().now();
+    if (!supervisor || timeout <= duration::zero()) return respond(nullptr);
+    const auto on_error = [respond](const caf::error&) { respond(nullptr); };
     const auto slash = path.find('/');
-    if (slash == std::string::npos)
-      return void(request(supervisor, limit, get_childspec{path})
-                      .then([then](const child_spec& spec) { then(spec_json(spec)); }, without));
-    request(supervisor, limit, which_children{})
+    if (slash == std::string::npos) {
+      request(supervisor, timeout, get_childspec{path})
+          .then([respond](const child_spec& spec) { respond(spec_json(spec)); }, on_error);
+      return;
+    }
+    request(supervisor, timeout, which_children{})
         .then(
-            [this, path, slash, until, then](const child_list& all) {
-              const auto next = std::ranges::find(all.children, path.substr(0, slash), &child_info::id);
+            [this, path, slash, deadline, respond](const child_list& list) {
+              const auto next = std::ranges::find(list.children, path.substr(0, slash), &child_info::id);
               // A worker would fail on a message that it does not know.
-              const bool goes_on =
-                  next != all.children.end() && next->kind == to_string(child_type::supervisor);
-              ask_spec(goes_on ? next->handle : caf::actor{}, path.substr(slash + 1), until, then);
+              const bool is_supervisor =
+                  next != list.children.end() && next->kind == to_string(child_type::supervisor);
+              ask_spec(is_supervisor ? next->handle : caf::actor{}, path.substr(slash + 1), deadline,
+                       respond);
             },
-            without);
+            on_error);
   }
 
-  // -- between lookouts
+  // -- messages between collectors
 
   [[nodiscard]] node_hosts hosts_by_node() const {
-    node_hosts all{{options_.node.node, options_.host}};
+    node_hosts hosts{{options_.node.node, options_.host}};
     const auto known = options_.peers->latest();
-    for (const auto& [number, at] : known->addresses) all.emplace(number, at.host);
-    return all;
+    for (const auto& [number, address] : known->addresses) hosts.emplace(number, address.host);
+    return hosts;
   }
 
-  /// Null if it does not answer.
-  void ask_node(std::uint32_t node, const json& what, duration limit, json_taker then) {
-    if (node == options_.node.node) return answer(what, then);
-    if (unlinked_.contains(node)) return then(nullptr);
-    open_.emplace(++last_number_, std::pair{node, std::move(then)});
-    send_to(node, {{"number", last_number_}, {"ask", what}});
-    delayed_send(this, limit, answer_overdue{last_number_});
+  /// Responds with null if the node does not answer.
+  void ask_node(std::uint32_t node, const json& query, duration timeout, json_callback respond) {
+    if (node == options_.node.node) return serve(query, respond);
+    if (unlinked_.contains(node)) return respond(nullptr);
+    pending_.emplace(++last_number_, std::pair{node, std::move(respond)});
+    send_to(node, {{"number", last_number_}, {"ask", query}});
+    delayed_send(this, timeout, response_timeout{last_number_});
   }
 
-  void send_to(std::uint32_t node, const json& what) {
+  void send_to(std::uint32_t node, const json& query) {
     if (const auto link = options_.peers->link_to(node))
-      caf::anon_send(link, peer_packet{node, lookout_channel, cluster::compact(what)});
+      caf::anon_send(link, peer_packet{node, lookout_channel, cluster::compact(query)});
   }
 
-  void take(const peer_packet& packet) {
-    if (options_.offer_packet && options_.offer_packet(packet.peer, packet.bytes)) return;
-    auto said = cluster::parse_object(packet.bytes);
-    const auto number = field<std::uint64_t>(said, "number").value_or(0);
-    if (!said.contains("ask")) return finish(number, std::move(said["told"]));
-    answer(said["ask"], [this, node = packet.peer, number](json told) {
-      send_to(node, {{"number", number}, {"told", std::move(told)}});
+  void receive_packet(const peer_packet& packet) {
+    if (options_.primary->receive_from_peer(packet.peer, packet.bytes)) return;
+    auto envelope = cluster::parse_object(packet.bytes);
+    const auto number = field<std::uint64_t>(envelope, "number").value_or(0);
+    if (!envelope.contains("ask")) return finish(number, std::move(envelope["told"]));
+    serve(envelope["ask"], [this, node = packet.peer, number](json response) {
+      send_to(node, {{"number", number}, {"told", std::move(response)}});
     });
   }
 
-  void finish(std::uint64_t number, json told) {
-    if (const auto found = open_.extract(number)) found.mapped().second(std::move(told));
+  void finish(std::uint64_t number, json response) {
+    if (const auto found = pending_.extract(number)) found.mapped().second(std::move(response));
   }
 
-  void lose(std::uint32_t node) {
+  void on_link_down(std::uint32_t node) {
     unlinked_.insert(node);
     std::vector<std::uint64_t> numbers;
-    for (const auto& [number, one] : open_)
-      if (one.first == node) numbers.push_back(number);
+    for (const auto& [number, entry] : pending_)
+      if (entry.first == node) numbers.push_back(number);
     for (const auto number : numbers) finish(number, nullptr);
   }
 
   collector_options options_;
-  std::map<std::uint64_t, std::pair<std::uint32_t, json_taker>> open_;  ///< with whom it was asked
-  /// By the clock, so that a late answer to an earlier lookout fits no question.
+  /// Maps the number of each pending request to the node that was asked and the callback.
+  std::map<std::uint64_t, std::pair<std::uint32_t, json_callback>> pending_;
+  /// Numbering starts from the clock, so that a late response to a previous incarnation matches no request.
   std::uint64_t last_number_ = static_cast<std::uint64_t>(clock().now().time_since_epoch().count());
   std::set<std::uint32_t> unlinked_;
 };
 
 }  // namespace
+
+std::vector<admin_operation> dashboard_operations(std::function<void()> stop) {
+  const auto drain = [stop = std::move(stop)](const json&) -> json {
+    stop();
+    return {{"ok", true}};
+  };
+  return {
+      {"drain", enrolment::right::operate, transport::dashboard, drain,
+       dashboard_route::named_node_keeping_quorum},
+  };
+}
 
 caf::actor spawn_status_collector(caf::actor_system& system, collector_options options) {
   return system.spawn<status_collector>(std::move(options));

@@ -5,6 +5,7 @@
 #include <caf/fwd.hpp>
 #include <functional>
 #include <memory>
+#include <vector>
 
 #include "bulwark/actors/link.hpp"
 #include "node/control.hpp"
@@ -13,19 +14,20 @@ namespace bulwark::node {
 
 struct collector_options {
   control_options node;
-  caf::actor control;  ///< stable reference
+  caf::actor control;  ///< This is a stable reference.
   std::shared_ptr<const peer_directory> peers;
-  std::string host;            ///< as other nodes know this one
-  duration patience{};         ///< for the answer of another node
-  std::function<void()> stop;  ///< drains the node, which then stays down
-  /// The store shares the channel of the lookout. The first returns whether a packet was meant for it.
-  std::function<bool(std::uint32_t peer, std::string_view packet)> offer_packet{};
-  std::function<void(std::uint32_t peer, bool is_up)> on_link{};
+  std::string host;                          ///< Other nodes know this node by this name or address.
+  duration timeout{};                        ///< It limits the wait for the report of another node.
+  std::shared_ptr<primary_service> primary;  ///< It shares the collector's link channel.
 };
 
-/// Spawns the actor that looks at the whole cluster for the page, and does nothing while nobody asks. It
-/// answers a json_parcel with one; docs/control-sockets.md#the-page has the fields. The lookouts of other
-/// nodes are asked over the links, so it needs no leader and no quorum.
+/// Returns the operations that only the dashboard offers. `stop` drains the node, which then stays down.
+[[nodiscard]] std::vector<admin_operation> dashboard_operations(std::function<void()> stop);
+
+/// Spawns the actor that collects the status of all nodes for the dashboard and routes the dashboard's
+/// operations. It is idle between requests. Requests and responses are json_parcels; see
+/// docs/protocol.md#dashboard-api. It reaches the collectors of other nodes over the links, so it needs
+/// neither a leader nor a quorum.
 [[nodiscard]] caf::actor spawn_status_collector(caf::actor_system& system, collector_options options);
 
 }  // namespace bulwark::node

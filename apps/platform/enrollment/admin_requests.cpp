@@ -2,13 +2,11 @@
 #include "admin_requests.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <cstdlib>
-#include <set>
+#include <functional>
 #include <thread>
 
-#include "admin/saved_state_files.hpp"
-#include "admin/state_transfer.hpp"
+#include "backup_transfer.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/unix_time.hpp"
@@ -16,8 +14,8 @@
 #include "node/architecture.hpp"
 #include "node/group_json.hpp"
 #include "node/logging.hpp"
+#include "node/release_roles.hpp"
 #include "os/whole_file.hpp"
-#include "src/store_upgrade.hpp"
 
 namespace bulwark::node {
 
@@ -28,268 +26,264 @@ using enrolment::refusal;
 using enrolment::right;
 using nlohmann::json;
 
-constexpr std::int64_t clocks_apart_max_s = 1800;
-constexpr std::size_t outgoing_states_max = 3;
+constexpr std::int64_t clock_skew_max_s = 1800;
 
-json answer_to(const enrollment_context& parts, const std::optional<enrolment::verdict>& made) {
-  if (!made) return without_quorum();
-  const auto node = cluster::name_of_node(made->node);
-  switch (made->why) {
+json response_for(const enrollment_context& context, const std::optional<enrolment::verdict>& verdict) {
+  if (!verdict) return no_quorum_error();
+  const auto node = cluster::name_of_node(verdict->node);
+  switch (verdict->why) {
     case refusal::none: return {{"ok", true}};
-    case refusal::not_founded: return failure("the cluster cannot grow yet: " + connection_error_for_founding(parts));
+    case refusal::not_founded:
+      return failure("the cluster cannot admit nodes or users yet: " + registry_creation_blocker(context));
     case refusal::no_such_token: return nullptr;
     case refusal::address_taken:
       return failure("that is the address of " + node +
                      ": give another with --address, or get a token from \"invite --replaces " + node + '"');
-    case refusal::full: return failure("a cluster has at most 32 nodes, 128 persons and 64 open invitations");
-    case refusal::unknown: return failure("the cluster knows no such node or person");
+    case refusal::full: return failure("a cluster has at most 32 nodes, 128 users and 64 open invitations");
+    case refusal::unknown: return failure("the cluster knows no such node or user");
     case refusal::unsafe:
       return failure(
-          "then only one node would vote, and its disk be the only safe copy: let another join first, or add "
+          "this would leave one voter and one durable copy of the data; add another node first, or use "
           "--force");
     case refusal::last_node: return failure("it is the last node of the cluster");
     case refusal::malformed: break;
   }
-  return failure("the request makes no sense");
+  return failure("the request is malformed");
 }
 
-/// A cluster that has just begun takes a moment to found its register.
-std::optional<enrolment::verdict> submit_to_registry(const enrollment_context& parts, const command& what) {
-  for (int left = 20;; --left, std::this_thread::sleep_for(std::chrono::milliseconds{100})) {
-    const auto made = parts.own->tell(parts.branches->replica(), {{"command", what}});
-    if (!made || made->why != refusal::not_founded || left == 0) return made;
+/// Retries for two seconds, because a new cluster needs a moment to create its node registry.
+std::optional<enrolment::verdict> submit_to_registry(const enrollment_context& context,
+                                                     const command& change) {
+  for (int retries = 20;; --retries) {
+    const auto verdict = context.registry->submit(context.branches->replica(), {{"command", change}});
+    if (!verdict || verdict->why != refusal::not_founded || retries == 0) return verdict;
+    std::this_thread::sleep_for(std::chrono::milliseconds{100});
   }
 }
 
-std::filesystem::path key_of_authority(const enrollment_context& parts) {
-  return parts.own->options().tls.authority.parent_path() / "ca.key";
+std::filesystem::path ca_key_path(const enrollment_context& context) {
+  return context.registry->options().tls.authority.parent_path() / "ca.key";
 }
 
-/// Why a node cannot be at that address.
-std::string objection_to_newcomer(const enrollment_context& parts, const json& what,
-                                  const enrolment::contact& at) {
-  if (const auto own = processor_architecture(); what.value("architecture", own) != own)
-    return "the cluster runs on " + own +
+/// Returns why the node cannot join with this address, or an empty string if it can.
+std::string join_rejection_reason(const enrollment_context& context, const json& request,
+                                  const enrolment::contact& contact) {
+  if (const auto architecture = processor_architecture();
+      request.value("architecture", architecture) != architecture)
+    return "the cluster runs on " + architecture +
            ", and this machine has another processor architecture, whose results would differ";
-  const auto apart = what.at("now_ms").get<std::int64_t>() / 1000 - unix_ms() / 1000;
-  if (std::abs(apart) > clocks_apart_max_s)
-    return "this machine's clock is " + std::to_string(std::abs(apart) / 60) + " min " +
-           (apart < 0 ? "behind " : "ahead of ") + parts.facts->id + "'s: set it first";
-  const auto address = cluster::parse_address(at.address);
-  if (address.port > 65535 - cluster::monitor_above || at.zone.size() > 64)
+  const auto skew_s = request.at("now_ms").get<std::int64_t>() / 1000 - unix_ms() / 1000;
+  if (std::abs(skew_s) > clock_skew_max_s)
+    return "this machine's clock is " + std::to_string(std::abs(skew_s) / 60) + " min " +
+           (skew_s < 0 ? "behind " : "ahead of ") + context.facts->id + "'s: set it first";
+  const auto address = cluster::parse_address(contact.address);
+  if (address.port > 65535 - cluster::monitor_above || contact.zone.size() > 64)
     return "the address or the zone is out of range";
-  if (is_loopback(address.host) && !is_loopback(parts.own->options().address.host))
-    return "other machines cannot reach " + at.address + ": give --address as they see it";
-  if (!std::filesystem::exists(key_of_authority(parts)))
-    return parts.facts->id + " has no ca.key beside its ca.crt, and so can let no node in";
+  if (is_loopback(address.host) && !is_loopback(context.registry->options().address.host))
+    return "other machines cannot reach " + contact.address + ": give --address as they see it";
+  if (!std::filesystem::exists(ca_key_path(context)))
+    return context.facts->id + " has no ca.key beside its ca.crt, so it cannot admit nodes";
   // Releases that do not name their architecture would replay the log under older rules.
-  if (const auto group = parts.branches->board()->latest();
-      group && !what.contains("architecture") && member_without(third_rules_role, *group).empty())
+  if (const auto group = context.branches->board()->latest();
+      group && !request.contains("architecture") && member_without(third_rules_role, *group).empty())
     return "this machine runs an older release than all nodes of the cluster: upgrade it first";
-  const auto obstacle = cluster::obstacle_to(address, std::chrono::seconds{3});
-  return obstacle.empty() ? ""
-                          : parts.facts->id + " cannot reach " + at.address + " (" + obstacle +
-                                "): open the port, or give --address as others see it";
+  const auto reason = cluster::connection_error_for(address, std::chrono::seconds{3});
+  return reason.empty() ? ""
+                        : context.facts->id + " cannot reach " + contact.address + " (" + reason +
+                              "): open the port, or give --address as others see it";
 }
 
-json invite(const enrollment_context& parts, const json& what) {
-  const auto& options = parts.own->options();
-  const std::string name = what.at("person");
-  const auto is_plain = [](char one) { return one > ' ' || one < 0; };
+json invite(const enrollment_context& context, const json& request) {
+  const auto& options = context.registry->options();
+  const std::string name = request.at("person");
+  const auto is_plain = [](char letter) { return letter > ' ' || letter < 0; };
   if (name.size() > 64 || !std::ranges::all_of(name, is_plain))
     return failure("expected a name of up to 64 bytes without spaces");
-  if (name.empty() && !std::filesystem::exists(key_of_authority(parts)))
-    return failure("the key of the authority is needed to let nodes in; expected it at " +
-                   key_of_authority(parts).string());
+  if (name.empty() && !std::filesystem::exists(ca_key_path(context)))
+    return failure("the key of the CA is needed to admit nodes; expected it at " +
+                   ca_key_path(context).string());
+  auto permission = right::node;
+  if (!name.empty()) permission = request.at("may") == "operate" ? right::operate : right::read;
   const auto now_ms = unix_ms();
-  const enrolment::invitation terms{now_ms + std::int64_t{what.at("seconds").get<std::uint32_t>()} * 1000,
-                                    what.at("uses"),
-                                    name.empty()                  ? right::node
-                                    : what.at("may") == "operate" ? right::operate
-                                                                  : right::read,
-                                    name, what.at("replaces")};
-  auto told =
-      answer_to(parts, submit_to_registry(parts, {.what = command::kind::invite,
-                                                  .token = what.at("token").get<std::string>().substr(0, 32),
-                                                  .terms = terms,
-                                                  .now_ms = now_ms}));
-  told["authority"] = read_holder(options.tls.authority).key;
-  told["door"] = parts.facts->admin;
-  return told;
+  const enrolment::invitation invitation{
+      now_ms + std::int64_t{request.at("seconds").get<std::uint32_t>()} * 1000, request.at("uses"),
+      permission, name, request.at("replaces")};
+  auto response = response_for(
+      context, submit_to_registry(context, {.what = command::kind::invite,
+                                            .token = request.at("token").get<std::string>().substr(0, 32),
+                                            .terms = invitation,
+                                            .now_ms = now_ms}));
+  response["authority"] = read_holder(options.tls.authority).key;
+  response["door"] = context.facts->admin;
+  return response;
 }
 
-/// A node that has just joined counts in a moment.
-json retire(const enrollment_context& parts, const command& what) {
-  const auto is_joining = [](const auto& one) { return one.second.is == enrolment::standing::joining; };
-  for (int left = 20; left > 0 && std::ranges::any_of(parts.own->applied().nodes, is_joining); --left)
+/// Waits up to a second for joining nodes first, so that the safety check counts them.
+json retire(const enrollment_context& context, const json& request) {
+  const command leave{
+      .what = command::kind::leave, .number = request.at("node"), .is_forced = request.at("force")};
+  const auto is_joining = [](const auto& entry) { return entry.second.is == enrolment::standing::joining; };
+  for (int retries = 20; retries > 0 && std::ranges::any_of(context.registry->applied().nodes, is_joining);
+       --retries)
     std::this_thread::sleep_for(std::chrono::milliseconds{50});
-  return answer_to(parts, submit_to_registry(parts, what));
+  return response_for(context, submit_to_registry(context, leave));
 }
 
-json end_or_restart(const enrollment_context& parts, bool restarts) {
-  if (restarts && !parts.own->options().is_supervised)
-    return failure("nothing would start " + parts.facts->id +
-                   " again; if something does, start it with --supervised");
-  parts.end(restarts);
-  return {{"ok", true}, {"incarnation", parts.facts->incarnation}};
+json drain_or_restart(const enrollment_context& context, const json& request) {
+  const bool restarts = request.at("do") == "restart";
+  if (restarts && !context.registry->options().is_supervised)
+    return failure("nothing would start " + context.facts->id +
+                   " again; if it runs under a process supervisor, start it with --supervised");
+  context.stop(restarts);
+  return {{"ok", true}, {"incarnation", context.facts->incarnation}};
 }
 
-/// Each that is asked for has a file of its own. Of those that nobody has fetched whole, the oldest go.
-json keep_state(const enrollment_context& parts, const std::filesystem::path& folder) {
-  std::filesystem::create_directories(folder);
-  std::set<std::filesystem::path> left{std::filesystem::directory_iterator{folder}, {}};
-  for (; left.size() >= outgoing_states_max; left.erase(left.begin())) std::filesystem::remove(*left.begin());
-  static std::atomic<std::int64_t> begun{0};
-  const auto name = unix_ms() * 1000 + ++begun % 1000;
-  auto told = ask_self(parts, {{"do", "save_state"}, {"file", (folder / std::to_string(name)).string()}},
-                       std::chrono::hours{1});
-  told["kept"] = name;
-  return told;
+json no_store_error() {
+  return failure("client TLS is not available: this program is built without the store");
 }
 
-json read_state(const std::filesystem::path& folder, const json& what) {
-  const auto file = folder / std::to_string(what.at("kept").get<std::int64_t>());
-  if (!std::filesystem::exists(file))
-    return failure("later saves have pushed this one out: a node keeps " +
-                   std::to_string(outgoing_states_max) + " at a time");
-  const auto piece = cluster::read_piece(file, what.at("offset"));
-  if (piece.empty()) std::filesystem::remove(file);
-  return {{"ok", true}, {"piece", piece}};
-}
-
-json on_state(const enrollment_context& parts, const std::string& verb, const json& what) {
-  const auto& options = parts.own->options();
-  const auto outgoing = std::filesystem::absolute(options.data / "outgoing");
-  if (verb == "keep_state") return keep_state(parts, outgoing);
-  if (verb == "read_state") return read_state(outgoing, what);
-  const auto file = parts.own->file();
-  if (file->known.highest != 1 || file->first_voters.empty())
-    return failure(
-        "only a new cluster takes a saved state: one that `create` has founded, and that no node has joined "
-        "yet");
-  const auto draft = incoming_state_in(options.data).string() + ".part";
-  if (verb == "write_state")
-    return {{"ok", true}, {"offset", cluster::write_piece(draft, what.at("offset"), what.at("piece"))}};
-  cluster::verify_saved(draft);
-  cluster::rename_durably(draft, incoming_state_in(options.data));
-  parts.end(true);  // The state is taken at the start, which discards every write until then.
-  return {{"ok", true}, {"is_supervised", options.is_supervised}, {"incarnation", parts.facts->incarnation}};
-}
-
-json set_client_tls(const enrollment_context& parts, bool is_on, const std::string& hosts) {
+json set_client_tls(const enrollment_context& context, const json& request) {
+  if (!context.primary->listener()) return no_store_error();
+  const bool is_on = request.at("enabled");
+  const std::string hosts = request.at("names");
   const auto is_plain = [](unsigned char letter) {
     return std::isalnum(letter) != 0 ||
            std::string_view{",.-_:*"}.find(static_cast<char>(letter)) != std::string_view::npos;
   };
   if (hosts.size() > 4096 || !std::ranges::all_of(hosts, is_plain))
     return failure("expected DNS names or IP addresses, with commas, in up to 4096 bytes");
-  if (is_on && !std::filesystem::exists(key_of_authority(parts)))
+  if (is_on && !std::filesystem::exists(ca_key_path(context)))
     return failure("the key of the CA is needed to issue certificates; expected it at " +
-                   key_of_authority(parts).string());
-  const auto group = parts.branches->board()->latest();
-  if (!group) return without_quorum();
-  if (const auto obstacle = member_without(third_rules_role, *group); !obstacle.empty())
-    return failure("this takes an upgrade of all nodes: " + obstacle);
-  return answer_to(
-      parts, submit_to_registry(
-                 parts, {.what = command::kind::set_client_tls, .number = is_on ? 1U : 0U, .key = hosts}));
+                   ca_key_path(context).string());
+  const auto group = context.branches->board()->latest();
+  if (!group) return no_quorum_error();
+  if (const auto reason = member_without(third_rules_role, *group); !reason.empty())
+    return failure("client TLS requires an upgrade of all nodes: " + reason);
+  return response_for(context, submit_to_registry(context, {.what = command::kind::set_client_tls,
+                                                            .number = is_on ? 1U : 0U,
+                                                            .key = hosts}));
 }
 
-json describe_client_tls(const enrollment_context& parts) {
-  const auto& options = parts.own->options();
-  const auto file = parts.own->file();
-  const auto listener = parts.clients.listener();
+json describe_client_tls(const enrollment_context& context, const json& /*request*/) {
+  const auto& options = context.registry->options();
+  const auto file = context.registry->file();
+  const auto listener = context.primary->listener();
+  if (!listener) return no_store_error();
   return {{"ok", true},
           {"cluster", file->cluster},
           {"enabled", file->known.has_client_tls},
           {"names", file->known.client_hosts},
           {"ca", cluster::read_whole(options.tls.authority).value()},
-          {"host", is_wildcard(listener.host) ? options.address.host : listener.host},
-          {"port", parts.clients.port()},
-          {"serves_tls", !listener.certificate.empty()},
+          {"host", is_wildcard(listener->host) ? options.address.host : listener->host},
+          {"port", context.primary->port()},
+          {"serves_tls", !listener->certificate.empty()},
           {"has_own_certificate", !options.resp_certificate.empty()}};
+}
+
+json list_nodes(const enrollment_context& context, const json& /*request*/) {
+  return {{"ok", true}, {"cluster", context.facts->cluster}, {"known", context.registry->file()->known}};
+}
+
+json merge_peer_registry(const enrollment_context& context, const json& request) {
+  context.registry->merge(request.at("known").get<enrolment::node_registry>());
+  return list_nodes(context, request);
+}
+
+json read_logs(const enrollment_context& context, const json& request) {
+  const bool is_same_process =
+      request.value("incarnation", context.facts->incarnation) == context.facts->incarnation;
+  const auto [last, lines] = recent_lines(is_same_process ? request.value("after", std::uint64_t{0}) : 0,
+                                          request.value("newest", SIZE_MAX));
+  return {{"ok", true}, {"incarnation", context.facts->incarnation}, {"last", last}, {"lines", lines}};
+}
+
+json revoke_access(const enrollment_context& context, const json& request) {
+  return response_for(context, submit_to_registry(context, {.what = command::kind::revoke,
+                                                            .terms = {.name = request.at("person")}}));
+}
+
+json set_voter_count(const enrollment_context& context, const json& request) {
+  if (request.at("count") != 0 && context.registry->options().accept_quorum != 0)
+    return failure("a cluster with a custom accept quorum cannot choose its voters automatically");
+  return response_for(context, submit_to_registry(context, {.what = command::kind::set_voters,
+                                                            .number = request.at("count")}));
 }
 
 }  // namespace
 
-json without_quorum() {
-  auto told = failure("too few voters answer: nobody can come or go until they are back");
-  told["no_quorum"] = true;
-  return told;
+json no_quorum_error() {
+  auto response = failure("no quorum: nodes cannot join or leave until a majority of voters is up");
+  response["no_quorum"] = true;
+  return response;
 }
 
-bool catch_up(const enrollment_context& parts) {
-  return parts.own->tell(parts.branches->replica(), json::object()).has_value();
+bool catch_up(const enrollment_context& context) {
+  return context.registry->submit(context.branches->replica(), json::object()).has_value();
 }
 
-json admit(const enrollment_context& parts, const json& what, const std::string& secret,
+json admit(const enrollment_context& context, const json& request, const std::string& secret,
            const std::string& key) {
-  if (!catch_up(parts)) return without_quorum();
-  command wanted{
+  if (!catch_up(context)) return no_quorum_error();
+  command admission{
       .what = command::kind::admit, .token = fingerprint_of(secret), .key = key, .now_ms = unix_ms()};
-  const bool is_node = what.at("do") == "join";
-  auto known = parts.own->file()->known;
-  const auto person = [&] {
-    return std::ranges::find(known.persons, key, [](const auto& one) { return one.second.key; });
+  const bool is_node = request.at("do") == "join";
+  auto known = context.registry->file()->known;
+  const auto find_user = [&] {
+    return std::ranges::find(known.persons, key, [](const auto& entry) { return entry.second.key; });
   };
-  const auto* terms = known.invitation_for(wanted.token, wanted.now_ms);
-  const bool is_known = is_node ? known.node_with(key) != 0 : person() != known.persons.end();
-  if (key.empty() || (!is_known && (!terms || is_node != (terms->may == right::node)))) return nullptr;
+  const auto* invitation = known.invitation_for(admission.token, admission.now_ms);
+  const bool is_known = is_node ? known.node_with(key) != 0 : find_user() != known.persons.end();
+  if (key.empty() || (!is_known && (!invitation || is_node != (invitation->may == right::node))))
+    return nullptr;
   if (is_node) {
-    wanted.at = {0, what.at("address"), what.at("zone")};
-    if (std::filesystem::exists(incoming_state_in(parts.own->options().data)))
-      return failure("the cluster is about to take a saved state");
-    if (const auto problem = objection_to_newcomer(parts, what, wanted.at); !problem.empty())
+    admission.at = {0, request.at("address"), request.at("zone")};
+    if (std::filesystem::exists(incoming_state_in(context.registry->options().data)))
+      return failure("the cluster is about to restore a backup; join after it has restarted");
+    if (const auto problem = join_rejection_reason(context, request, admission.at); !problem.empty())
       return failure(problem);
   }
-  const auto made = submit_to_registry(parts, wanted);
-  auto told = answer_to(parts, made);
-  if (!made || made->why != refusal::none) return told;
-  known = parts.own->file()->known;
-  told.update({{"cluster", parts.facts->cluster},
-               {"known", known},
-               {"authority", cluster::read_whole(parts.own->options().tls.authority).value()}});
+  const auto verdict = submit_to_registry(context, admission);
+  auto response = response_for(context, verdict);
+  if (!verdict || verdict->why != refusal::none) return response;
+  known = context.registry->file()->known;
+  response.update({{"cluster", context.facts->cluster},
+                   {"known", known},
+                   {"authority", cluster::read_whole(context.registry->options().tls.authority).value()}});
   if (is_node) {
-    told.update({{"id", made->node},
-                 {"voters", ask_self(parts, {{"do", "status"}}).at("voters")},
-                 {"authority_key", cluster::read_whole(key_of_authority(parts)).value()}});
-    spdlog::info("admin: n{} joins as {}", made->node, wanted.at.address);
-  } else if (person() != known.persons.end()) {
-    told.update(
-        {{"person", person()->first}, {"may", person()->second.may == right::read ? "read" : "operate"}});
-    spdlog::info("admin: {} logs in", person()->first);
+    response.update({{"id", verdict->node},
+                     {"voters", ask_control_socket(context, {{"do", "status"}}).at("voters")},
+                     {"authority_key", cluster::read_whole(ca_key_path(context)).value()}});
+    spdlog::info("admin: n{} joins as {}", verdict->node, admission.at.address);
+  } else if (find_user() != known.persons.end()) {
+    response.update({{"person", find_user()->first},
+                     {"may", find_user()->second.may == right::read ? "read" : "operate"}});
+    spdlog::info("admin: {} logs in", find_user()->first);
   }
-  return told;
+  return response;
 }
 
-json answer_admin(const enrollment_context& parts, const json& what) {
-  const std::string verb = what.at("do");
-  if (verb == "greet") parts.own->hear(what.at("known").get<enrolment::node_registry>());
-  if (verb == "greet" || verb == "nodes")
-    return {{"ok", true}, {"cluster", parts.facts->cluster}, {"known", parts.own->file()->known}};
-  if (verb == "logs") {
-    const bool goes_on = what.value("incarnation", parts.facts->incarnation) == parts.facts->incarnation;
-    const auto [last, lines] =
-        recent_lines(goes_on ? what.value("after", std::uint64_t{0}) : 0, what.value("newest", SIZE_MAX));
-    return {{"ok", true}, {"incarnation", parts.facts->incarnation}, {"last", last}, {"lines", lines}};
-  }
-  if (verb == "client_tls") return describe_client_tls(parts);
-  if (verb == "set_client_tls") return set_client_tls(parts, what.at("enabled"), what.at("names"));
-  if (verb == "invite") return invite(parts, what);
-  if (verb == "revoke")
-    return answer_to(parts, submit_to_registry(parts, {.what = command::kind::revoke,
-                                                       .terms = {.name = what.at("person")}}));
-  if (verb == "retire")
-    return retire(parts,
-                  {.what = command::kind::leave, .number = what.at("node"), .is_forced = what.at("force")});
-  if (verb == "voters") {
-    if (what.at("count") != 0 && parts.own->options().accept_quorum != 0)
-      return failure("a cluster with an accept quorum of its own does not choose its voters");
-    return answer_to(
-        parts, submit_to_registry(parts, {.what = command::kind::set_voters, .number = what.at("count")}));
-  }
-  if (verb == "drain" || verb == "restart") return end_or_restart(parts, verb == "restart");
-  return verb.ends_with("_state") && verb != "drop_state" ? on_state(parts, verb, what) : json{};
+std::vector<admin_operation> enrollment_operations(const enrollment_context& context) {
+  const auto row = [&context](const char* name, right permission, auto* handler) {
+    return admin_operation{name, permission, transport::admin_port,
+                           direct_handler{std::bind_front(handler, context)}};
+  };
+  return {
+      row("greet", right::node, merge_peer_registry),
+      row("nodes", right::read, list_nodes),
+      row("logs", right::read, read_logs),
+      row("client_tls", right::read, describe_client_tls),
+      row("set_client_tls", right::operate, set_client_tls),
+      row("invite", right::operate, invite),
+      row("revoke", right::operate, revoke_access),
+      row("retire", right::operate, retire),
+      row("voters", right::operate, set_voter_count),
+      row("drain", right::operate, drain_or_restart),
+      row("restart", right::operate, drain_or_restart),
+      row("keep_state", right::operate, prepare_backup_download),
+      row("read_state", right::operate, read_backup_chunk),
+      row("write_state", right::operate, write_backup_chunk),
+      row("take_state", right::operate, restore_uploaded_backup),
+  };
 }
 
 }  // namespace bulwark::node

@@ -3,23 +3,26 @@
 
 #include <nlohmann/json.hpp>
 #include <string>
+#include <vector>
 
 #include "enrollment_context.hpp"
 
-/// What the port for administration does beyond the control socket; docs/control-sockets.md has the fields.
-/// All block, and throw std::exception for a request that makes no sense.
+/// The requests that only the admin port serves; see docs/protocol.md#admin-protocol. The handlers block, and
+/// throw std::exception for a malformed request.
 namespace bulwark::node {
 
-/// `do` is `join` or `login`, of somebody who shows `secret` and holds `key`. Null if that is not let in.
-[[nodiscard]] nlohmann::json admit(const enrollment_context& parts, const nlohmann::json& what,
+/// Handles `join` and `login` for a caller that presents the token `secret` and owns `key`. Returns null if
+/// the caller is not admitted. These requests create credentials, so they precede the permission check and
+/// are not in the operation table.
+[[nodiscard]] nlohmann::json admit(const enrollment_context& context, const nlohmann::json& request,
                                    const std::string& secret, const std::string& key);
 
-/// Of somebody who may. Null if it is one for the control socket.
-[[nodiscard]] nlohmann::json answer_admin(const enrollment_context& parts, const nlohmann::json& what);
+/// Returns the rows that enrollment adds to the operation table.
+[[nodiscard]] std::vector<admin_operation> enrollment_operations(const enrollment_context& context);
 
-[[nodiscard]] nlohmann::json without_quorum();
+[[nodiscard]] nlohmann::json no_quorum_error();
 
-/// The invitations are known as of now, unless there is no quorum.
-bool catch_up(const enrollment_context& parts);
+/// Brings the local registry up to date, including its invitations. Returns false if there is no quorum.
+bool catch_up(const enrollment_context& context);
 
 }  // namespace bulwark::node

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "bulwark/actors/core/time.hpp"
-#include "bulwark/kv/front.hpp"
 #include "bulwark/node/options.hpp"
 #include "bulwark/supervision/core/node_registry.hpp"
+#include "node/primary_service.hpp"
 
 namespace bulwark::node {
 
@@ -19,17 +19,17 @@ class client_tls {
   explicit client_tls(const node_options& options) : options_{options} {}
 
   /// Falls back to loopback, with a warning, if other machines cannot be served by TLS.
-  [[nodiscard]] kv::listener_options listener_for(const enrolment::node_registry& known, instant now);
+  [[nodiscard]] client_listener listener_for(const enrolment::node_registry& known, instant now);
 
  private:
-  [[nodiscard]] kv::listener_options configured_listener() const;
+  [[nodiscard]] client_listener configured_listener() const;
   void issue_if_needed(const tls_files& files);
-  [[nodiscard]] std::vector<std::string> host_names(const std::string& further) const;
+  [[nodiscard]] std::vector<std::string> host_names(const std::string& extra_hosts) const;
 
   const node_options& options_;
-  std::string further_hosts_;
+  std::string extra_hosts_;
   std::vector<std::string> issued_for_;
-  instant next_look_{};
+  instant next_check_{};
 };
 
 }  // namespace bulwark::node

@@ -30,59 +30,61 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int unfit_data = 73;
-
-/// `before`: where it was; without a host if it is new. `was_given`: by --address.
-peer_address address_now(const node_options& options, const peer_address& before, bool was_given) {
-  auto at = options.address;
+/// `previous` is the node's last address, without a host for a new node. `was_given` says whether it came
+/// from --address.
+peer_address choose_address(const node_options& options, const peer_address& previous, bool was_given) {
+  auto address = options.address;
   const auto hosts = own_hosts();
-  const bool stays = !before.host.empty() && (was_given || is_loopback(before.host) || hosts.empty() ||
-                                              std::ranges::count(hosts, before.host) > 0);
-  if (at.host.empty()) at.host = stays ? before.host : hosts.empty() ? "127.0.0.1" : hosts.front();
+  const bool keeps_host =
+      !previous.host.empty() && (was_given || is_loopback(previous.host) || hosts.empty() ||
+                                 std::ranges::count(hosts, previous.host) > 0);
+  if (address.host.empty() && keeps_host) address.host = previous.host;
+  if (address.host.empty()) address.host = hosts.empty() ? "127.0.0.1" : hosts.front();
   const bool follows_listen = options.listen.port != 0 && (!options.address.host.empty() || !was_given);
-  if (at.port == 0) at.port = follows_listen ? options.listen.port : before.port;
-  return at;
+  if (address.port == 0) address.port = follows_listen ? options.listen.port : previous.port;
+  return address;
 }
 
-/// Against a second `create`, `join` or start at the same moment.
+/// Excludes a concurrent `create`, `join` or start in the same directory.
 cluster::unique_fd lock_for_enrolling(const fs::path& data) {
   fs::create_directories(data);
-  cluster::unique_fd held{::open(data.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  if (!held || ::flock(held.get(), LOCK_EX) != 0)
-    throw options_exit{unfit_data, "cannot lock " + data.string()};
-  return held;
+  cluster::unique_fd lock{::open(data.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  if (!lock || ::flock(lock.get(), LOCK_EX) != 0)
+    throw options_exit{exit_data, "cannot lock " + data.string()};
+  return lock;
 }
 
 void require_stopped(const fs::path& data) {
   const cluster::unique_fd lock{::open((data / "lock").c_str(), O_RDONLY | O_CLOEXEC)};
   if (lock && (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 || ::lockf(lock.get(), F_TEST, 0) != 0))
-    throw options_exit{unfit_data, "a node runs in " + data.string()};
+    throw options_exit{exit_data, "a node runs in " + data.string()};
 }
 
-/// Why a cluster cannot be entered with what is there; empty if nothing is, or a node of that cluster.
-std::string obstacle_in(const fs::path& data, const std::optional<cluster::node_file>& file,
-                        const std::string& authority) {
+/// Returns why the existing data prevents creating or joining a cluster. The result is empty if there is no
+/// data, or if it belongs to a node of the cluster with this CA.
+std::string data_conflict(const fs::path& data, const std::optional<cluster::node_file>& file,
+                          const std::string& authority) {
   if (!file)
     return fs::exists(data / "identity") || fs::exists(data / "cluster.json")
                ? data.string() + " holds data of another cluster"
                : "";
-  const auto who = cluster::name_of_node(file->id);
-  if (file->is_retired) return who + " was retired from " + file->cluster;
+  const auto node_name = cluster::name_of_node(file->id);
+  if (file->is_retired) return node_name + " was retired from " + file->cluster;
   if (authority.empty() || read_holder(data / file->authority).key == authority) return {};
-  return data.string() + " holds " + who + " of " + file->cluster +
+  return data.string() + " holds " + node_name + " of " + file->cluster +
          ", which is not the cluster of this token";
 }
 
-void create_cluster(const node_options& options) {
-  const auto held = lock_for_enrolling(options.data);
-  if (const auto there = cluster::load_node_file(options.data))
-    throw options_exit{unfit_data, options.data.string() + " holds " + cluster::name_of_node(there->id) +
-                                       " of " + there->cluster + ": start it with \"node --data DIR\""};
-  if (const auto problem = obstacle_in(options.data, {}, {}); !problem.empty())
-    throw options_exit{unfit_data, problem + ": name another directory with --data"};
-  set_aside(options.data, {"tls", "incoming-state"});  // as of an attempt that came to nothing
+void create_cluster(const node_options& options, const cluster::store_support& store) {
+  const auto lock = lock_for_enrolling(options.data);
+  if (const auto existing = cluster::load_node_file(options.data))
+    throw options_exit{exit_data, options.data.string() + " holds " + cluster::name_of_node(existing->id) +
+                                      " of " + existing->cluster + ": start it with \"node --data DIR\""};
+  if (const auto problem = data_conflict(options.data, {}, {}); !problem.empty())
+    throw options_exit{exit_data, problem + ": name another directory with --data"};
+  set_aside(options.data, {"tls", "incoming-state"});  // A failed attempt may have left these.
   if (!options.restore.empty()) {
-    cluster::verify_saved(options.restore);
+    cluster::verify_saved(store, options.restore);
     const auto draft = incoming_state_in(options.data).string() + ".part";
     fs::copy_file(options.restore, draft, fs::copy_options::overwrite_existing);
     cluster::rename_durably(draft, incoming_state_in(options.data));
@@ -96,14 +98,14 @@ void create_cluster(const node_options& options) {
                           .first_voters = {1},
                           .is_address_given = !options.address.host.empty()};
   renew_certificate(options.data, file);
-  const auto address = to_string(address_now(options, {"", default_link_port}, false));
+  const auto address = to_string(choose_address(options, {"", default_link_port}, false));
   file.known = {
       .highest = 1,
       .voters = 5,
       .nodes = {{1, {{1, address, options.zone}, read_holder(options.data / files.certificate).key}}},
       .has_client_tls = options.wants_client_tls};
-  cluster::rename_durably(options.data / files.authority,
-                          options.data / files.authority);  // syncs the names in that folder
+  // Renaming the file to itself syncs its directory.
+  cluster::rename_durably(options.data / files.authority, options.data / files.authority);
   cluster::save_node_file(options.data, file);
   std::printf("n1 founded %s as %s; \"invite\" prints the line for the next machine\n", file.cluster.c_str(),
               address.c_str());
@@ -118,9 +120,9 @@ void create_cluster(const node_options& options) {
   std::fflush(stdout);
 }
 
-/// Empty once the directory holds a node of that cluster; else what to wait for.
+/// Returns an empty string once the directory holds a node of the cluster, and otherwise the reason to wait.
 std::string try_to_join(const node_options& options) {
-  const auto held = lock_for_enrolling(options.data);
+  const auto lock = lock_for_enrolling(options.data);
   const auto file = cluster::load_node_file(options.data);
   std::optional<cluster::join_token> token;
   if (!options.token.empty())
@@ -129,16 +131,16 @@ std::string try_to_join(const node_options& options) {
                                fs::file_size(options.token_file) > 0 &&
                                ::access(options.token_file.c_str(), R_OK) == 0)
     token = cluster::join_token::read(options.token_file);
-  const auto obstacle = obstacle_in(options.data, file, token ? token->authority : "");
-  if (obstacle.empty() && file) return {};
-  if (!obstacle.empty() && (!options.sets_aside || fs::exists(options.data / "cluster.json")))
+  const auto conflict = data_conflict(options.data, file, token ? token->authority : "");
+  if (conflict.empty() && file) return {};
+  if (!conflict.empty() && (!options.sets_aside || fs::exists(options.data / "cluster.json")))
     throw options_exit{
-        unfit_data,
-        obstacle + ": name another directory with --data, or have --set-aside move the old data away"};
+        exit_data,
+        conflict + ": name another directory with --data, or use --set-aside to move the old data away"};
   if (!token)
-    return "a token that it can read in " +
-           (options.token_file.empty() ? "the file that --token-file is to name" : options.token_file);
-  if (!obstacle.empty()) {
+    return "there is no readable token in " +
+           (options.token_file.empty() ? "a file; name one with --token-file" : options.token_file);
+  if (!conflict.empty()) {
     require_stopped(options.data);
     set_aside(options.data,
               {"node.json", "log", "tls", "lost-word", "incoming-state", "architecture", "identity"});
@@ -153,39 +155,41 @@ std::string try_to_join(const node_options& options) {
   }
 }
 
-/// A command that somebody has typed gives up after a while.
+/// With a token on the command line, this gives up after ten seconds. Otherwise it keeps trying.
 void await_joining(node_options& options, const std::function<bool()>& pause) {
   if (options.token == "-") options.token = cluster::join_token::read("-").text();
-  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds{10};
-  for (std::string said, missing; !(missing = try_to_join(options)).empty(); said = missing) {
-    if (!options.token.empty() && std::chrono::steady_clock::now() >= until)
-      throw options_exit{3, "no node lets it in: " + missing};
-    if (missing != said) std::fprintf(stderr, "waits to join: %s\n", missing.c_str());
-    tell_service_manager("EXTEND_TIMEOUT_USEC=120000000\nSTATUS=waits to join");
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{10};
+  for (std::string reported, missing; !(missing = try_to_join(options)).empty(); reported = missing) {
+    if (!options.token.empty() && std::chrono::steady_clock::now() >= deadline)
+      throw options_exit{3, "cannot join the cluster: " + missing};
+    if (missing != reported) std::fprintf(stderr, "waiting to join: %s\n", missing.c_str());
+    notify_service_manager("EXTEND_TIMEOUT_USEC=120000000\nSTATUS=waiting to join");
     if (!pause()) throw options_exit{0, ""};
   }
 }
 
-/// Of a node that is told its cluster, as the nodes of a launcher are.
-cluster::node_file file_by_options(const node_options& options,
-                                   const std::optional<cluster::node_file>& before) {
+/// Builds node.json for a node whose cluster is defined by options, as under a launcher.
+cluster::node_file node_file_from_options(const node_options& options,
+                                          const std::optional<cluster::node_file>& previous) {
   if (!options.tls.any() || options.listen.port == 0)
-    throw options_exit{
-        2, "a node with an address for other machines takes certificates, and a port in --listen"};
-  auto file = before.value_or(cluster::node_file{.cluster = options.cluster, .id = options.id});
-  file.certificate = fs::absolute(options.tls.certificate), file.key = fs::absolute(options.tls.key),
+    throw options_exit{2,
+                       "a node with an address for other machines needs certificates and a port in --listen"};
+  auto file = previous.value_or(cluster::node_file{.cluster = options.cluster, .id = options.id});
+  file.certificate = fs::absolute(options.tls.certificate);
+  file.key = fs::absolute(options.tls.key);
   file.authority = fs::absolute(options.tls.authority);
   if (file.known.revision > 0) return file;
-  std::erase_if(file.known.nodes,
-                [&](const auto& one) { return one.first != file.id && !options.peers.contains(one.first); });
-  for (const auto& [node, at] : options.peers)
-    file.known.nodes.try_emplace(node, enrolment::enrolled_node{{0, to_string(at)}});
+  std::erase_if(file.known.nodes, [&](const auto& entry) {
+    return entry.first != file.id && !options.peers.contains(entry.first);
+  });
+  for (const auto& [node, address] : options.peers)
+    file.known.nodes.try_emplace(node, enrolment::enrolled_node{{0, to_string(address)}});
   file.known.nodes.try_emplace(file.id, enrolment::enrolled_node{{0, to_string(options.listen)}});
   file.known.highest = file.known.nodes.rbegin()->first;
   return file;
 }
 
-void complete(node_options& options, cluster::node_file& file) {
+void complete_options(node_options& options, cluster::node_file& file) {
   if (options.cluster != node_options{}.cluster && options.cluster != file.cluster)
     throw options_exit{2, "--cluster-id is " + options.cluster + ", but this node belongs to " +
                               file.cluster + "; leave the option out"};
@@ -204,26 +208,32 @@ void complete(node_options& options, cluster::node_file& file) {
   renew_certificate(options.data, file);
 }
 
-/// A copy of a disk must not speak for a node that runs.
-void require_gone(const node_options& options, const cluster::node_file& file,
-                  const enrolment::contact& from) {
+/// Prevents a copy of a disk from taking over the identity of a running node.
+void require_old_address_unused(const node_options& options, const cluster::node_file& file,
+                                const enrolment::contact& from) {
   try {
     static_cast<void>(cluster::dial_node(cluster::admin_address_of(from), file, options.data, file.id,
                                          std::chrono::milliseconds{300}));
   } catch (const std::runtime_error&) {
     return;
   }
-  throw options_exit{unfit_data, cluster::name_of_node(file.id) + " runs at " + from.address +
-                                     ": stop it there first, or let this machine join with another --data"};
+  throw options_exit{exit_data, cluster::name_of_node(file.id) + " runs at " + from.address +
+                                    ": stop it there first, or let this machine join with another --data"};
 }
 
 void settle_address(node_options& options, cluster::node_file& file) {
-  auto& at = file.known.nodes.at(file.id).at;
-  const auto address = address_now(options, cluster::parse_address(at.address), file.is_address_given);
-  if (at.version > 0 && to_string(address) != at.address) require_gone(options, file, at);
+  auto& contact = file.known.nodes.at(file.id).at;
+  const auto address =
+      choose_address(options, cluster::parse_address(contact.address), file.is_address_given);
+  if (contact.version > 0 && to_string(address) != contact.address)
+    require_old_address_unused(options, file, contact);
   file.is_address_given = file.is_address_given || !options.address.host.empty();
-  const enrolment::contact now{at.version, to_string(address), options.zone.empty() ? at.zone : options.zone};
-  if (at.version == 0 || now != at) (at = now).version += 1;
+  const enrolment::contact current{contact.version, to_string(address),
+                                   options.zone.empty() ? contact.zone : options.zone};
+  if (contact.version == 0 || current != contact) {
+    contact = current;
+    ++contact.version;
+  }
   options.address = address;
   if (options.listen.port == 0 || cluster::launcher_link::of_process().exists())
     options.listen =
@@ -241,21 +251,21 @@ void settle_address(node_options& options, cluster::node_file& file) {
 }  // namespace
 
 std::vector<std::string> own_hosts() {
-  std::vector<std::string> all;
+  std::vector<std::string> hosts;
   ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return all;
-  for (const auto* one = first; one; one = one->ifa_next) {
+  if (::getifaddrs(&first) != 0) return hosts;
+  for (const auto* entry = first; entry; entry = entry->ifa_next) {
     std::array<char, NI_MAXHOST> host{};
-    if (one->ifa_addr && (one->ifa_flags & IFF_UP) != 0 && (one->ifa_flags & IFF_LOOPBACK) == 0 &&
-        ::getnameinfo(one->ifa_addr, sizeof(sockaddr_in6), host.data(), host.size(), nullptr, 0,
+    if (entry->ifa_addr && (entry->ifa_flags & IFF_UP) != 0 && (entry->ifa_flags & IFF_LOOPBACK) == 0 &&
+        ::getnameinfo(entry->ifa_addr, sizeof(sockaddr_in6), host.data(), host.size(), nullptr, 0,
                       NI_NUMERICHOST) == 0 &&
         !std::string_view{host.data()}.starts_with("fe80"))
-      all.emplace_back(host.data());
+      hosts.emplace_back(host.data());
   }
   ::freeifaddrs(first);
-  std::stable_partition(all.begin(), all.end(),
-                        [](const std::string& one) { return one.find(':') == std::string::npos; });
-  return all;
+  std::stable_partition(hosts.begin(), hosts.end(),
+                        [](const std::string& host) { return host.find(':') == std::string::npos; });
+  return hosts;
 }
 
 peer_address listening_for(const peer_address& address) {
@@ -273,21 +283,22 @@ void renew_certificate(const fs::path& data, const cluster::node_file& file) {
                        .keeps_keys = true});
 }
 
-void give_up_authority(const fs::path& data, const cluster::node_file& file) {
+void remove_ca_key(const fs::path& data, const cluster::node_file& file) {
   if (!file.first_voters.empty()) fs::remove(data / "tls/ca.key");
 }
 
-void set_aside(const fs::path& data, const std::vector<fs::path>& all) {
+void set_aside(const fs::path& data, const std::vector<fs::path>& names) {
   const auto folder = data / ("set-aside-" + std::to_string(unix_ms()));
-  for (const auto& one : all) {
-    if (!fs::exists(data / one)) continue;
+  for (const auto& name : names) {
+    if (!fs::exists(data / name)) continue;
     fs::create_directory(folder);
-    cluster::rename_durably(data / one, folder / one);
+    cluster::rename_durably(data / name, folder / name);
   }
 }
 
-std::optional<cluster::node_file> enrol(node_options& options, const std::function<bool()>& pause) try {
-  if (!options.create.empty() && !is_restart_in_place()) create_cluster(options);
+std::optional<cluster::node_file> enrol(node_options& options, const cluster::store_support& store,
+                                        const std::function<bool()>& pause) try {
+  if (!options.create.empty() && !is_restart_in_place()) create_cluster(options, store);
   if (!options.join.empty() && options.id == 0) await_joining(options, pause);
   auto file = cluster::load_node_file(options.data);
   if (file && options.options_to_save)
@@ -299,21 +310,21 @@ std::optional<cluster::node_file> enrol(node_options& options, const std::functi
   if (!options.starts) throw options_exit{0, ""};
   if (!file && options.address.host.empty()) return file;
   if (file && file->is_retired)
-    throw options_exit{unfit_data, obstacle_in(options.data, file, {}) +
-                                       ": \"join ... --set-aside\" lets this machine join anew"};
+    throw options_exit{exit_data, data_conflict(options.data, file, {}) +
+                                      ": \"join ... --set-aside\" lets this machine join again"};
   if (file && (options.id == 0 ? file->first_voters.empty() : options.id != file->id))
-    throw options_exit{unfit_data, options.data.string() + " holds " + cluster::name_of_node(file->id) +
-                                       " of " + file->cluster + ": start it with the options that it had"};
+    throw options_exit{exit_data, options.data.string() + " holds " + cluster::name_of_node(file->id) +
+                                      " of " + file->cluster + ": start it with the options that it had"};
   if (file && !file->first_voters.empty())
-    complete(options, *file);
+    complete_options(options, *file);
   else
-    file = file_by_options(options, file);
+    file = node_file_from_options(options, file);
   settle_address(options, *file);
   return file;
 } catch (const options_exit&) {
   throw;
 } catch (const cluster::failure& problem) {
-  throw options_exit{problem.code() == cluster::exit_code::usage ? 2 : unfit_data, problem.what()};
+  throw options_exit{problem.code() == cluster::exit_code::usage ? 2 : exit_data, problem.what()};
 } catch (const std::runtime_error& problem) {
   throw options_exit{exit_code_for_data_problem(options.data), problem.what()};
 }

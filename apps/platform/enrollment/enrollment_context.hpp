@@ -4,45 +4,52 @@
 #include <functional>
 #include <memory>
 
+#include "admin/store_support.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
 #include "bulwark/consensus/node_branches.hpp"
-#include "bulwark/kv/front.hpp"
 #include "bulwark/node/node_status.hpp"
 #include "local_registry.hpp"
+#include "node/operation_table.hpp"
+#include "node/primary_service.hpp"
 
 namespace bulwark::node {
 
-/// The port for administration says the same whatever was wrong.
-inline constexpr const char* not_let_in =
+/// The admin port returns this error for every authentication failure. Nodes of all releases compare the
+/// text, so it must not change.
+inline constexpr const char* access_denied =
     "not let in: the token or the certificate is not valid here, or not any more; \"invite\" on a node "
     "prints a new token";
 
-/// What the parts share that a node has if other machines may join it.
+/// The state that the enrollment components share. A node has them if other machines may join its cluster.
 struct enrollment_context {
-  std::shared_ptr<local_registry> own;
-  const consensus::node_branches* branches = nullptr;  ///< lives until the process ends
+  std::shared_ptr<local_registry> registry;
+  const consensus::node_branches* branches = nullptr;  ///< It lives until the process exits.
   std::shared_ptr<node_facts> facts;
-  /// Drains the node and ends it: for good, or to be started again.
-  std::function<void(bool restarts)> end;
-  kv::service clients;
+  /// Drains the node and exits, either permanently or to be restarted.
+  std::function<void(bool restarts)> stop;
+  std::shared_ptr<primary_service> primary;
+  cluster::store_support store;                 ///< It verifies uploaded backups.
+  const operation_table* operations = nullptr;  ///< It lives until the process exits.
 };
 
-/// Follows the register with links and with the node's file, and says where this node is. While it leads: has
-/// the group follow, too.
-[[nodiscard]] caf::actor spawn_reconciler(caf::actor_system& system, enrollment_context parts);
+/// Spawns the actor that keeps the links and node.json in sync with the node registry, and announces this
+/// node's address. On the leader, it also changes the members and voters to match the registry.
+[[nodiscard]] caf::actor spawn_reconciler(caf::actor_system& system, enrollment_context context);
 
-/// Exchanges registers with nodes to which there is no link: so those find each other that have moved, with
-/// or without a quorum.
-[[nodiscard]] caf::actor spawn_peer_discovery(caf::actor_system& system, enrollment_context parts);
+/// Spawns the actor that exchanges registries with nodes to which there is no link. This lets nodes find each
+/// other after an address change, even without a quorum.
+[[nodiscard]] caf::actor spawn_peer_discovery(caf::actor_system& system, enrollment_context context);
 
-/// Answers the one request of a connection to the port for administration. Blocks.
-void serve_admin(const enrollment_context& parts, cluster::unique_fd socket);
+/// Serves the single request of a connection to the admin port. It blocks.
+void serve_admin(const enrollment_context& context, cluster::unique_fd socket);
 
-/// Why no node or person can be let in yet; empty once all of the first nodes understand the register.
-[[nodiscard]] std::string obstacle_to_founding(const enrollment_context& parts);
+/// Returns why no node or user can be admitted yet, or an empty string once all initial nodes support the
+/// node registry.
+[[nodiscard]] std::string registry_creation_blocker(const enrollment_context& context);
 
-/// What its own control socket answers.
-[[nodiscard]] nlohmann::json ask_self(const enrollment_context& parts, const nlohmann::json& request,
-                                      std::chrono::milliseconds limit = std::chrono::seconds{2});
+/// Sends a request to this node's control socket and returns the response.
+[[nodiscard]] nlohmann::json ask_control_socket(const enrollment_context& context,
+                                                const nlohmann::json& request,
+                                                std::chrono::milliseconds timeout = std::chrono::seconds{2});
 
 }  // namespace bulwark::node

@@ -19,34 +19,35 @@ enrolment::node_registry local_registry::applied() const {
   return applied_;
 }
 
-/// --peers may name a proxy, and so holds until that node moves. A launcher always knows best.
+/// An address from --peers may be a proxy, so it applies until that node moves. Under a launcher, it always
+/// applies.
 std::map<std::uint32_t, peer_address> local_registry::peers() const {
   const std::lock_guard guard{mutex_};
   const bool is_launched = cluster::launcher_link::of_process().exists();
-  std::map<std::uint32_t, peer_address> all;
-  for (const auto& [node, one] : file_->known.nodes) {
-    const bool is_told = options_.peers.contains(node) && (is_launched || one.at.version <= 1);
+  std::map<std::uint32_t, peer_address> addresses;
+  for (const auto& [node, entry] : file_->known.nodes) {
+    const bool is_configured = options_.peers.contains(node) && (is_launched || entry.at.version <= 1);
     if (node != file_->id)
-      all[node] = is_told ? options_.peers.at(node) : cluster::parse_address(one.at.address);
+      addresses[node] = is_configured ? options_.peers.at(node) : cluster::parse_address(entry.at.address);
   }
-  return all;
+  return addresses;
 }
 
 std::optional<enrolment::command> local_registry::announcement() const {
   const std::lock_guard guard{mutex_};
   const auto logged = applied_.nodes.find(file_->id);
   if (file_->is_retired || logged == applied_.nodes.end()) return std::nullopt;
-  const auto& at = file_->known.nodes.at(file_->id).at;
+  const auto& contact = file_->known.nodes.at(file_->id).at;
   constexpr auto announce = enrolment::command::kind::announce;
-  if (logged->second.at.version < at.version)
-    return enrolment::command{.what = announce, .number = file_->id, .at = at};
+  if (logged->second.at.version < contact.version)
+    return enrolment::command{.what = announce, .number = file_->id, .at = contact};
   // A clone may have told this node its address and then stopped. The original corrects that once it is in
   // the log.
   for (const auto& [node, entry] : applied_.nodes) {
-    const auto heard = file_->known.nodes.find(node);
-    if (entry.is == enrolment::standing::in && heard != file_->known.nodes.end() &&
-        heard->second.at.version > entry.at.version)
-      return enrolment::command{.what = announce, .number = node, .at = heard->second.at};
+    const auto merged = file_->known.nodes.find(node);
+    if (entry.is == enrolment::standing::in && merged != file_->known.nodes.end() &&
+        merged->second.at.version > entry.at.version)
+      return enrolment::command{.what = announce, .number = node, .at = merged->second.at};
   }
   return std::nullopt;
 }
@@ -56,63 +57,65 @@ void local_registry::apply(const enrolment::node_registry& from_log) {
     const std::lock_guard guard{mutex_};
     applied_ = from_log;
   }
-  hear(from_log);
+  merge(from_log);
 }
 
-void local_registry::hear(const enrolment::node_registry& told) {
+void local_registry::merge(const enrolment::node_registry& received) {
   const std::lock_guard guard{mutex_};
   auto next = *file_;
-  next.known.take_in(told);
+  next.known.take_in(received);
   // A copy of this disk may have announced another address under the same version.
-  if (told.nodes.contains(next.id) && next.known.nodes.contains(next.id)) {
-    const auto& announced = told.nodes.at(next.id).at;
-    if (auto& own = next.known.nodes.at(next.id).at; announced.version == own.version) own = announced;
+  if (received.nodes.contains(next.id) && next.known.nodes.contains(next.id)) {
+    const auto& announced = received.nodes.at(next.id).at;
+    if (auto& stored = next.known.nodes.at(next.id).at; announced.version == stored.version)
+      stored = announced;
   }
   if (next.known.has_ended(next.id)) {
     next.is_retired = true;
   } else if (const auto self = next.known.nodes.find(next.id); self != next.known.nodes.end()) {
-    // The cluster has heard of a move that this disk has forgotten.
-    auto& at = self->second.at;
+    // The cluster may know of an address change that is missing from this disk.
+    auto& contact = self->second.at;
     const auto now = std::chrono::steady_clock::now();
-    if ((at.address != is_.address || at.zone != is_.zone) && now >= next_correction_) {
-      at = {at.version + 1, is_.address, is_.zone};
+    if ((contact.address != own_contact_.address || contact.zone != own_contact_.zone) &&
+        now >= next_correction_) {
+      contact = {contact.version + 1, own_contact_.address, own_contact_.zone};
       next_correction_ = now + std::chrono::seconds{1};
     }
   }
   file_ = std::make_shared<const cluster::node_file>(std::move(next));
-  wake_();
+  on_change_();
 }
 
 void local_registry::correct_address() {
   const auto known = file();
   const auto self = known->known.nodes.find(known->id);
   if (self != known->known.nodes.end() &&
-      (self->second.at.address != is_.address || self->second.at.zone != is_.zone))
-    hear({});
+      (self->second.at.address != own_contact_.address || self->second.at.zone != own_contact_.zone))
+    merge({});
 }
 
-bool local_registry::note_turned_away() {
+bool local_registry::note_rejected() {
   const std::lock_guard guard{mutex_};
   auto next = *file_;
   if (!next.is_retired && next.known.nodes.at(next.id).key.empty()) return false;
   next.is_retired = true;
   file_ = std::make_shared<const cluster::node_file>(std::move(next));
-  wake_();
+  on_change_();
   return true;
 }
 
-void local_registry::on_news(std::function<void()> wake) {
+void local_registry::on_change(std::function<void()> callback) {
   const std::lock_guard guard{mutex_};
-  wake_ = std::move(wake);
+  on_change_ = std::move(callback);
 }
 
-std::optional<enrolment::verdict> local_registry::tell(const caf::actor& replica,
-                                                       const nlohmann::json& what) {
-  const auto kind = what.empty() ? consensus::request_kind::read : consensus::request_kind::write;
+std::optional<enrolment::verdict> local_registry::submit(const caf::actor& replica,
+                                                         const nlohmann::json& request) {
+  const auto kind = request.empty() ? consensus::request_kind::read : consensus::request_kind::write;
   std::string reply;
   caf::scoped_actor self{replica->home_system()};
   self->request(replica, std::chrono::seconds{3},
-                consensus::submit{static_cast<std::uint8_t>(kind), register_request(what)})
+                consensus::submit{static_cast<std::uint8_t>(kind), registry_request(request)})
       .receive(
           [&](const consensus::submit_result& result) {
             if (consensus::outcome{result.outcome} == consensus::outcome::done) reply = result.reply;
@@ -122,13 +125,13 @@ std::optional<enrolment::verdict> local_registry::tell(const caf::actor& replica
 }
 
 std::optional<enrolment::verdict> local_registry::take_reply(const std::string& reply) {
-  const auto told = nlohmann::json::parse(reply, nullptr, false);
-  if (!told.is_object()) return std::nullopt;
-  // Only what is new: each revision wakes the membership_reconciler, which may be who asks.
-  if (const auto known = told.at("known").get<enrolment::node_registry>();
+  const auto response = nlohmann::json::parse(reply, nullptr, false);
+  if (!response.is_object()) return std::nullopt;
+  // Merge only newer revisions: every merge wakes the reconciler, which may be the caller.
+  if (const auto known = response.at("known").get<enrolment::node_registry>();
       known.revision > file()->known.revision)
-    hear(known);
-  return told.at("verdict").get<enrolment::verdict>();
+    merge(known);
+  return response.at("verdict").get<enrolment::verdict>();
 }
 
 }  // namespace bulwark::node

@@ -13,51 +13,55 @@
 
 namespace bulwark::node {
 
-/// The register as one node knows it: from its file, its log and the other nodes. Thread-safe.
+/// Holds this node's view of the node registry, merged from node.json, the log and other nodes. It is
+/// thread-safe.
 class local_registry {
  public:
-  /// `options` outlives it.
+  /// `options` must outlive this object.
   local_registry(const node_options& options, cluster::node_file file)
       : options_{options},
-        is_{file.known.nodes.at(file.id).at},
+        own_contact_{file.known.nodes.at(file.id).at},
         file_{std::make_shared<const cluster::node_file>(std::move(file))} {}
 
   [[nodiscard]] const node_options& options() const { return options_; }
   [[nodiscard]] std::shared_ptr<const cluster::node_file> file() const;
-  /// As far as the log is applied here.
+  /// Returns the registry as of the last log entry that this node has applied.
   [[nodiscard]] enrolment::node_registry applied() const;
-  /// Where each other node is dialled.
+  /// Returns the address of every other node.
   [[nodiscard]] std::map<std::uint32_t, peer_address> peers() const;
-  /// What the log has yet to be told of this node.
+  /// Returns a command for an address change that is not in the log yet, if there is one.
   [[nodiscard]] std::optional<enrolment::command> announcement() const;
 
   void apply(const enrolment::node_registry& from_log);
-  void hear(const enrolment::node_registry& told);
-  /// Repeats a correction of the own address that hear() has had to postpone. Call it now and then.
+  void merge(const enrolment::node_registry& received);
+  /// Retries a correction of this node's address that merge() has postponed. Call it periodically.
   void correct_address();
-  /// A node of the cluster has asked the group, and does not let this one in. If the register goes by this
-  /// node's key, that can only mean that it is retired; else its certificate may be at fault: false then.
-  bool note_turned_away();
-  /// Called after each of these three, under a lock: must be quick.
-  void on_news(std::function<void()> wake);
+  /// Records that a peer with an up-to-date registry has rejected this node. If the registry identifies this
+  /// node by its key, the node must have been retired. Otherwise its certificate may be the cause, and the
+  /// function returns false.
+  bool note_rejected();
+  /// Sets the callback that runs after every update. It runs under a lock and must be quick.
+  void on_change(std::function<void()> callback);
 
-  /// Has the group carry it out, see register_request(); none if that has not answered. Blocks.
-  std::optional<enrolment::verdict> tell(const caf::actor& replica, const nlohmann::json& what);
-  /// Of the group to such a request.
+  /// Submits a request to the replica and blocks; see registry_request(). Returns nothing on failure or
+  /// timeout.
+  std::optional<enrolment::verdict> submit(const caf::actor& replica, const nlohmann::json& request);
+  /// Merges the registry in the replica's reply and returns the verdict.
   std::optional<enrolment::verdict> take_reply(const std::string& reply);
 
  private:
   const node_options& options_;
-  const enrolment::contact is_;  ///< where this process is
+  const enrolment::contact own_contact_;  ///< It holds the actual address and zone of this process.
   mutable std::mutex mutex_;
   std::shared_ptr<const cluster::node_file> file_;
   enrolment::node_registry applied_;
-  std::function<void()> wake_ = [] {};
-  /// Two processes with one identity correct each other. In between, their peers must get to see both.
+  std::function<void()> on_change_ = [] {};
+  /// Corrections are rate-limited: two processes with one identity correct each other, and their peers must
+  /// get to see both addresses.
   instant next_correction_{};
 };
 
-/// A node with this role in the list of members understands the register, and has a port for administration.
+/// A member with this role supports the node registry and has an admin port.
 inline constexpr const char* registry_role = "admin";
 
 }  // namespace bulwark::node

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
 #include <algorithm>
 #include <caf/all.hpp>
 
@@ -18,7 +17,7 @@ namespace bulwark::node {
 namespace {
 
 struct reconcile_tick {
-  bool is_timed = false;
+  bool is_periodic = false;
 };
 
 }  // namespace
@@ -32,141 +31,144 @@ namespace {
 
 using enrolment::controller_step;
 
-/// Has a thread of its own, and waits in it for the disk and the group.
+/// This actor runs in its own thread, because it blocks on the disk and on the replica.
 class membership_reconciler final : public system_actor {
  public:
-  membership_reconciler(caf::actor_config& config, enrollment_context parts)
-      : system_actor{config}, parts_{std::move(parts)}, keeper_{own().options().replace_after} {}
+  membership_reconciler(caf::actor_config& config, enrollment_context context)
+      : system_actor{config}, context_{std::move(context)}, controller_{registry().options().replace_after} {}
 
-  const char* name() const override { return "bulwark.steward"; }
+  const char* name() const override { return "bulwark.reconciler"; }
 
   caf::behavior make_behavior() override {
-    own().on_news([self = address()] {
-      if (const auto there = caf::actor_cast<caf::actor>(self)) caf::anon_send(there, reconcile_tick{});
+    registry().on_change([self = address()] {
+      if (const auto actor = caf::actor_cast<caf::actor>(self)) caf::anon_send(actor, reconcile_tick{});
     });
     send(this, reconcile_tick{true});
-    return {[this](reconcile_tick turn) {
-      const auto held = own().file();
-      const auto& file = *held;
-      parts_.branches->set_peers(own().peers());
-      contain("keeping the node's file and certificate", [&] { keep(file); });
-      contain("following the setting for client TLS", [&] {
-        if (!file.is_retired)
-          parts_.clients.set_listener(client_tls_.listener_for(file.known, clock().now()));
+    return {[this](reconcile_tick tick) {
+      const auto snapshot = registry().file();
+      const auto& file = *snapshot;
+      context_.branches->set_peers(registry().peers());
+      contain("saving node.json and renewing the certificate", [&] { persist(file); });
+      contain("applying the client TLS setting", [&] {
+        if (!file.is_retired && context_.primary->listener())
+          context_.primary->set_listener(client_tls_.listener_for(file.known, clock().now()));
       });
-      if (file.is_retired && !std::exchange(has_ended_, true)) {
+      if (file.is_retired && !std::exchange(is_stopping_, true)) {
         spdlog::warn("this node is retired from {}, and stops", file.cluster);
-        parts_.end(false);
+        context_.stop(false);
       }
-      if (!turn.is_timed) return;
-      own().correct_address();
-      const bool goes_on = !file.is_retired && parts_.facts->phase == node_phase::up && speak(file);
-      delayed_send(this, std::chrono::milliseconds{goes_on ? 5 : 200}, turn);
+      if (!tick.is_periodic) return;
+      registry().correct_address();
+      const bool made_progress =
+          !file.is_retired && context_.facts->phase == node_phase::up && reconcile(file);
+      delayed_send(this, std::chrono::milliseconds{made_progress ? 5 : 200}, tick);
     }};
   }
 
  private:
-  [[nodiscard]] local_registry& own() const { return *parts_.own; }
+  [[nodiscard]] local_registry& registry() const { return *context_.registry; }
 
-  void keep(const cluster::node_file& file) {
+  void persist(const cluster::node_file& file) {
     if (file.known != saved_.known || file.is_retired != saved_.is_retired)
-      cluster::save_node_file(own().options().data, file);
+      cluster::save_node_file(registry().options().data, file);
     saved_ = file;
-    if (file.is_retired) return give_up_authority(own().options().data, file);
+    if (file.is_retired) return remove_ca_key(registry().options().data, file);
     if (clock().now() < renews_at_) return;
     renews_at_ = clock().now() + std::chrono::seconds{10};  // The clock may be set at any time.
-    renew_certificate(own().options().data, file);
+    renew_certificate(registry().options().data, file);
   }
 
-  template <class Answer, class Question>
-  std::optional<Answer> answer_of(const caf::actor& whom, Question what) {
-    std::optional<Answer> got;
+  template <class Response, class Request>
+  std::optional<Response> blocking_request(const caf::actor& receiver, Request message) {
+    std::optional<Response> result;
     caf::scoped_actor self{system()};
-    self->request(whom, std::chrono::seconds{3}, std::move(what))
-        .receive([&](Answer& told) { got = std::move(told); }, [](const caf::error&) {});
-    return got;
+    self->request(receiver, std::chrono::seconds{3}, std::move(message))
+        .receive([&](Response& response) { result = std::move(response); }, [](const caf::error&) {});
+    return result;
   }
 
-  bool tell(const enrolment::command& what) {
-    const auto made = own().tell(parts_.branches->replica(), {{"command", what}});
-    return made && made->why == enrolment::refusal::none;
+  bool submit(const enrolment::command& command) {
+    const auto verdict = registry().submit(context_.branches->replica(), {{"command", command}});
+    return verdict && verdict->why == enrolment::refusal::none;
   }
 
-  /// True if something was done, after which there may be more.
-  bool speak(const cluster::node_file& file) {
-    const auto report =
-        answer_of<consensus::replica_report>(parts_.branches->replica(), consensus::get_replica_status{});
-    const auto applied = own().applied();
+  /// Takes one step. Returns true if it changed something, in which case more steps may follow.
+  bool reconcile(const cluster::node_file& file) {
+    const auto report = blocking_request<consensus::replica_report>(context_.branches->replica(),
+                                                                    consensus::get_replica_status{});
+    const auto applied = registry().applied();
     const bool leads = report && report->role == "leader";
-    if (!leads) keeper_.rest();
-    if (applied.revision == 0) return leads && found(file, *report);
-    if (const auto news = own().announcement(); news && report && report->leader != 0) tell(*news);
-    const auto group = parts_.branches->board()->latest();
+    if (!leads) controller_.rest();
+    if (applied.revision == 0) return leads && create_registry(file, *report);
+    if (const auto announcement = registry().announcement(); announcement && report && report->leader != 0)
+      submit(*announcement);
+    const auto group = context_.branches->board()->latest();
     if (!leads || !group) return false;
-    const auto step = keeper_.next(applied, consensus::situation_of(*group, *report), file.id, clock().now());
-    return step && take(*step);
+    const auto step =
+        controller_.next(applied, consensus::situation_of(*group, *report), file.id, clock().now());
+    return step && execute(*step);
   }
 
-  /// A cluster of before goes on with as many voters as it has; by hand, unless that is 1, 3 or 5.
-  bool found(cluster::node_file file, const consensus::replica_report& report) {
-    if (!obstacle_to_founding(parts_).empty()) return false;
+  /// An existing cluster keeps its number of voters. They are managed manually unless there are 1, 3 or 5.
+  bool create_registry(cluster::node_file file, const consensus::replica_report& report) {
+    if (!registry_creation_blocker(context_).empty()) return false;
     const auto votes = static_cast<std::uint32_t>(report.voters.size());
-    if (file.known.revision == 0 && votes % 2 == 1 && votes <= 5 && own().options().accept_quorum == 0)
+    if (file.known.revision == 0 && votes % 2 == 1 && votes <= 5 && registry().options().accept_quorum == 0)
       file.known.voters = votes == file.known.nodes.size() ? 5 : votes;
-    return own().tell(parts_.branches->replica(), {{"found", file.known}}).has_value();
+    return registry().submit(context_.branches->replica(), {{"found", file.known}}).has_value();
   }
 
-  bool change(consensus::change_kind kind, const controller_step& step) {
-    const auto result = answer_of<consensus::group_change_result>(
-        parts_.branches->replica(),
+  bool change_members(consensus::change_kind kind, const controller_step& step) {
+    const auto result = blocking_request<consensus::group_change_result>(
+        context_.branches->replica(),
         consensus::change_group{static_cast<std::uint8_t>(kind), step.node, 0, {}, step.voters});
     return result && consensus::change_outcome{result->outcome} == consensus::change_outcome::changed;
   }
 
-  bool take(const controller_step& step) {
+  bool execute(const controller_step& step) {
     switch (step.what) {
-      case controller_step::kind::take_in: return change(consensus::change_kind::add, step);
-      case controller_step::kind::assign: return change(consensus::change_kind::assign, step);
-      case controller_step::kind::take_out: return change(consensus::change_kind::remove, step);
+      case controller_step::kind::take_in: return change_members(consensus::change_kind::add, step);
+      case controller_step::kind::assign: return change_members(consensus::change_kind::assign, step);
+      case controller_step::kind::take_out: return change_members(consensus::change_kind::remove, step);
       case controller_step::kind::hand_over:
-        answer_of<consensus::transfer_result>(parts_.branches->replica(),
-                                              consensus::transfer_leadership{step.node});
+        blocking_request<consensus::transfer_result>(context_.branches->replica(),
+                                                     consensus::transfer_leadership{step.node});
         return false;
       case controller_step::kind::tell: break;
     }
     if (step.told.what == enrolment::command::kind::forget &&
-        !answer_of<group_answer>(parts_.branches->speaker(),
-                                 group_order{members::command{members::remove{step.node}}}))
+        !blocking_request<group_answer>(context_.branches->speaker(),
+                                        group_order{members::command{members::remove{step.node}}}))
       return false;
-    return tell(step.told);
+    return submit(step.told);
   }
 
-  const enrollment_context parts_;
-  enrolment::registry_controller keeper_;
-  client_tls client_tls_{own().options()};
+  const enrollment_context context_;
+  enrolment::registry_controller controller_;
+  client_tls client_tls_{registry().options()};
   cluster::node_file saved_;
   instant renews_at_{};
-  bool has_ended_ = false;
+  bool is_stopping_ = false;
 };
 
 }  // namespace
 
-std::string obstacle_to_founding(const enrollment_context& parts) {
-  const auto group = parts.branches->board()->latest();
-  const auto file = parts.own->file();
-  for (const auto& [node, one] : file->known.nodes) {
+std::string registry_creation_blocker(const enrollment_context& context) {
+  const auto group = context.branches->board()->latest();
+  const auto file = context.registry->file();
+  for (const auto& [node, entry] : file->known.nodes) {
     const auto* member = group ? group->nodes().find(node) : nullptr;
     if (!member ||
         (member->state != member_state::removed && std::ranges::count(member->roles, registry_role) == 0))
       return cluster::name_of_node(node) +
-             " has not been up with --address yet, or runs a version that does not know it: see to that "
-             "first";
+             " has not been up with --address yet, or runs a release without that option; upgrade it and "
+             "start it with --address";
   }
   return {};
 }
 
-caf::actor spawn_reconciler(caf::actor_system& system, enrollment_context parts) {
-  return system.spawn<membership_reconciler, caf::detached>(std::move(parts));
+caf::actor spawn_reconciler(caf::actor_system& system, enrollment_context context) {
+  return system.spawn<membership_reconciler, caf::detached>(std::move(context));
 }
 
 }  // namespace bulwark::node

@@ -13,71 +13,84 @@ namespace bulwark::node {
 
 namespace {
 
-constexpr std::chrono::milliseconds greeting_limit{1000};
+constexpr std::chrono::milliseconds discovery_timeout{1000};
 
-/// `node`: who is expected there; 0 for any. Whoever does not answer is tried again, and its link says so in
-/// the log.
-void greet(local_registry& own, const peer_address& door, std::uint32_t node) try {
-  const auto file = own.file();
-  auto line = cluster::dial_node(door, *file, own.options().data, node, greeting_limit);
-  line.send(nlohmann::json{{"ask", {{"do", "greet"}, {"known", file->known}}}}.dump(), greeting_limit);
-  const auto told = cluster::parse_object(line.receive(3 * greeting_limit));
-  if (told.contains("known")) own.hear(told.at("known").get<enrolment::node_registry>());
-  if (cluster::refusal_in(told) == not_let_in && !own.note_turned_away())
-    complain("turned away",
-             to_string(door) + " does not let this node in: it was retired, or its certificate is at fault");
+/// `node` is the node that is expected at the address, or 0 for any. Failures are ignored, because the
+/// exchange is retried and the link logs that the node is unreachable.
+void exchange_registries(local_registry& registry, const peer_address& admin_address,
+                         std::uint32_t node) try {
+  const auto file = registry.file();
+  auto connection =
+      cluster::dial_node(admin_address, *file, registry.options().data, node, discovery_timeout);
+  connection.send(nlohmann::json{{"ask", {{"do", "greet"}, {"known", file->known}}}}.dump(),
+                  discovery_timeout);
+  const auto response = cluster::parse_object(connection.receive(3 * discovery_timeout));
+  if (response.contains("known")) registry.merge(response.at("known").get<enrolment::node_registry>());
+  if (cluster::refusal_in(response) == access_denied && !registry.note_rejected())
+    complain("turned away", to_string(admin_address) +
+                                " rejects this node: the node was retired, or its certificate is not valid");
 } catch (const std::exception&) {
 }
 
-/// Has a thread of its own. It waits ever longer while the same nodes are missed.
-class greeter final : public system_actor {
+/// This actor runs in its own thread. It backs off while the same nodes stay unreachable.
+class peer_discovery final : public system_actor {
  public:
-  greeter(caf::actor_config& config, enrollment_context parts)
-      : system_actor{config}, parts_{std::move(parts)} {}
+  peer_discovery(caf::actor_config& config, enrollment_context context)
+      : system_actor{config}, context_{std::move(context)} {}
 
-  const char* name() const override { return "bulwark.greeter"; }
+  const char* name() const override { return "bulwark.discovery"; }
 
   caf::behavior make_behavior() override {
     send(this, caf::tick_atom_v);
     return {[this](caf::tick_atom) {
-      const auto again = [this] { delayed_send(this, std::chrono::milliseconds{250}, caf::tick_atom_v); };
-      request(parts_.branches->heartbeats(), std::chrono::seconds{3}, get_peers{})
-          .then([this, again](const peer_table& table) { look(table), again(); },
-                [again](const caf::error&) { again(); });
+      const auto schedule_tick = [this] {
+        delayed_send(this, std::chrono::milliseconds{250}, caf::tick_atom_v);
+      };
+      request(context_.branches->heartbeats(), std::chrono::seconds{3}, get_peers{})
+          .then(
+              [this, schedule_tick](const peer_table& table) {
+                contact_missing_peers(table);
+                schedule_tick();
+              },
+              [schedule_tick](const caf::error&) { schedule_tick(); });
     }};
   }
 
  private:
-  void look(const peer_table& table) {
-    std::set<std::uint32_t> missed;
-    for (const auto& one : table.peers)
-      if (one.state != "connected" && (one.state != "up" || one.incarnation == 0)) missed.insert(one.peer);
-    if (std::exchange(missed_, missed) != missed) pause_ = {}, next_ = {};
-    if (missed.empty() || clock().now() < next_) return;
-    const auto file = parts_.own->file();
-    std::vector<std::jthread> all;
-    for (const auto node : missed)
+  void contact_missing_peers(const peer_table& table) {
+    std::set<std::uint32_t> missing;
+    for (const auto& entry : table.peers)
+      if (entry.state != "connected" && (entry.state != "up" || entry.incarnation == 0))
+        missing.insert(entry.peer);
+    if (std::exchange(missing_, missing) != missing) {
+      backoff_ = {};
+      next_attempt_ = {};
+    }
+    if (missing.empty() || clock().now() < next_attempt_) return;
+    const auto file = context_.registry->file();
+    std::vector<std::jthread> threads;
+    for (const auto node : missing)
       if (file->known.nodes.contains(node))
-        all.emplace_back(greet, std::ref(*parts_.own),
-                         cluster::admin_address_of(file->known.nodes.at(node).at), node);
-    for (const auto& named : parts_.own->options().join)
-      for (const auto& door : cluster::each_address_of(named))
-        all.emplace_back(greet, std::ref(*parts_.own), door, 0);
-    all.clear();
-    pause_ = std::min<duration>(pause_ + std::chrono::milliseconds{100}, std::chrono::seconds{5});
-    next_ = clock().now() + pause_;
+        threads.emplace_back(exchange_registries, std::ref(*context_.registry),
+                             cluster::admin_address_of(file->known.nodes.at(node).at), node);
+    for (const auto& seed : context_.registry->options().join)
+      for (const auto& admin_address : cluster::each_address_of(seed))
+        threads.emplace_back(exchange_registries, std::ref(*context_.registry), admin_address, 0);
+    threads.clear();
+    backoff_ = std::min<duration>(backoff_ + std::chrono::milliseconds{100}, std::chrono::seconds{5});
+    next_attempt_ = clock().now() + backoff_;
   }
 
-  const enrollment_context parts_;
-  std::set<std::uint32_t> missed_;
-  duration pause_{};
-  instant next_{};
+  const enrollment_context context_;
+  std::set<std::uint32_t> missing_;
+  duration backoff_{};
+  instant next_attempt_{};
 };
 
 }  // namespace
 
-caf::actor spawn_peer_discovery(caf::actor_system& system, enrollment_context parts) {
-  return system.spawn<greeter, caf::detached>(std::move(parts));
+caf::actor spawn_peer_discovery(caf::actor_system& system, enrollment_context context) {
+  return system.spawn<peer_discovery, caf::detached>(std::move(context));
 }
 
 }  // namespace bulwark::node

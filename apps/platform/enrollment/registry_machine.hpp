@@ -9,14 +9,15 @@
 
 namespace bulwark::node {
 
-/// The register in front of the key-value service, in one log. As long as it is not founded it adds nothing
-/// to a snapshot; it is never part of a backup. `publish` gets each new revision, and must be quick.
+/// Decorates the primary state machine with the node registry, so that both share one log. The registry adds
+/// nothing to a snapshot until it is created, and is never part of a backup. `publish` receives each new
+/// revision and must be quick.
 [[nodiscard]] std::unique_ptr<consensus::state_machine> with_registry(
     std::unique_ptr<consensus::state_machine> service,
     std::function<void(const enrolment::node_registry&)> publish);
 
-/// The payload for `{"found": REGISTER}`, `{"command": COMMAND}`, or as a query `{}`. The reply has `verdict`
-/// and `known`.
-[[nodiscard]] std::string register_request(const nlohmann::json& what);
+/// Encodes `{"found": REGISTRY}`, `{"command": COMMAND}` or the query `{}` for the replica. The reply has the
+/// fields `verdict` and `known`.
+[[nodiscard]] std::string registry_request(const nlohmann::json& request);
 
 }  // namespace bulwark::node

@@ -9,21 +9,21 @@ namespace bulwark {
 namespace {
 
 template <class T>
-void append_all(std::vector<T>& to, std::vector<T> more) {
-  to.insert(to.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
+void append_all(std::vector<T>& target, std::vector<T> items) {
+  target.insert(target.end(), std::make_move_iterator(items.begin()), std::make_move_iterator(items.end()));
 }
 
 }  // namespace
 
 application with_parts_taken_in(application app) {
   if (app.parts.empty()) return app;
-  for (const auto& one : app.parts) {
-    append_all(app.states, one.states);
-    append_all(app.commands, one.commands);
-    append_all(app.options, one.options);
+  for (const auto& part : app.parts) {
+    append_all(app.states, part.states);
+    append_all(app.commands, part.commands);
+    append_all(app.options, part.options);
   }
-  app.children = [parts = std::exchange(app.parts, {}), own = app.children](const services& names) {
-    return children_of(parts, names, own);
+  app.children = [parts = std::exchange(app.parts, {}), app_children = app.children](const services& names) {
+    return children_of(parts, names, app_children);
   };
   return app;
 }

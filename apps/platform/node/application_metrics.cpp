@@ -19,64 +19,66 @@ namespace {
 
 constexpr std::size_t metrics_max = 256, bounds_max = 64, metric_name_max = 200;
 
-struct all_metrics {
+struct metric_registry {
   std::mutex mutex;
   std::map<std::string, application_metric> by_name;
 };
 
-/// Never destroyed, as threads may still count while the process ends.
-all_metrics& metrics_of_process() {
-  static auto& all = *new all_metrics;
-  return all;
+/// The registry is never destroyed, because threads may still update metrics while the process exits.
+metric_registry& metrics_of_process() {
+  static auto& registry = *new metric_registry;
+  return registry;
 }
 
 application_metric* find_or_make_metric(const std::string& name, std::string help,
                                         std::vector<double> bounds) {
-  const auto refuse = [&](const std::string& why) {
-    throw std::invalid_argument{"the metric \"" + name + "\" " + why};
+  const auto refuse = [&](const std::string& reason) {
+    throw std::invalid_argument{"the metric \"" + name + "\" " + reason};
   };
-  const auto is_letter = [](unsigned char one) {
-    return one < 128 && (std::isalnum(one) != 0 || one == '_');
+  const auto is_letter = [](unsigned char letter) {
+    return letter < 128 && (std::isalnum(letter) != 0 || letter == '_');
   };
   if (name.empty() || name.size() > metric_name_max || (name[0] >= '0' && name[0] <= '9') ||
       !std::ranges::all_of(name, is_letter) || name.starts_with("bulwark_"))
-    refuse("cannot be called so; expected letters, digits and _, and neither a digit nor bulwark_ in front");
-  auto& all = metrics_of_process();
-  const std::lock_guard guard{all.mutex};
-  if (const auto known = all.by_name.find(name); known != all.by_name.end()) {
-    if (known->second.bounds != bounds) refuse("is there already, of another kind or with other bounds");
+    refuse(
+        "has an invalid name; use up to 200 letters, digits and _, and do not start with a digit or "
+        "bulwark_");
+  auto& registry = metrics_of_process();
+  const std::lock_guard guard{registry.mutex};
+  if (const auto known = registry.by_name.find(name); known != registry.by_name.end()) {
+    if (known->second.bounds != bounds) refuse("already exists with another type or other bounds");
     return &known->second;
   }
-  if (all.by_name.size() == metrics_max) refuse("is one too many; expected at most 256");
-  auto& made = all.by_name[name];
-  made.help = std::move(help);
-  made.counts = std::vector<std::atomic<std::uint64_t>>(bounds.size() + 1);
-  made.bounds = std::move(bounds);
-  return &made;
+  if (registry.by_name.size() == metrics_max) refuse("exceeds the limit of 256 metrics");
+  auto& metric = registry.by_name[name];
+  metric.help = std::move(help);
+  metric.counts = std::vector<std::atomic<std::uint64_t>>(bounds.size() + 1);
+  metric.bounds = std::move(bounds);
+  return &metric;
 }
 
 std::vector<double> checked_bounds(const std::string& name, std::vector<double> bounds) {
   if (bounds.empty() || bounds.size() > bounds_max ||
-      !std::ranges::all_of(bounds, [](double one) { return std::isfinite(one); }) ||
+      !std::ranges::all_of(bounds, [](double bound) { return std::isfinite(bound); }) ||
       std::ranges::adjacent_find(bounds, std::greater_equal{}) != bounds.end())
     throw std::invalid_argument{"the bounds of the metric \"" + name +
-                                "\" are not 1 to 64 numbers that ascend"};
+                                "\" must be 1 to 64 finite numbers in ascending order"};
   return bounds;
 }
 
 }  // namespace
 
 metric_counter::metric_counter(const std::string& name, std::string help)
-    : kept_{find_or_make_metric(name, std::move(help), {})} {}
+    : metric_{find_or_make_metric(name, std::move(help), {})} {}
 
 metric_histogram::metric_histogram(const std::string& name, std::string help, std::vector<double> bounds)
-    : kept_{find_or_make_metric(name, std::move(help), checked_bounds(name, std::move(bounds)))} {}
+    : metric_{find_or_make_metric(name, std::move(help), checked_bounds(name, std::move(bounds)))} {}
 
 void metric_histogram::observe(double value) const noexcept {
   if (!std::isfinite(value)) return;
-  const auto at = std::ranges::lower_bound(kept_->bounds, value) - kept_->bounds.begin();
-  kept_->counts[static_cast<std::size_t>(at)].fetch_add(1, std::memory_order_relaxed);
-  kept_->sum.fetch_add(value, std::memory_order_relaxed);
+  const auto bucket = std::ranges::lower_bound(metric_->bounds, value) - metric_->bounds.begin();
+  metric_->counts[static_cast<std::size_t>(bucket)].fetch_add(1, std::memory_order_relaxed);
+  metric_->sum.fetch_add(value, std::memory_order_relaxed);
 }
 
 nlohmann::json node::part_metrics_json() {
@@ -88,15 +90,15 @@ nlohmann::json node::part_metrics_json() {
 }
 
 nlohmann::json node::application_metrics_json() {
-  auto told = nlohmann::json::object();
-  auto& all = metrics_of_process();
-  const std::lock_guard guard{all.mutex};
-  for (const auto& [name, one] : all.by_name)
-    told[name] = {{"help", one.help},
-                  {"bounds", one.bounds},
-                  {"counts", std::vector<std::uint64_t>(one.counts.begin(), one.counts.end())},
-                  {"sum", one.sum.load()}};
-  return told;
+  auto metrics = nlohmann::json::object();
+  auto& registry = metrics_of_process();
+  const std::lock_guard guard{registry.mutex};
+  for (const auto& [name, metric] : registry.by_name)
+    metrics[name] = {{"help", metric.help},
+                     {"bounds", metric.bounds},
+                     {"counts", std::vector<std::uint64_t>(metric.counts.begin(), metric.counts.end())},
+                     {"sum", metric.sum.load()}};
+  return metrics;
 }
 
 }  // namespace bulwark

@@ -11,12 +11,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "bulwark/consensus/member_board.hpp"
-#include "bulwark/kv/traffic_meter.hpp"
 #include "bulwark/node/event_ring.hpp"
 #include "bulwark/node/node_status.hpp"
 #include "bulwark/supervision/services.hpp"
+#include "operation_table.hpp"
+#include "primary_service.hpp"
 
 namespace bulwark::node {
 
@@ -31,20 +33,21 @@ struct control_options {
   std::shared_ptr<const consensus::member_board> board;  ///< what the group decided
   std::optional<services> names;                         ///< of the cluster
   std::shared_ptr<const event_ring> events;              ///< what the tree did lately
-  std::function<std::string()> resp;                     ///< where clients are served
-  std::function<std::size_t()> connections;
-  std::shared_ptr<const kv::traffic_meter> traffic;
+  std::shared_ptr<const primary_service> primary;
+  std::shared_ptr<const operation_table> operations;
   /// Counts the questions to services that it has taken and not answered.
   std::shared_ptr<std::atomic<std::size_t>> open_asks;
   std::function<void()> drain;  ///< ends the node as SIGTERM does
   std::function<bool()> has_chosen_voters = [] { return false; };
 };
 
-/// Spawns the actor that answers questions on the node's control socket: status, members, tree, events, ask,
-/// kill, move_leader, remove_member, drain. Requests and answers are one JSON object a line;
-/// docs/control-sockets.md lists their fields. Whoever may open the socket (mode 0600) may ask for
-/// everything. Actors may send it the same as a json_parcel. Throws std::exception if the socket cannot be
-/// made.
+/// Returns the rows of the operation table that every node has.
+[[nodiscard]] std::vector<admin_operation> node_operations();
+
+/// Spawns the actor that serves the operation table on the node's control socket. Requests and responses are
+/// one JSON object per line; docs/protocol.md#admin-protocol lists their fields. Anyone who can open the
+/// socket (mode 0600) has all permissions. Actors may send the same requests as a json_parcel. Throws
+/// std::exception if the socket cannot be created.
 caf::actor spawn_control(caf::actor_system& system, control_options options);
 
 }  // namespace bulwark::node

@@ -7,8 +7,8 @@ namespace bulwark::node {
 
 namespace {
 
-bool is_below(const std::string& path, const std::string& above) {
-  return above.empty() ? !path.empty() : path.starts_with(above + "/");
+bool is_below(const std::string& path, const std::string& ancestor) {
+  return ancestor.empty() ? !path.empty() : path.starts_with(ancestor + "/");
 }
 
 }  // namespace
@@ -23,7 +23,7 @@ void end_cause::note(const supervision_event& event) {
     case event_kind::exited:
     case event_kind::start_failed:
     case event_kind::hung:
-      // A supervisor fails of its children.
+      // When a supervisor fails after its child, the child's failure remains the cause.
       if (is_orderly(event.reason.kind) || (latest_ && is_below(latest_->path, event.path))) break;
       latest_ = failure{event.path, event.reason};
       break;
@@ -41,8 +41,8 @@ std::string end_cause::failure::text() const { return path + ": " + reason.text;
 bool end_cause::failure::is_lasting() const {
   using consensus::log_error;
   if (reason.category != "log_store") return false;
-  const auto is = [this](log_error one) { return reason.code == static_cast<int>(one) + 1; };
-  return is(log_error::failed) || is(log_error::damaged) || is(log_error::foreign);
+  const auto has_code = [this](log_error error) { return reason.code == static_cast<int>(error) + 1; };
+  return has_code(log_error::failed) || has_code(log_error::damaged) || has_code(log_error::foreign);
 }
 
 end_cause& process_end_cause() {

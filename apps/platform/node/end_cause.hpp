@@ -9,19 +9,19 @@
 
 namespace bulwark::node {
 
-/// What a node fails of, should it end now: of the failures in its tree the one that the others go back to.
-/// Thread-safe.
+/// Tracks the root cause of the failures in a node's supervision tree, to report it if the node exits. It is
+/// thread-safe.
 class end_cause {
  public:
   void note(const supervision_event& event);
 
   struct failure {
-    std::string path;  ///< of the child
+    std::string path;  ///< This is the path of the failed child.
     exit_status reason;
 
-    /// "consensus/log: …/0000000001.log: Permission denied"
+    /// Returns a text such as "consensus/log: …/0000000001.log: Permission denied".
     [[nodiscard]] std::string text() const;
-    /// To start the process again does not help until somebody has changed something.
+    /// Returns true if a restart will not help until an operator fixes the cause.
     [[nodiscard]] bool is_lasting() const;
   };
   [[nodiscard]] std::optional<failure> latest() const;
@@ -31,7 +31,7 @@ class end_cause {
   std::optional<failure> latest_;
 };
 
-/// That of this process.
+/// Returns the instance for this process.
 end_cause& process_end_cause();
 
 }  // namespace bulwark::node

@@ -13,83 +13,88 @@ namespace bulwark::node {
 
 namespace {
 
-/// The text is not shown: it may be a token in the wrong place.
+/// The error omits the text, because it may be a misplaced token.
 endpoint address_in(const std::string& option, const std::string& text, std::uint16_t port) try {
   return cluster::parse_address(text, port);
 } catch (const std::invalid_argument& problem) {
   throw std::invalid_argument{option + ": " + problem.what()};
 }
 
-bool is_plain_name(const std::string& text, std::size_t most, std::string_view signs) {
-  return text.size() <= most && std::ranges::all_of(text, [&](char one) {
-           return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || (one >= '0' && one <= '9') ||
-                  signs.find(one) != std::string_view::npos;
+bool is_plain_name(const std::string& text, std::size_t length_max, std::string_view punctuation) {
+  return text.size() <= length_max && std::ranges::all_of(text, [&](char letter) {
+           return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
+                  (letter >= '0' && letter <= '9') || punctuation.find(letter) != std::string_view::npos;
          });
 }
 
 }  // namespace
 
-void add_enrollment_options(CLI::App& to, const std::string& command, node_options& into) {
-  const auto read_doors = [&into](const std::string& text) {
+void add_enrollment_options(CLI::App& parser, const std::string& command, node_options& options) {
+  const auto read_admin_addresses = [&options](const std::string& text) {
     for (const auto& item : items_of_list(text))
-      into.join.push_back(address_in("--join", item, default_link_port + cluster::admin_above));
+      options.join.push_back(address_in("--join", item, default_link_port + cluster::admin_above));
   };
   if (command == "create") {
-    to.description("Founds a cluster, and runs its first node in the foreground.");
-    to.add_option("NAME", into.create, "of the cluster; random characters are added")->required();
-    to.add_option("--restore", into.restore, "a saved state that it begins with");
-    to.add_flag("--client-tls", into.wants_client_tls,
-                "all nodes serve Redis clients of other machines, with certificates of the cluster's CA");
+    parser.description("Creates a cluster and runs its first node in the foreground.");
+    parser.add_option("NAME", options.create, "name of the cluster; a random suffix is added")->required();
+    parser.add_option("--restore", options.restore, "backup file to restore into the new cluster");
+    parser.add_flag("--client-tls", options.wants_client_tls,
+                    "serve remote Redis clients on all nodes, with TLS certificates from the cluster's CA");
   } else if (command == "join") {
-    to.description(
-        "Joins a cluster, and runs the node in the foreground. If it belongs to it already, it just starts.");
-    to.add_option_function<std::string>("ADDRESS", read_doors,
-                                        "HOST:PORT for administration of a node; several with commas")
+    parser.description(
+        "Joins a cluster and runs the node in the foreground. An existing member just starts.");
+    parser
+        .add_option_function<std::string>(
+            "ADDRESS", read_admin_addresses,
+            "admin port of a member, as HOST:PORT; separate several with commas")
         ->required();
-    to.add_option("TOKEN", into.token, "as `invite` has printed it; - reads it from standard input")
+    parser.add_option("TOKEN", options.token, "join token from `invite`; - reads it from standard input")
         ->required();
   }
   if (command == "create" || command == "join") {
-    to.name(cluster::program_name() + ' ' + command);
-    for (const auto* told : {"--id", "--peers", "--voters", "--accept-quorum", "--cluster-id", "--tls-cert",
+    parser.name(cluster::program_name() + ' ' + command);
+    for (const auto* name : {"--id", "--peers", "--voters", "--accept-quorum", "--cluster-id", "--tls-cert",
                              "--tls-key", "--tls-ca"})
-      to.remove_option(to.get_option(told));  // the cluster tells these
-    to.get_option("--listen")
+      parser.remove_option(parser.get_option(name));  // The cluster provides these settings.
+    parser.get_option("--listen")
         ->default_str("")
-        ->description(
-            "where peers are listened for, if not at the port of --address, which is 7000 by default");
-    to.get_option("--resp")->default_str("")->description(
-        "where clients are served (RESP); by default on loopback, 100 above the port for peers");
-    to.get_option("--data")->description(
-        "directory for the node's data; by default `node` beside that of `up`");
-    to.add_flag_callback(
-        "--no-start", [&into] { into.starts = false; }, "only prepare the directory, for `node --data DIR`");
+        ->description("listen address for peers; by default the port of --address, or 7000");
+    parser.get_option("--resp")->default_str("")->description(
+        "listen address for Redis clients; by default loopback, at the peer port + 100");
+    parser.get_option("--data")->description(
+        "directory for the node's data; by default `node`, next to the default directory of `up`");
+    parser.add_flag_callback(
+        "--no-start", [&options] { options.starts = false; },
+        "only prepare the directory, for `node --data DIR`");
   }
-  to.add_option_function<std::string>("--join", read_doors,
-                                      "HOST:PORT for administration of other nodes, with commas, or a name "
-                                      "of all: where it joins, or finds them after a move");
-  to.add_option("--token-file", into.token_file,
-                "holds the token for --join; a node that is not in the cluster yet waits for it");
-  to.add_flag("--set-aside", into.sets_aside,
-              "move data away that keeps it from joining: a retired node's, or another cluster's");
-  to.add_option_function<std::string>(
+  parser.add_option_function<std::string>(
+      "--join", read_admin_addresses,
+      "admin ports of other nodes (HOST:PORT,...), or one DNS name for all of them; used to join, and to "
+      "find nodes whose address has changed");
+  parser.add_option("--token-file", options.token_file,
+                    "file with the token for --join; a node that has not joined yet waits for the file");
+  parser.add_flag(
+      "--set-aside", options.sets_aside,
+      "before joining, move the data of a retired node or of another cluster into a subdirectory");
+  parser.add_option_function<std::string>(
       "--address",
-      [&into](const std::string& text) {
-        into.address = address_in("--address", text, 1);
-        if (into.address.port == 1) into.address.port = 0;
+      [&options](const std::string& text) {
+        options.address = address_in("--address", text, 1);
+        if (options.address.port == 1) options.address.port = 0;
       },
-      "HOST or HOST:PORT of its links as other machines dial them; administration is 200 above");
-  to.add_option("--zone", into.zone, "rack, room or region; voters are spread over zones");
-  to.add_flag("--supervised", into.is_supervised,
-              "something starts it again when it ends, so `restart` may end it; known under systemd");
-  to.add_option_function<std::string>(
+      "HOST or HOST:PORT at which other nodes reach this node; the admin port is PORT + 200");
+  parser.add_option("--zone", options.zone, "rack, room or region; voters are spread over zones");
+  parser.add_flag(
+      "--supervised", options.is_supervised,
+      "the node runs under a process supervisor, so `restart` may exit it; automatic under systemd");
+  parser.add_option_function<std::string>(
       "--monitor",
-      [&into](const std::string& text) {
-        into.monitor = text == "off" ? std::nullopt : std::optional{parse_endpoint(text)};
+      [&options](const std::string& text) {
+        options.monitor = text == "off" ? std::nullopt : std::optional{parse_endpoint(text)};
       },
-      "HOST:PORT of HTTP for the page, /livez, /readyz and /metrics, or off; by default on loopback");
-  to.add_option("--monitor-allowed-hosts", into.monitor_allowed_hosts,
-                "further DNS names, with commas, under which the dashboard is served");
+      "HOST:PORT for the dashboard, /livez, /readyz and /metrics, or off; by default on loopback");
+  parser.add_option("--monitor-allowed-hosts", options.monitor_allowed_hosts,
+                    "additional DNS names of the dashboard, separated by commas");
 }
 
 std::string validate_enrollment_options(const node_options& options, bool is_enrolled) {
@@ -98,8 +103,8 @@ std::string validate_enrollment_options(const node_options& options, bool is_enr
   if (!is_plain_name(options.zone, 64, "-_./")) return "--zone: expected up to 64 letters, digits and -_./";
   if (is_enrolled &&
       (!options.peers.empty() || !options.voters.empty() || options.tls.any() || options.accept_quorum != 0))
-    return "--peers, --voters, --accept-quorum or certificates are given without --id; expected none, as the "
-           "cluster tells all that";
+    return "--peers, --voters, --accept-quorum or certificates are given without --id; remove them, because "
+           "the cluster provides these settings";
   if (is_wildcard(options.address.host))
     return "--address is " + options.address.host +
            ", which no other machine can dial; expected a name or an address of this machine (--listen takes "

@@ -8,14 +8,15 @@
 
 namespace bulwark::node {
 
-/// Those of `command`, which is `create`, `join`, or any other word for `node`. They throw
-/// std::invalid_argument when they are read.
-void add_enrollment_options(CLI::App& to, const std::string& command, node_options& into);
+/// Adds the options of `command`, which is `create`, `join`, or any other word for `node`. Parsing them may
+/// throw std::invalid_argument.
+void add_enrollment_options(CLI::App& parser, const std::string& command, node_options& options);
 
-/// Empty if they fit together. `is_enrolled`: its directory says who the node is.
+/// Returns an error message, or an empty string if the options are consistent. `is_enrolled` means that the
+/// node's identity comes from its data directory.
 [[nodiscard]] std::string validate_enrollment_options(const node_options& options, bool is_enrolled);
 
-/// Of `create` and `join`; commands look there by themselves.
+/// Returns the default data directory of `create` and `join`. Other commands look there automatically.
 [[nodiscard]] std::filesystem::path default_node_data();
 
 /// Returns whether the cluster issues certificates for clients. Before a node has joined, that is assumed.

@@ -5,12 +5,15 @@
 #include <nlohmann/json.hpp>
 
 #include "bulwark/actors/compat.hpp"
+#include "operation_table.hpp"
 
 namespace bulwark::node {
 
-/// A request as on the control socket, or its answer, between actors of one process.
+/// Carries an admin request or its response between actors of one process.
 struct json_parcel {
   nlohmann::json what;
+  transport via =
+      transport::socket;  ///< The control actor looks up the request among the rows of this transport.
 };
 
 }  // namespace bulwark::node

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "admin/node_file.hpp"
-#include "src/store_upgrade.hpp"
+#include "release_roles.hpp"
 
 namespace bulwark::node {
 

@@ -20,7 +20,7 @@ namespace {
 
 using argument_list = std::vector<std::string>;
 
-/// These concern one start only, or node.json has them.
+/// These options are not saved, because they apply to one start only or are stored in node.json.
 constexpr std::array unsaved_options{"--data",     "--address",    "--listen",    "--zone",
                                      "--join",     "--token-file", "--restore",   "--set-aside",
                                      "--no-start", "--supervised", "--client-tls"};

@@ -11,6 +11,7 @@
 #include "bulwark/actors/link.hpp"
 #include "enrollment_options.hpp"
 #include "option_files.hpp"
+#include "option_parser.hpp"
 
 namespace bulwark::node {
 
@@ -49,11 +50,20 @@ std::vector<std::uint32_t> parse_voters(const std::string& text) {
   return voters;
 }
 
+/// Hides the store's options, but keeps them in the parser so that the error can name the cause.
+void reject_store_options(CLI::App& parser) {
+  const auto reject = [](const std::string&) -> std::string {
+    return "this program is built without the store; remove the option";
+  };
+  for (const auto* name : {"--resp", "--resp-cert", "--resp-key", "--sessions", "--client-tls"})
+    if (auto* option = parser.get_option_no_throw(name)) option->group("")->check(reject);
+}
+
 void add_own(CLI::App& to, const application_option& one) {
   const auto name = "--" + one.name;
   if (to.get_option_no_throw(name))
     throw options_exit{
-        usage, "the application has an option " + name + ", which is there already; expected another name"};
+        usage, "the application has an option " + name + ", which already exists; expected another name"};
   // Without the value: that may be a secret.
   const auto set = [name, &one](const std::string& value) {
     try {
@@ -133,7 +143,7 @@ std::string node_options::validate() const {
   if (sessions < 1 || sessions > 256)
     return "--sessions is " + std::to_string(sessions) + "; expected 1 to 256";
   if (tls.any() && !tls.complete())
-    return "TLS needs a certificate, its key and the authority's certificate; expected all three of "
+    return "TLS needs a certificate, its key and the CA certificate; expected all three of "
            "--tls-cert, --tls-key and --tls-ca, or none";
   if (!insecure && !is_enrolled && !tls.any() && !is_loopback(listen.host))
     return "--listen is " + to_string(listen) +
@@ -156,6 +166,11 @@ node_options parse_options(int argc, char** argv, const std::string& program) {
 
 node_options parse_options(int argc, char** argv, const std::string& program,
                            const std::vector<application_option>& more) {
+  return parse_node_options(argc, argv, program, more, true);
+}
+
+node_options parse_node_options(int argc, char** argv, const std::string& program,
+                                const std::vector<application_option>& more, bool has_store) {
   node_options options;
   std::string resp = to_string(options.resp);
   std::string listen = to_string(options.listen);
@@ -175,49 +190,51 @@ node_options parse_options(int argc, char** argv, const std::string& program,
   CLI::App app{"Runs one node in the foreground.", program + " node"};
   app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast)->always_capture_default();
   app.add_option("--id", options.id, "number of this node, 1 or more");
-  app.add_option("--resp", resp, "where clients are served (RESP); port 0 picks a free one");
-  app.add_option("--listen", listen, "where peers are listened for; port 0 picks a free one");
+  app.add_option("--resp", resp, "listen address for Redis clients; port 0 picks a free one");
+  app.add_option("--listen", listen, "listen address for peers; port 0 picks a free one");
   app.add_option("--peers", peers, "the other nodes, as 2=host:port,3=host:port");
   app.add_option("--voters", voters,
-                 "who votes until the members are changed, as 1,2,3; the others follow; empty: all");
-  app.add_option(
-      "--accept-quorum", options.accept_quorum,
-      "so many of the N who vote make a write, and N + 1 - so many elect a leader; the same at all "
-      "nodes; 0: a majority");
-  app.add_option("--priority", priority, "of the nodes that could lead, the highest goes first; up to 255")
+                 "initial voters, as 1,2,3; the other nodes are learners; by default all nodes vote");
+  app.add_option("--accept-quorum", options.accept_quorum,
+                 "a write needs Q of the N voters, and an election N + 1 - Q; must be the same on all nodes; "
+                 "0: a majority");
+  app.add_option("--priority", priority,
+                 "election priority, up to 255; the eligible node with the highest value is preferred")
       ->check(CLI::Range(0, 255));
   app.add_option("--data", options.data, "directory for the node's data");
   app.add_option("--config", config, "TOML file with these options; the command line wins");
-  app.add_option("--cluster-id", options.cluster, "name of the cluster; nodes of others are refused");
+  app.add_option("--cluster-id", options.cluster,
+                 "name of the cluster; nodes of other clusters are rejected");
   app.add_option("--interval-ms", interval, "T_interval: time between heartbeats");
-  app.add_option("--timeout-ms", timeout, "T_timeout: a peer silent for T_interval + T_timeout is gone");
+  app.add_option("--timeout-ms", timeout,
+                 "T_timeout: a peer silent for T_interval + T_timeout is considered down");
   app.add_option("--election-timeout-ms", election_timeout,
                  "a leader silent for T_interval + this is replaced; no longer than T_timeout, and no "
                  "shorter than a lease");
-  app.add_option(
-      "--lease-ms", lease,
-      "leases of the leader, by which it reads without asking the others, if clocks can be trusted; "
-      "0: none");
-  app.add_option(
-         "--detector", detector,
-         "who counts as suspect: fixed, by T_timeout alone, or phi, by how regularly a peer was heard so far")
+  app.add_option("--lease-ms", lease,
+                 "duration of the leader's lease, which lets it serve reads locally; requires reliable "
+                 "clocks; 0: no lease");
+  app.add_option("--detector", detector,
+                 "failure detector: fixed uses only T_timeout; phi adapts to each peer's heartbeat history")
       ->check(CLI::IsMember({"fixed", "phi"}));
   app.add_option("--replace-after-s", replace_after,
-                 "a voter down for so long is replaced by a node without a vote, if one is up; 0: never");
+                 "replace a voter that is down for this long with a learner, if one is up; 0: never");
   app.add_option("--drain-ms", drain, "how long requests in flight may take after SIGTERM");
   app.add_option("--sessions", options.sessions, "session workers for client connections");
-  app.add_option("--tls-cert", options.tls.certificate,
-                 "certificate of this node (PEM), which names it n1.CLUSTER; peers talk by TLS then");
-  app.add_option("--tls-key", options.tls.key, "its private key (PEM)");
-  app.add_option("--tls-ca", options.tls.authority, "certificates of those who may sign for nodes (PEM)");
+  app.add_option(
+      "--tls-cert", options.tls.certificate,
+      "certificate of this node (PEM), issued for a name such as n1.CLUSTER; enables TLS between nodes");
+  app.add_option("--tls-key", options.tls.key, "private key for --tls-cert (PEM)");
+  app.add_option("--tls-ca", options.tls.authority, "CA certificates that verify other nodes (PEM)");
   app.add_option("--resp-cert", options.resp_certificate,
-                 "certificate for clients (PEM), who talk by TLS then; read anew when it changes");
-  app.add_option("--resp-key", options.resp_key, "its private key (PEM)");
+                 "server certificate (PEM) that enables TLS for Redis clients; reloaded when it changes");
+  app.add_option("--resp-key", options.resp_key, "private key for --resp-cert (PEM)");
   app.add_flag("--insecure", options.insecure, "allow addresses that other machines can reach, without TLS");
-  app.add_option("--log-level", options.log_level, "least level to log")
+  app.add_option("--log-level", options.log_level, "minimum log level")
       ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}));
-  app.add_option("--log-format", format, "form of the log")->check(CLI::IsMember({"text", "json"}));
+  app.add_option("--log-format", format, "log format")->check(CLI::IsMember({"text", "json"}));
   add_enrollment_options(app, argc > 0 ? argv[0] : "", options);
+  if (!has_store) reject_store_options(app);
   for (const auto& one : more) add_own(app, one);
 
   const std::string command = argc > 0 ? argv[0] : "";

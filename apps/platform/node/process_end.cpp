@@ -28,9 +28,9 @@ int exit_code_for_data_problem(const std::filesystem::path& data) {
   const cluster::unique_fd probe{::open(data.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)};
   const int error = probe ? ::posix_fallocate(probe.get(), 0, 1 << 20) : errno;
   std::error_code ignored;
-  const bool may_pass = error == ENOSPC || error == EDQUOT || error == EROFS ||
-                        std::filesystem::space(data, ignored).available == 0;
-  return may_pass ? exit_not_started : exit_data;
+  const bool is_temporary = error == ENOSPC || error == EDQUOT || error == EROFS ||
+                            std::filesystem::space(data, ignored).available == 0;
+  return is_temporary ? exit_not_started : exit_data;
 }
 
 int exit_code_for_tls_problem(const tls_files& files) try {
@@ -61,7 +61,7 @@ void restart_in_place() {
   ::setenv(restart_variable, std::to_string(::getpid()).c_str(), 1);
   ::close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
   std::error_code ignored;
-  // By its own name if it still exists, since that becomes the name of the process.
+  // Prefer the real path if it still exists, because it determines the name of the process.
   ::execv(std::filesystem::read_symlink("/proc/self/exe", ignored).c_str(), arguments.data());
   ::execv("/proc/self/exe", arguments.data());
   std::perror("the node cannot restart itself; start it again");

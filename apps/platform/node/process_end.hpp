@@ -5,7 +5,7 @@
 
 #include "bulwark/actors/certificates.hpp"
 
-/// How the process of a node ends. systemd starts it again after every code but 0, 2 and 73.
+/// Defines how a node exits. systemd restarts it after every exit code except 0, 2 and 73.
 namespace bulwark::node {
 
 inline constexpr int exit_usage = 2;
@@ -16,7 +16,7 @@ inline constexpr int exit_to_restart = 75;
 
 /// A full or read-only disk may recover, so it gives a code that is retried.
 [[nodiscard]] int exit_code_for_data_problem(const std::filesystem::path& data);
-/// The same holds for a wrong clock.
+/// A wrong clock may be corrected, so it also gives a code that is retried.
 [[nodiscard]] int exit_code_for_tls_problem(const tls_files& files);
 
 /// Waits for the log to be written, but not for other threads.

@@ -86,7 +86,7 @@ nlohmann::json resources_json(const std::filesystem::path& data) {
   return out;
 }
 
-void resource_watch::look(instant now) {
+void resource_watch::check(instant now) {
   if (const auto memory = std::ranges::max(memory_uses(), {}, &memory_use::share);
       memory.share() >= memory_share_warned)
     warn_about_resource("memory",

@@ -16,7 +16,7 @@ namespace bulwark::node {
 class resource_watch {
  public:
   /// Call it about once a second.
-  void look(instant now);
+  void check(instant now);
 
  private:
   std::uint64_t syncs_ = 0;

@@ -12,17 +12,17 @@
 
 namespace bulwark::node {
 
-/// As sd_notify(3) does, without its library. No effect unless somebody listens.
-inline void tell_service_manager(std::string_view what) {
-  const char* const named = std::getenv("NOTIFY_SOCKET");
-  const std::string_view path = named ? named : "";
-  sockaddr_un to{.sun_family = AF_UNIX, .sun_path = {}};
-  if (path.empty() || path.size() >= sizeof to.sun_path) return;
-  path.copy(to.sun_path, path.size());
-  if (path.front() == '@') to.sun_path[0] = '\0';
+/// Implements sd_notify(3) without libsystemd. It has no effect unless a service manager is listening.
+inline void notify_service_manager(std::string_view state) {
+  const char* const variable = std::getenv("NOTIFY_SOCKET");
+  const std::string_view path = variable ? variable : "";
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  if (path.empty() || path.size() >= sizeof address.sun_path) return;
+  path.copy(address.sun_path, path.size());
+  if (path.front() == '@') address.sun_path[0] = '\0';
   const cluster::unique_fd socket{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
-  ::sendto(socket.get(), what.data(), what.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
-           reinterpret_cast<const sockaddr*>(&to),
+  ::sendto(socket.get(), state.data(), state.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
+           reinterpret_cast<const sockaddr*>(&address),
            static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path.size()));
 }
 

@@ -51,17 +51,6 @@ json routers_json(const services& names) {
   return routers;
 }
 
-json store_json(const kv::traffic_meter& traffic) {
-  const auto total = traffic.total(), last = traffic.latest();
-  const auto requests = static_cast<double>(last.waits.requests());
-  return {{"commands", total.commands},
-          {"commands_a_second", last.commands_a_second()},
-          {"wait_ms", requests > 0 ? json(1000 * last.waits.seconds / requests) : json()},
-          {"bounds", kv::wait_counts::bounds},
-          {"counts", total.waits.counts},
-          {"sum", total.waits.seconds}};
-}
-
 /// Adds the vitals that the dashboard shows if `brief` is set, and otherwise the remaining vitals.
 void add_vitals(json& out, const peer_entry& peer, bool brief) {
   for (std::size_t i = 0; i < vital_fields.size(); ++i) {
@@ -101,10 +90,10 @@ json status_json(const control_options& options) {
            {"storage_writable", nullptr},
            {"uptime_s", uptime.count()},
            {"incarnation", facts.incarnation},
-           {"resp", options.resp()},
+           {"resp", options.primary->address()},
            {"listen", facts.listen},
            {"version", BULWARK_VERSION},
-           {"connections", options.connections()},
+           {"connections", options.primary->connections()},
            {"peers", json::array()},
            {"view", nullptr},
            {"member", nullptr},
@@ -138,7 +127,7 @@ json status_json(const control_options& options) {
 void add_work(json& out, const control_options& options) {
   out["routers"] = routers_json(*options.names);
   out["resources"] = resources_json(options.directory);
-  out["store"] = store_json(*options.traffic);
+  options.primary->add_status(out);
 }
 
 void add_replica(json& out, const consensus::replica_report& report) {

@@ -85,13 +85,17 @@ const program_call& own_command() {
 }
 
 std::string with_commands(std::string_view advice, const std::string& directory) {
+  return with_commands(advice, directory, own_command().path);
+}
+
+std::string with_commands(std::string_view advice, const std::string& directory, const std::string& program) {
   std::string rewritten;
   for (auto at = advice.find(command_prefix); at != std::string_view::npos;
        at = advice.find(command_prefix)) {
     const auto begin = at + command_prefix.size();
     const auto end = std::min(advice.find('`', begin), advice.size());
     const auto command = advice.substr(begin, end - begin);
-    rewritten += std::string{advice.substr(0, at)} + "`" + own_command().path + " " + std::string{command};
+    rewritten += std::string{advice.substr(0, at)} + "`" + program + " " + std::string{command};
     if (takes_directory(command)) rewritten += cluster_options_for(command, directory);
     advice.remove_prefix(end);
   }

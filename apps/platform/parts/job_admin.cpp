@@ -19,77 +19,79 @@ namespace jobs = consensus::jobs;
 using json_fields = json_value::object;
 using known_kinds = std::shared_ptr<const std::vector<job_kind>>;
 
-struct desk_question {
+struct job_admin_request {
   std::string what{};
-  std::string whom{};  ///< an id or a kind
+  std::string whom{};  ///< This is a job id or a job kind.
   std::vector<std::string> states{};
   std::string after{};
   std::uint32_t count = 0;
 };
-BULWARK_FIELDS(desk_question)
+BULWARK_FIELDS(job_admin_request)
 
-caf::error desk_refusal(const std::string& why) { return caf::make_error(caf::sec::invalid_argument, why); }
-
-json_fields job_in_short(const jobs::job& one) {
-  const bool runs = one.state == jobs::job_state::running;
-  return {{"id", {one.id}},
-          {"kind", {one.kind}},
-          {"state", {std::string{to_string(one.state)}}},
-          {"tries", as_json(one.tries)},
-          {"priority", as_json(one.priority)},
-          {"due_ms", one.state == jobs::job_state::waiting ? as_json(one.due_ms) : json_value{}},
-          {"every_ms", as_json(one.every_ms)},
-          {"node", runs ? as_json('n' + std::to_string(one.runner.node)) : json_value{}},
-          {"problem", {one.problem}}};
+caf::error invalid_job_request(const std::string& cause) {
+  return caf::make_error(caf::sec::invalid_argument, cause);
 }
 
-json_value job_for_people(const jobs::job& one, const known_kinds& kinds) {
+json_fields job_summary(const jobs::job& job) {
+  const bool runs = job.state == jobs::job_state::running;
+  return {{"id", {job.id}},
+          {"kind", {job.kind}},
+          {"state", {std::string{to_string(job.state)}}},
+          {"tries", as_json(job.tries)},
+          {"priority", as_json(job.priority)},
+          {"due_ms", job.state == jobs::job_state::waiting ? as_json(job.due_ms) : json_value{}},
+          {"every_ms", as_json(job.every_ms)},
+          {"node", runs ? as_json('n' + std::to_string(job.runner.node)) : json_value{}},
+          {"problem", {job.problem}}};
+}
+
+json_value job_details(const jobs::job& job, const known_kinds& kinds) {
   const auto kind = std::ranges::find_if(
-      *kinds, [&](const job_kind& known) { return detail::is_job_of_kind(one.kind, known.name); });
-  const auto shown = [&](const packed& value, auto how) -> json_value {
+      *kinds, [&](const job_kind& known) { return detail::is_job_of_kind(job.kind, known.name); });
+  const auto decode = [&](const packed& value, auto convert) -> json_value {
     if (kind == kinds->end()) return {};
     try {
-      return ((*kind).*how)(value);
+      return ((*kind).*convert)(value);
     } catch (const std::exception&) {
-      return {};  // it is gone, of another version, or has no form in JSON
+      return {};  // The value was deleted, comes from another version, or cannot be shown as JSON.
     }
   };
-  auto all = job_in_short(one);
-  all.push_back({"job", shown(one.input, &job_kind::input_as_json)});
-  all.push_back({"result", shown(one.output, &job_kind::output_as_json)});
-  return {std::move(all)};
+  auto fields = job_summary(job);
+  fields.push_back({"job", decode(job.input, &job_kind::input_as_json)});
+  fields.push_back({"result", decode(job.output, &job_kind::output_as_json)});
+  return {std::move(fields)};
 }
 
-later<json_fields> count_jobs(const job_queue& all, const known_kinds& kinds) {
-  return all.counts().then([kinds](jobs::counts found) {
-    for (const auto& one : *kinds) found.kinds.try_emplace(one.name);
+later<json_fields> count_jobs(const job_queue& queue, const known_kinds& kinds) {
+  return queue.counts().then([kinds](jobs::counts found) {
+    for (const auto& declared : *kinds) found.kinds.try_emplace(declared.name);
     json_value::list rows;
-    for (const auto& [kind, its] : found.kinds)
+    for (const auto& [kind, counts] : found.kinds)
       rows.push_back({json_fields{{"kind", {kind}},
-                                  {"paused", {its.so_far.is_paused}},
-                                  {"waiting", {its.waiting}},
-                                  {"ready", {its.ready}},
-                                  {"running", {its.running}},
-                                  {"put_aside", {its.put_aside}},
-                                  {"done", {its.so_far.done}},
-                                  {"retries", {its.so_far.retries}},
-                                  {"late", {its.so_far.late}}}});
+                                  {"paused", {counts.so_far.is_paused}},
+                                  {"waiting", {counts.waiting}},
+                                  {"ready", {counts.ready}},
+                                  {"running", {counts.running}},
+                                  {"put_aside", {counts.put_aside}},
+                                  {"done", {counts.so_far.done}},
+                                  {"retries", {counts.so_far.retries}},
+                                  {"late", {counts.so_far.late}}}});
     return json_fields{{"kinds", {std::move(rows)}}};
   });
 }
 
-jobs::list query_of(const desk_question& asked) {
-  jobs::list which{asked.whom, {}, asked.after, asked.count};
-  for (auto one = jobs::job_state::waiting; one <= jobs::job_state::put_aside;
-       one = static_cast<jobs::job_state>(static_cast<int>(one) + 1))
-    if (std::ranges::count(asked.states, to_string(one)) > 0) which.states |= bit_of(one);
-  return which;
+jobs::list query_of(const job_admin_request& request) {
+  jobs::list query{request.whom, {}, request.after, request.count};
+  for (auto state = jobs::job_state::waiting; state <= jobs::job_state::put_aside;
+       state = static_cast<jobs::job_state>(static_cast<int>(state) + 1))
+    if (std::ranges::count(request.states, to_string(state)) > 0) query.states |= bit_of(state);
+  return query;
 }
 
 /// Retries or cancels one page of jobs. The command asks again from "next", so that no request takes long.
-later<json_fields> change_page(const job_queue& queue, const desk_question& asked, jobs::order action) {
-  if (asked.whom.empty()) return desk_refusal("the kind of the jobs is empty");
-  return queue.list(query_of(asked)).then([queue, action](const jobs::listing& page) {
+later<json_fields> change_page(const job_queue& queue, const job_admin_request& request, jobs::order action) {
+  if (request.whom.empty()) return invalid_job_request("the kind of the jobs is empty");
+  return queue.list(query_of(request)).then([queue, action](const jobs::listing& page) {
     std::vector<later<std::uint64_t>> changes;
     changes.reserve(page.jobs.size());
     for (const auto& job : page.jobs) changes.push_back(queue.steer(action, job.id));
@@ -99,58 +101,60 @@ later<json_fields> change_page(const job_queue& queue, const desk_question& aske
   });
 }
 
-later<json_fields> list_jobs(const job_queue& all, const desk_question& asked) {
-  return all.list(query_of(asked)).then([](const jobs::listing& found) {
+later<json_fields> list_jobs(const job_queue& queue, const job_admin_request& request) {
+  return queue.list(query_of(request)).then([](const jobs::listing& found) {
     json_value::list rows;
-    for (const auto& one : found.jobs) rows.push_back({job_in_short(one)});
+    for (const auto& job : found.jobs) rows.push_back({job_summary(job)});
     return json_fields{{"jobs", {std::move(rows)}}, {"next", {found.next}}};
   });
 }
 
-later<json_fields> obey_at_desk(const job_queue& all, const known_kinds& kinds, const desk_question& asked) {
-  const auto steer = [&](jobs::order what) {
-    return all.steer(what, asked.whom).then([](std::uint64_t count) {
+later<json_fields> handle_job_request(const job_queue& queue, const known_kinds& kinds,
+                                      const job_admin_request& request) {
+  const auto steer = [&](jobs::order action) {
+    return queue.steer(action, request.whom).then([](std::uint64_t count) {
       return json_fields{{"changed", {count}}};
     });
   };
-  if (asked.what == "counts") return count_jobs(all, kinds);
-  if (asked.what == "show")
-    return all.find(asked.whom).then([kinds](const jobs::job& one) {
-      return json_fields{{"job", job_for_people(one, kinds)}};
+  if (request.what == "counts") return count_jobs(queue, kinds);
+  if (request.what == "show")
+    return queue.find(request.whom).then([kinds](const jobs::job& job) {
+      return json_fields{{"job", job_details(job, kinds)}};
     });
-  if (asked.what == "retry") return steer(jobs::order::retry);
-  if (asked.what == "cancel") return steer(jobs::order::cancel);
-  if (asked.what == "list") return list_jobs(all, asked);
+  if (request.what == "retry") return steer(jobs::order::retry);
+  if (request.what == "cancel") return steer(jobs::order::cancel);
+  if (request.what == "list") return list_jobs(queue, request);
   // These two also accept a kind that the program no longer declares.
-  if (asked.what == "retry_page") return change_page(all, asked, jobs::order::retry);
-  if (asked.what == "cancel_page") return change_page(all, asked, jobs::order::cancel);
+  if (request.what == "retry_page") return change_page(queue, request, jobs::order::retry);
+  if (request.what == "cancel_page") return change_page(queue, request, jobs::order::cancel);
   if (std::ranges::none_of(
-          *kinds, [&](const job_kind& known) { return detail::is_job_of_kind(asked.whom, known.name); })) {
+          *kinds, [&](const job_kind& known) { return detail::is_job_of_kind(request.whom, known.name); })) {
     std::string known;
-    for (const auto& one : *kinds) known += (known.empty() ? "" : ", ") + one.name;
-    return desk_refusal("there is no kind of jobs \"" + asked.whom + "\"; expected one of: " + known);
+    for (const auto& kind : *kinds) known += (known.empty() ? "" : ", ") + kind.name;
+    return invalid_job_request("there is no kind of jobs \"" + request.whom +
+                               "\"; expected one of: " + known);
   }
-  if (asked.what == "pause") return steer(jobs::order::pause);
-  if (asked.what == "resume") return steer(jobs::order::resume);
-  if (asked.what == "retry_all") return steer(jobs::order::retry_all);
-  return desk_refusal("\"" + asked.what + "\" is not understood");
+  if (request.what == "pause") return steer(jobs::order::pause);
+  if (request.what == "resume") return steer(jobs::order::resume);
+  if (request.what == "retry_all") return steer(jobs::order::retry_all);
+  return invalid_job_request("\"" + request.what + "\" is not understood");
 }
 
-caf::behavior job_desk(service_actor* self, const known_kinds& kinds, const services& names) {
-  return handlers(self, [kinds, all = job_queue{names}](const std::string& text) {
-    const auto asked = [&]() -> later<json_fields> {
+caf::behavior administer_jobs(service_actor* self, const known_kinds& kinds, const services& names) {
+  return handlers(self, [kinds, queue = job_queue{names}](const std::string& text) {
+    const auto result = [&]() -> later<json_fields> {
       try {
-        return obey_at_desk(all, kinds, from_json<desk_question>(read_json(text)));
+        return handle_job_request(queue, kinds, from_json<job_admin_request>(read_json(text)));
       } catch (const json_mismatch& problem) {
-        return desk_refusal(problem.what());
+        return invalid_job_request(problem.what());
       }
     }();
-    return asked
-        .within(std::chrono::seconds{8})  // the command waits a little longer
-        .otherwise([](const caf::error& why) {
-          return json_fields{{"error", {error_sentence(why)}}};
+    return result
+        .within(std::chrono::seconds{8})  // The command waits a little longer.
+        .otherwise([](const caf::error& cause) {
+          return json_fields{{"error", {error_sentence(cause)}}};
         })
-        .then([](json_fields told) { return json_text_of({std::move(told)}); });
+        .then([](json_fields response) { return json_text_of({std::move(response)}); });
   });
 }
 
@@ -160,8 +164,11 @@ application_part durable_jobs(std::function<std::vector<job_kind>(const services
                               job_storage_options storage) {
   const auto children = [make_kinds = std::move(make_kinds), storage](const services& names) {
     const auto kinds = std::make_shared<const std::vector<job_kind>>(make_kinds(names));
-    return std::vector{consensus::jobs_child(names, *kinds, storage),
-                       service(job_admin_service_name, job_desk, kinds).children(names).front()};
+    std::vector actors{consensus::jobs_child(names, *kinds, storage),
+                       service(job_admin_service_name, administer_jobs, kinds).children(names).front()};
+    // Only the id in the tree differs. Other releases address the service by its published name.
+    actors.back().spec.id = "job-admin";
+    return actors;
   };
   return {.states = {consensus::jobs_state()},
           .children = children,

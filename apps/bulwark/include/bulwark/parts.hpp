@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// All that an application of parts needs; docs/tutorial.md builds one.
+// This header includes everything that an application built from parts needs; see docs/tutorial.md.
 
 #include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/error_names.hpp"

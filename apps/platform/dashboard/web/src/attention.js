@@ -18,7 +18,7 @@ function crashNotice({address, count, latest, restart}) {
 }
 
 /** The command works only if the node runs under a process supervisor. @param {string} node @param {ClusterReport} report */
-const restartAdvice = (node, report) => report.has_commands && report.is_supervised ? `\`bulwark restart ${node}\`` : `restart ${node} on its machine`;
+const restartAdvice = (node, report) => report.has_commands && report.is_supervised ? `\`bulwark restart ${node}${report.command_suffix ?? ''}\`` : `restart ${node} on its machine`;
 
 /** Lists the problems, followed by the notes. @param {import('./model.js').Model} model @param {ClusterReport} report @returns {Attention[]} */
 export function attentionOf(model, report) {
@@ -58,7 +58,7 @@ function verdictOf(report, notices, isDisconnected) {
 function summaryOf(model, report, isDisconnected) {
   if (isDisconnected) {
     const lastUpdate = report ? `Last updated at ${timeOfDay(model.updatedAt)}. ` : '';
-    return `${lastUpdate}The dashboard keeps retrying${report?.has_commands ? '; `bulwark ps` shows which nodes are running' : ''}.`;
+    return `${lastUpdate}The dashboard keeps retrying${report?.has_commands ? `; \`bulwark ps${report.command_suffix ?? ''}\` shows which nodes are running` : ''}.`;
   }
   if (!report) return '';
   return `${report.leader ? `${report.leader} is the leader` : 'There is no leader'}. ${report.votes} of ${counted(report.voters, 'voter')} up, ${report.quorum} needed.`;

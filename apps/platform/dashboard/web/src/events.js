@@ -31,7 +31,7 @@ function toneOfEvent(kind) {
 function withoutEvents(report, view) {
   if (report?.nodes.some(node => node.state !== 'removed' && !node.life)) return hint('The nodes that answer report no events.');
   if (!report?.has_commands) return hint('Nothing has crashed.');
-  return hint('Nothing has crashed. To see a supervisor at work, try ', h('code', {}, `${report.program} kill ${view.node}/replica`), '.');
+  return hint('Nothing has crashed. To see a supervisor at work, try ', h('code', {}, `${report.program} kill ${view.node}/replica${report.command_suffix ?? ''}`), '.');
 }
 
 /** @param {import('./model.js').Model} model @param {ViewState} view @param {Controls} controls */

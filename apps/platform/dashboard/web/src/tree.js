@@ -90,6 +90,6 @@ export function treeView(model, report, view, controls) {
                              oninput: (/** @type {Event} */ event) => controls.choose({filter: /** @type {HTMLInputElement} */ (event.target).value})});
   return panel('tree', `Supervision tree of ${view.node}`, h('div.tools', {}, nodeButtons(report, view, controls), search),
     !answers ? hint(`${view.node} is not responding. Select another node above.`)
-      : [hint('Each box is a supervisor, which restarts the actors in it when they crash. ', view.mayChange ? 'Select an actor to inspect or kill it.' : ['Select an actor for details; ', h('code', {}, `${report.program} page --operate`), ' lets you kill it from here.']),
+      : [hint('Each box is a supervisor, which restarts the actors in it when they crash. ', view.mayChange ? 'Select an actor to inspect or kill it.' : ['Select an actor for details; ', h('code', {}, `${report.program} page --operate${report.command_suffix ?? ''}`), ' lets you kill it from here.']),
          tree && boxes(model, tree.root, view, controls)]);
 }

@@ -40,7 +40,7 @@ interface JobKind { kind: string; paused: boolean; waiting: number; ready: numbe
 interface Job { id: string; kind: string; tries: number; problem: string }
 
 interface ClusterReport {
-  cluster: string; by: string; program: string; has_commands?: boolean; is_supervised?: boolean; verdict: string; leader: string | null; votes: number; voters: number; quorum: number;
+  cluster: string; by: string; program: string; command_suffix?: string; has_commands?: boolean; is_supervised?: boolean; verdict: string; leader: string | null; votes: number; voters: number; quorum: number;
   takes_tokens: boolean; attention: Attention[]; nodes: NodeReport[]; names: { name: string; owner: string }[]; wait_bounds?: number[] | null;
   job_counts?: { kinds?: JobKind[] }; jobs_put_aside?: { jobs?: Job[]; next?: string };
 }

@@ -3,8 +3,8 @@
 
 #include <string_view>
 
-/// Lines of an application in the log of its node, with time, level and node as --log-format says. Whatever
-/// the text holds, it stays one line. Thread-safe.
+/// These functions write to the node's log, with the time, level and node in the format of --log-format. Each
+/// message stays on one line, whatever it contains. They are thread-safe.
 namespace bulwark {
 
 void log_debug(std::string_view text);

@@ -57,7 +57,7 @@ struct node_options {
   /// HTTP for probes and metrics. Port 0: 300 above that of the links if it has an address, else a free one.
   std::optional<endpoint> monitor = endpoint{"127.0.0.1", 0};
 
-  // -- of a cluster that can grow, see docs/growing.md
+  // -- of a cluster that can grow, see docs/deploying.md
   endpoint address{};  ///< what other machines dial; host or port may be left out
   std::string zone{};
   std::string create{};          ///< the name of a cluster to be founded

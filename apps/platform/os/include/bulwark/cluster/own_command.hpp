@@ -28,5 +28,8 @@ void repeat_in_advice(const std::string& option, const std::string& value);
 /// Rewrites commands such as `bulwark ps` in the advice so that they can be pasted into a shell. It adds the
 /// program's path if necessary, and `--dir DIRECTORY` if the command accepts it. `directory` may be empty.
 std::string with_commands(std::string_view advice, const std::string& directory);
+/// Does the same, but starts each command with `program`. Use it if the reader's working directory is
+/// unknown.
+std::string with_commands(std::string_view advice, const std::string& directory, const std::string& program);
 
 }  // namespace bulwark::cluster

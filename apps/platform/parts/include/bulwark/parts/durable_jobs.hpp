@@ -9,12 +9,12 @@
 
 namespace bulwark {
 
-/// Jobs that a majority keeps and the workers of all nodes do, and the command `jobs`; see docs/jobs.md. An
-/// application has at most one, with all its kinds; job_queue submits to it.
+/// Adds a replicated job queue, workers on every node and the command `jobs`; see docs/jobs.md. An
+/// application has at most one such part, which lists all its job kinds. Submit jobs with job_queue.
 ///
 ///     .parts = {durable_jobs({worker_for<send_mail>(deliver), worker_for<resize>(shrink, {.workers = 2})})}
 [[nodiscard]] application_part durable_jobs(std::vector<job_kind> kinds, job_storage_options storage = {});
-/// For workers that need the services of their node, or the values of options.
+/// Use this overload if the workers need the services of their node or the values of options.
 [[nodiscard]] application_part durable_jobs(std::function<std::vector<job_kind>(const services&)> make_kinds,
                                             job_storage_options storage = {});
 

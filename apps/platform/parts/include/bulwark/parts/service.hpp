@@ -11,8 +11,9 @@
 
 namespace bulwark {
 
-/// An actor with this behaviour on each node, published as "NAME/1", "NAME/2" …: `names.router(name)` spreads
-/// requests over them. Behind the arguments the behaviour may take `const services&`.
+/// Runs an actor with this behaviour on each node, published as "NAME/1", "NAME/2" and so on.
+/// `names.router(name)` spreads requests over them. The behaviour may take `const services&` as its last
+/// parameter.
 ///
 ///     caf::behavior pricing(service_actor* self, int cents_each);
 ///     .parts = {service("pricer", pricing, 25)}
@@ -30,7 +31,7 @@ template <class Self, class... Parameters, class... Arguments>
   }};
 }
 
-/// A T that all nodes keep in common, see consensus::replicate(); `names.whereis(name)` finds it.
+/// Declares a T that is replicated on all nodes; see consensus::replicate(). `names.whereis(name)` finds it.
 template <consensus::replicable T>
 [[nodiscard]] application_part shared_state(std::string name) {
   return {.states = {consensus::replicate<T>(std::move(name))}};

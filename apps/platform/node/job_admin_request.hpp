@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string>
+
+#include "admin/job_admin_service_name.hpp"
+#include "admin/json_fields.hpp"
+
+namespace bulwark::node {
+
+/// Wraps a request for the job admin service in the operation `ask`, which every release understands.
+[[nodiscard]] inline nlohmann::json wrap_job_admin_request(const nlohmann::json& request) {
+  return {{"do", "ask"}, {"service", job_admin_service_name}, {"text", cluster::compact(request)}};
+}
+
+/// Returns the service's response, or the error of `ask` if the service has not responded.
+[[nodiscard]] inline nlohmann::json unwrap_job_admin_response(const nlohmann::json& response) {
+  const auto text = cluster::field<std::string>(response, "answer");
+  return text ? cluster::parse_object(*text) : response;
+}
+
+}  // namespace bulwark::node
