@@ -24,3 +24,8 @@ endforeach()
 bulwark_unittest_cases(parts.schemas schemas.py TIMEOUT 600
   ENVIRONMENT SEED=${BULWARK_SCHEMA_SEED} RELEASE_1=$<TARGET_FILE:schema_app_1> RELEASE_2=$<TARGET_FILE:schema_app_2>)
 bulwark_tests_need(deploy_app schema_app_1 schema_app_2)
+
+bulwark_program(without_store_app DEPENDS bulwark::program_without_store SOURCES without_store_app.cpp PCH <caf/all.hpp>)
+bulwark_unittest_cases(parts.without_store without_store.py TIMEOUT 600
+  ENVIRONMENT APP=$<TARGET_FILE:without_store_app> WITH_STORE=$<TARGET_FILE:deploy_app>)
+bulwark_tests_need(without_store_app)
