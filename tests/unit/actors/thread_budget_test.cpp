@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: work never takes more threads than it has, and never waits while it could have one. Method: random
-// steps from a seed, beside a count of what runs.
+// Goal: work never uses more threads than its budget, and never waits while a thread is available.
+// Method: seeded random steps are compared with a reference count of running and blocked threads.
 #include "bulwark/actors/core/thread_budget.hpp"
 
 #include <gtest/gtest.h>
@@ -18,13 +18,29 @@ TEST(thread_budget, keeps_its_bounds_and_always_knows_what_would_help) {
     thread_budget budget{width, spares_max};
     std::size_t running = 0, blocked = 0, threads = width;
     for (int step = 0; step < 500; ++step) {
-      const auto what = random() % 9;
-      if (what <= 1 && budget.may_begin()) budget.begin(), ++running;
-      if ((what == 2 || what == 3) && running > 0) budget.block(), --running, ++blocked;
-      if (what == 4 && running > 0) budget.end(false), --running;
-      if (what == 5 && blocked > 0) budget.end(true), --blocked;
-      if (what == 6) threads -= budget.release_spares(random() % 4);
-      if (what >= 7 && budget.wants_spare()) budget.add_spare(), ++threads;
+      const auto action = random() % 9;
+      if (action <= 1 && budget.may_begin()) {
+        budget.begin();
+        ++running;
+      }
+      if ((action == 2 || action == 3) && running > 0) {
+        budget.block();
+        --running;
+        ++blocked;
+      }
+      if (action == 4 && running > 0) {
+        budget.end(false);
+        --running;
+      }
+      if (action == 5 && blocked > 0) {
+        budget.end(true);
+        --blocked;
+      }
+      if (action == 6) threads -= budget.release_spares(random() % 4);
+      if (action >= 7 && budget.wants_spare()) {
+        budget.add_spare();
+        ++threads;
+      }
       ASSERT_LE(running, width);
       ASSERT_LE(std::max(width, running + blocked), threads);
       ASSERT_LE(threads, width + spares_max);

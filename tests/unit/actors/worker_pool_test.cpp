@@ -29,36 +29,36 @@ class function_pool final : worker_pool::client {
     while (const auto left = pool.take_leftover()) release(left);
   }
 
-  void post(worker_pool::lane to, std::function<void()> what, bool turn_ends = false) {
-    pool.push(new function{std::move(what)}, to, turn_ends);
+  void post(worker_pool::lane to, std::function<void()> body, bool turn_ends = false) {
+    pool.push(new function{std::move(body)}, to, turn_ends);
   }
 
-  /// Returns when it has run.
+  /// Posts `body`, and waits until it has run.
   void call(
-      worker_pool::lane to, std::function<void()> what = [] {}, bool turn_ends = false) {
-    const auto task = std::make_shared<std::packaged_task<void()>>(std::move(what));
+      worker_pool::lane to, std::function<void()> body = [] {}, bool turn_ends = false) {
+    const auto task = std::make_shared<std::packaged_task<void()>>(std::move(body));
     const auto done = task->get_future();
     post(
         to, [task] { (*task)(); }, turn_ends);
     done.wait();
   }
 
-  std::atomic<int> threads{0}, complaints{0}, visits{0};
+  std::atomic<int> threads{0}, warnings{0}, long_turns{0};
   worker_pool pool;
 
  private:
   using function = std::function<void()>;
 
-  bool run(worker_pool::job what) override {
-    (*static_cast<function*>(what))();
+  bool run(worker_pool::job handle) override {
+    (*static_cast<function*>(handle))();
     return false;
   }
-  void release(worker_pool::job what) override { delete static_cast<function*>(what); }
-  void takes_long(worker_pool::job what) override { visits += *static_cast<function*>(what) ? 1 : 0; }
-  void lacks_threads(const std::string&) override { ++complaints; }
-  void host_thread(const char*, const function& life) override {
+  void release(worker_pool::job handle) override { delete static_cast<function*>(handle); }
+  void takes_long(worker_pool::job handle) override { long_turns += *static_cast<function*>(handle) ? 1 : 0; }
+  void lacks_threads(const std::string&) override { ++warnings; }
+  void host_thread(const char*, const function& thread_body) override {
     ++threads;
-    life();
+    thread_body();
     --threads;
   }
 };
@@ -67,7 +67,7 @@ void await(const std::function<bool()>& condition) {
   while (!condition()) std::this_thread::sleep_for(200us);
 }
 
-/// Jobs of users that sleep until it opens.
+/// Posts jobs to the user lane that block until the barrier opens.
 struct barrier {
   void hold(function_pool& jobs, int count) {
     for (int i = 0; i < count; ++i)
@@ -87,7 +87,7 @@ TEST(worker_pool, blocked_threads_are_replaced_and_the_spare_ones_go_again) {
   function_pool jobs{{.width = 2, .spares_kept = 20ms}};
   gate.hold(jobs, 30);
   jobs.call(user_lane);
-  await([&] { return gate.arrived == 30 && jobs.visits > 0; });
+  await([&] { return gate.arrived == 30 && jobs.long_turns > 0; });
   EXPECT_GE(jobs.pool.stats().blocked, 29U);
   gate.opens.set_value();
   await([&] { return jobs.threads == 5; });  // two for each lane, and the monitor
@@ -111,7 +111,7 @@ TEST(worker_pool, at_the_bound_users_wait_and_the_system_does_not) {
     barrier gate;
     function_pool jobs{{.width = static_cast<std::size_t>(width), .spares_max = 3}};
     gate.hold(jobs, width + 10);
-    await([&] { return jobs.complaints > 0 && gate.arrived >= width + 3; });
+    await([&] { return jobs.warnings > 0 && gate.arrived >= width + 3; });
     for (int i = 0; i < 100; ++i) jobs.call(system_lane);
     EXPECT_EQ(gate.arrived, width + 3);
     EXPECT_EQ(jobs.pool.stats().waiting, 7U);
@@ -131,13 +131,13 @@ TEST(worker_pool, a_chain_of_jobs_starves_nobody) {
   jobs.post(user_lane, next);
   await([&] { return turns > 10'000; });
   jobs.call(user_lane);
-}  // nor does it keep the pool from stopping
+}  // The chain must not keep the pool from stopping either.
 
 TEST(worker_pool, what_is_handed_over_goes_to_another_thread_if_the_turn_waits_for_it) {
   function_pool jobs{{.width = 1}};
   for (const auto from : {system_lane, user_lane})
     for (const auto to : {system_lane, user_lane})
-      for (const auto before : {0ms, 5ms})  // by then the monitor has lost interest
+      for (const auto before : {0ms, 5ms})  // After 5 ms, the monitor has stopped watching the turn.
         jobs.call(from, [&] {
           std::this_thread::sleep_for(before);
           jobs.call(
@@ -150,9 +150,9 @@ TEST(worker_pool, the_jobs_of_a_gathering_all_run_though_they_block) {
   barrier gate;
   function_pool jobs{{.width = 1}}, others{{.width = 1}};
   {
-    const worker_pool::gathering together;
+    const worker_pool::gathering batch;
     gate.hold(jobs, 5);
-    others.call(system_lane);  // it gathers for one pool only
+    others.call(system_lane);  // A batch applies to one pool only.
   }
   await([&] { return gate.arrived == 5; });
   gate.opens.set_value();
@@ -168,12 +168,14 @@ TEST(worker_pool, jobs_that_wait_when_it_stops_get_their_turn_in_order) {
   EXPECT_TRUE(std::ranges::is_sorted(order));
 }
 
-/// Sets others in motion in all the ways that there are. `open` counts who has yet to run.
-void stir(function_pool& jobs, unsigned seed, int depth, std::atomic<int>& open) {
+/// Starts further jobs in every possible way. `open` counts the jobs that have yet to run.
+void post_random_jobs(function_pool& jobs, unsigned seed, int depth, std::atomic<int>& open) {
   std::mt19937 random{seed};
   for (auto count = depth == 0 ? 0 : random() % 3; count > 0; --count) {
     const auto to = random() % 2 == 0 ? system_lane : user_lane;
-    const auto next = [&jobs, &open, depth, its = random()] { stir(jobs, its, depth - 1, open); };
+    const auto next = [&jobs, &open, depth, child_seed = random()] {
+      post_random_jobs(jobs, child_seed, depth - 1, open);
+    };
     ++open;
     if (random() % 32 == 0)
       jobs.call(to, next, random() % 2 == 0);
@@ -184,7 +186,7 @@ void stir(function_pool& jobs, unsigned seed, int depth, std::atomic<int>& open)
   --open;
 }
 
-/// The pool comes to rest after each burst, so that no later job makes up for a wake-up that was lost.
+/// The pool goes idle after each burst, so that no later job can hide a lost wake-up.
 TEST(worker_pool, no_wake_up_is_lost_however_threads_meet) {
   for (const unsigned width : {1, 2, 3, 16}) {
     std::atomic<int> open{0};
@@ -193,10 +195,11 @@ TEST(worker_pool, no_wake_up_is_lost_however_threads_meet) {
     for (int burst = 0; burst < 1500; ++burst) {
       ++open;
       if (random() % 4 == 0) {
-        const worker_pool::gathering together;
-        jobs.post(system_lane, [&jobs, &open, its = random()] { stir(jobs, its, 5, open); });
+        const worker_pool::gathering batch;
+        jobs.post(system_lane,
+                  [&jobs, &open, child_seed = random()] { post_random_jobs(jobs, child_seed, 5, open); });
       } else {
-        stir(jobs, random(), 5, open);
+        post_random_jobs(jobs, random(), 5, open);
       }
       for (int spins = 0; open > 0 && spins < 20'000; ++spins) {  // to come back just as threads go idle
       }

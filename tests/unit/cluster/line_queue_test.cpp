@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a reader that stands still costs a bounded amount of memory, and learns what it has missed. Method: a
-// reader that takes some bytes now and then.
+// Goal: a stalled reader costs a bounded amount of memory, and learns how many lines it has missed.
+// Method: a reader occasionally takes some bytes.
 #include "bulwark/cluster/line_queue.hpp"
 
 #include <gtest/gtest.h>
@@ -12,10 +12,10 @@ namespace {
 
 std::string lost(std::uint64_t lines) { return "[" + std::to_string(lines) + " lost]\n"; }
 
-std::string read_all(line_queue& queue, std::size_t at_once = 7) {
+std::string read_all(line_queue& queue, std::size_t chunk_bytes = 7) {
   std::string text;
   while (!queue.empty()) {
-    const auto next = std::string{queue.front().substr(0, at_once)};
+    const auto next = std::string{queue.front().substr(0, chunk_bytes)};
     text += next;
     queue.pop(next.size());
   }

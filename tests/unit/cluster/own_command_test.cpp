@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: commands in messages run when they are pasted. Method: a program in a folder that is on the search
-// path, or below or beside the present one.
+// Goal: the commands that messages suggest work when they are pasted into a shell.
+// Method: the program is placed on the search path, or below or beside the working directory.
 #include "bulwark/cluster/own_command.hpp"
 
 #include <gtest/gtest.h>
@@ -27,8 +27,8 @@ class own_command_test : public testing::Test {
   }
   ~own_command_test() override { fs::remove_all(root); }
 
-  program_call call(const std::string& search_path, const fs::path& here) const {
-    return call_of(root / "bin" / "bulwark", search_path, here);
+  program_call call(const std::string& search_path, const fs::path& working_directory) const {
+    return call_of(root / "bin" / "bulwark", search_path, working_directory);
   }
 
   fs::path root;
@@ -50,23 +50,24 @@ TEST_F(own_command_test, any_other_is_called_by_a_path_that_works_here) {
 }
 
 TEST_F(own_command_test, commands_in_an_advice_name_the_cluster) {
-  const auto me = own_command().path;
+  const auto program = own_command().path;
   const struct {
     const char* advice;
-    std::string said;
+    std::string expected;
   } rows[] = {
-      {"see `bulwark ps`", "see `" + me + " ps --dir '/my cluster'`"},
-      {"`bulwark up` starts it; see `bulwark status`.",
-       "`" + me + " up --dir '/my cluster'` starts it; see `" + me + " status --dir '/my cluster'`."},
+      {"see `bulwark ps`", "see `" + program + " ps --dir '/my cluster'`"},
+      {"`bulwark up` starts it; see `bulwark status`.", "`" + program +
+                                                            " up --dir '/my cluster'` starts it; see `" +
+                                                            program + " status --dir '/my cluster'`."},
       {"see `bulwark --help`, or `bulwark COMMAND --help`",
-       "see `" + me + " --help`, or `" + me + " COMMAND --help`"},
-      {"`bulwark up --dir X`", "`" + me + " up --dir X`"},
-      {"`bulwark node --voters 1`", "`" + me + " node --voters 1`"},
+       "see `" + program + " --help`, or `" + program + " COMMAND --help`"},
+      {"`bulwark up --dir X`", "`" + program + " up --dir X`"},
+      {"`bulwark node --voters 1`", "`" + program + " node --voters 1`"},
       {"stop `bulwark", "stop `bulwark"},
       {"nothing", "nothing"},
   };
-  for (const auto& row : rows) EXPECT_EQ(with_commands(row.advice, "/my cluster"), row.said);
-  EXPECT_EQ(with_commands("see `bulwark ps`", ""), "see `" + me + " ps`");
+  for (const auto& row : rows) EXPECT_EQ(with_commands(row.advice, "/my cluster"), row.expected);
+  EXPECT_EQ(with_commands("see `bulwark ps`", ""), "see `" + program + " ps`");
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: what users and clients choose stays text, on the terminal and in a shell. Method: tables; a real
-// shell reads what was quoted for it.
+// Goal: strings from users and clients are never interpreted by a terminal or a shell.
+// Method: tables list inputs and outputs, and a real shell reads the quoted strings.
 #include "bulwark/cluster/plain_text.hpp"
 
 #include <gtest/gtest.h>
@@ -30,13 +30,13 @@ TEST(plain_text, nothing_ends_a_line_or_acts_on_the_terminal) {
       {"\x1b[2J\x07", "\\x1b[2J\\x07"},
       {"\0"s, "\\x00"},
       {"\x7f", "\\x7f"},
-      {"\u009b31m", "\\x9b31m"},            // a control of eight bits, as UTF-8
-      {"\u202eexe", "\\u202eexe"},          // turns the direction of writing
-      {"\u2028", "\\u2028"},                // ends a line, too
-      {"\x9b", "\\x9b"},                    // no UTF-8
-      {"\xc3", "\\xc3"},                    // cut off
-      {"\xc0\x8a", "\\xc0\\x8a"},           // a line break in disguise
-      {"\xed\xa0\x80", "\\xed\\xa0\\x80"},  // half of a pair
+      {"\u009b31m", "\\x9b31m"},            // an 8-bit control character in UTF-8
+      {"\u202eexe", "\\u202eexe"},          // right-to-left override
+      {"\u2028", "\\u2028"},                // line separator
+      {"\x9b", "\\x9b"},                    // invalid UTF-8
+      {"\xc3", "\\xc3"},                    // a truncated sequence
+      {"\xc0\x8a", "\\xc0\\x8a"},           // an overlong encoding of a line feed
+      {"\xed\xa0\x80", "\\xed\\xa0\\x80"},  // a lone surrogate
       {"\xf5\x80\x80\x80", "\\xf5\\x80\\x80\\x80"},
   };
   for (const auto& row : rows) EXPECT_EQ(one_line(row.text), row.shown);

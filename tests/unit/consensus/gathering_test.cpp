@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: clients that come straight back share a slot, and nobody else pays much for that.
-// Method: a leader on the bench, whose slots each take the same time, under seeded kinds of clients.
+// Goal: clients that write again right after their response share a slot, and batching hardly delays other
+// clients.
+// Method: a leader with a constant sync time serves various seeded client workloads.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -19,7 +20,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr duration sync_takes = 1ms;
+constexpr duration sync_time = 1ms;
 
 void with_gathering(replica_options& options) {
   options.timeout = 1h;
@@ -27,54 +28,54 @@ void with_gathering(replica_options& options) {
 }
 void without_gathering(replica_options& options) { options.timeout = 1h; }
 
-void let_lead(replica_bench& lone) {
-  lone.pass(200ms);
-  while (!lone.writes.empty()) lone.sync();
+void let_lead(replica_bench& bench) {
+  bench.pass(200ms);
+  while (!bench.writes.empty()) bench.sync();
 }
 
-/// A leader of one, whose disk takes all that waits whenever it is free.
+/// A single-node leader whose disk syncs all pending writes whenever it is idle.
 class served_clients {
  public:
   explicit served_clients(void (*change)(replica_options&)) : bench_{1, {}, change} { let_lead(bench_); }
 
   void write_in(duration time) { arrivals_.insert(bench_.now() + time); }
 
-  /// Each client writes again so long after its answer, or never.
-  void run(duration how_long, std::optional<duration> think) {
+  /// Each client writes again `think_time` after its response, or never if that is empty.
+  void run(duration how_long, std::optional<duration> think_time) {
     for (const auto end = bench_.now() + how_long; bench_.now() < end; bench_.pass(20us)) {
       for (; !arrivals_.empty() && *arrivals_.begin() <= bench_.now(); arrivals_.erase(arrivals_.begin())) {
-        asked_[++requests_] = bench_.now();
+        sent_at_[++requests_] = bench_.now();
         bench_.step(client_request{requests_, request_kind::write, "x"});
       }
       work_disk();
-      for (const auto& one : bench_.answers) {
-        EXPECT_EQ(one.result, outcome::done);
-        waited_ += bench_.now() - asked_.extract(one.request).mapped();
+      for (const auto& response : bench_.answers) {
+        EXPECT_EQ(response.result, outcome::done);
+        waited_ += bench_.now() - sent_at_.extract(response.request).mapped();
         ++done_;
-        if (think) write_in(*think + static_cast<int>(done_ % 4) * 20us);
+        if (think_time) write_in(*think_time + static_cast<int>(done_ % 4) * 20us);
       }
       bench_.clear();
     }
   }
 
-  [[nodiscard]] double mean_syncs_waited() const { return 1.0 * waited_ / sync_takes / done_; }
-  [[nodiscard]] std::size_t open() const { return asked_.size(); }
+  [[nodiscard]] double mean_syncs_waited() const { return 1.0 * waited_ / sync_time / done_; }
+  [[nodiscard]] std::size_t open() const { return sent_at_.size(); }
 
  private:
   void work_disk() {
     if (!syncing_.empty() && bench_.now() >= synced_at_) {
-      auto later = std::exchange(bench_.writes, std::exchange(syncing_, {}));
+      auto pending = std::exchange(bench_.writes, std::exchange(syncing_, {}));
       bench_.sync();
-      bench_.writes.insert(bench_.writes.begin(), later.begin(), later.end());
+      bench_.writes.insert(bench_.writes.begin(), pending.begin(), pending.end());
     }
     if (!syncing_.empty() || bench_.writes.empty()) return;
     syncing_ = std::exchange(bench_.writes, {});
-    synced_at_ = bench_.now() + sync_takes;
+    synced_at_ = bench_.now() + sync_time;
   }
 
   replica_bench bench_;
   std::multiset<instant> arrivals_;
-  std::map<std::uint64_t, instant> asked_;
+  std::map<std::uint64_t, instant> sent_at_;
   std::vector<persist> syncing_;
   instant synced_at_{};
   std::uint64_t requests_ = 0;
@@ -82,10 +83,10 @@ class served_clients {
   duration waited_{};
 };
 
-double syncs_waited_in_turns(void (*change)(replica_options&), int clients, duration think) {
+double syncs_waited_in_turns(void (*change)(replica_options&), int clients, duration think_time) {
   served_clients served{change};
   for (int i = 0; i < clients; ++i) served.write_in(i * 300us);
-  served.run(500ms, think);
+  served.run(500ms, think_time);
   return served.mean_syncs_waited();
 }
 
@@ -97,9 +98,9 @@ TEST(gathering, clients_that_come_straight_back_wait_for_one_sync_in_place_of_tw
 }
 
 TEST(gathering, a_lone_client_is_never_held) {
-  for (const duration think : {0us, 500us, 5000us})
-    EXPECT_EQ(syncs_waited_in_turns(with_gathering, 1, think),
-              syncs_waited_in_turns(without_gathering, 1, think));
+  for (const duration think_time : {0us, 500us, 5000us})
+    EXPECT_EQ(syncs_waited_in_turns(with_gathering, 1, think_time),
+              syncs_waited_in_turns(without_gathering, 1, think_time));
 }
 
 TEST(gathering, writes_that_come_at_their_own_pace_hardly_wait_longer) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: the job board answers as its reference model does, and keeps its limits.
+// Goal: the job table answers as its reference model does, and keeps its limits.
 // Method: seeded histories with repeated, stale and reordered exchanges, skewed clocks, expiring leases, a
-// full board and restores. Every reply and the whole state are compared after each step.
+// full table and restores. Every reply and the whole state are compared after each step.
 #include <gmock/gmock.h>
 
 #include <set>
@@ -37,7 +37,7 @@ class board_simulation {
     ++steps_;
     now_ms_ += below(3);
     if (is_crashy_ && below(8) == 0) now_ms_ += 2000;
-    snapshot_.step(board_.kept.jobs, [](const job& entry) { return describe_jobs({entry}); });
+    snapshot_.step(table_.kept.jobs, [](const job& entry) { return describe_jobs({entry}); });
     const auto choice = below(20);
     if (choice < 6)
       submit_job();
@@ -89,7 +89,7 @@ class board_simulation {
     command.schemas = {"input"};
     command.priority = static_cast<std::int32_t>(below(3)) - 1;
     const auto expected = model_.apply(command);
-    EXPECT_EQ(board_.apply(command).how, expected);
+    EXPECT_EQ(table_.apply(command).how, expected);
     if (expected == admission::full) seen.insert("full");
   }
 
@@ -115,7 +115,7 @@ class board_simulation {
 
   handout deliver(const exchange& command) {
     const auto expected = model_.apply(command);
-    auto reply = board_.apply(command);
+    auto reply = table_.apply(command);
     EXPECT_EQ(reply.is_dismissed, expected.is_dismissed);
     EXPECT_EQ(describe_jobs(reply.jobs), describe_jobs(expected.jobs));
     EXPECT_EQ(reply.has_suspects, expected.has_suspects);
@@ -128,13 +128,13 @@ class board_simulation {
     const auto action = below(4) == 0 ? order::resume : static_cast<order>(below(5));
     const bool takes_id = action == order::retry || action == order::cancel;
     const steer command{action, takes_id ? any_id() : any_kind(), skewed_now()};
-    EXPECT_EQ(board_.apply(command), model_.apply(command));
+    EXPECT_EQ(table_.apply(command), model_.apply(command));
   }
 
   void restore() {
     job_table restored{model_.bytes_max};
-    restored.kept = board_.kept;
-    board_ = std::move(restored);
+    restored.kept = table_.kept;
+    table_ = std::move(restored);
   }
 
   void compare_listing(list query) {
@@ -147,7 +147,7 @@ class board_simulation {
       if (has_state && (query.kind.empty() || query.kind == entry.kind)) expected.push_back(entry);
     }
     do {
-      const auto page = board_.answer(query);
+      const auto page = table_.answer(query);
       ASSERT_LE(page.jobs.size(), query.count_max);
       ASSERT_TRUE(page.next.empty() || page.jobs.size() == query.count_max);
       expect_schemas(page.jobs, page.schemas);
@@ -160,16 +160,16 @@ class board_simulation {
   void compare_summaries() {
     const look query{skewed_now(), any_wants()};
     const auto expected = model_.answer(query);
-    EXPECT_EQ(board_.answer(query).has_work, expected.has_work);
-    EXPECT_EQ(board_.answer(query).busy, expected.busy);
-    EXPECT_EQ(board_.kept.roll.holders.size(), model_.leases.holders.size());
-    EXPECT_EQ(board_.answer(query).has_suspects, expected.has_suspects);
-    EXPECT_EQ(board_.kept.exiting_runners, model_.exiting);
+    EXPECT_EQ(table_.answer(query).has_work, expected.has_work);
+    EXPECT_EQ(table_.answer(query).busy, expected.busy);
+    EXPECT_EQ(table_.kept.roll.holders.size(), model_.leases.holders.size());
+    EXPECT_EQ(table_.answer(query).has_suspects, expected.has_suspects);
+    EXPECT_EQ(table_.kept.exiting_runners, model_.exiting);
     const auto id = any_id();
-    const auto found = board_.answer(find{id});
+    const auto found = table_.answer(find{id});
     EXPECT_EQ(found.jobs.size(), model_.jobs.count(id));
     expect_schemas(found.jobs, found.schemas);
-    auto [counted, unfinished_bytes, bytes_max, last_eviction_ms] = board_.answer(count{});
+    auto [counted, unfinished_bytes, bytes_max, last_eviction_ms] = table_.answer(count{});
     for (const auto* finished : model_.select(job_state::done))
       unfinished_bytes += board_model::weight(*finished);
     EXPECT_EQ(unfinished_bytes, model_.bytes());
@@ -206,7 +206,7 @@ class board_simulation {
   const bool is_crashy_;
   int steps_ = 0;
   simulated::snapshot_check<decltype(records::jobs)> snapshot_;
-  job_table board_{model_.bytes_max};
+  job_table table_{model_.bytes_max};
   simulated::random_holders runners_{random_};
   std::vector<exchange> sent_;
   std::vector<job> attempts_;
@@ -242,10 +242,10 @@ TEST(job_board_limits, values_at_a_limit_are_accepted_and_larger_ones_are_not) {
 }
 
 TEST(job_board_updates, an_anchor_moves_only_if_the_new_time_is_off_the_schedule) {
-  job_table board;
+  job_table table;
   const auto due_after_defining = [&](std::int64_t at_ms) {
-    board.apply(submit{.id = "j", .due_ms = at_ms, .every_ms = 10, .update = job_update::move_anchor});
-    return board.kept.jobs.at("j").due_ms;
+    table.apply(submit{.id = "j", .due_ms = at_ms, .every_ms = 10, .update = job_update::move_anchor});
+    return table.kept.jobs.at("j").due_ms;
   };
   EXPECT_EQ(due_after_defining(3), 3);
   EXPECT_EQ(due_after_defining(13), 3);
@@ -253,9 +253,9 @@ TEST(job_board_updates, an_anchor_moves_only_if_the_new_time_is_off_the_schedule
 }
 
 TEST(job_board_limits, an_update_of_a_recurring_job_needs_room_only_for_its_growth) {
-  job_table board{513 + 20};
+  job_table table{513 + 20};
   const auto define = [&](std::size_t size) {
-    return board
+    return table
         .apply(submit{.id = "j",
                       .input = {{}, std::string(size, 'v')},
                       .every_ms = 1,
@@ -269,40 +269,40 @@ TEST(job_board_limits, an_update_of_a_recurring_job_needs_room_only_for_its_grow
 
 TEST(job_board_limits, a_finished_job_keeps_its_message_unless_that_is_large) {
   const auto kept_bytes = [](std::size_t size) {
-    job_table board;
-    board.apply(submit{"j", "mail", {"s", std::string(size, 'v')}});
-    const auto token = board.apply(exchange{.runner = {1, 1, 1}, .wants = {{"mail", 1}}, .bytes_max = 9999})
+    job_table table;
+    table.apply(submit{"j", "mail", {"s", std::string(size, 'v')}});
+    const auto token = table.apply(exchange{.runner = {1, 1, 1}, .wants = {{"mail", 1}}, .bytes_max = 9999})
                            .jobs.at(0)
                            .token;
-    board.apply(exchange{.runner = {1, 1, 2}, .reports = {{.id = "j", .token = token, .for_ms = 1}}});
-    return board.kept.jobs.at("j").input.bytes.size();
+    table.apply(exchange{.runner = {1, 1, 2}, .reports = {{.id = "j", .token = token, .for_ms = 1}}});
+    return table.kept.jobs.at("j").input.bytes.size();
   };
   EXPECT_EQ(kept_bytes(4096), 4096u);
   EXPECT_EQ(kept_bytes(4097), 0u);
 }
 
 TEST(job_board_limits, a_reply_ends_when_it_has_two_mebibytes) {
-  job_table board;
+  job_table table;
   for (int id = 0; id < 10; ++id)
-    board.apply(submit{std::to_string(id), "mail", {{}, std::string(batch_bytes_max / 8 - 513, 'v')}});
-  EXPECT_EQ(board.answer(list{}).next, "7");
-  EXPECT_EQ(board.apply(exchange{.runner = {1, 1, 1}, .wants = {{"mail", 10}}}).jobs.size(), 8u);
+    table.apply(submit{std::to_string(id), "mail", {{}, std::string(batch_bytes_max / 8 - 513, 'v')}});
+  EXPECT_EQ(table.answer(list{}).next, "7");
+  EXPECT_EQ(table.apply(exchange{.runner = {1, 1, 1}, .wants = {{"mail", 10}}}).jobs.size(), 8u);
 }
 
 TEST(job_board_limits, the_work_of_one_call_is_bounded) {
-  job_table board;
-  for (int id = 100'001; id <= 166'000; ++id) board.apply(submit{std::to_string(id), "mail", {}, 0, 1});
-  EXPECT_EQ(board.answer(list{.kind = "other"}).next, "165536");
+  job_table table;
+  for (int id = 100'001; id <= 166'000; ++id) table.apply(submit{std::to_string(id), "mail", {}, 0, 1});
+  EXPECT_EQ(table.answer(list{.kind = "other"}).next, "165536");
 
   exchange command{.runner = {1, 1, 1}, .now_ms = 1, .wants = {{"mail", 3000}}};
-  auto attempts = board.apply(command).jobs;
-  EXPECT_EQ(board.answer(count{}).kinds["mail"].waiting, 66'000u - 4096);
+  auto attempts = table.apply(command).jobs;
+  EXPECT_EQ(table.answer(count{}).kinds["mail"].waiting, 66'000u - 4096);
   ++command.runner.turn;
-  for (auto& attempt : board.apply(command).jobs) attempts.push_back(std::move(attempt));
+  for (auto& attempt : table.apply(command).jobs) attempts.push_back(std::move(attempt));
   ++command.runner.turn;
   for (const auto& attempt : attempts) command.reports.push_back({attempt.id, attempt.token});
-  board.apply(command);
-  EXPECT_EQ(board.kept.jobs.size(), 66'000u - 4096);
+  table.apply(command);
+  EXPECT_EQ(table.kept.jobs.size(), 66'000u - 4096);
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a shard has one host, only that one saves its keys, and nobody is dismissed while its lease may last.
-// Method: hosts that come, go and fall silent, by example; the two clocks of a lease with random delays.
+// Goal: a shard has one host, only that host saves its keys, and no host is evicted while its lease may still
+// be valid.
+// Method: in examples, hosts join, leave and fall silent. The two clocks of a lease are checked with random
+// delays.
 #include "bulwark/consensus/core/key_table.hpp"
 
 #include <gmock/gmock.h>
@@ -16,29 +18,29 @@ using testing::UnorderedElementsAre;
 
 class key_table_test : public testing::Test {
  protected:
-  view say(holder& who, exchange what = {}) {
-    ++who.turn;
-    what.host = who;
-    return table.apply(what);
+  view send(holder& sender, exchange request = {}) {
+    ++sender.turn;
+    request.host = sender;
+    return table.apply(request);
   }
-  /// All give up what they are asked to; returns how many shards that were.
-  std::size_t settle(const std::vector<holder*>& all) {
+  /// Lets all hosts give up the shards that they are asked to. Returns the number of shards that moved.
+  std::size_t settle(const std::vector<holder*>& hosts) {
     std::size_t moved = 0;
     for (int round = 0; round < 70; ++round)
-      for (auto* one : all) {
-        const auto asked = say(*one).to_give_up;
-        moved += asked.size();
-        say(*one, {.given_up = asked});
+      for (auto* host : hosts) {
+        const auto surplus = send(*host).to_give_up;
+        moved += surplus.size();
+        send(*host, {.given_up = surplus});
       }
     return moved;
   }
   std::vector<std::uint32_t> shards() {
-    std::vector<std::uint32_t> all;
-    for (const auto& one : table.answer(count{}).hosts) all.push_back(one.shards);
-    return all;
+    std::vector<std::uint32_t> shard_counts;
+    for (const auto& host : table.answer(count{}).hosts) shard_counts.push_back(host.shards);
+    return shard_counts;
   }
   static save value(const std::string& bytes) { return {"k", {{"s", bytes}}}; }
-  std::string stored(holder& who) { return say(who, {.loads = {"k"}}).loaded.at(0).state.bytes; }
+  std::string stored(holder& sender) { return send(sender, {.loads = {"k"}}).loaded.at(0).state.bytes; }
 
   key_table table;
   holder a{1, 1}, b{2, 2}, c{3, 3};
@@ -52,7 +54,8 @@ TEST(shard_of, never_changes_and_spreads_keys_evenly) {
 }
 
 TEST_F(key_table_test, shards_move_to_hosts_that_join_and_no_more_than_it_takes) {
-  say(a), say(b);
+  send(a);
+  send(b);
   EXPECT_EQ(settle({&a, &b}), 32u);
   EXPECT_EQ(settle({&a, &b, &c}), 21u);
   EXPECT_THAT(shards(), UnorderedElementsAre(21, 21, 22));
@@ -60,48 +63,48 @@ TEST_F(key_table_test, shards_move_to_hosts_that_join_and_no_more_than_it_takes)
 
 TEST_F(key_table_test, one_that_drains_gives_up_all_unless_it_is_the_last) {
   settle({&a, &b});
-  say(a, {.drains = true});
+  send(a, {.drains = true});
   EXPECT_EQ(settle({&a, &b}), 32u);
-  say(b, {.drains = true});
+  send(b, {.drains = true});
   EXPECT_EQ(settle({&a, &b}), 0u);
   EXPECT_THAT(shards(), ElementsAre(64));
 }
 
 TEST_F(key_table_test, only_the_host_of_a_shard_saves_its_keys) {
-  const auto before = say(a, {}).grants.at(shard_of("k")).token;
-  say(a, {.saves = {value("1")}});
-  say(b, {.saves = {value("not its own")}});
-  EXPECT_GT(say(b, {.silent = {a}}).grants.at(shard_of("k")).token, before);
-  EXPECT_TRUE(say(a, {.saves = {value("late")}}).is_dismissed);
+  const auto before = send(a, {}).grants.at(shard_of("k")).token;
+  send(a, {.saves = {value("1")}});
+  send(b, {.saves = {value("not its own")}});
+  EXPECT_GT(send(b, {.silent = {a}}).grants.at(shard_of("k")).token, before);
+  EXPECT_TRUE(send(a, {.saves = {value("late")}}).is_dismissed);
   EXPECT_EQ(stored(b), "1");
 }
 
 TEST_F(key_table_test, an_exchange_that_comes_late_changes_nothing) {
-  say(a);
+  send(a);
   const exchange first{.host = {1, 1, ++a.turn}, .saves = {value("1")}};
   table.apply(first);
-  say(a, {.saves = {value("2")}});
+  send(a, {.saves = {value("2")}});
   table.apply(first);
   EXPECT_EQ(stored(a), "2");
 }
 
 TEST_F(key_table_test, reminders_are_told_to_whoever_has_the_key_also_after_a_restore) {
-  say(a);
-  say(a, {.saves = {{"k", {{}, {{"pay", 100}}}}}});
+  send(a);
+  send(a, {.saves = {{"k", {{}, {{"pay", 100}}}}}});
   key_table restored;
   restored.kept = table.kept;
   table = restored;
-  EXPECT_TRUE(say(a, {.now_ms = 99}).due.empty());
-  EXPECT_TRUE(say(b, {.now_ms = 100}).due.empty());
-  EXPECT_THAT(say(b, {.now_ms = 100, .silent = {a}}).due, ElementsAre("k"));
-  EXPECT_TRUE(say(b, {.now_ms = 100, .saves = {{"k", {}}}}).due.empty());
+  EXPECT_TRUE(send(a, {.now_ms = 99}).due.empty());
+  EXPECT_TRUE(send(b, {.now_ms = 100}).due.empty());
+  EXPECT_THAT(send(b, {.now_ms = 100, .silent = {a}}).due, ElementsAre("k"));
+  EXPECT_TRUE(send(b, {.now_ms = 100, .saves = {{"k", {}}}}).due.empty());
   EXPECT_EQ(table.answer(count{}).bytes, 0u) << "an empty key is not stored";
 }
 
 TEST_F(key_table_test, says_when_it_is_full) {
   table = key_table{100};
-  EXPECT_FALSE(say(a).is_full);
-  EXPECT_TRUE(say(a, {.saves = {value("1")}}).is_full);
+  EXPECT_FALSE(send(a).is_full);
+  EXPECT_TRUE(send(a, {.saves = {value("1")}}).is_full);
 }
 
 TEST(silence_watch, dismisses_nobody_whose_lease_may_last) {
@@ -110,16 +113,19 @@ TEST(silence_watch, dismisses_nobody_whose_lease_may_last) {
     silence_watch watch;
     holder other{1, 1, 1};
     instant now{1h}, first_sent = now;
-    int dismissals = 0;
+    int evictions = 0;
     for (int step = 0; step < 300; ++step) {
-      if (random.below(20) == 0) ++other.turn, first_sent = now;
+      if (random.below(20) == 0) {
+        ++other.turn;
+        first_sent = now;
+      }
       now += random.below(random.below(9) ? 600 : 9000) * 1ms;
       watch.saw({other}, now);
       if (watch.silent().empty()) continue;
-      ++dismissals;
+      ++evictions;
       ASSERT_GT(now, first_sent + holder_lease) << "seed " << seed;
     }
-    EXPECT_GT(dismissals, 0);
+    EXPECT_GT(evictions, 0);
   }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a replica knows exactly which of the recent forwarded writes it took, and takes older ones for seen.
-// Method: seeded insertions and erasures in any order, beside a set.
+// Goal: a replica knows exactly which recent forwarded writes it has accepted, and treats older ones as
+// already seen.
+// Method: seeded insertions and erasures in any order are compared with a std::set.
 #include "seen_requests.hpp"
 
 #include <gtest/gtest.h>

@@ -11,7 +11,7 @@
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/consensus/core/lease_table.hpp"
 
-/// What the simulations of the job board and of the key table share.
+/// The simulations of the job table and of the key table share these helpers.
 namespace bulwark::consensus::simulated {
 
 /// The reference model of the lease table.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a replica whose state machine does not understand what was decided, as its program is of another
-// version, votes and leaves everything else to others. Method: the core on the bench.
+// Goal: a replica whose state machine cannot read the chosen commands, because its program has another
+// version, only votes.
+// Method: the test drives the core of one replica.
 #include <gtest/gtest.h>
 
 #include "replica_bench.hpp"

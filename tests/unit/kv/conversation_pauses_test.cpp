@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: of a pipeline only its beginning is executed: nothing behind a command that was refused, however the
-// pieces come in, so that a client may send all of it again; and a conversation ends between two pipelines.
-// Method: bytes, outcomes and pauses in; what reaches the machine and the client out.
+// Goal: once a command of a pipeline is rejected, no later command of it is executed, however its bytes are
+// split, so that a client can safely resend the rest. A connection is only closed between pipelines.
+// Method: the test feeds in bytes, outcomes and pauses, and checks what reaches the state machine and the
+// client.
 #include <gmock/gmock.h>
 
 #include <optional>
@@ -17,7 +18,7 @@ using namespace std::chrono_literals;
 using testing::StartsWith;
 
 struct pauses : conversation_rig {
-  /// What came so far is submitted and gets this outcome.
+  /// Submits the commands received so far, and fails them with `result`.
   void fail(outcome result) {
     ASSERT_EQ(it.advance(), need::submit);
     it.take_submit();
@@ -30,7 +31,7 @@ struct pauses : conversation_rig {
   }
 };
 
-const std::string not_now = "-CLUSTERDOWN No leader with a quorum; nothing was done\r\n";
+const std::string cluster_down_reply = "-CLUSTERDOWN No leader with a quorum; nothing was done\r\n";
 const std::string no_value = "$-1\r\n";
 
 struct refused_pipelines : pauses, testing::WithParamInterface<std::tuple<outcome, std::string>> {};
@@ -51,7 +52,8 @@ TEST_P(refused_pipelines, are_refused_to_their_end_however_they_come_in) {
   const auto out = talk_on();
   EXPECT_THAT(out, StartsWith(result == outcome::unknown ? "-TIMEOUT" : code));
   std::size_t count = 0;
-  for (auto at = out.find(code); at != std::string::npos; at = out.find(code, at + 1)) ++count;
+  for (auto offset = out.find(code); offset != std::string::npos; offset = out.find(code, offset + 1))
+    ++count;
   EXPECT_EQ(count, result == outcome::unknown ? 7u : 8u) << out;
   EXPECT_EQ(value_of("n"), no_value) << "and what comes behind the pause is served";
 }
@@ -69,7 +71,8 @@ TEST_F(pauses, a_refused_read_refuses_the_writes_behind_it) {
   it.received("get n\r\n");
   fail(outcome::no_leader);
   it.received("incr n\r\nping\r\nincr\r\n");
-  EXPECT_EQ(talk_on(), not_now + not_now + "+PONG\r\n-ERR wrong number of arguments for 'incr' command\r\n");
+  EXPECT_EQ(talk_on(), cluster_down_reply + cluster_down_reply +
+                           "+PONG\r\n-ERR wrong number of arguments for 'incr' command\r\n");
   EXPECT_EQ(value_of("n"), no_value);
 }
 
@@ -79,7 +82,7 @@ TEST_F(pauses, what_was_executed_before_a_refusal_is_the_beginning) {
   ASSERT_EQ(it.advance(), need::submit);
   it.answered(outcome::done, keys.apply(it.take_submit().payload));
   fail(outcome::no_leader);
-  EXPECT_EQ(talk_on(), ":1\r\n:2\r\n" + not_now + not_now + not_now);
+  EXPECT_EQ(talk_on(), ":1\r\n:2\r\n" + cluster_down_reply + cluster_down_reply + cluster_down_reply);
   EXPECT_EQ(value_of("n"), "$1\r\n2\r\n");
 }
 
@@ -92,14 +95,14 @@ TEST_F(pauses, are_short_behind_a_single_command) {
   EXPECT_EQ(it.pause_needed(), std::nullopt);
   it.received("incr n\r\n");
   fail(outcome::not_done);
-  const auto one = it.pause_needed();
-  ASSERT_TRUE(one);
-  EXPECT_LE(*one, 5ms);
+  const auto after_command = it.pause_needed();
+  ASSERT_TRUE(after_command);
+  EXPECT_LE(*after_command, 5ms);
   it.received("incr n\r\n");
   talk_without_pause();
-  const auto two = it.pause_needed();
-  ASSERT_TRUE(two);
-  EXPECT_GE(*two, 50ms);
+  const auto after_pipeline = it.pause_needed();
+  ASSERT_TRUE(after_pipeline);
+  EXPECT_GE(*after_pipeline, 50ms);
   it.received("incr");
   talk_without_pause();
   EXPECT_EQ(it.pause_needed(), std::nullopt) << "more is certain to come";
@@ -111,25 +114,25 @@ TEST_F(pauses, that_never_come_end_the_connection_behind_what_came) {
   it.received("incr n\r\nincr");
   EXPECT_EQ(talk_without_pause(), "");
   it.end_without_pause();
-  EXPECT_EQ(talk_without_pause(), not_now + not_now);
+  EXPECT_EQ(talk_without_pause(), cluster_down_reply + cluster_down_reply);
   EXPECT_FALSE(it.finished());
   it.received(" n\r\n");
-  EXPECT_EQ(talk_without_pause(), not_now);
+  EXPECT_EQ(talk_without_pause(), cluster_down_reply);
   EXPECT_TRUE(it.finished());
 }
 
 TEST_F(pauses, hold_back_only_the_last_of_many_replies) {
   it.received("incr n\r\n");
   fail(outcome::no_leader);
-  limits.output_bytes_step = 3 * not_now.size();
+  limits.output_bytes_step = 3 * cluster_down_reply.size();
   for (int i = 0; i < 9; ++i) it.received("incr n\r\n");
   const auto early = talk_without_pause();
-  EXPECT_GE(early.size(), 6 * not_now.size());
-  EXPECT_LT(early.size(), 10 * not_now.size());
+  EXPECT_GE(early.size(), 6 * cluster_down_reply.size());
+  EXPECT_LT(early.size(), 10 * cluster_down_reply.size());
   it.paused();
-  std::string all;
-  for (int i = 0; i < 10; ++i) all += not_now;
-  EXPECT_EQ(early + it.take_output(), all);
+  std::string expected;
+  for (int i = 0; i < 10; ++i) expected += cluster_down_reply;
+  EXPECT_EQ(early + it.take_output(), expected);
 }
 
 TEST_F(pauses, are_where_the_conversation_of_a_node_that_stops_ends) {

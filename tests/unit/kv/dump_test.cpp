@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a dump is the store of one moment or no whole file, for those who may read all, and bounded.
-// Method: pieces are fetched from a machine that changes. That Redis loads the file: cluster/store/tools.py.
+// Goal: a dump is either a point-in-time copy of the store or recognizably incomplete. It requires read
+// access to all keys, and uses bounded resources.
+// Method: pieces are fetched while the store changes. cluster/store/tools.py checks that Redis loads the
+// file.
 #include <array>
 
 #include "bulwark/actors/core/random.hpp"
@@ -16,14 +18,14 @@ class dumping : public store_fixture {
       ask.say({"set", "k" + std::to_string(key), std::string(1000, 'v'), "ex", key % 2 == 0 ? "9" : "900"});
   }
 
-  /// As RESP.
-  std::string piece(std::string_view name, std::size_t given, std::string_view user = {}) {
+  /// Returns the piece at `offset` as RESP.
+  std::string piece(std::string_view name, std::size_t offset, std::string_view user = {}) {
     batch_writer batch{{}, {.is_extended = true, .user = user}};
-    batch.add(command_id::piece, std::array<std::string_view, 2>{name, std::to_string(given)});
+    batch.add(command_id::piece, std::array<std::string_view, 2>{name, std::to_string(offset)});
     return rendered(store.leader().query(std::move(batch).take()));
   }
 
-  /// Appends the next piece. False behind the last.
+  /// Appends the next piece. Returns false if there is none left.
   bool fetch(std::string_view name, std::string& file) {
     const auto reply = piece(name, file.size());
     if (reply == null_reply) return false;
@@ -43,11 +45,11 @@ class dumping : public store_fixture {
 TEST_F(dumping, gives_the_moment_at_which_it_began) {
   const auto before = whole_file();
   ASSERT_GT(before.size(), keys * 1000u);
-  random_stream dice{7};
+  random_stream random{7};
   std::string file;
   for (int pieces = 1; fetch("slow", file); ++pieces) {
     for (const std::string change : {"del", "incr", "persist", "getdel"})
-      for (int times = 0; times < 20; ++times) ask(change + " k" + std::to_string(dice.below(2UL * keys)));
+      for (int times = 0; times < 20; ++times) ask(change + " k" + std::to_string(random.below(2UL * keys)));
     store.pass(3000);
     if (pieces == 5) ask("flushall");
   }
@@ -66,14 +68,14 @@ TEST_F(dumping, comes_between_two_marks_and_ends_the_connection) {
 }
 
 TEST_F(dumping, lacks_its_second_mark_if_the_leader_changes) {
-  conversation talk{store.limits, {.wants_dump = true}, store};
-  talk.received("sync\r\n");
-  for (; talk.advance() == conversation::need::submit; store.fail_over())
-    talk.answered(consensus::outcome::done, store.leader().query(talk.take_submit().payload));
-  const auto reply = talk.take_output();
+  conversation connection{store.limits, {.wants_dump = true}, store};
+  connection.received("sync\r\n");
+  for (; connection.advance() == conversation::need::submit; store.fail_over())
+    connection.answered(consensus::outcome::done, store.leader().query(connection.take_submit().payload));
+  const auto reply = connection.take_output();
   EXPECT_THAT(reply.substr(47), StartsWith("REDIS"));
   EXPECT_EQ(reply.rfind(reply.substr(5, 40)), 5u);
-  EXPECT_TRUE(talk.finished());
+  EXPECT_TRUE(connection.finished());
 }
 
 TEST_F(dumping, goes_on_only_where_it_stands_and_not_in_another_state) {
@@ -87,7 +89,8 @@ TEST_F(dumping, goes_on_only_where_it_stands_and_not_in_another_state) {
 
 TEST_F(dumping, serves_four_at_once_and_forgets_who_is_gone) {
   std::array<std::string, 4> files;
-  for (std::size_t at = 0; at < files.size(); ++at) ASSERT_TRUE(fetch(std::to_string(at), files.at(at)));
+  for (std::size_t index = 0; index < files.size(); ++index)
+    ASSERT_TRUE(fetch(std::to_string(index), files.at(index)));
   ask("replconf rdb-only 1");
   EXPECT_THAT(ask("sync"), StartsWith("-BUSY"));
   store.pass(20'000);

@@ -17,7 +17,7 @@ constexpr const char* example_library =
     "redis.register_function{function_name = 'look', flags = {'no-writes'}, "
     "callback = function() return redis.call('get', 'k') end}";
 
-/// The key k is there, and ends; n is not.
+/// The key k exists and has a TTL. The key n does not exist.
 constexpr auto command_examples = std::to_array<std::string_view>({"append k 1",
                                                                    "cas k 10 11",
                                                                    "copy k n",
@@ -88,11 +88,15 @@ struct prepared_store {
     before = keys();
   }
 
-  /// Says the example behind these words.
+  /// Sends the example, prefixed by `words`.
   std::string run(std::string_view example, std::vector<std::string> words = {}) {
     for (const auto& word : words_of(example)) {
-      const std::string code = word == "COUNTING" ? counting_script : word == "READING" ? reading_script : "";
-      words.push_back(code.empty() ? word : example.starts_with("evalsha") ? digests[code] : code);
+      if (word == "COUNTING" || word == "READING") {
+        const std::string code = word == "COUNTING" ? counting_script : reading_script;
+        words.push_back(example.starts_with("evalsha") ? digests[code] : code);
+      } else {
+        words.push_back(word);
+      }
     }
     return ask.say(words);
   }
@@ -116,12 +120,12 @@ const command_spec& spec_of_example(std::string_view example) {
 
 class every_command : public testing::Test {
  protected:
-  /// Calls `what(example, spec)`.
-  template <class What>
-  static void for_each(What what) {
+  /// Calls `check(example, spec)` for each example.
+  template <class Check>
+  static void for_each(Check check) {
     for (const auto example : command_examples) {
       SCOPED_TRACE(example);
-      what(example, spec_of_example(example));
+      check(example, spec_of_example(example));
     }
   }
 };
@@ -161,19 +165,19 @@ TEST_F(every_command, does_the_same_in_a_transaction_a_session_a_script_and_as_a
 
 TEST_F(every_command, that_may_take_long_says_so_however_it_is_wrapped) {
   for_each([](auto example, const command_spec& spec) {
-    prepared_store it;
+    prepared_store rig;
     const auto is_long = [&](const std::vector<std::string>& batches) {
-      return it.store.leader().may_take_long(batches.back());
+      return rig.store.leader().may_take_long(batches.back());
     };
     const bool expected = spec.has(trait::scripting) || example.starts_with("flush") || spec.name == "keys" ||
                           spec.name == "scan" || spec.name == "lcs";
-    it.run(example);
-    EXPECT_EQ(is_long(spec.kind == command_kind::write ? it.store.log : it.store.questions), expected);
-    it.run(example, {"session", "s", "1"});
-    EXPECT_EQ(is_long(it.store.log), expected);
+    rig.run(example);
+    EXPECT_EQ(is_long(spec.kind == command_kind::write ? rig.store.log : rig.store.questions), expected);
+    rig.run(example, {"session", "s", "1"});
+    EXPECT_EQ(is_long(rig.store.log), expected);
     for (const auto* exec : {"exec", "session s 2 exec"}) {
-      it.run_in_transaction(example, exec);
-      EXPECT_EQ(is_long(it.store.log), expected) << exec;
+      rig.run_in_transaction(example, exec);
+      EXPECT_EQ(is_long(rig.store.log), expected) << exec;
     }
   });
 }
@@ -187,12 +191,12 @@ TEST_F(every_command, that_writes_leaves_the_next_of_its_pipeline_whole_however_
   const auto try_with_long_words = [&](std::string name) {
     std::ranges::replace(name, '|', ' ');
     for (const auto& word : {filler, "return 1 '" + filler + "'", "#!lua " + filler + "\n", library})
-      for (const auto* ahead : {"", " k", " k 1", " k 1 1"})
-        for (auto words = words_of(name + ahead); words.size() < 6;) {
+      for (const auto* prefix : {"", " k", " k 1", " k 1 1"})
+        for (auto words = words_of(name + prefix); words.size() < 6;) {
           words.push_back(word);
           EXPECT_THAT(ask.send(multibulk_of(words) + multibulk_of({"set", "next", "1"})),
                       testing::EndsWith(ok_reply))
-              << name << ahead;
+              << name << prefix;
         }
   };
   for (const auto& command : all_commands())
@@ -204,28 +208,28 @@ TEST_F(every_command, that_writes_leaves_the_next_of_its_pipeline_whole_however_
 TEST_F(every_command, runs_once_in_a_session_however_often_it_comes) {
   for_each([](auto example, const command_spec&) {
     for (const bool is_queued : {false, true}) {
-      prepared_store it;
+      prepared_store rig;
       const auto send = [&] {
-        return is_queued ? it.run_in_transaction(example, "session s 1 exec")
-                         : it.run(example, {"session", "s", "1"});
+        return is_queued ? rig.run_in_transaction(example, "session s 1 exec")
+                         : rig.run(example, {"session", "s", "1"});
       };
       const auto reply = send();
-      it.ask("mset k 77 other 1");
-      it.store.restore_follower();
-      it.store.fail_over();
-      const auto keys = it.keys();
+      rig.ask("mset k 77 other 1");
+      rig.store.restore_follower();
+      rig.store.fail_over();
+      const auto keys = rig.keys();
       EXPECT_EQ(send(), reply);
-      EXPECT_EQ(it.keys(), keys);
+      EXPECT_EQ(rig.keys(), keys);
     }
   });
 }
 
 TEST_F(every_command, that_changes_a_watched_key_is_noticed) {
   for_each([](auto example, const command_spec& spec) {
-    prepared_store it;
-    store_client other{it.store};
+    prepared_store rig;
+    store_client other{rig.store};
     other("watch k n");
-    it.run(example);
+    rig.run(example);
     EXPECT_EQ(other.transact({}), spec.kind == command_kind::write ? "*-1\r\n" : "*0\r\n");
   });
 }
@@ -233,41 +237,41 @@ TEST_F(every_command, that_changes_a_watched_key_is_noticed) {
 TEST_F(every_command, is_refused_with_any_key_that_is_too_long) {
   for_each([](auto example, const command_spec& spec) {
     const auto words = words_of(example);
-    for_each_key(spec, std::vector<std::string_view>{words.begin(), words.end()}, [&](std::size_t at) {
-      prepared_store it;
+    for_each_key(spec, std::vector<std::string_view>{words.begin(), words.end()}, [&](std::size_t key_index) {
+      prepared_store rig;
       std::string line;
       for (std::size_t i = 0; i < words.size(); ++i)
-        line += (i == at ? std::string(it.store.limits.key_bytes_max + 1, 'k') : words[i]) + " ";
+        line += (i == key_index ? std::string(rig.store.limits.key_bytes_max + 1, 'k') : words[i]) + " ";
       const bool writes = spec.kind == command_kind::write;
-      for (const auto* ahead :
+      for (const auto* prefix :
            {"", "session s 1 ", writes ? "eval 'return redis.call(unpack(ARGV))' 0 " : "stale 1 "})
-        EXPECT_THAT(it.ask(ahead + line), StartsWith("-ERR key is too long")) << ahead;
-      EXPECT_THAT(it.run_in_transaction(line), StartsWith("-EXECABORT"));
-      EXPECT_EQ(it.keys(), it.before);
+        EXPECT_THAT(rig.ask(prefix + line), StartsWith("-ERR key is too long")) << prefix;
+      EXPECT_THAT(rig.run_in_transaction(line), StartsWith("-EXECABORT"));
+      EXPECT_EQ(rig.keys(), rig.before);
     });
   });
 }
 
 TEST_F(every_command, is_refused_with_an_argument_that_is_too_long_and_keeps_its_connection) {
-  prepared_store it;
+  prepared_store rig;
   for_each([&](auto example, const command_spec&) {
     auto words = words_of(example);
-    words.emplace_back(it.store.limits.requests.bulk_bytes_max + 1, 'v');
-    EXPECT_THAT(it.ask.say(words), StartsWith("-ERR the command is too long"));
-    EXPECT_EQ(it.ask("get k"), bulk_reply("10"));
+    words.emplace_back(rig.store.limits.requests.bulk_bytes_max + 1, 'v');
+    EXPECT_THAT(rig.ask.say(words), StartsWith("-ERR the command is too long"));
+    EXPECT_EQ(rig.ask("get k"), bulk_reply("10"));
   });
 }
 
 TEST_F(every_command, takes_no_more_memory_once_that_is_used_up) {
   for_each([](auto example, const command_spec& spec) {
-    prepared_store it;
-    it.ask("config set maxmemory 1");
-    const auto bytes = it.store.leader().totals().bytes;
-    for (const auto& reply : {it.run(example), it.run(example, {"session", "s", "1"})})
+    prepared_store rig;
+    rig.ask("config set maxmemory 1");
+    const auto bytes = rig.store.leader().totals().bytes;
+    for (const auto& reply : {rig.run(example), rig.run(example, {"session", "s", "1"})})
       EXPECT_EQ(reply.starts_with("-OOM"), spec.may_need_room()) << reply;
-    it.run_in_transaction(example);
-    it.run(example, {"eval", "return redis.call(unpack(ARGV))", "0"});
-    EXPECT_LE(it.store.leader().totals().bytes, bytes);
+    rig.run_in_transaction(example);
+    rig.run(example, {"eval", "return redis.call(unpack(ARGV))", "0"});
+    EXPECT_LE(rig.store.leader().totals().bytes, bytes);
   });
 }
 
@@ -275,35 +279,35 @@ TEST_F(every_command, is_denied_to_a_user_without_it_or_its_keys) {
   for_each([](auto example, const command_spec& spec) {
     for (const auto& rules : {"~* +@all -watch -" + std::string{spec.name}, std::string{"~other +@all"}}) {
       if (rules.starts_with("~other") && spec.first_key == 0) continue;
-      prepared_store it;
-      it.ask("acl setuser default resetkeys " + rules);
-      EXPECT_THAT(it.run(example), StartsWith("-NOPERM")) << rules;
+      prepared_store rig;
+      rig.ask("acl setuser default resetkeys " + rules);
+      EXPECT_THAT(rig.run(example), StartsWith("-NOPERM")) << rules;
     }
   });
 }
 
 TEST(values, grow_to_their_bound_and_no_further) {
-  prepared_store it;
-  const auto bound = std::int64_t{it.store.limits.batches.value_bytes_max};
-  EXPECT_EQ(it.ask("setrange k " + std::to_string(bound - 1) + " x"), integer_reply(bound));
+  prepared_store rig;
+  const auto bound = std::int64_t{rig.store.limits.batches.value_bytes_max};
+  EXPECT_EQ(rig.ask("setrange k " + std::to_string(bound - 1) + " x"), integer_reply(bound));
   for (const auto& line : std::vector<std::string>{
            "append k x", "setrange k " + std::to_string(bound) + " x", "setrange n 9223372036854775807 x",
            "setbit k " + std::to_string(8 * bound) + " 1",
            "eval 'return redis.call(\"set\", \"n\", redis.call(\"get\", \"k\") .. 1)' 0"}) {
-    EXPECT_THAT(it.ask(line), StartsWith("-ERR string exceeds")) << line;
-    EXPECT_THAT(it.ask.transact({line}), HasSubstr("-ERR string exceeds")) << line;
+    EXPECT_THAT(rig.ask(line), StartsWith("-ERR string exceeds")) << line;
+    EXPECT_THAT(rig.ask.transact({line}), HasSubstr("-ERR string exceeds")) << line;
   }
 }
 
 TEST(replies, are_bounded_also_where_their_size_is_known_only_afterwards) {
-  prepared_store it;
-  it.store.limits.batches.reply_bytes_max = 10'000;
-  for (int i = 0; i < 30; ++i) it.ask("set " + std::string(500, 'k') + std::to_string(i) + " v");
+  prepared_store rig;
+  rig.store.limits.batches.reply_bytes_max = 10'000;
+  for (int i = 0; i < 30; ++i) rig.ask("set " + std::string(500, 'k') + std::to_string(i) + " v");
   for (const auto* line : {"keys *", "scan 0 count 100"})
-    EXPECT_THAT(it.ask(line), StartsWith("-ERR the reply exceeds")) << line;
+    EXPECT_THAT(rig.ask(line), StartsWith("-ERR the reply exceeds")) << line;
   std::vector<std::string> lines{"setrange large 5000 x"};
   lines.resize(20, "getrange large 0 -1");
-  EXPECT_LT(it.ask.transact(lines).size(), 10'000u);
+  EXPECT_LT(rig.ask.transact(lines).size(), 10'000u);
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: the bound on memory holds, each policy takes the keys that it names, and all replicas take the same.
-// Method: far more is written than fits, to two replicas of which one is restored from a snapshot midway.
+// Goal: the memory limit holds, each policy evicts the keys that it should, and all replicas evict the same
+// keys.
+// Method: far more data than fits is written to two replicas, one of which is restored from a snapshot
+// midway.
 #include "store_fixture.hpp"
 
 namespace bulwark::kv {
@@ -25,10 +27,13 @@ TEST_P(each_policy, keeps_the_bound_and_evicts_the_same_keys_on_a_restored_repli
   for (int i = 0; i < 100; ++i) put("lasting" + std::to_string(i));
   for (int i = 1000; i < 4000; ++i) {
     const auto set = "set k" + std::to_string(i) + " " + std::string(100, 'v') + " ex 1000";
-    const auto reply = i % 4 == 0   ? ask(set)
-                       : i % 4 == 1 ? ask.transact({set})
-                       : i % 4 == 2 ? ask("session s " + std::to_string(i / 4 - 249) + " " + set)
-                                    : ask("eval 'return redis.call(unpack(ARGV))' 0 " + set);
+    std::string reply;
+    switch (i % 4) {
+      case 0: reply = ask(set); break;
+      case 1: reply = ask.transact({set}); break;
+      case 2: reply = ask("session s " + std::to_string(i / 4 - 249) + " " + set); break;
+      default: reply = ask("eval 'return redis.call(unpack(ARGV))' 0 " + set);
+    }
     ASSERT_THAT(reply, testing::EndsWith(ok_reply)) << i;
     ASSERT_LE(totals().bytes, bound + keyspace::overhead_bytes) << i;
     store.pass(1);
@@ -53,10 +58,10 @@ TEST_F(memory_bound, refuses_where_the_policy_names_no_key_and_takes_again_after
   for (const auto* policy : {"noeviction", "volatile-lru", "volatile-random", "volatile-ttl"}) {
     ask("flushall");
     limit(policy);
-    std::size_t taken = 0;
-    while (taken < 1000 && put("k" + std::to_string(taken)) == ok_reply) ++taken;
+    std::size_t stored = 0;
+    while (stored < 1000 && put("k" + std::to_string(stored)) == ok_reply) ++stored;
     EXPECT_THAT(put("more"), StartsWith("-OOM")) << policy;
-    EXPECT_EQ(totals().keys, taken);
+    EXPECT_EQ(totals().keys, stored);
     EXPECT_EQ(ask("del k0 k1"), integer_reply(2));
     EXPECT_EQ(put("more"), ok_reply);
   }
@@ -64,7 +69,10 @@ TEST_F(memory_bound, refuses_where_the_policy_names_no_key_and_takes_again_after
 
 TEST_F(memory_bound, takes_keys_that_have_ended_before_any_other) {
   limit("allkeys-random");
-  for (int i = 0; i < 200; ++i) put("lasting" + std::to_string(i)), put("k" + std::to_string(i), "px 10");
+  for (int i = 0; i < 200; ++i) {
+    put("lasting" + std::to_string(i));
+    put("k" + std::to_string(i), "px 10");
+  }
   store.pass(11);
   EXPECT_EQ(ask("set large " + std::string(40'000, 'v')), ok_reply);
   EXPECT_EQ(count("lasting*"), 200u);
@@ -86,19 +94,21 @@ TEST_F(memory_bound, holds_at_once_when_it_is_lowered) {
 
 TEST_F(memory_bound, is_passed_by_one_value_at_most_however_short_the_commands_that_make_it) {
   limit("noeviction");
-  for (const std::string form : {"setrange K 50000 x", "setbit K 400000 1", "copy large K replace"}) {
+  for (const std::string line_template :
+       {"setrange K 50000 x", "setbit K 400000 1", "copy large K replace"}) {
     std::vector<std::string> lines;
     lines.reserve(100);
     std::vector<std::string> scripted{
         "eval", "for _, line in ipairs(ARGV) do redis.call(line:match('(%S+) (%S+) (%S+) (%S+)')) end", "0"};
     for (int i = 0; i < 100; ++i)
-      lines.push_back(std::string{form}.replace(form.find('K'), 1, "k" + std::to_string(i)));
+      lines.push_back(
+          std::string{line_template}.replace(line_template.find('K'), 1, "k" + std::to_string(i)));
     scripted.insert(scripted.end(), lines.begin(), lines.end());
     for (const bool by_script : {false, true}) {
       ask("flushall");
       ask("setrange large 50000 x");
       EXPECT_THAT(by_script ? ask.say(scripted) : ask.transact(lines), HasSubstr("-OOM"));
-      EXPECT_LE(totals().bytes, bound + 51'000) << form;
+      EXPECT_LE(totals().bytes, bound + 51'000) << line_template;
     }
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a key is there up to its last millisecond and never after it, however it is looked at.
-// Method: conversations with two replicas whose clocks the test moves; random ones against a model.
+// Goal: every command sees a key up to its last millisecond, and never after it.
+// Method: clients use two replicas whose clocks the test controls. Random commands are compared with a model.
 #include <map>
 #include <random>
 
@@ -10,7 +10,7 @@ namespace bulwark::kv {
 namespace {
 
 struct expiry : store_fixture {
-  /// Between two entries of the same moment, so that the new leader has no time to doubt.
+  /// Changes the leader between two entries of the same instant, so that no log time is lost.
   void hand_over() {
     store.tick();
     store.fail_over();
@@ -64,26 +64,36 @@ TEST_F(expiry, every_way_of_looking_sees_a_key_to_its_last_millisecond_and_no_lo
 
 TEST_F(expiry, reads_agree_with_a_model_through_idle_times_ticks_and_changes_of_the_leader) {
   std::mt19937 random{1};
-  std::map<std::string, std::int64_t> ends;
+  std::map<std::string, std::int64_t> expiry_times;
   int found = 0, missed = 0;
   for (int step = 0; step < 20'000; ++step) {
     const auto key = "k" + std::to_string(random() % 12);
-    const auto life = 1 + static_cast<std::int64_t>(random() % 60);
-    std::erase_if(ends, [&](const auto& one) { return one.second < store.now.wall; });
-    const bool is_there = ends.contains(key);
+    const auto ttl_ms = 1 + static_cast<std::int64_t>(random() % 60);
+    std::erase_if(expiry_times, [&](const auto& entry) { return entry.second < store.now.wall; });
+    const bool exists = expiry_times.contains(key);
     switch (random() % 10) {
       case 0:
-      case 1: ask("set " + key + " v px " + std::to_string(life)), ends[key] = store.now.wall + life; break;
-      case 2:
-        ASSERT_EQ(ask("pexpire " + key + " " + std::to_string(life)), integer_reply(is_there)) << step;
-        if (is_there) ends[key] = store.now.wall + life;
+      case 1:
+        ask("set " + key + " v px " + std::to_string(ttl_ms));
+        expiry_times[key] = store.now.wall + ttl_ms;
         break;
-      case 3: store.pass(life / 4); break;
-      case 4: life < 6 ? hand_over() : store.is_tick_due() ? store.tick() : void(); break;
-      case 5: ASSERT_EQ(ask("dbsize"), integer_reply(std::ssize(ends))) << step; break;
+      case 2:
+        ASSERT_EQ(ask("pexpire " + key + " " + std::to_string(ttl_ms)), integer_reply(exists)) << step;
+        if (exists) expiry_times[key] = store.now.wall + ttl_ms;
+        break;
+      case 3: store.pass(ttl_ms / 4); break;
+      case 4:
+        if (ttl_ms < 6) {
+          hand_over();
+        } else if (store.is_tick_due()) {
+          store.tick();
+        }
+        break;
+      case 5: ASSERT_EQ(ask("dbsize"), integer_reply(std::ssize(expiry_times))) << step; break;
       default:
-        ASSERT_EQ(ask("pttl " + key), integer_reply(is_there ? ends[key] - store.now.wall : -2)) << step;
-        ++(is_there ? found : missed);
+        ASSERT_EQ(ask("pttl " + key), integer_reply(exists ? expiry_times[key] - store.now.wall : -2))
+            << step;
+        ++(exists ? found : missed);
     }
   }
   EXPECT_GT(std::min(found, missed), 1000);
@@ -200,7 +210,10 @@ TEST_F(expiry, keys_that_end_at_once_are_hidden_at_once_and_erased_in_bounded_st
 }
 
 TEST_F(expiry, writing_alone_erases_what_it_leaves_behind) {
-  for (int i = 0; i < 1000; ++i) ask("set k" + std::to_string(i) + " v px 10"), store.pass(1);
+  for (int i = 0; i < 1000; ++i) {
+    ask("set k" + std::to_string(i) + " v px 10");
+    store.pass(1);
+  }
   EXPECT_LE(totals().keys, 11u);
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: keys that have ended are erased though nobody asks for them, also after the log has refused for a
-// while. Method: the whole client side on real clocks; INFO, which the node answers, tells what was erased.
+// Goal: expired keys are erased even if no client reads them, also after the log has rejected writes for a
+// while.
+// Method: the whole frontend runs on real clocks. INFO, which the node answers locally, reports the erased
+// keys.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -14,14 +16,14 @@ namespace bulwark::kv {
 namespace {
 
 struct front_expiry : testing::Test {
-  static bool comes_true(const std::function<bool()>& condition) {
-    for (int tries = 0; tries < 4000 && !condition(); ++tries)
+  static bool eventually(const std::function<bool()>& condition) {
+    for (int attempts = 0; attempts < 4000 && !condition(); ++attempts)
       std::this_thread::sleep_for(std::chrono::milliseconds{5});
     return condition();
   }
   bool has_erased(int keys) {
     const auto line = "expired_keys:" + std::to_string(keys) + "\r\n";
-    return comes_true([&] { return client.ask("info stats").find(line) != std::string::npos; });
+    return eventually([&] { return client.ask("info stats").find(line) != std::string::npos; });
   }
 
   front_rig rig;
@@ -40,7 +42,7 @@ TEST_F(front_expiry, a_tick_that_was_refused_is_sent_again) {
   const int before = rig.replica().writes;
   rig.replica().outcome = consensus::outcome::no_leader;
   // On a slow machine the first tick may have got through.
-  EXPECT_TRUE(comes_true([&] { return rig.replica().writes > before || before > 1; }));
+  EXPECT_TRUE(eventually([&] { return rig.replica().writes > before || before > 1; }));
   rig.replica().outcome = consensus::outcome::done;
   EXPECT_TRUE(has_erased(1));
 }

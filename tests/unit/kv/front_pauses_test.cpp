@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: what a client sends as one pipeline is refused to its end, and connections end between pipelines.
-// Method: real sockets whose client cuts its pipeline where no command is cut, as common clients do, and a
-// replica that refuses or answers as it is told.
+// Goal: once a command is rejected, so is the rest of its pipeline, and connections are closed between
+// pipelines.
+// Method: a client on a real socket splits its pipeline between commands, as common clients do. A fake
+// replica rejects or answers as the test specifies.
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -28,10 +29,10 @@ const std::string no_quorum = "-CLUSTERDOWN No leader with a quorum; nothing was
 
 constexpr auto pause_of_idle_client = 300ms;
 
-std::string times(std::size_t count, const std::string& what) {
-  std::string all;
-  for (std::size_t i = 0; i < count; ++i) all += what;
-  return all;
+std::string times(std::size_t count, const std::string& text) {
+  std::string repeated;
+  for (std::size_t i = 0; i < count; ++i) repeated += text;
+  return repeated;
 }
 
 bool loses_all_connections(const front_rig& rig) {
@@ -40,17 +41,17 @@ bool loses_all_connections(const front_rig& rig) {
   return rig.connections() == 0;
 }
 
-/// A client that means not to pause, and knows whether the machine made it.
+/// A client that tries to send without a pause, and detects when a busy machine has forced one.
 class steady_client : public loopback_client {
  public:
   using loopback_client::loopback_client;
 
-  /// False if the connection has ended.
+  /// Returns false if the connection is closed.
   bool send_piece(const std::string& piece) {
     const auto now = clock::now();
     const auto before = std::exchange(last_, now).value_or(now);
     const bool is_sent = send_some(piece) == piece.size();
-    has_paused_ = has_paused_ || clock::now() - before >= pause_behind_pipeline;
+    has_paused_ = has_paused_ || clock::now() - before >= pause_after_pipeline;
     std::this_thread::sleep_for(1ms);
     return is_sent;
   }
@@ -58,16 +59,16 @@ class steady_client : public loopback_client {
   [[nodiscard]] bool has_paused() const { return has_paused_; }
 
  private:
-  static constexpr auto pause_behind_pipeline = 50ms;
+  static constexpr auto pause_after_pipeline = 50ms;
 
   std::optional<clock::time_point> last_;
   bool has_paused_ = false;
 };
 
-/// A client that has paused shows nothing about one that does not, so `send` begins anew then.
+/// Repeats `send` until it runs without a pause, and then calls `check`. A run with a pause proves nothing.
 template <class Send, class Check>
 void without_a_pause(Send send, Check check) {
-  for (const auto latest = clock::now() + 60s; clock::now() < latest;) {
+  for (const auto deadline = clock::now() + 60s; clock::now() < deadline;) {
     front_rig rig;
     steady_client client{rig.port()};
     ASSERT_EQ(client.ask("ping"), "+PONG\r\n");
@@ -116,9 +117,9 @@ TEST(front_pauses, who_never_pauses_is_not_refused_for_ever) {
   without_a_pause(
       [](front_rig& rig, steady_client& client) {
         rig.replica().lacks_leader_once = true;
-        const auto latest = clock::now() + 10s;
+        const auto deadline = clock::now() + 10s;
         while (client.send_piece(times(2, "incr n\r\n")) && !client.has_paused() && !client.has_input())
-          ASSERT_LT(clock::now(), latest);
+          ASSERT_LT(clock::now(), deadline);
       },
       [](front_rig& rig, steady_client& client) {
         EXPECT_TRUE(client.rest().ends_with(no_quorum));
@@ -137,9 +138,9 @@ TEST(front_pauses, a_node_that_stops_answers_a_whole_pipeline_and_ends_with_the_
         for (int piece = 0; piece < 20; ++piece) client.send_piece(times(10, "incr m\r\n"));
       },
       [](front_rig&, steady_client& client) {
-        const auto all = client.rest();
-        EXPECT_EQ(std::count(all.begin(), all.end(), ':'), 203) << all;
-        EXPECT_TRUE(all.ends_with(":200\r\n")) << all;
+        const auto output = client.rest();
+        EXPECT_EQ(std::count(output.begin(), output.end(), ':'), 203) << output;
+        EXPECT_TRUE(output.ends_with(":200\r\n")) << output;
       });
 }
 
@@ -152,7 +153,7 @@ TEST(front_pauses, a_node_that_stops_parts_with_an_idle_client_without_a_word) {
 }
 
 TEST(front_pauses, a_node_that_stops_waits_for_a_client_that_is_between_two_commands) {
-  for (const auto latest = clock::now() + 60s; clock::now() < latest;) {
+  for (const auto deadline = clock::now() + 60s; clock::now() < deadline;) {
     front_rig rig;
     loopback_client client{rig.port()};
     const auto begun = clock::now();
@@ -167,11 +168,12 @@ TEST(front_pauses, a_node_that_stops_waits_for_a_client_that_is_between_two_comm
   FAIL() << "this machine is too busy for a short pause";
 }
 
-/// Answers those who wait at a listening socket, as the next process would, and closes it.
+/// Answers the connections in the backlog of a listening socket, as the next process would, and closes it.
 std::vector<int> answer_waiting(int listening) {
   std::vector<int> accepted;
-  for (int one = 0; (one = ::accept(listening, nullptr, nullptr)) >= 0; accepted.push_back(one))
-    EXPECT_EQ(::write(one, "+PONG\r\n", 7), 7);
+  for (int descriptor = 0; (descriptor = ::accept(listening, nullptr, nullptr)) >= 0;
+       accepted.push_back(descriptor))
+    EXPECT_EQ(::write(descriptor, "+PONG\r\n", 7), 7);
   ::close(listening);
   return accepted;
 }
@@ -187,7 +189,7 @@ TEST(front_pauses, who_connects_while_the_port_is_handed_over_is_served_by_one_o
     rig.drain();
     const auto accepted = answer_waiting(kept.get_future().get());
     for (auto& client : clients) EXPECT_EQ(client.reply(), "+PONG\r\n");
-    for (const int one : accepted) ::close(one);
+    for (const int descriptor : accepted) ::close(descriptor);
   }
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: the loop tells what is waited for as long as it is so, and otherwise sleeps until a timer or a post.
-// Method: pairs of sockets, round by round; a timer ends those in which nothing is to happen.
+// Goal: the loop reports the requested readiness for as long as it lasts, and otherwise sleeps until a timer
+// or a post.
+// Method: the loop watches socket pairs, one round at a time. A timer ends the rounds in which nothing should
+// happen.
 #include "src/io_loop.hpp"
 
 #include <gmock/gmock.h>
@@ -17,18 +19,18 @@ using namespace std::chrono_literals;
 struct watched_pair final : io_loop::watcher {
   watched_pair() { EXPECT_EQ(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()), 0); }
   ~watched_pair() override {
-    for (const int one : ends) ::close(one);
+    for (const int descriptor : ends) ::close(descriptor);
   }
 
-  void on_ready(readiness what) override {
-    told.push_back(what);
-    if (then) then();
+  void on_ready(readiness event) override {
+    events.push_back(event);
+    if (on_event) on_event();
   }
   void hang_up() { ::shutdown(ends[1], SHUT_RDWR); }
 
   std::array<int, 2> ends{};
-  std::vector<readiness> told;
-  std::function<void()> then;
+  std::vector<readiness> events;
+  std::function<void()> on_event;
 };
 
 class io_loop_rounds : public testing::Test {
@@ -40,46 +42,49 @@ class io_loop_rounds : public testing::Test {
   }
 
   bool sleeps() {
-    const auto is_up = std::make_shared<bool>();
-    loop.after(5ms, [is_up] { *is_up = true; });
+    const auto has_fired = std::make_shared<bool>();
+    loop.after(5ms, [has_fired] { *has_fired = true; });
     loop.run_round();
-    return *is_up;
+    return *has_fired;
   }
 
   io_loop loop;
-  const std::shared_ptr<watched_pair> one = std::make_shared<watched_pair>(),
-                                      other = std::make_shared<watched_pair>();
+  const std::shared_ptr<watched_pair> first = std::make_shared<watched_pair>(),
+                                      second = std::make_shared<watched_pair>();
 };
 
 TEST_F(io_loop_rounds, tell_of_input_until_it_is_read) {
-  watch(one, reading);
+  watch(first, reading);
   EXPECT_TRUE(sleeps());
-  ASSERT_EQ(::write(one->ends[1], "x", 1), 1);
+  ASSERT_EQ(::write(first->ends[1], "x", 1), 1);
   loop.run_round();
   loop.run_round();
-  ASSERT_EQ(::read(one->ends[0], loop.scratch.data(), 1), 1);
+  ASSERT_EQ(::read(first->ends[0], loop.scratch.data(), 1), 1);
   EXPECT_TRUE(sleeps());
-  EXPECT_THAT(one->told, testing::ElementsAre(reading, reading));
+  EXPECT_THAT(first->events, testing::ElementsAre(reading, reading));
 }
 
 TEST_F(io_loop_rounds, tell_an_end_as_what_is_waited_for_and_not_at_all_to_who_waits_for_nothing) {
-  watch(one, reading);
-  one->hang_up();
+  watch(first, reading);
+  first->hang_up();
   loop.run_round();
-  watch(one, writing);
+  watch(first, writing);
   loop.run_round();
-  watch(one, {});
+  watch(first, {});
   EXPECT_TRUE(sleeps());
-  EXPECT_THAT(one->told, testing::ElementsAre(reading, writing));
+  EXPECT_THAT(first->events, testing::ElementsAre(reading, writing));
 }
 
 TEST_F(io_loop_rounds, tell_nobody_who_was_forgotten_earlier_in_the_round) {
-  for (const auto& each : {one, other}) {
-    watch(each, writing);
-    each->then = [this] { loop.forget(one->ends[0]), loop.forget(other->ends[0]); };
+  for (const auto& watched : {first, second}) {
+    watch(watched, writing);
+    watched->on_event = [this] {
+      loop.forget(first->ends[0]);
+      loop.forget(second->ends[0]);
+    };
   }
   loop.run_round();
-  EXPECT_EQ(one->told.size() + other->told.size(), 1u);
+  EXPECT_EQ(first->events.size() + second->events.size(), 1u);
 }
 
 TEST_F(io_loop_rounds, miss_no_post_of_another_thread) {

@@ -19,17 +19,17 @@ constexpr auto rough_time_left =
 
 }  // namespace
 
-std::string random_talker::any_of(std::initializer_list<std::string_view> these) {
-  return std::string{these.begin()[random_() % these.size()]};
+std::string random_talker::any_of(std::initializer_list<std::string_view> choices) {
+  return std::string{choices.begin()[random_() % choices.size()]};
 }
 
 std::string random_talker::pattern() {
   if (one_in(4)) return "*";
-  std::string made;
+  std::string result;
   for (auto parts = 1 + random_() % 3; parts > 0; --parts)
-    made += any_of({"*",     "*",   "?",  "a", "b", "user:", "1",     "[ab]", "[^a]", "[a-c]", "[c-a]",
-                    "[0-9]", "\\*", "\\", "[", "]", "[]",    "[\\]]", "[a-]", "^",    "-",     ":"});
-  return made;
+    result += any_of({"*",     "*",   "?",  "a", "b", "user:", "1",     "[ab]", "[^a]", "[a-c]", "[c-a]",
+                      "[0-9]", "\\*", "\\", "[", "]", "[]",    "[\\]]", "[a-]", "^",    "-",     ":"});
+  return result;
 }
 
 /// A capital letter stands for a kind of argument.
@@ -59,14 +59,14 @@ std::string random_talker::in_place_of(std::string_view word) {
   }
 }
 
-random_talker::command random_talker::filled(std::string_view form) {
-  auto words = words_of(form);
+random_talker::command random_talker::filled(std::string_view line_template) {
+  auto words = words_of(line_template);
   for (auto& word : words) word = in_place_of(word);
   return words;
 }
 
 random_talker::command random_talker::on_strings() {
-  if (!is_inside_ && one_in(40))
+  if (!is_nested_ && one_in(40))
     return filled(any_of(
         {"set K V wrong", "set K V persist", "getex K nx", "getex K keepttl", "msetnx K V K", "mset K V K"}));
   return filled(any_of({"get K",
@@ -209,60 +209,66 @@ random_talker::command random_talker::script() {
                         "local got = redis.pcall(unpack(ARGV)) return {type(got), got}"}),
                 "0"};
   if (one_in(3)) words = {any_of({"evalsha", "evalsha", "evalsha_ro"}), calling_digest, "0"};
-  const bool was_inside = std::exchange(is_inside_, true);
+  const bool was_nested = std::exchange(is_nested_, true);
   const auto inner = one_in(2) ? on_strings() : on_keys();
-  is_inside_ = was_inside;
+  is_nested_ = was_nested;
   words.insert(words.end(), inner.begin(), inner.end());
   return words;
 }
 
-/// Redis counts a key that was set for the past until somebody looks; and a time from now on differs by the
-/// moment, so it is read roughly and replaced.
-void random_talker::add_moment() {
+/// Adds a command that sets an expiry. Redis counts a key whose expiry is in the past until the key is
+/// accessed. A relative expiry depends on the current time, so it is read approximately and then replaced.
+void random_talker::add_expiry() {
   const auto words = filled(
       any_of({"set K V exat S", "set K V pxat M nx", "set K V get PXAT M", "set K V ex 10000000",
               "set K V px 20000000000 xx", "set K V ex 1 ex 30000000", "setex K 10000000 V",
               "psetex K 10000000000 V", "getex K ex 10000000", "getex K px 20000000000", "expire K 10000000",
               "expire K 10000000 C", "expire K 10000000000 C", "pexpire K 10000000000 C"}));
-  said_.push_back(words);
-  said_.push_back({"eval", rough_time_left, "1", words[1]});
+  commands_.push_back(words);
+  commands_.push_back({"eval", rough_time_left, "1", words[1]});
   if (words[0] == "set" && words[3].find("at") != std::string::npos)
-    said_.push_back({"pexpiretime", words[1]});
-  said_.push_back({"pexpireat", words[1], "4102444800000", "xx"});
+    commands_.push_back({"pexpiretime", words[1]});
+  commands_.push_back({"pexpireat", words[1], "4102444800000", "xx"});
 }
 
 void random_talker::add_step() {
-  if (one_in(12)) return add_moment();
-  if (one_in(8)) return said_.push_back(script());
+  if (one_in(12)) return add_expiry();
+  if (one_in(8)) return commands_.push_back(script());
   if (one_in(60))
-    return said_.push_back(
+    return commands_.push_back(
         filled(any_of({"ping", "echo V", "select 0", "script exists x", "evalsha x 0", "object encoding"})));
-  if (!is_inside_ && one_in(20)) return said_.push_back(filled(one_in(20) ? "object wrong K" : "keys P"));
-  auto& words = said_.emplace_back(one_in(3) ? on_keys() : on_strings());
+  if (!is_nested_ && one_in(20)) return commands_.push_back(filled(one_in(20) ? "object wrong K" : "keys P"));
+  auto& words = commands_.emplace_back(one_in(3) ? on_keys() : on_strings());
   if (one_in(60)) words.resize(1);
-  if (!is_inside_ && words[0] != "scan" && words.size() != 3 && one_in(60)) words.emplace_back("more");
+  if (!is_nested_ && words[0] != "scan" && words.size() != 3 && one_in(60)) words.emplace_back("more");
 }
 
-/// Of a key that is missing, only Redis notices that it was there in between.
+/// The watched key is set first, because only Redis notices that a missing key has existed in between.
 void random_talker::add_transaction() {
   if (one_in(2)) {
-    said_.push_back(filled("set a V keepttl"));
-    said_.push_back({"watch", "a"});
+    commands_.push_back(filled("set a V keepttl"));
+    commands_.push_back({"watch", "a"});
     add_step();
   }
-  said_.push_back({"multi"});
-  is_inside_ = true;
+  commands_.push_back({"multi"});
+  is_nested_ = true;
   for (auto steps = random_() % 6; steps > 0; --steps) add_step();
-  is_inside_ = false;
-  said_.push_back({one_in(10) ? "discard" : "exec"});
+  is_nested_ = false;
+  commands_.push_back({one_in(10) ? "discard" : "exec"});
 }
 
 std::vector<random_talker::command> random_talker::commands(std::size_t count) {
-  if (one_in(4)) said_.push_back({"script", "flush"});
-  said_.push_back({"script", "exists", calling_digest});
-  if (one_in(2)) said_.push_back({"script", "load", calling_script});
-  while (said_.size() < count) one_in(20) ? add_transaction() : add_step();
-  return std::exchange(said_, {});
+  if (one_in(4)) commands_.push_back({"script", "flush"});
+  commands_.push_back({"script", "exists", calling_digest});
+  if (one_in(2)) commands_.push_back({"script", "load", calling_script});
+  while (commands_.size() < count) {
+    if (one_in(20)) {
+      add_transaction();
+    } else {
+      add_step();
+    }
+  }
+  return std::exchange(commands_, {});
 }
 
 random_talker::command random_talker::scan_options() {

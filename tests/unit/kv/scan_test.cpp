@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a scan finds each key that is there all the time exactly once, and none that is not, whatever changes
-// meanwhile and whichever replica goes on with it.
-// Method: random changes between its pages, against a set.
+// Goal: a scan returns each key that exists throughout it exactly once, and no key that does not exist,
+// whatever changes meanwhile and whichever replica continues it.
+// Method: random changes are made between its pages, and compared with a std::set.
 #include <random>
 #include <set>
 
@@ -11,27 +11,32 @@ namespace bulwark::kv {
 namespace {
 
 struct scanning : store_fixture {
-  /// So many that the index doubles or halves now and then.
+  /// Adds or deletes enough keys that the index occasionally doubles or halves.
   void change(std::mt19937& random, bool grows) {
     std::vector<std::string> words{grows ? "mset" : "del"};
     for (auto count = 1 + random() % 300; count > 0; --count) {
       auto key = "k" + std::to_string(random() % 5000);
-      if (const auto next = there.lower_bound(key); !grows && next != there.end()) key = *next;
+      if (const auto next = existing.lower_bound(key); !grows && next != existing.end()) key = *next;
       words.push_back(key);
-      if (grows) words.emplace_back("v"), there.insert(key);
-      if (!grows) there.erase(key), untouched.erase(key);
+      if (grows) {
+        words.emplace_back("v");
+        existing.insert(key);
+      } else {
+        existing.erase(key);
+        untouched.erase(key);
+      }
     }
     ask.say(words);
   }
 
-  std::set<std::string> there, untouched;
+  std::set<std::string> existing, untouched;
 };
 
 TEST_F(scanning, finds_what_stays_once_while_keys_come_and_go_and_replicas_are_restored) {
   std::mt19937 random{1};
   for (int i = 0; i < 200; ++i) ask("set stays" + std::to_string(i) + " v");
   for (int round = 0; round < 12; ++round) {
-    untouched = there;
+    untouched = existing;
     std::set<std::string> found;
     std::size_t staying = 0;
     std::string cursor = "0";
@@ -43,11 +48,14 @@ TEST_F(scanning, finds_what_stays_once_while_keys_come_and_go_and_replicas_are_r
       ASSERT_TRUE(cursor == "0" || page.size() == 1 + count);
       for (const auto& key : std::span{page}.subspan(1)) {
         staying += key.starts_with("stays") ? 1 : 0;
-        ASSERT_TRUE(key.starts_with("stays") || there.contains(key)) << key;
+        ASSERT_TRUE(key.starts_with("stays") || existing.contains(key)) << key;
         ASSERT_TRUE(found.insert(key).second) << key << " comes twice";
       }
       if (random() % 2 == 0) change(random, round % 2 == 0);
-      if (random() % 10 == 0) store.restore_follower(), store.fail_over();
+      if (random() % 10 == 0) {
+        store.restore_follower();
+        store.fail_over();
+      }
     } while (cursor != "0");
     EXPECT_EQ(staying, 200u) << round;
     EXPECT_THAT(untouched,
@@ -62,7 +70,7 @@ TEST_F(scanning, any_cursor_is_taken) {
   EXPECT_EQ(ask("scan 18446744073709551616"), "-ERR invalid cursor\r\n");
 }
 
-/// Scripts scan and evictions draw by it: with another order, an old log would be replayed to another state.
+/// Scripts and eviction depend on this order. If it changed, an old log would replay to a different state.
 TEST_F(scanning, has_an_order_that_never_changes) {
   ask("mset a 1 b 1 c 1 d 1 e 1 longer-than-one-word 1 '' 1");
   EXPECT_EQ(strings_in(ask("scan 0 count 6")), words_of("270152249547797 e a longer-than-one-word c b d"));

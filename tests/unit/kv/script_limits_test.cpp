@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a script ends, cannot leave its box, leaves nothing to the next, and does the same on every replica.
-// Method: scripts that go too far, run from the log by two real engines whose replies and states are
+// Goal: a script terminates, stays in its sandbox, leaves no state to the next script, and behaves the same
+// on every replica.
+// Method: two real engines run scripts that exceed the limits from one log, and their replies and states are
 // compared.
 #include "store_fixture.hpp"
 
@@ -27,7 +28,7 @@ TEST_F(scripting, what_would_never_end_runs_out_of_steps) {
   }
 }
 
-/// Lua counts no instructions in a handler that it calls for an error of the count itself.
+/// Lua counts no instructions in an error handler that it calls for an error raised by the count hook.
 TEST_F(scripting, a_handler_of_errors_runs_out_of_steps_too) {
   EXPECT_THAT(ask.eval("local function spin() while true do end end xpcall(spin, spin)"),
               HasSubstr(out_of_steps));
@@ -55,8 +56,8 @@ TEST_F(scripting, the_work_of_commands_counts_as_steps) {
         << call;
 }
 
-/// As a few instructions each, all of these would fit, and keep every node busy for up to minutes at the
-/// limit.
+/// If each call counted as only a few instructions, these loops would fit the limit, and a script at the
+/// limit could keep every node busy for minutes.
 TEST_F(scripting, digits_of_numbers_count_as_steps) {
   const std::string begin =
       "local x, list = 1 / 3, {} for i = 1, 100 do list[i] = x end local json = cjson.encode(list) "

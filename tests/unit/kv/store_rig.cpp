@@ -13,7 +13,7 @@ store_rig::store_rig() : leader_{make_machine()}, follower_{make_machine()} {}
 
 std::unique_ptr<machine> store_rig::make_machine() {
   return std::make_unique<machine>(machine::observer{},
-                                   machine_surroundings{.life = ++lives_,
+                                   machine_surroundings{.life = ++incarnations_,
                                                         .now = [this] { return now; },
                                                         .scripts = make_lua_engine(),
                                                         .obstacle = [this] { return obstacle; },
@@ -48,7 +48,7 @@ std::string store_rig::write(std::string batch) {
 }
 
 void store_rig::update(const client_record& client) {
-  std::erase_if(clients_, [&](const client_record& one) { return one.id == client.id; });
+  std::erase_if(clients_, [&](const client_record& known) { return known.id == client.id; });
   clients_.push_back(client);
 }
 
@@ -60,11 +60,11 @@ std::string store_rig::hash_of_password(std::string_view password) const { retur
 std::string store_rig::secret_digits(std::size_t count) const { return random_digits(count); }
 
 std::optional<duration> store_rig::login_turn(const client_record& client) {
-  return door_.turn_of(client, now.steady);
+  return throttle_.turn_of(client, now.steady);
 }
 
-store_client::store_client(store_rig& store, client_record who)
-    : store_{store}, talk_{store.limits, std::move(who), store} {}
+store_client::store_client(store_rig& store, client_record client)
+    : store_{store}, conversation_{store.limits, std::move(client), store} {}
 
 std::string store_client::operator()(std::string_view line) { return say(words_of(line)); }
 
@@ -72,23 +72,23 @@ std::string store_client::say(const std::vector<std::string>& words) { return se
 
 std::string store_client::send(const std::string& bytes) {
   using need = conversation::need;
-  talk_.received(bytes);
+  conversation_.received(bytes);
   std::string out;
-  for (;; out += talk_.take_output()) {
-    const auto what = talk_.advance();
-    if (what == need::submit) {
-      const auto [kind, payload, at_most] = talk_.take_submit();
-      talk_.answered(consensus::outcome::done,
-                     kind == consensus::request_kind::write
-                         ? store_.write(payload)
-                         : store_.leader().query(store_.questions.emplace_back(payload)));
-    } else if (what == need::status) {
-      talk_.status_known(std::nullopt);
-    } else if (const auto wait = talk_.take_wait()) {
+  for (;; out += conversation_.take_output()) {
+    const auto next_need = conversation_.advance();
+    if (next_need == need::submit) {
+      const auto [kind, payload, at_most] = conversation_.take_submit();
+      conversation_.answered(consensus::outcome::done,
+                             kind == consensus::request_kind::write
+                                 ? store_.write(payload)
+                                 : store_.leader().query(store_.questions.emplace_back(payload)));
+    } else if (next_need == need::status) {
+      conversation_.status_known(std::nullopt);
+    } else if (const auto wait = conversation_.take_wait()) {
       store_.pass(std::chrono::ceil<std::chrono::milliseconds>(*wait).count());
-      talk_.turn_came();
-    } else if (what == need::input) {
-      return out + talk_.take_output();
+      conversation_.turn_came();
+    } else if (next_need == need::input) {
+      return out + conversation_.take_output();
     }
   }
 }

@@ -13,8 +13,8 @@
 
 namespace bulwark::kv {
 
-/// Two replicas with real engines for scripts, on one log and on clocks that the test moves. Clients are
-/// served by the first, which leads. Throws std::logic_error where the two answer an entry differently.
+/// Two replicas with real script engines, one log, and clocks that the test controls. The leader serves the
+/// clients. Throws std::logic_error if the replicas answer an entry differently.
 class store_rig final : public server_view {
  public:
   store_rig();
@@ -23,11 +23,11 @@ class store_rig final : public server_view {
   machine& follower() { return *follower_; }
   [[nodiscard]] bool are_equal() const { return leader_->save() == follower_->save(); }
 
-  /// The other one leads.
+  /// Swaps the leader and the follower.
   void fail_over() { std::swap(leader_, follower_); }
-  /// The follower begins a new life from the leader's snapshot.
+  /// Restarts the follower from the leader's snapshot.
   void restore_follower();
-  /// One that is not of the group. It has the same clocks.
+  /// Creates a state machine that is outside the group, but uses the same clocks.
   [[nodiscard]] std::unique_ptr<machine> make_machine();
 
   void pass(std::int64_t ms);
@@ -47,42 +47,42 @@ class store_rig final : public server_view {
   [[nodiscard]] std::string hash_of_password(std::string_view password) const override;
   [[nodiscard]] std::string secret_digits(std::size_t count) const override;
   [[nodiscard]] std::optional<duration> login_turn(const client_record& client) override;
-  void note_denial(denied_attempt what) override { door_.note(std::move(what), now.steady); }
-  [[nodiscard]] std::vector<denied_attempt> denials() const override { return door_.denials(now.steady); }
+  void note_denial(denied_attempt attempt) override { throttle_.note(std::move(attempt), now.steady); }
+  [[nodiscard]] std::vector<denied_attempt> denials() const override { return throttle_.denials(now.steady); }
 
   clock_reading now{instant{} + std::chrono::hours{1}, 1'800'000'000'000};
   conversation_limits limits;
   store_rules rules = store_rules::third;
   std::string obstacle;                                  ///< see machine_surroundings
-  std::shared_ptr<const store_settings> stale_settings;  ///< if set, all that the clients' node knows
+  std::shared_ptr<const store_settings> stale_settings;  ///< If set, the clients' node sees only these.
   std::vector<std::string> log;
   std::vector<std::string> questions;
 
  private:
-  std::uint64_t lives_ = 0;
+  std::uint64_t incarnations_ = 0;
   std::unique_ptr<machine> leader_, follower_;
-  auth_throttle door_;
+  auth_throttle throttle_;
   std::vector<client_record> clients_;
 };
 
-/// A connection to it. Replies are RESP; a login that has to wait lets that time pass.
+/// A connection to a store_rig. Replies are RESP. A throttled login advances the clocks by its delay.
 class store_client {
  public:
-  explicit store_client(store_rig& store, client_record who = {});
+  explicit store_client(store_rig& store, client_record client = {});
 
-  /// An inline line.
+  /// Splits `line` into words, and sends them as one command.
   std::string operator()(std::string_view line);
   std::string say(const std::vector<std::string>& words);
-  /// Commands in RESP, all at once.
+  /// Sends RESP commands as one pipeline.
   std::string send(const std::string& bytes);
   std::string eval(const std::string& script) { return say({"eval", script, "0"}); }
-  /// The reply of EXEC.
+  /// Runs `lines` in a transaction, and returns the reply of EXEC.
   std::string transact(const std::vector<std::string>& lines);
-  [[nodiscard]] bool is_closed() const { return talk_.finished(); }
+  [[nodiscard]] bool is_closed() const { return conversation_.finished(); }
 
  private:
   store_rig& store_;
-  conversation talk_;
+  conversation conversation_;
 };
 
 }  // namespace bulwark::kv

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: what 0.1.0 has logged and saved keeps its meaning, nothing that it cannot follow is done while it is
-// a member, and an extended store is saved whole. Method: both forms written here field by field; random
-// commands between snapshots; damaged bytes.
+// Goal: logs and snapshots of 0.1.0 keep their meaning, no feature that 0.1.0 lacks is used while it is a
+// member, and an extended store is saved completely.
+// Method: the test writes both formats field by field, runs random commands between snapshots, and corrupts
+// bytes.
 #include "random_talker.hpp"
 #include "store_fixture.hpp"
 
@@ -9,7 +10,7 @@ namespace bulwark::kv {
 namespace {
 
 struct store_versions : store_fixture {
-  /// As 0.1.0 wrote it.
+  /// Applies a batch in the format of 0.1.0.
   std::string apply_plain(std::uint8_t number, const std::string& arguments) {
     std::string batch;
     wire_writer out{batch};
@@ -107,13 +108,13 @@ TEST_F(store_versions, nothing_new_is_done_while_an_old_node_is_a_member) {
 TEST_F(store_versions, a_node_that_takes_the_store_for_plain_meets_no_key_that_has_ended) {
   store.stale_settings = store.settings();
   ask("set k 1 px 100");
-  store_client behind{store};
-  EXPECT_EQ(behind("incr k"), integer_reply(2));
+  store_client stale_client{store};
+  EXPECT_EQ(stale_client("incr k"), integer_reply(2));
   store.pass(101);
-  EXPECT_EQ(behind("get k"), null_reply);
+  EXPECT_EQ(stale_client("get k"), null_reply);
   ask("set k 1 px 100");
   store.pass(101);
-  EXPECT_EQ(behind("incr k"), integer_reply(1));
+  EXPECT_EQ(stale_client("incr k"), integer_reply(1));
 }
 
 TEST_F(store_versions, commands_of_the_membership_and_of_applications_are_not_stamped) {
@@ -144,18 +145,18 @@ TEST_F(store_versions, a_snapshot_is_of_its_first_moment_whatever_commands_come_
       ASSERT_TRUE(store.leader().restore(empty) && store.follower().restore(empty));
       ask("mset a 1 b 2 c 3");
     }
-    const auto whole = saved();
+    const auto snapshot = saved();
     const auto cursor = store.leader().begin_save();
     std::string pieces;
     bool has_more = true;
-    store_client talking{store};
+    store_client client{store};
     for (const auto& words : random_talker{seed}.commands(100)) {
-      talking.say(words);
+      client.say(words);
       has_more = has_more && cursor->next(5, pieces);
       store.pass(seed % 5 == 0 ? 500'000'000 : 1);
     }
     while (has_more) has_more = cursor->next(100, pieces);
-    ASSERT_EQ(pieces, whole) << seed;
+    ASSERT_EQ(pieces, snapshot) << seed;
     ASSERT_TRUE(store.are_equal()) << seed;
     store.restore_follower();
     ASSERT_TRUE(store.are_equal()) << seed;
@@ -164,33 +165,33 @@ TEST_F(store_versions, a_snapshot_is_of_its_first_moment_whatever_commands_come_
 
 TEST_F(store_versions, an_extended_state_that_is_cut_or_too_long_or_of_a_later_version_changes_nothing) {
   fill_all_parts();
-  const auto whole = saved();
-  for (std::size_t size = 0; size < whole.size(); ++size)
-    ASSERT_FALSE(store.leader().restore(whole.substr(0, size))) << size;
-  EXPECT_FALSE(store.leader().restore(whole + '\0'));
-  EXPECT_FALSE(store.leader().restore('\4' + whole.substr(1)));
-  EXPECT_EQ(saved(), whole);
+  const auto snapshot = saved();
+  for (std::size_t size = 0; size < snapshot.size(); ++size)
+    ASSERT_FALSE(store.leader().restore(snapshot.substr(0, size))) << size;
+  EXPECT_FALSE(store.leader().restore(snapshot + '\0'));
+  EXPECT_FALSE(store.leader().restore('\4' + snapshot.substr(1)));
+  EXPECT_EQ(saved(), snapshot);
 }
 
 TEST_F(store_versions, a_damaged_extended_state_is_refused_or_can_be_worked_with) {
   fill_all_parts();
-  const auto whole = saved();
+  const auto snapshot = saved();
   std::size_t refused = 0;
-  for (std::size_t at = 0; at < whole.size(); ++at)
+  for (std::size_t offset = 0; offset < snapshot.size(); ++offset)
     for (const char flipped : {'\x01', '\x40', '\x80'}) {
-      auto damaged = whole;
-      damaged[at] = static_cast<char>(damaged[at] ^ flipped);
+      auto damaged = snapshot;
+      damaged[offset] = static_cast<char>(damaged[offset] ^ flipped);
       if (!store.leader().restore(damaged)) {
         ++refused;
         continue;
       }
-      ASSERT_TRUE(store.follower().restore(saved())) << at;
+      ASSERT_TRUE(store.follower().restore(saved())) << offset;
       store_client after{store};
       for (const auto* line : {"pttl b", "pexpiretime b", "set c 1 ex 5", "fcall f 0", "acl list"})
         after(line);
-      ASSERT_TRUE(store.are_equal()) << at;
+      ASSERT_TRUE(store.are_equal()) << offset;
     }
-  EXPECT_GT(refused, whole.size());
+  EXPECT_GT(refused, snapshot.size());
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a user does what its rules allow and no more, by whichever way; passwords are kept nowhere, and
-// guessing them is slow. Method: conversations with two replicas; also through a node that has not heard of a
-// change yet.
+// Goal: a user can do exactly what its ACL rules allow, however a command is wrapped. Passwords are never
+// stored, and guessing them is slow.
+// Method: clients use two replicas, also through a node that has not yet seen a change.
 #include <random>
 
 #include "store_fixture.hpp"
@@ -15,15 +15,15 @@ struct user_rules : store_fixture {
     ASSERT_EQ(ann("auth ann secret"), ok_reply);
   }
 
-  /// The replies to a command that is sent by each way that there is.
+  /// Sends the command in every possible way, and returns the replies.
   std::vector<std::string> by_all_ways(const std::string& line) {
-    std::vector<std::string> all{ann(line), ann.transact({line}),
-                                 ann("session s" + std::to_string(++sessions) + " 1 " + line),
-                                 ann("eval 'return redis.call(unpack(ARGV))' 0 " + line)};
-    if (find_command(words_of(line)[0])->kind == command_kind::write) return all;
-    all.push_back(ann("stale 100 " + line));
-    all.push_back(ann("eval_ro 'return redis.call(unpack(ARGV))' 0 " + line));
-    return all;
+    std::vector<std::string> replies{ann(line), ann.transact({line}),
+                                     ann("session s" + std::to_string(++sessions) + " 1 " + line),
+                                     ann("eval 'return redis.call(unpack(ARGV))' 0 " + line)};
+    if (find_command(words_of(line)[0])->kind == command_kind::write) return replies;
+    replies.push_back(ann("stale 100 " + line));
+    replies.push_back(ann("eval_ro 'return redis.call(unpack(ARGV))' 0 " + line));
+    return replies;
   }
 
   void expect_denied(const std::string& line) {
@@ -117,13 +117,13 @@ TEST_F(user_rules, a_stranger_can_only_log_in_and_puts_nothing_into_the_log) {
 }
 
 TEST_F(user_rules, another_machine_is_served_only_as_a_user_with_a_password) {
-  store_client far{store, {.id = 3, .address = "192.0.2.2:4000", .needs_password = true}};
-  EXPECT_THAT(far("get k"), StartsWith("-DENIED"));
-  far("auth anything");
-  EXPECT_THAT(far("config set requirepass mine"), StartsWith("-DENIED"));
+  store_client remote{store, {.id = 3, .address = "192.0.2.2:4000", .needs_password = true}};
+  EXPECT_THAT(remote("get k"), StartsWith("-DENIED"));
+  remote("auth anything");
+  EXPECT_THAT(remote("config set requirepass mine"), StartsWith("-DENIED"));
   ask("acl setuser ann on >secret +@all ~*");
-  EXPECT_EQ(far("auth ann secret"), ok_reply);
-  EXPECT_EQ(far("get k"), null_reply);
+  EXPECT_EQ(remote("auth ann secret"), ok_reply);
+  EXPECT_EQ(remote("get k"), null_reply);
 }
 
 TEST_F(user_rules, one_user_does_not_get_the_replies_of_the_session_of_another) {
@@ -162,14 +162,14 @@ TEST_F(user_rules, any_rules_mean_the_same_on_a_replica_that_was_restored_betwee
 }
 
 TEST_F(user_rules, no_password_is_kept_or_shown_in_the_clear) {
-  std::string all;
+  std::string exposed;
   for (const auto* line :
        {"acl setuser ann on >hush-1 >hush-2 <hush-2 +@all", "acl setuser ann <hush-3",
         "acl setuser ann >hush-4 nonsense", "config set maxmemory 0 REQUIREPASS hush-5",
         "config set requirepass hush-6 maxmemory wrong", "session s 1 acl setuser ann >hush-7",
         "session s 1 config set requirepass hush-8", "session s 1 auth hush-5", "multi",
         "acl setuser ann >hush-9", "config set requirepass hush-10", "auth hush-5", "exec"})
-    all += ask(line);
+    exposed += ask(line);
   for (const auto* line : {"auth hush-11", "auth ann hush-12", "hello 3 auth ann hush-13"})
     EXPECT_THAT(ann(line), StartsWith("-WRONGPASS"));
   EXPECT_EQ(ann("auth hush-5"), ok_reply);
@@ -177,12 +177,12 @@ TEST_F(user_rules, no_password_is_kept_or_shown_in_the_clear) {
   EXPECT_THAT(ask("client list"), HasSubstr("user=ann"));
   EXPECT_THAT(strings_in(ask("acl log")), testing::IsSupersetOf({"auth", "ann"}));
   for (const auto* line : {"client list", "acl log", "acl list", "acl getuser ann", "config get *", "info"})
-    all += ask(line);
+    exposed += ask(line);
   for (const auto* batches : {&store.log, &store.questions})
-    for (const auto& batch : *batches) all += batch;
-  all += *store.leader().save();
-  EXPECT_THAT(all, HasSubstr(store.hash_of_password("hush-1")));
-  EXPECT_THAT(all, Not(HasSubstr("hush")));
+    for (const auto& batch : *batches) exposed += batch;
+  exposed += *store.leader().save();
+  EXPECT_THAT(exposed, HasSubstr(store.hash_of_password("hush-1")));
+  EXPECT_THAT(exposed, Not(HasSubstr("hush")));
 }
 
 TEST_F(user_rules, a_hash_is_no_password) {
@@ -208,11 +208,11 @@ TEST_F(user_rules, failed_logins_are_slowed_for_their_host_alone_and_forgiven_af
 }
 
 TEST(auth_throttle, lets_only_so_many_logins_of_one_host_wait) {
-  auth_throttle door;
+  auth_throttle throttle;
   const client_record guesser{.address = "192.0.2.1:1"};
-  for (int i = 0; i < 3; ++i) door.note({{denial::cause::password}, "ann", guesser}, {});
+  for (int i = 0; i < 3; ++i) throttle.note({{denial::cause::password}, "ann", guesser}, {});
   int waiting = 0;
-  while (waiting < 1000 && door.turn_of(guesser, {})) ++waiting;
+  while (waiting < 1000 && throttle.turn_of(guesser, {})) ++waiting;
   EXPECT_EQ(waiting, 51);
 }
 

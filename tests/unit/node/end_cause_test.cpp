@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: of all the failures with which a node ends, the one is blamed that the others go back to. Method: the
-// events of trees that fail, a table of what is not mended by trying again.
+// Goal: when a node exits after several failures, the root cause is reported.
+// Method: the test feeds in the events of failing trees. A table lists the errors that a retry cannot fix.
 #include "node/end_cause.hpp"
 
 #include <gtest/gtest.h>

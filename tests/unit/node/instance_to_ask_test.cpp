@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a question to a service goes to somebody who can answer it now, and to this node if that can.
-// Method: the names of a group, as nodes see them in this life and the next.
+// Goal: a request to a service goes to an instance that can answer now, preferably on the local node.
+// Method: nodes look up the names of a group in their first and second incarnations.
 #include "node/instance_to_ask.hpp"
 
 #include <gtest/gtest.h>
@@ -12,20 +12,20 @@ namespace {
 
 class instance_to_ask_test : public testing::Test {
  protected:
-  /// By the first life of that node.
+  /// Registers `name` for the first incarnation of `node`.
   void serve(const std::string& name, std::uint32_t node) {
-    tell(members::command{members::join{{node, 1}, {}, {}}});
-    tell(members::command{members::ready{{node, 1}}});
-    tell(names::command{names::claim{name, {node, 1}, 1}});
+    apply(members::command{members::join{{node, 1}, {}, {}}});
+    apply(members::command{members::ready{{node, 1}}});
+    apply(names::command{names::claim{name, {node, 1}, 1}});
   }
   [[nodiscard]] std::string asked_by(const node_life& self) const {
     return instance_to_ask(group_.names(), "till", self);
   }
 
  private:
-  void tell(const group_command& what) {
+  void apply(const group_command& request) {
     group_changes changes;
-    (void)group_.apply(what, changes);
+    (void)group_.apply(request, changes);
   }
 
   membership_group group_;

@@ -10,7 +10,7 @@
 
 namespace bulwark::test {
 
-/// Whether a log in this folder writes past the cache; only then does it reuse segments without zeros.
+/// Returns whether a log in this folder can use direct I/O. Only then does it reuse segments without zeroing.
 inline bool has_direct_io(const std::filesystem::path& folder) {
   const auto path = folder / ("bulwark-probe-" + std::to_string(::getpid()));
   const auto probe = consensus::system_files().overwrite(path, 4096);

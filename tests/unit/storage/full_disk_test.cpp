@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a disk without room is no broken disk: the log refuses what does not fit, loses nothing that it took,
-// and goes on by itself once there is room; also where writing over zeros needs room, and where only a sync
-// finds out.
-// Method: a simulated disk that copies on write; and a history that is run once per system call, in which
-// that call finds no room. The same log goes on, and in the end the power fails.
+// Goal: a full disk is not treated as broken. The log rejects what does not fit, loses nothing that it has
+// accepted, and resumes once there is space. This also holds where overwriting zeros needs space, and where
+// only a sync reports the error.
+// Method: a simulated disk copies on write. A history is run once per system call, with that call failing for
+// lack of space. The same log continues, and finally the power fails.
 #include <gtest/gtest.h>
 
 #include <cerrno>
@@ -19,7 +19,7 @@ using namespace consensus;
 constexpr std::uint64_t slots_in_use = 20;
 const std::vector groups_in_use{group_id{1}, group_id{2}};
 
-/// None if the append returned.
+/// Returns the failure of the append, or nullopt if it succeeded.
 std::optional<log_failure> refusal_of(log_store& log, const std::vector<group_record>& batch) {
   try {
     log.append(batch);
@@ -37,18 +37,20 @@ TEST(full_disk, that_copies_on_write_refuses_appends_into_zeros_and_takes_them_o
     options.background = background;
     log_model model;
     std::optional<file_log_store> log{options};
-    std::uint64_t at = 1;
-    const auto next_batch = [&at] { return std::vector{entry_record(at, 1, std::string(300, 'c'))}; };
+    std::uint64_t next_slot = 1;
+    const auto next_batch = [&next_slot] {
+      return std::vector{entry_record(next_slot, 1, std::string(300, 'c'))};
+    };
     for (int round = 0; round < 3; ++round) {
-      for (int i = 0; i < 7; ++i, ++at) {
+      for (int i = 0; i < 7; ++i, ++next_slot) {
         log->append(next_batch());
         model.apply(next_batch());
       }
       disk.set_capacity(0);
       for (int attempt = 0; attempt < 3; ++attempt) {
-        const auto why = refusal_of(*log, next_batch());
-        ASSERT_TRUE(why) << "acknowledged without room";
-        EXPECT_EQ(why->code(), log_error::no_space) << why->what();
+        const auto rejection = refusal_of(*log, next_batch());
+        ASSERT_TRUE(rejection) << "acknowledged without room";
+        EXPECT_EQ(rejection->code(), log_error::no_space) << rejection->what();
       }
       EXPECT_EQ(read_back(*log, {main_group}, 100), model) << "while the disk is full";
       disk.set_capacity(UINT64_MAX);
@@ -62,12 +64,12 @@ TEST(full_disk, that_copies_on_write_refuses_appends_into_zeros_and_takes_them_o
   }
 }
 
-/// Appends random batches to one log; one that is refused is tried again, or gives way to another one.
-struct patient_history {
+/// Appends random batches to one log. A rejected batch is retried or replaced by another.
+struct retrying_history {
   std::mt19937_64 random;
   log_model done;
 
-  void live(simulated_disk& disk, int appends) {
+  void run(simulated_disk& disk, int appends) {
     std::optional<file_log_store> log;
     for (int attempt = 0; !log; ++attempt) {
       ASSERT_LT(attempt, 3) << "it does not open although there is room again";
@@ -80,10 +82,10 @@ struct patient_history {
     for (int i = 0; i < appends; ++i) {
       auto batch = random_batch(random, slots_in_use, 2, i % 7 == 6 ? 12'000 : 900);
       for (int attempt = 0;; ++attempt) {
-        const auto why = refusal_of(*log, batch);
-        if (!why) break;
-        ASSERT_LT(attempt, 3) << "it does not go on although there is room again: " << why->what();
-        ASSERT_TRUE(may_pass(why->code())) << why->what();
+        const auto rejection = refusal_of(*log, batch);
+        if (!rejection) break;
+        ASSERT_LT(attempt, 3) << "it does not go on although there is room again: " << rejection->what();
+        ASSERT_TRUE(may_pass(rejection->code())) << rejection->what();
         if (random() % 2 == 0) batch = random_batch(random, slots_in_use, 2, 900);
       }
       done.apply(batch);
@@ -97,21 +99,21 @@ TEST(full_disk, is_survived_by_the_same_log_whichever_call_finds_no_room) {
   for (const int error : {ENOSPC, EDQUOT, EROFS})
     for (std::uint64_t seed = 1; seed <= 2; ++seed) {
       simulated_disk without_faults;
-      patient_history{std::mt19937_64{seed}, {}}.live(without_faults, appends);
+      retrying_history{std::mt19937_64{seed}, {}}.run(without_faults, appends);
       for (std::uint64_t call = 0; call < without_faults.calls(); ++call) {
         SCOPED_TRACE("error " + std::to_string(error) + " seed " + std::to_string(seed) + " call " +
                      std::to_string(call));
         simulated_disk disk;
         disk.fail_call(call, error);
         disk.fail_call(call + 1 + call % 3, error);
-        patient_history story{std::mt19937_64{seed}, {}};
-        ASSERT_NO_FATAL_FAILURE(story.live(disk, appends));
+        retrying_history workload{std::mt19937_64{seed}, {}};
+        ASSERT_NO_FATAL_FAILURE(workload.run(disk, appends));
         // Whatever a failed sync dropped is gone now.
         disk.cut_power_at(disk.calls());
         EXPECT_THROW(disk.sync_directory(log_directory), power_failed);
         disk.restore_power(call);
         file_log_store log{log_options_on(disk)};
-        ASSERT_EQ(read_back(log, groups_in_use, slots_in_use), readable(story.done));
+        ASSERT_EQ(read_back(log, groups_in_use, slots_in_use), readable(workload.done));
       }
     }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a file that is written past the page cache holds what was written, whatever blocks that touches.
-// Method: seeded writes to real files, compared with a string; sizes that direct I/O takes, and others.
+// Goal: a file that is written with direct I/O holds what was written, whichever blocks the writes touch.
+// Method: seeded writes to real files, with aligned and unaligned sizes, are compared with a string.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -23,8 +23,8 @@ class overwritten_file : public testing::Test {
     write_all_at(*system_files().open(path, open_mode::create), std::string(bytes, 'o'), 0);
   }
 
-  static std::string contents_of(const std::filesystem::path& one) {
-    return read_all(*system_files().open(one, open_mode::read));
+  static std::string contents_of(const std::filesystem::path& file_path) {
+    return read_all(*system_files().open(file_path, open_mode::read));
   }
 
   const std::filesystem::path folder =
@@ -43,12 +43,12 @@ TEST_F(overwritten_file, holds_what_was_written_wherever_that_begins_and_ends) {
       write_all_at(*file, std::string_view{model}.substr(0, 100), 0);
       write_all_at(*file, std::string_view{model}.substr(100), 100);
       for (std::size_t step = 0, end = 0; step < 40; ++step) {
-        const auto at = (random() % 3 == 0 ? random() : end) % bytes;
-        const auto most = std::min(bytes - at, random() % 8 == 0 ? bytes : std::size_t{6000});
-        const std::string data(1 + random() % most, static_cast<char>(random() % 4));
-        write_all_at(*file, data, at);
-        model.replace(at, data.size(), data);
-        end = at + data.size();
+        const auto offset = (random() % 3 == 0 ? random() : end) % bytes;
+        const auto size_max = std::min(bytes - offset, random() % 8 == 0 ? bytes : std::size_t{6000});
+        const std::string data(1 + random() % size_max, static_cast<char>(random() % 4));
+        write_all_at(*file, data, offset);
+        model.replace(offset, data.size(), data);
+        end = offset + data.size();
         ASSERT_TRUE(contents_of(path) == model) << bytes << " over " << old_bytes << ", step " << step;
       }
       file->sync();
@@ -64,12 +64,12 @@ TEST_F(overwritten_file, takes_bytes_that_are_aligned_in_memory_whether_or_not_t
   const auto file = system_files().overwrite(path, model.size());
   write_all_at(*file, model, 0);
   char next = 'a';
-  for (const std::size_t at : {0u, 4096u, 100u, 8092u}) {
+  for (const std::size_t offset : {0u, 4096u, 100u, 8092u}) {
     for (const std::size_t size : {8192u, 100u, 4096u, 3996u}) {
       std::fill_n(source->begin(), size, next++);
-      write_all_at(*file, {source->data(), size}, at);
-      model.replace(at, size, source->data(), size);
-      ASSERT_TRUE(contents_of(path) == model) << size << " at " << at;
+      write_all_at(*file, {source->data(), size}, offset);
+      model.replace(offset, size, source->data(), size);
+      ASSERT_TRUE(contents_of(path) == model) << size << " at " << offset;
     }
   }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a segment that is written over an earlier one, without zeros between, tells a torn append from a
-// damaged one as surely as a zeroed one does, and is like one of those once it is full.
-// Method: a busy log on the simulated disk; each append is torn and damaged in seeded ways; the power and the
-// room fail at each call. The same log on the files of this machine.
+// Goal: a segment that overwrites an earlier one without zeroing distinguishes a torn append from corruption
+// as reliably as a zeroed segment, and looks like a zeroed segment once it is full.
+// Method: a busy log runs on the simulated disk. Each append is torn and corrupted in seeded ways, and each
+// call meets a power failure and a full disk. The same log also runs on real files.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -31,7 +31,7 @@ file_log_options busy_options(simulated_disk& disk) {
   return options;
 }
 
-/// Appends values of all kinds: many sectors of them are zeros, or the same as stood there before.
+/// Appends varied values. Many of their sectors are zeros, or equal to the bytes that they overwrite.
 class busy_log {
  public:
   busy_log(const file_log_options& options, std::uint64_t seed)
@@ -44,15 +44,15 @@ class busy_log {
   void append(std::size_t bytes) {
     std::string value(bytes, random_() % 4 == 0 ? '\0' : 'x');
     if (random_() % 3 == 0)
-      for (auto& one : value) one = static_cast<char>(random_());
+      for (auto& byte : value) byte = static_cast<char>(random_());
     log_.append(std::vector{entry_record(last_ + 1, 1, std::move(value)), chosen_to(last_ + 1)});
     ++last_;
   }
   void save_at_times() {
     if (last_ % 20 == 0) save(log_, last_);
   }
-  /// False if it takes too long.
-  bool go_on_until_reused() {
+  /// Returns false if no segment is reused within 1000 appends.
+  bool append_until_reused() {
     for (const auto latest = last_ + 1000; last_ < latest; save_at_times()) {
       append();
       if (decode_segment_header(contents_of(tail())).value_or(segment_header{}).reused) return true;
@@ -84,50 +84,55 @@ scan_result scan(std::string_view contents) {
   return scan_segment(contents, header_of(contents), [](std::string_view, std::uint64_t) {});
 }
 
-/// Calls `look` with a reused segment before and behind each of many appends.
-template <class Look>
-void for_appends(std::uint64_t seed, Look look) {
+/// Calls `check` with the contents of a reused segment before and after each of many appends.
+template <class Check>
+void for_appends(std::uint64_t seed, Check check) {
   simulated_disk disk;
   busy_log log{busy_options(disk), seed};
   for (int seen = 0; seen < 60 && !testing::Test::HasFailure(); log.save_at_times()) {
-    ASSERT_TRUE(log.go_on_until_reused());
+    ASSERT_TRUE(log.append_until_reused());
     const auto tail = log.tail();
     const auto before = log.contents_of(tail);
     log.append();
     if (log.tail() != tail) continue;
     ++seen;
-    look(before, log.contents_of(tail));
+    check(before, log.contents_of(tail));
   }
 }
 
 void expect_torn_or_whole(const std::string& before, const std::string& after, std::mt19937_64& random) {
   const auto begin = scan(before).end, end = scan(after).end;
   const auto first = begin / sector_bytes, count = zeros_end(header_of(after), end) / sector_bytes - first;
-  // Each sector alone is lost, then all from each on, then any.
-  for (std::uint64_t way = 0; way < 3 * count; ++way) {
+  // First each single sector is lost, then each suffix of the sectors, and then random sectors.
+  for (std::uint64_t variant = 0; variant < 3 * count; ++variant) {
+    const auto is_lost = [&](std::uint64_t sector) {
+      if (variant < count) return sector == variant;
+      if (variant < 2 * count) return sector >= variant - count;
+      return random() % 2 == 0;
+    };
     auto torn = after;
     for (std::uint64_t i = 0; i < count; ++i)
-      if (way < count ? i == way : way < 2 * count ? i >= way - count : random() % 2 == 0)
+      if (is_lost(i))
         torn.replace((first + i) * sector_bytes, sector_bytes, before, (first + i) * sector_bytes,
                      sector_bytes);
     const auto found = scan(torn);
-    ASSERT_EQ(found.damage, "") << "append at " << begin << ", way " << way;
+    ASSERT_EQ(found.damage, "") << "append at " << begin << ", way " << variant;
     ASSERT_EQ(found.end, torn.compare(0, end, after, 0, end) == 0 ? end : begin);
-    ASSERT_EQ(found.torn, torn != before && torn != after) << "append at " << begin << ", way " << way;
+    ASSERT_EQ(found.torn, torn != before && torn != after) << "append at " << begin << ", way " << variant;
   }
 }
 
 void expect_damage_in_each_sector(const std::string& before, const std::string& after,
                                   std::mt19937_64& random) {
   const auto end = scan(after).end;
-  for (auto at = scan(before).end; at < end; at = (at / sector_bytes + 1) * sector_bytes) {
-    const auto bytes = std::min(end, (at / sector_bytes + 1) * sector_bytes) - at;
+  for (auto offset = scan(before).end; offset < end; offset = (offset / sector_bytes + 1) * sector_bytes) {
+    const auto bytes = std::min(end, (offset / sector_bytes + 1) * sector_bytes) - offset;
     auto flipped = after, garbled = after;
-    auto& one = flipped[at + random() % bytes];
-    one = static_cast<char>(one ^ 1 << random() % 8);
-    for (auto i = at; i < at + bytes; ++i) garbled[i] = static_cast<char>(1 + random() % 255);
-    ASSERT_NE(scan(flipped).damage, "") << "at " << at;
-    ASSERT_NE(scan(garbled).damage, "") << "at " << at;
+    auto& byte = flipped[offset + random() % bytes];
+    byte = static_cast<char>(byte ^ 1 << random() % 8);
+    for (auto i = offset; i < offset + bytes; ++i) garbled[i] = static_cast<char>(1 + random() % 255);
+    ASSERT_NE(scan(flipped).damage, "") << "at " << offset;
+    ASSERT_NE(scan(garbled).damage, "") << "at " << offset;
   }
 }
 
@@ -151,15 +156,15 @@ TEST(reused_segments, other_bytes_in_the_last_append_are_damage_whatever_it_hold
 TEST(reused_segments, hold_old_bytes_only_while_they_are_the_last) {
   simulated_disk disk;
   busy_log log{busy_options(disk), 1};
-  ASSERT_TRUE(log.go_on_until_reused());
+  ASSERT_TRUE(log.append_until_reused());
   const auto reused = log.tail();
-  const auto is_zeros_behind_its_end = [&] {
+  const auto is_zeroed_after_end = [&] {
     const auto contents = log.contents_of(reused);
     return contents.find_first_not_of('\0', scan(contents).end) == std::string::npos;
   };
-  EXPECT_FALSE(is_zeros_behind_its_end());
+  EXPECT_FALSE(is_zeroed_after_end());
   while (log.tail() == reused) log.append();
-  EXPECT_TRUE(is_zeros_behind_its_end()) << "earlier releases take anything else for damage";
+  EXPECT_TRUE(is_zeroed_after_end()) << "earlier releases take anything else for damage";
 }
 
 TEST(reused_segments, are_zeroed_for_an_append_that_needs_the_room_of_their_prints) {
@@ -169,7 +174,7 @@ TEST(reused_segments, are_zeroed_for_an_append_that_needs_the_room_of_their_prin
   {
     busy_log log{options, 1};
     for (int i = 0; i < 20; ++i) {
-      ASSERT_TRUE(log.go_on_until_reused());
+      ASSERT_TRUE(log.append_until_reused());
       log.append(capacity - 1000);
       ASSERT_FALSE(header_of(log.contents_of(log.tail())).reused);
     }
@@ -183,14 +188,14 @@ TEST(reused_segments, are_zeroed_where_a_write_can_end_within_a_sector) {
   simulated_disk disk;
   const auto options = busy_options(disk);
   disk.tear_between_sectors(false);
-  EXPECT_FALSE(busy_log(options, 1).go_on_until_reused());
+  EXPECT_FALSE(busy_log(options, 1).append_until_reused());
 }
 
-/// The fault comes so many calls behind the first append to a reused segment. Returns the durable slot.
+/// Injects the fault `calls` calls after the first append to a reused segment. Returns the last durable slot.
 template <class Fault>
-std::uint64_t live_until(simulated_disk& disk, std::uint64_t calls, Fault fault) {
+std::uint64_t run_with_fault(simulated_disk& disk, std::uint64_t calls, Fault fault) {
   busy_log log{busy_options(disk), calls};
-  EXPECT_TRUE(log.go_on_until_reused());
+  EXPECT_TRUE(log.append_until_reused());
   fault(disk.calls() + calls);
   try {
     for (const auto until = disk.calls() + calls + 40; disk.calls() < until;) {
@@ -206,7 +211,7 @@ std::uint64_t live_until(simulated_disk& disk, std::uint64_t calls, Fault fault)
   return log.last();
 }
 
-std::uint64_t found_behind_a_power_cut(simulated_disk& disk, std::uint64_t seed) {
+std::uint64_t last_slot_after_power_cut(simulated_disk& disk, std::uint64_t seed) {
   disk.restore_power(seed);
   file_log_store log{log_options_on(disk)};
   return expect_whole(log);
@@ -216,8 +221,8 @@ TEST(reused_segments, nothing_is_lost_and_nothing_old_comes_back_whenever_the_po
   for (std::uint64_t calls = 0; calls < 200; ++calls) {
     SCOPED_TRACE(calls);
     simulated_disk disk;
-    const auto last = live_until(disk, calls, [&](std::uint64_t call) { disk.cut_power_at(call); });
-    const auto found = found_behind_a_power_cut(disk, calls);
+    const auto last = run_with_fault(disk, calls, [&](std::uint64_t call) { disk.cut_power_at(call); });
+    const auto found = last_slot_after_power_cut(disk, calls);
     ASSERT_TRUE(found == last || found == last + 1) << found << " behind " << last;
   }
 }
@@ -226,8 +231,8 @@ TEST(reused_segments, the_log_goes_on_whichever_call_finds_no_room) {
   for (std::uint64_t calls = 0; calls < 200; ++calls) {
     SCOPED_TRACE(calls);
     simulated_disk disk;
-    const auto last = live_until(disk, calls, [&](std::uint64_t call) { disk.fail_call(call, ENOSPC); });
-    ASSERT_EQ(found_behind_a_power_cut(disk, calls), last);
+    const auto last = run_with_fault(disk, calls, [&](std::uint64_t call) { disk.fail_call(call, ENOSPC); });
+    ASSERT_EQ(last_slot_after_power_cut(disk, calls), last);
   }
 }
 
@@ -250,9 +255,9 @@ TEST_F(reused_files, are_whole_to_an_inspector_and_to_the_next_life) {
   {
     busy_log log{options, 1};
     for (int i = 0; i < 100; ++i, log.save_at_times()) {
-      ASSERT_TRUE(log.go_on_until_reused());
-      log_visitor nobody;
-      ASSERT_FALSE(inspect_log(options.directory, nobody).torn);
+      ASSERT_TRUE(log.append_until_reused());
+      log_visitor no_op_visitor;
+      ASSERT_FALSE(inspect_log(options.directory, no_op_visitor).torn);
     }
     last = log.last();
   }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a busy log makes new segments of those that it needs no more, loses nothing by that, and gives their
-// room back once it is calm. Method: a log with its thread on a simulated disk, whose power fails at each
-// call.
+// Goal: a busy log recycles obsolete segments without losing data, and frees them once it is idle.
+// Method: a log with a background thread runs on a simulated disk, whose power fails at each call.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -15,14 +14,14 @@ namespace {
 using namespace consensus;
 using namespace std::chrono_literals;
 
-file_log_options with_its_thread(simulated_disk& disk) {
+file_log_options background_options(simulated_disk& disk) {
   auto options = log_options_on(disk);
   options.background = true;
   return options;
 }
 
-/// `last`: the slot that is durable.
-void live_busily(log_store& log, std::uint64_t& last) {
+/// Appends entries and saves snapshots. `last` tracks the last durable slot.
+void run_busy_log(log_store& log, std::uint64_t& last) {
   while (last < 60) {
     fill(log, last + 1, last + 1);
     if (++last % 12 == 0) save(log, last);
@@ -31,22 +30,22 @@ void live_busily(log_store& log, std::uint64_t& last) {
 
 TEST(spent_segments, become_new_ones_and_are_removed_once_the_log_is_calm) {
   simulated_disk disk;
-  file_log_store log{with_its_thread(disk)};
+  file_log_store log{background_options(disk)};
   std::uint64_t last = 0;
-  live_busily(log, last);
+  run_busy_log(log, last);
   EXPECT_GT(disk.overwritten(), 0u);
   EXPECT_EQ(expect_whole(log), last);
-  for (const auto latest = std::chrono::steady_clock::now() + 30s; unfinished_on(disk) > 1;
+  for (const auto deadline = std::chrono::steady_clock::now() + 30s; unfinished_on(disk) > 1;
        std::this_thread::sleep_for(20ms))
-    ASSERT_LT(std::chrono::steady_clock::now(), latest) << "one is the next";
+    ASSERT_LT(std::chrono::steady_clock::now(), deadline) << "one is the next";
 }
 
 TEST(spent_segments, do_not_outlast_the_log) {
   simulated_disk disk;
   {
-    file_log_store log{with_its_thread(disk)};
+    file_log_store log{background_options(disk)};
     std::uint64_t last = 0;
-    live_busily(log, last);
+    run_busy_log(log, last);
   }
   EXPECT_LE(unfinished_on(disk), 1u);
 }
@@ -58,8 +57,8 @@ TEST(spent_segments, nothing_is_lost_and_nothing_old_comes_back_whenever_the_pow
     disk.cut_power_at(call);
     last = 0;
     try {
-      file_log_store log{with_its_thread(disk)};
-      live_busily(log, last);
+      file_log_store log{background_options(disk)};
+      run_busy_log(log, last);
     } catch (const power_failed&) {
     }
     disk.restore_power(call);
