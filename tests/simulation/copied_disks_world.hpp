@@ -148,8 +148,8 @@ class copied_disks_world final : public member_observer {
                     });
   }
 
-  void on_send(member& by, consensus::envelope message) override {
-    const auto& sender = static_cast<copied_machine&>(by);
+  void on_send(member& source, consensus::envelope message) override {
+    const auto& sender = static_cast<copied_machine&>(source);
     const auto session = sender.sessions.find(message.to);
     if (session == sender.sessions.end()) return;
     later(*session->second, [&sender, message](member& receiver, instant now) {
@@ -163,14 +163,14 @@ class copied_disks_world final : public member_observer {
   void on_answer(member&, const consensus::answer& answer, instant) override {
     if (answer.result == consensus::outcome::done) ++acknowledged;
   }
-  void on_durable(member& by, const std::vector<consensus::record>&) override {
-    static_cast<copied_machine&>(by).has_written = true;
+  void on_durable(member& source, const std::vector<consensus::record>&) override {
+    static_cast<copied_machine&>(source).has_written = true;
   }
-  void on_fetch(member& by, const consensus::fetch& range) override {
-    later(by, [range](member& machine, instant now) { machine.read(range, now); });
+  void on_fetch(member& source, const consensus::fetch& range) override {
+    later(source, [range](member& machine, instant now) { machine.read(range, now); });
   }
-  void on_disk_work(member& by, std::function<void(member&, instant)> work) override {
-    later(by, std::move(work));
+  void on_disk_work(member& source, std::function<void(member&, instant)> work) override {
+    later(source, std::move(work));
   }
   bool disk_has_room(member&) override { return true; }
   bool on_query(member&, std::function<void(member&, instant)>) override { return false; }

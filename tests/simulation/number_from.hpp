@@ -6,10 +6,10 @@
 
 namespace bulwark::test {
 
-/// What that variable of the environment says.
-inline std::uint64_t number_from(const char* name, std::uint64_t otherwise) {
+/// Returns the number in the environment variable `name`, or `fallback` if it is not set.
+inline std::uint64_t number_from(const char* name, std::uint64_t fallback) {
   const auto* text = std::getenv(name);
-  return text ? std::strtoull(text, nullptr, 10) : otherwise;
+  return text ? std::strtoull(text, nullptr, 10) : fallback;
 }
 
 }  // namespace bulwark::test

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: where nothing fails, handing the lead over and changing who votes leaves no write in doubt.
-// Method: simulated groups on a calm network, whose nodes stand still for moments as on a crowded machine,
-//       under writes at every node. BULWARK_SEED=N traces one seed, BULWARK_SEEDS=N runs that many.
+// Goal: without failures, leadership transfers and voter changes leave no write with an unknown outcome.
+// Method: simulated groups take writes at every node on a reliable network, while nodes pause briefly as on a
+// busy machine. BULWARK_SEED=N traces one seed, and BULWARK_SEEDS=N runs N seeds.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -26,8 +26,8 @@ void change_something(simulated_cluster& cluster) {
   if (!known) return cluster.change_group(*leader, {0, change_kind::add, cluster.id_of(other), {}, {}});
   if (cluster.random().below(3) == 0) return cluster.transfer_leadership(*leader, other);
   change_members wanted{0, change_kind::assign, {}, {}, {}};
-  for (const auto& one : cluster.group_of(*leader).nodes)
-    if (one.votes != (one.id == known->id)) wanted.voters.push_back(one.id);
+  for (const auto& node : cluster.group_of(*leader).nodes)
+    if (node.votes != (node.id == known->id)) wanted.voters.push_back(node.id);
   cluster.change_group(*leader, wanted);
 }
 
@@ -36,18 +36,18 @@ std::uint64_t writes_done(std::uint64_t seed, bool trace) {
   std::size_t open = 0;
   std::uint64_t done = 0;
   simulated_cluster cluster{seed, trace};
-  const auto answered = [&](const answer& what) {
+  const auto answered = [&](const answer& response) {
     --open;
-    done += what.result == outcome::done ? 1 : 0;
-    cluster.found().expect(what.result != outcome::unknown, "a write is in doubt");
+    done += response.result == outcome::done ? 1 : 0;
+    cluster.found().expect(response.result != outcome::unknown, "a write is in doubt");
   };
   cluster.calm_network();
   cluster.run(2s);
   for (std::size_t step = 0; step < 400; ++step) {
     if (open < clients) {
       ++open;
-      const auto which = cluster.random().below(cluster.size());
-      cluster.request(which, request_kind::write, "r0 " + std::to_string(step), answered);
+      const auto index = cluster.random().below(cluster.size());
+      cluster.request(index, request_kind::write, "r0 " + std::to_string(step), answered);
     }
     if (step % 10 == 0) change_something(cluster);
     if (step % 10 == 5) cluster.pause(step / 10 % cluster.size(), cluster.draw(100ms));
@@ -59,7 +59,10 @@ std::uint64_t writes_done(std::uint64_t seed, bool trace) {
 }
 
 TEST(planned_changes, leave_no_write_in_doubt) {
-  if (const auto only = number_from("BULWARK_SEED", 0)) return void(writes_done(only, true));
+  if (const auto only = number_from("BULWARK_SEED", 0)) {
+    writes_done(only, true);
+    return;
+  }
   const auto seeds = number_from("BULWARK_SEEDS", sized(50, 200));
   std::uint64_t done = 0;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) done += writes_done(seed, false);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: each rule of the log's time holds by itself, also those that only make its bounds tight.
-// Method: nodes with clocks of their own stamp and apply the entries of one log, in an order given by hand.
+// Goal: each rule of log time holds in isolation, including the rules that only tighten its bounds.
+// Method: nodes with separate clocks stamp and apply the entries of one log, in a scripted order.
 #include "bulwark/kv/core/log_clock.hpp"
 
 #include <gmock/gmock.h>
@@ -16,11 +16,11 @@ using namespace std::chrono_literals;
 
 constexpr std::int64_t year_ms = 31'536'000'000;
 
-auto between(std::int64_t least, std::int64_t most) {
-  return testing::AllOf(testing::Ge(least), testing::Le(most));
+auto between(std::int64_t low, std::int64_t high) {
+  return testing::AllOf(testing::Ge(low), testing::Le(high));
 }
 
-/// `a` leads, and its time runs; `b` and `c` have asked the time. The log stands at 0.
+/// Initially `a` leads with a running log clock, `b` and `c` have asked for the time, and log time is 0.
 class time_of_the_log : public testing::Test {
  protected:
   struct node {
@@ -34,34 +34,34 @@ class time_of_the_log : public testing::Test {
     log.push_back({});
     write(a);
     start = write(a);
-    for (auto* one : {&b, &c}) ask(*one, a);
+    for (auto* follower_node : {&b, &c}) ask(*follower_node, a);
   }
 
-  [[nodiscard]] clock_reading clocks(const node& of) const {
-    return {instant{1h * of.follower.life() + std::chrono::floor<duration>(now * of.rate)},
-            50 * year_ms + now / 1ms + of.wall_error};
+  [[nodiscard]] clock_reading clocks(const node& owner) const {
+    return {instant{1h * owner.follower.life() + std::chrono::floor<duration>(now * owner.rate)},
+            50 * year_ms + now / 1ms + owner.wall_error};
   }
-  time_stamp stamp(node& by) { return by.follower.stamp(clocks(by)); }
-  /// These two return the time behind the entry.
-  std::int64_t append(const time_stamp& what) {
+  time_stamp stamp(node& writer) { return writer.follower.stamp(clocks(writer)); }
+  /// append() and write() return the log time after the new entry.
+  std::int64_t append(const time_stamp& entry_stamp) {
     auto next = log.back();
-    next.take(what, log.size() > 1);
+    next.take(entry_stamp, log.size() > 1);
     log.push_back(next);
     return log.back().time - start;
   }
-  std::int64_t write(node& by) {
-    const auto time = append(stamp(by));
-    apply(by);
+  std::int64_t write(node& writer) {
+    const auto time = append(stamp(writer));
+    apply(writer);
     return time;
   }
-  void apply(node& at) {
-    while (at.applied + 1 < log.size()) at.follower.saw(log[++at.applied], clocks(at).steady);
+  void apply(node& target) {
+    while (target.applied + 1 < log.size()) target.follower.saw(log[++target.applied], clocks(target).steady);
   }
-  void ask(node& who, node& leader) {
-    apply(who);
+  void ask(node& requester, node& leader) {
+    apply(requester);
     write(leader);
-    who.follower.anchor();
-    apply(who);
+    requester.follower.anchor();
+    apply(requester);
   }
 
   duration now{};
@@ -104,14 +104,20 @@ TEST_F(time_of_the_log, is_carried_through_an_idle_minute_by_the_next_leader) {
 
 TEST_F(time_of_the_log, does_not_leap_by_what_a_fast_follower_has_gained_in_a_day) {
   b.rate = 1.0009;
-  for (; now < 24h; now += clock_follower::silence_max) write(a), apply(b);
+  for (; now < 24h; now += clock_follower::silence_max) {
+    write(a);
+    apply(b);
+  }
   const auto locked = write(a);
   EXPECT_EQ(write(b), locked) << "although it has not seen the lock";
 }
 
 TEST_F(time_of_the_log, forgets_that_the_clock_of_a_follower_was_slewed) {
   b.rate = 1.05;
-  for (; now < 100s; now += 100ms) write(a), apply(b);
+  for (; now < 100s; now += 100ms) {
+    write(a);
+    apply(b);
+  }
   const auto locked = write(a);
   apply(b);
   EXPECT_EQ(write(b), locked);
@@ -159,7 +165,8 @@ TEST_F(time_of_the_log, does_not_leap_by_who_has_missed_a_leader) {
 }
 
 TEST_F(time_of_the_log, is_asked_for_again_by_who_may_have_heard_late_of_a_new_leader) {
-  write(b), write(b);
+  write(b);
+  write(b);
   now += 1min;
   apply(c);
   EXPECT_FALSE(c.follower.is_anchored());
@@ -171,28 +178,28 @@ TEST_F(time_of_the_log, is_asked_for_again_by_who_may_have_heard_late_of_a_new_l
 
 TEST_F(time_of_the_log, goes_by_the_wall_clock_after_all_were_off_and_only_once) {
   now += 24h;
-  node again{clock_follower{4}};
-  apply(again);
-  EXPECT_THAT(again.follower.reckon(clocks(again)) - start, between(86'399'999, 86'400'000));
-  const auto woke = write(again);
+  node restarted{clock_follower{4}};
+  apply(restarted);
+  EXPECT_THAT(restarted.follower.reckon(clocks(restarted)) - start, between(86'399'999, 86'400'000));
+  const auto woke = write(restarted);
   EXPECT_THAT(woke, between(86'399'999 - log_clock::wall_slack, 86'400'000));
-  again.wall_error = year_ms;
-  EXPECT_EQ(write(again), woke);
+  restarted.wall_error = year_ms;
+  EXPECT_EQ(write(restarted), woke);
 }
 
 TEST_F(time_of_the_log, goes_on_where_it_stood_if_the_wall_clock_is_behind_after_all_were_off) {
-  node again{clock_follower{4}, 1, -year_ms};
+  node restarted{clock_follower{4}, 1, -year_ms};
   now += 1h;
-  apply(again);
-  EXPECT_EQ(write(again), 0);
+  apply(restarted);
+  EXPECT_EQ(write(restarted), 0);
   now += 1s;
-  EXPECT_EQ(write(again), 1000);
+  EXPECT_EQ(write(restarted), 1000);
 }
 
 TEST_F(time_of_the_log, does_not_go_by_the_wall_clock_of_a_restarted_node_that_has_asked) {
-  node again{clock_follower{4}, 1, year_ms};
-  ask(again, a);
-  EXPECT_EQ(write(again), 0);
+  node restarted{clock_follower{4}, 1, year_ms};
+  ask(restarted, a);
+  EXPECT_EQ(write(restarted), 0);
 }
 
 TEST_F(time_of_the_log, does_not_count_from_an_old_stamp_after_all_were_off) {
@@ -200,9 +207,9 @@ TEST_F(time_of_the_log, does_not_count_from_an_old_stamp_after_all_were_off) {
   now += 3s;
   const auto locked = write(a);
   append(waiting);
-  node again{clock_follower{4}};
-  apply(again);
-  EXPECT_EQ(write(again), locked);
+  node restarted{clock_follower{4}};
+  apply(restarted);
+  EXPECT_EQ(write(restarted), locked);
 }
 
 TEST_F(time_of_the_log, wants_an_entry_when_a_key_ends_or_after_a_minute) {
@@ -211,14 +218,14 @@ TEST_F(time_of_the_log, wants_an_entry_when_a_key_ends_or_after_a_minute) {
 }
 
 TEST_F(time_of_the_log, takes_any_numbers_without_overflow) {
-  constexpr auto most = std::numeric_limits<std::int64_t>::max();
-  for (const auto time : {most, -most, most})
-    for (const auto wall : {most, -most}) {
+  constexpr auto largest = std::numeric_limits<std::int64_t>::max();
+  for (const auto time : {largest, -largest, largest})
+    for (const auto wall : {largest, -largest}) {
       const auto before = log.back();
       append({before.life + 1, before.epoch, time, wall, 0, true});
       EXPECT_THAT(log.back().time, between(before.time, std::int64_t{1} << 50));
-      EXPECT_GT(log.back().to_wall(most), 0);
-      EXPECT_LT(log.back().from_wall(-most), 0);
+      EXPECT_GT(log.back().to_wall(largest), 0);
+      EXPECT_LT(log.back().from_wall(-largest), 0);
     }
 }
 

@@ -11,74 +11,74 @@
 
 namespace bulwark::test {
 
-/// By how much a steady clock may be wrong; two of them differ by less than 1/1024.
+/// The maximum drift of a steady clock. The rates of two clocks differ by less than 1/1024.
 inline constexpr double steady_drift = 0.00048;
 
-/// Where one life of a node stands, in true time.
-struct standpoint {
+/// The progress of one incarnation of a node, in true time.
+struct node_position {
   std::uint64_t life = 0;
   instant now{};
-  duration wall_error{};    ///< how far its wall clock is ahead
-  std::size_t applied = 0;  ///< commands
-  instant applied_at{};     ///< the last of them
-  bool is_cold = true;      ///< it has applied nothing that it has stamped, and no tick that it has asked for
+  duration wall_error{};    ///< How far its wall clock is ahead.
+  std::size_t applied = 0;  ///< The number of applied commands.
+  instant applied_at{};     ///< When it applied the last command.
+  bool is_cold = true;      ///< It has applied no command that it stamped, and no tick that it requested.
 };
 
-/// Holds the ends of keys against true time, within the bounds of docs/protocol.md#the-time-of-the-log. It
-/// knows who stamped and applied what when, and nothing of what the clock of the log says.
+/// Checks the expiry of keys against true time, within the bounds of docs/protocol.md#log-time. It knows when
+/// each node stamped and applied each command, but never reads the log clock.
 class time_checker {
  public:
   explicit time_checker(violations& found) : found_{found} {}
 
-  /// A client sends a write; the number is for the other calls.
-  std::size_t on_sent(instant now, duration to_live);
+  /// Records that a client sends a write. Returns the number that identifies the write in the other calls.
+  std::size_t on_sent(instant now, duration ttl);
 
   /// The next command of the log is applied for the first time.
-  void on_logged(const standpoint& stamper);
+  void on_logged(const node_position& stamper);
   /// That command has set the key.
   void on_set(std::size_t write, instant now);
-  /// The key is still there behind that command.
+  /// The key still exists after that command.
   void on_kept(std::size_t write);
-  /// A node has applied commands, or a snapshot, behind the first `before`.
-  void on_advanced(const standpoint& node, std::size_t before);
+  /// A node that had applied `before` commands has applied more, or a snapshot.
+  void on_advanced(const node_position& node, std::size_t before);
 
-  void on_shown(std::size_t write, const standpoint& reader);
-  /// Whether that is too early is checked; `how` is for the complaint.
-  void on_gone(std::size_t write, instant now, const std::string& how);
+  void on_shown(std::size_t write, const node_position& reader);
+  /// Checks that the key has not expired early. `observation` goes into the text of a violation.
+  void on_gone(std::size_t write, instant now, const std::string& observation);
 
-  /// Its client may count on the key.
+  /// Returns whether the writer may still rely on the key.
   [[nodiscard]] bool has_time_left(std::size_t write, instant now) const;
   [[nodiscard]] std::size_t logged() const { return log_.size(); }
-  /// How often each thing happened.
+  /// Returns how often each event occurred.
   std::map<std::string, std::uint64_t>& seen() { return seen_; }
 
  private:
   struct logged_command {
-    std::uint64_t life = 0;   ///< that stamped it
-    std::size_t first = 0;    ///< of the commands that this life has stamped in a row
-    bool is_running = false;  ///< one of them was stamped when the first had been applied there
-    instant stands_for{};     ///< the log has counted the time up to here, but for what is lost
+    std::uint64_t life = 0;   ///< The incarnation that stamped the command.
+    std::size_t first = 0;    ///< The first of the consecutive commands that this incarnation stamped.
+    bool is_running = false;  ///< The incarnation stamped one of them after it had applied the first.
+    instant stands_for{};     ///< The log has counted time up to this instant, except for `lost_`.
   };
   struct timed_write {
     instant sent{};
-    duration to_live{};
+    duration ttl{};
     instant set = instant::max();
     duration lost_before{}, gained_before{};
   };
 
-  void take_over(const standpoint& stamper);
-  /// How far the reckoning of a node may be behind, if it knows the latest leader.
-  [[nodiscard]] duration lag_of(const standpoint& node) const;
-  [[nodiscard]] duration lag_by_wall(const standpoint& node) const;
-  void expect_in_time(std::size_t write, instant now, duration lag, const std::string& how);
+  void take_over(const node_position& stamper);
+  /// Returns how far a node's estimate of log time may lag, if it knows the latest leader.
+  [[nodiscard]] duration lag_of(const node_position& node) const;
+  [[nodiscard]] duration lag_by_wall(const node_position& node) const;
+  void expect_in_time(std::size_t write, instant now, duration lag, const std::string& observation);
 
   violations& found_;
   std::vector<logged_command> log_;
   std::vector<timed_write> writes_;
-  duration lost_{};    ///< at most, by all changes of the leader
-  duration gained_{};  ///< at most, by cold leaders whose wall clocks were ahead
-  /// The errors of the wall clocks that the log may go by.
-  duration wall_least_{}, wall_most_{};
+  duration lost_{};    ///< Upper bound of the time lost by all leader changes.
+  duration gained_{};  ///< Upper bound of the time gained by cold leaders whose wall clocks were ahead.
+  /// The range of errors of the wall clocks that the log may rely on.
+  duration wall_error_min_{}, wall_error_max_{};
   std::map<std::string, std::uint64_t> seen_;
 };
 

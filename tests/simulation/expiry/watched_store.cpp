@@ -12,7 +12,7 @@ using consensus::bytes;
 
 namespace {
 
-constexpr std::int64_t wall_at_first = 1'800'000'000'000;
+constexpr std::int64_t initial_wall_ms = 1'800'000'000'000;
 
 }  // namespace
 
@@ -38,17 +38,17 @@ kv::clock_reading watched_store::read_clocks() const {
   const auto passed = clocks_stand_at_.value_or(watch_.group.now()).time_since_epoch();
   return {
       instant{clocks_.steady_ahead + std::chrono::floor<duration>(passed * clocks_.steady_rate)},
-      wall_at_first + std::chrono::floor<std::chrono::milliseconds>(passed + *clocks_.wall_error).count()};
+      initial_wall_ms + std::chrono::floor<std::chrono::milliseconds>(passed + *clocks_.wall_error).count()};
 }
 
-standpoint watched_store::here() const {
+node_position watched_store::position() const {
   return {clocks_.life, watch_.group.now(), *clocks_.wall_error, applied_, applied_at_, is_cold_};
 }
 
 void watched_store::stamp(bytes& batch) {
   store_.stamp(batch);
   auto stamp = kv::batch_reader{batch}.header().stamp;
-  watch_.stamps.emplace(std::pair{stamp.life, stamp.salt}, here());
+  watch_.stamps.emplace(std::pair{stamp.life, stamp.salt}, position());
   switch (watch_.rule) {
     case clock_rule::leader_goes_by_its_wall_clock: stamp.time = stamp.wall; break;
     case clock_rule::each_new_leader_trusts_its_wall_clock: stamp.trusts_wall = true; break;
@@ -67,12 +67,12 @@ bytes watched_store::apply(const bytes& batch) {
   kv::command_id id{};
   std::vector<std::string_view> arguments;
   in.next(id, arguments);
-  auto taken = batch;
-  if (watch_.rule == clock_rule::each_replica_stamps_for_itself) store_.stamp(taken);
-  auto answer = store_.apply(taken);
+  auto stamped = batch;
+  if (watch_.rule == clock_rule::each_replica_stamps_for_itself) store_.stamp(stamped);
+  auto answer = store_.apply(stamped);
   if (applied_ == watch_.checker.logged()) {
     watch_.checker.on_logged(watch_.stamps.at({stamp.life, stamp.salt}));
-    look_at_keys(arguments.at(0));
+    check_keys(arguments.at(0));
   }
   if (id == kv::command_id::tick && arguments.at(0) == std::to_string(life())) is_cold_ = false;
   advance_to(applied_ + 1);
@@ -81,17 +81,20 @@ bytes watched_store::apply(const bytes& batch) {
   return answer;
 }
 
-void watched_store::look_at_keys(std::string_view key) {
+void watched_store::check_keys(std::string_view key) {
   const auto write_in = [this](std::string_view name) -> std::optional<std::size_t> {
     const auto* found = store_.keys().look(name);
     if (!found || found->has_ended(store_.state().clock.time)) return std::nullopt;
     return std::stoull(std::string{found->value()});
   };
   const auto now = watch_.group.now();
-  std::erase_if(watch_.living, [&](const auto& one) {
-    const bool is_gone = write_in(one.first) != one.second;
-    is_gone ? watch_.checker.on_gone(one.second, now, "has left the state")
-            : watch_.checker.on_kept(one.second);
+  std::erase_if(watch_.living, [&](const auto& entry) {
+    const bool is_gone = write_in(entry.first) != entry.second;
+    if (is_gone) {
+      watch_.checker.on_gone(entry.second, now, "has left the state");
+    } else {
+      watch_.checker.on_kept(entry.second);
+    }
     return is_gone;
   });
   if (const auto write = write_in(key); write && watch_.living.emplace(key, *write).second)
@@ -102,14 +105,14 @@ void watched_store::advance_to(std::size_t applied) {
   const auto before = std::exchange(applied_, applied);
   applied_at_ = watch_.group.now();
   if (store_.state().clock.life == life()) is_cold_ = false;
-  watch_.checker.on_advanced(here(), before);
+  watch_.checker.on_advanced(position(), before);
 }
 
 bytes watched_store::query(const bytes& batch) const {
   if (watch_.rule == clock_rule::reads_go_by_the_last_entry) clocks_stand_at_ = applied_at_;
   auto answer = store_.query(batch);
   clocks_stand_at_.reset();
-  if (const auto write = write_shown_in(answer)) watch_.checker.on_shown(*write, here());
+  if (const auto write = write_shown_in(answer)) watch_.checker.on_shown(*write, position());
   return answer;
 }
 

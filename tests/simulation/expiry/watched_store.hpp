@@ -14,7 +14,7 @@
 
 namespace bulwark::test {
 
-/// What may be planted, to show that the checks find it.
+/// The correct rule, and the bugs that can be planted to show that the checks detect them.
 enum class clock_rule {
   sound,
   leader_goes_by_its_wall_clock,
@@ -25,16 +25,16 @@ enum class clock_rule {
   each_replica_stamps_for_itself,
 };
 
-/// What the stores of one world have in common.
+/// The state that the stores of one world share.
 struct store_watch {
   simulated_cluster& group;
   time_checker checker;
   clock_rule rule = clock_rule::sound;
-  std::map<std::pair<std::uint64_t, std::uint32_t>, standpoint> stamps{};  ///< by life and salt
-  std::map<std::string, std::size_t> living{};                             ///< keys, and their writes
+  std::map<std::pair<std::uint64_t, std::uint32_t>, node_position> stamps{};  ///< By incarnation and salt.
+  std::map<std::string, std::size_t> living{};                                ///< The write of each live key.
 };
 
-/// The clocks of a node in one life.
+/// The clocks of one incarnation of a node.
 struct node_clocks {
   std::uint64_t life = 0;
   duration steady_ahead{};
@@ -42,12 +42,12 @@ struct node_clocks {
   const duration* wall_error = nullptr;
 };
 
-/// The number of the write whose value is the one reply in this answer.
+/// Returns the number of the write whose value is the only reply in `answer`.
 [[nodiscard]] std::optional<std::size_t> write_shown_in(std::string_view answer);
 
-/// The real machine of the store, of which the checker is told all. It writes a digest of its whole state
-/// into the registers, by which the simulated cluster compares replicas at equal slots. A batch has one
-/// command, and a value is the number of its write.
+/// Wraps the store's real state machine, and reports every call to the checker. It writes a digest of its
+/// whole state into the registers, which the simulated cluster uses to compare replicas at equal slots. Each
+/// batch has one command, and each value is the number of its write.
 class watched_store final : public consensus::state_machine {
  public:
   watched_store(store_watch& watch, node_clocks clocks, std::unique_ptr<consensus::state_machine> registers);
@@ -64,11 +64,11 @@ class watched_store final : public consensus::state_machine {
 
  private:
   [[nodiscard]] kv::clock_reading read_clocks() const;
-  [[nodiscard]] standpoint here() const;
+  [[nodiscard]] node_position position() const;
   [[nodiscard]] std::string digest() const;
   void advance_to(std::size_t applied);
-  /// Behind a command that nobody has applied before, which may have set that key.
-  void look_at_keys(std::string_view key);
+  /// Checks all live keys after the first application of a command, which may have set `key`.
+  void check_keys(std::string_view key);
 
   store_watch& watch_;
   node_clocks clocks_;

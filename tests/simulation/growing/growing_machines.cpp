@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What a machine of a growing world does by itself: joining, and the turns of its membership_reconciler and
-// its greeter.
+// The actions that a simulated machine takes by itself: joining, membership reconciliation and peer
+// discovery.
 #include <algorithm>
 
 #include "enrollment/registry_machine.hpp"
@@ -25,99 +25,101 @@ std::string name_of(const controller_step& step) {
     case controller_step::kind::take_out: return "take out";
     case controller_step::kind::tell: break;
   }
-  return step.told.what == command::kind::release  ? "release"
-         : step.told.what == command::kind::forget ? "forget"
-                                                   : "replace";
+  if (step.told.what == command::kind::release) return "release";
+  return step.told.what == command::kind::forget ? "forget" : "replace";
 }
 
 }  // namespace
 
-void growing_world::start(machine& one) {
-  if (one.own || !one.saved || one.saved->is_retired) return;
-  auto& at = one.saved->known.nodes.at(one.number()).at;
-  const bool has_moved = at.address != one.address;
-  if (has_moved) at = {at.version + 1, one.address, one.zone};
-  one.own = std::make_shared<node::local_registry>(options_, *one.saved);
-  one.keeper.rest();
-  one.busy_until = one.greets_at = one.heard_at = {};
-  group_.restart(one.which());
+void growing_world::start(machine& host) {
+  if (host.registry || !host.saved || host.saved->is_retired) return;
+  auto& location = host.saved->known.nodes.at(host.number()).at;
+  const bool has_moved = location.address != host.address;
+  if (has_moved) location = {location.version + 1, host.address, host.zone};
+  host.registry = std::make_shared<node::local_registry>(options_, *host.saved);
+  host.controller.rest();
+  host.busy_until = host.discovery_due = host.health_due = {};
+  group_.restart(host.which());
   follow_links();
-  if (has_moved || group_.member_at(one.which()).life() == 1)
-    passes(has_moved ? "move" : "first start", &one);
+  if (has_moved || group_.member_at(host.which()).life() == 1)
+    on_step(has_moved ? "move" : "first start", &host);
 }
 
-void growing_world::kill(machine& one) {
-  ++one.life;
-  if (!std::exchange(one.own, {})) return;
-  group_.crash(one.which(), false);
-  group_.at(dice_.below(2) == 0 ? 0ms : group_.draw(200ms), [this] { follow_links(); });
-  group_.at(group_.draw(sometimes(4) ? 4s : 500ms), [this, &one] { start(one); });
+void growing_world::kill(machine& host) {
+  ++host.life;
+  if (!std::exchange(host.registry, {})) return;
+  group_.crash(host.which(), false);
+  group_.at(random_.below(2) == 0 ? 0ms : group_.draw(200ms), [this] { follow_links(); });
+  group_.at(group_.draw(sometimes(4) ? 4s : 500ms), [this, &host] { start(host); });
 }
 
-void growing_world::take_turn(machine& one) {
-  if (!one.saved) return ask_to_join(one);
-  if (!one.own || group_.is_paused(one.which())) return;
-  one.saved = *one.own->file();
-  if (one.saved->is_retired) {
-    group_.found().expect(log_.has_ended(one.number()), "a node stops for good that is not retired");
+void growing_world::take_turn(machine& host) {
+  if (!host.saved) return ask_to_join(host);
+  if (!host.registry || group_.is_paused(host.which())) return;
+  host.saved = *host.registry->file();
+  if (host.saved->is_retired) {
+    group_.found().expect(log_.has_ended(host.number()), "a node stops for good that is not retired");
     ++seen_["a retired node stops"];
-    return kill(one);
+    return kill(host);
   }
-  greet_the_missed(one);
-  if (group_.now() >= one.busy_until) speak(one);
+  discover_peers(host);
+  if (group_.now() >= host.busy_until) reconcile(host);
 }
 
-void growing_world::ask_to_join(machine& one) {
-  auto* door = any_running();
-  if (one.is_gone || !door || group_.now() < one.busy_until) return;
-  one.busy_until = group_.now() + 1s;
+void growing_world::ask_to_join(machine& host) {
+  auto* seed_node = any_running();
+  if (host.is_gone || !seed_node || group_.now() < host.busy_until) return;
+  host.busy_until = group_.now() + 1s;
   const command wanted{
-      .what = command::kind::admit, .token = one.key, .key = one.key, .at = {0, one.address, one.zone}};
-  tell(*door, {{"command", wanted}}, [this, &one, door, life = one.life](const enrolment::verdict& made) {
-    if (made.why != refusal::none || one.life != life || one.saved) return;
-    group_.found().expect(!numbered(made.node), "a number was given twice");
-    cluster::node_file file{.id = made.node, .known = door->own->file()->known};
-    for (const auto& voter : group_.group_of(door->which()).nodes)
-      if (voter.votes && number(voter.id) != file.id) file.first_voters.push_back(number(voter.id));
-    if (file.first_voters.empty() || !file.known.nodes.contains(file.id)) return;
-    file.known.nodes.at(file.id).at = {1, one.address, one.zone};
-    one.saved = std::move(file);
-    group_.at(group_.draw(sometimes(10) ? 15s : 50ms), [this, &one] { start(one); });
-  });
-  passes("admit", &one);
+      .what = command::kind::admit, .token = host.key, .key = host.key, .at = {0, host.address, host.zone}};
+  submit(*seed_node, {{"command", wanted}},
+         [this, &host, seed_node, life = host.life](const enrolment::verdict& result) {
+           if (result.why != refusal::none || host.life != life || host.saved) return;
+           group_.found().expect(!numbered(result.node), "a number was given twice");
+           cluster::node_file file{.id = result.node, .known = seed_node->registry->file()->known};
+           for (const auto& voter : group_.group_of(seed_node->which()).nodes)
+             if (voter.votes && number(voter.id) != file.id) file.first_voters.push_back(number(voter.id));
+           if (file.first_voters.empty() || !file.known.nodes.contains(file.id)) return;
+           file.known.nodes.at(file.id).at = {1, host.address, host.zone};
+           host.saved = std::move(file);
+           group_.at(group_.draw(sometimes(10) ? 15s : 50ms), [this, &host] { start(host); });
+         });
+  on_step("admit", &host);
 }
 
-void growing_world::speak(machine& one) {
-  const auto status = group_.member_at(one.which()).core().status();
+void growing_world::reconcile(machine& host) {
+  const auto status = group_.member_at(host.which()).core().status();
   const bool leads = status.role == consensus::replica_role::leader;
-  if (!leads) one.keeper.rest();
-  if (one.own->applied().revision == 0) {
-    if (leads) tell(one, {{"found", one.saved->known}});
-    one.busy_until = group_.now() + 200ms;
-  } else if (const auto news = one.own->announcement(); news && status.leader != consensus::ballot{}) {
-    tell(one, {{"command", *news}});
-    one.busy_until = group_.now() + 200ms;
-    passes("announce", &one);
+  if (!leads) host.controller.rest();
+  if (host.registry->applied().revision == 0) {
+    if (leads) submit(host, {{"found", host.saved->known}});
+    host.busy_until = group_.now() + 200ms;
+  } else if (const auto announcement = host.registry->announcement();
+             announcement && status.leader != consensus::ballot{}) {
+    submit(host, {{"command", *announcement}});
+    host.busy_until = group_.now() + 200ms;
+    on_step("announce", &host);
   } else if (leads) {
-    lead(one);
+    lead(host);
   }
 }
 
-void growing_world::lead(machine& one) {
+void growing_world::lead(machine& host) {
   using health = enrolment::registry_controller::health;
-  if (group_.now() >= one.heard_at) {
-    one.heard_at = group_.now() + (sometimes(20) ? group_.draw(1s) : 0s);
+  if (group_.now() >= host.health_due) {
+    host.health_due = group_.now() + (sometimes(20) ? group_.draw(1s) : 0s);
     for (const auto& other : machines_)
-      if (other.saved) one.heard_of[other.number()] = is_linked(one, other) ? health::up : health::down;
+      if (other.saved) host.peer_health[other.number()] = is_linked(host, other) ? health::up : health::down;
   }
-  voter_keeper::situation how{one.heard_of, {}, {}};
-  for (const auto& node : group_.group_of(one.which()).nodes)
-    (node.votes ? how.voters : how.learners).push_back(number(node.id));
-  if (const auto step = one.keeper.next(one.own->applied(), how, one.number(), group_.now()))
-    take(one, *step);
+  voter_keeper::situation situation{host.peer_health, {}, {}};
+  for (const auto& node : group_.group_of(host.which()).nodes)
+    (node.votes ? situation.voters : situation.learners).push_back(number(node.id));
+  if (const auto step =
+          host.controller.next(host.registry->applied(), situation, host.number(), group_.now()))
+    execute(host, *step);
 }
 
-void growing_world::take(machine& leader, const controller_step& step) {
+void growing_world::execute(machine& leader, const controller_step& step) {
   leader.busy_until = group_.now() + group_.draw(200ms);
   consensus::change_members change{.node = node_id{step.node}, .address = {}};
   auto concerned = step.node;
@@ -126,50 +128,56 @@ void growing_world::take(machine& leader, const controller_step& step) {
     if (!group_.group_of(leader.which()).is_voter(node_id{voter}) || concerned == 0) concerned = voter;
   }
   if (step.what == controller_step::kind::tell) {
-    tell(leader, {{"command", step.told}});
+    submit(leader, {{"command", step.told}});
   } else if (step.what == controller_step::kind::hand_over) {
     group_.transfer_leadership(leader.which(), step.node - 1);
   } else {
-    change.kind = step.what == controller_step::kind::take_in  ? change_kind::add
-                  : step.what == controller_step::kind::assign ? change_kind::assign
-                                                               : change_kind::remove;
+    if (step.what == controller_step::kind::take_in) {
+      change.kind = change_kind::add;
+    } else if (step.what == controller_step::kind::assign) {
+      change.kind = change_kind::assign;
+    } else {
+      change.kind = change_kind::remove;
+    }
     group_.change_group(leader.which(), change);
   }
-  passes(name_of(step), numbered(concerned));
+  on_step(name_of(step), numbered(concerned));
 }
 
-/// Once all is calm each node has been given `--join`, with a name of all that run.
-void growing_world::greet_the_missed(machine& one) {
-  if (group_.now() < one.greets_at) return;
-  one.greets_at = group_.now() + 250ms;
+/// Once the faults have stopped, each node acts as if its `--join` named all running nodes.
+void growing_world::discover_peers(machine& host) {
+  if (group_.now() < host.discovery_due) return;
+  host.discovery_due = group_.now() + 250ms;
   bool misses = false;
-  for (const auto& [node, address] : one.own->peers()) {
-    const auto* meant = numbered(node);
-    if (meant && is_linked(one, *meant)) continue;
+  for (const auto& [node, address] : host.registry->peers()) {
+    const auto* expected = numbered(node);
+    if (expected && is_linked(host, *expected)) continue;
     misses = true;
-    if (auto* there = running_at(to_string(address)); there && there == meant) greet(one, *there);
+    if (auto* actual = running_at(to_string(address)); actual && actual == expected) contact(host, *actual);
   }
-  if (auto* named = is_calm_ && misses ? any_running() : nullptr; named && named != &one) greet(one, *named);
+  if (auto* named = is_calm_ && misses ? any_running() : nullptr; named && named != &host)
+    contact(host, *named);
 }
 
-void growing_world::greet(machine& one, machine& other) {
-  const auto knows = [](const machine& at, const machine& whom) {
-    return cluster::objection_to(at.own->file()->known, whom.number(), whom.key).empty();
+void growing_world::contact(machine& host, machine& other) {
+  const auto knows = [](const machine& observer, const machine& peer) {
+    return cluster::objection_to(observer.registry->file()->known, peer.number(), peer.key).empty();
   };
-  const auto exchange = [&one, &other] {
-    other.own->hear(one.own->file()->known);
-    one.own->hear(other.own->file()->known);
+  const auto exchange = [&host, &other] {
+    other.registry->hear(host.registry->file()->known);
+    host.registry->hear(other.registry->file()->known);
   };
-  if (!reaches(one, other) || one.own->file()->known.is_retired(other.number())) return;
-  if (knows(other, one)) return exchange();
+  if (!reaches(host, other) || host.registry->file()->known.is_retired(other.number())) return;
+  if (knows(other, host)) return exchange();
   const bool has_no_leader = group_.member_at(other.which()).core().status().leader == consensus::ballot{};
-  if (has_no_leader && one.number() > other.own->file()->known.highest) return exchange();
-  tell(other, nlohmann::json::object(), [=, this, &one, &other, life = one.life](const enrolment::verdict&) {
-    if (one.life != life) return;
-    if (knows(other, one)) return exchange();
-    ++seen_["a node is turned away"];
-    one.own->note_turned_away();
-  });
+  if (has_no_leader && host.number() > other.registry->file()->known.highest) return exchange();
+  submit(other, nlohmann::json::object(),
+         [=, this, &host, &other, life = host.life](const enrolment::verdict&) {
+           if (host.life != life) return;
+           if (knows(other, host)) return exchange();
+           ++seen_["a node is turned away"];
+           host.registry->note_turned_away();
+         });
 }
 
 void growing_world::follow_links() {
@@ -179,29 +187,30 @@ void growing_world::follow_links() {
                       numbered(high) && numbered(low) && is_linked(*numbered(high), *numbered(low)));
 }
 
-void growing_world::tell(machine& at, nlohmann::json what, verdict_taker then) {
-  const auto kind = what.empty() ? consensus::request_kind::read : consensus::request_kind::write;
-  if (!what.empty()) what["told"] = ++told_;
-  group_.request(at.which(), kind, node::register_request(what),
-                 [&at, then = std::move(then)](const consensus::answer& got) {
-                   if (got.result != consensus::outcome::done) return;
-                   if (const auto made = at.own->take_reply(got.reply); made && then) then(*made);
+void growing_world::submit(machine& target, nlohmann::json request, verdict_callback on_verdict) {
+  const auto kind = request.empty() ? consensus::request_kind::read : consensus::request_kind::write;
+  if (!request.empty()) request["told"] = ++submitted_;
+  group_.request(target.which(), kind, node::register_request(request),
+                 [&target, on_verdict = std::move(on_verdict)](const consensus::answer& response) {
+                   if (response.result != consensus::outcome::done) return;
+                   if (const auto result = target.registry->take_reply(response.reply); result && on_verdict)
+                     on_verdict(*result);
                  });
 }
 
-bool growing_world::reaches(const machine& one, const machine& other) const {
-  return one.own && other.own && std::max(one.cut_off_until, other.cut_off_until) <= group_.now();
+bool growing_world::reaches(const machine& host, const machine& other) const {
+  return host.registry && other.registry && std::max(host.cut_off_until, other.cut_off_until) <= group_.now();
 }
 
-/// The higher number dials, and each asks its register who the other is.
-bool growing_world::is_linked(const machine& one, const machine& other) const {
-  if (!reaches(one, other)) return false;
-  const auto& low = one.number() < other.number() ? one : other;
-  const auto& high = &low == &one ? other : one;
-  const auto file = high.own->file();
+/// The node with the higher number dials, and each side looks the other up in its registry.
+bool growing_world::is_linked(const machine& host, const machine& other) const {
+  if (!reaches(host, other)) return false;
+  const auto& low = host.number() < other.number() ? host : other;
+  const auto& high = &low == &host ? other : host;
+  const auto file = high.registry->file();
   const auto dialled = file->known.nodes.find(low.number());
   return dialled != file->known.nodes.end() && dialled->second.at.address == low.address &&
-         low.own->file()->known.nodes.contains(high.number());
+         low.registry->file()->known.nodes.contains(high.number());
 }
 
 growing_world::machine* growing_world::numbered(std::uint32_t node) {
@@ -211,7 +220,7 @@ growing_world::machine* growing_world::numbered(std::uint32_t node) {
 
 growing_world::machine* growing_world::running_at(const std::string& address) {
   const auto found = std::ranges::find(machines_, address, &machine::address);
-  return found == machines_.end() || !found->own ? nullptr : &*found;
+  return found == machines_.end() || !found->registry ? nullptr : &*found;
 }
 
 }  // namespace bulwark::test

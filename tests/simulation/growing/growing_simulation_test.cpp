@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: whoever is killed at whichever step of joining, moving and leaving, the group keeps its promises, and
-// each node is in or out in the end. Method: deterministic simulation, one world per seed.
-// BULWARK_SEED=N traces one seed, BULWARK_SEEDS=N runs that many in each shard.
+// Goal: whichever node is killed at any step of joining, moving or leaving, the group keeps its guarantees,
+// and each node ends up either fully joined or fully removed.
+// Method: a deterministic simulation runs one world per seed. BULWARK_SEED=N traces one seed, and
+// BULWARK_SEEDS=N runs N seeds in each shard.
 #include <gtest/gtest.h>
 
 #include <cstdio>
@@ -26,16 +27,16 @@ TEST_P(growing_simulation, each_node_is_in_or_out_in_the_end) {
   for (auto seed = first; seed < first + count; ++seed) {
     growing_world world{seed, false};
     EXPECT_EQ(world.run(), "") << "BULWARK_SEED=" << seed;
-    for (const auto& [what, times] : world.seen()) seen[what] += times;
+    for (const auto& [event, times] : world.seen()) seen[event] += times;
   }
-  for (const auto& [what, times] : seen) std::printf("%8ju  %s\n", std::uintmax_t{times}, what.c_str());
+  for (const auto& [event, times] : seen) std::printf("%8ju  %s\n", std::uintmax_t{times}, event.c_str());
   if (count < 50) return;
   for (const std::string step : {"admit", "first start", "announce", "take in", "assign", "move", "leave",
                                  "hand over", "release", "take out", "forget", "replace"})
-    for (const auto* whom : {": the node is killed", ": the leader is killed"})
-      EXPECT_GT(seen[step + whom], 0U) << step << whom;
-  for (const auto* what : {"all move at once", "a node is turned away", "a snapshot is installed"})
-    EXPECT_GT(seen[what], 0U) << what;
+    for (const auto* victim : {": the node is killed", ": the leader is killed"})
+      EXPECT_GT(seen[step + victim], 0U) << step << victim;
+  for (const auto* event : {"all move at once", "a node is turned away", "a snapshot is installed"})
+    EXPECT_GT(seen[event], 0U) << event;
 }
 
 INSTANTIATE_TEST_SUITE_P(shard, growing_simulation, testing::Range<std::uint64_t>(0, 2));

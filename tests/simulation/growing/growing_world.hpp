@@ -16,18 +16,19 @@
 
 namespace bulwark::test {
 
-/// Machines join a simulated group, move and leave, under load; the node concerned or the leader is killed
-/// right behind any step of that. The replicas, the register in their log, each node's own copy of it and the
-/// keeper are the real ones. Who is up is what the leader has a link to, told late at times: membership has a
-/// simulation of its own.
+/// Machines join a simulated group, move and leave, under load. The affected node or the leader may be killed
+/// right after any step. The replicas, the node registry in their log, each node's local copy of it and the
+/// registry controller are real. A node counts as up if the leader has a link to it, which the leader
+/// sometimes learns late. Membership has a simulation of its own.
 class growing_world {
  public:
   growing_world(std::uint64_t seed, bool trace);
 
-  /// Empty if no promise was broken, and each node is in or out in the end.
+  /// Returns the first violation, or an empty string if all guarantees held and each node ended up joined or
+  /// removed.
   [[nodiscard]] std::string run();
 
-  /// How often each thing happened, like "release: the leader is killed".
+  /// Returns how often each event occurred, such as "release: the leader is killed".
   [[nodiscard]] const std::map<std::string, std::uint64_t>& seen() const { return seen_; }
 
  private:
@@ -35,64 +36,66 @@ class growing_world {
     std::string key;
     std::string address;
     std::string zone;
-    std::optional<cluster::node_file> saved{};    ///< none: it has not heard of a number
-    std::shared_ptr<node::local_registry> own{};  ///< while its node runs
-    enrolment::registry_controller keeper{std::chrono::seconds{1}};
-    std::map<std::uint32_t, enrolment::registry_controller::health> heard_of{};
-    instant heard_at{};
-    instant busy_until{};  ///< with a step, or with asking to join
-    instant greets_at{};
+    std::optional<cluster::node_file> saved{};         ///< Empty until the machine has a node number.
+    std::shared_ptr<node::local_registry> registry{};  ///< Set while its node runs.
+    enrolment::registry_controller controller{std::chrono::seconds{1}};
+    std::map<std::uint32_t, enrolment::registry_controller::health> peer_health{};
+    instant health_due{};
+    instant busy_until{};  ///< A step or a join request is in progress until then.
+    instant discovery_due{};
     instant cut_off_until{};
     std::uint64_t life = 0;
-    bool is_gone = false;  ///< for good
+    bool is_gone = false;  ///< The machine will never come back.
 
     [[nodiscard]] std::uint32_t number() const { return saved ? saved->id : 0; }
     [[nodiscard]] std::size_t which() const { return saved->id - 1; }
   };
-  using verdict_taker = std::function<void(const enrolment::verdict&)>;
+  using verdict_callback = std::function<void(const enrolment::verdict&)>;
 
-  // What a machine does by itself: growing_machines.cpp.
-  void start(machine& one);
-  void kill(machine& one);
-  void take_turn(machine& one);
-  void ask_to_join(machine& one);
-  void speak(machine& one);
-  void lead(machine& one);
-  void take(machine& leader, const enrolment::controller_step& step);
-  void greet_the_missed(machine& one);
-  void greet(machine& one, machine& other);
+  // The actions of a machine are defined in growing_machines.cpp.
+  void start(machine& host);
+  void kill(machine& host);
+  void take_turn(machine& host);
+  void ask_to_join(machine& host);
+  void reconcile(machine& host);
+  void lead(machine& host);
+  void execute(machine& leader, const enrolment::controller_step& step);
+  void discover_peers(machine& host);
+  void contact(machine& host, machine& other);
   void follow_links();
-  /// As local_registry::tell(); `then` is not called if the group does not answer.
-  void tell(machine& at, nlohmann::json what, verdict_taker then = {});
-  [[nodiscard]] bool reaches(const machine& one, const machine& other) const;
-  [[nodiscard]] bool is_linked(const machine& one, const machine& other) const;
+  /// Submits a request to the node registry as a real node does. `on_verdict` is not called if the group does
+  /// not respond.
+  void submit(machine& target, nlohmann::json request, verdict_callback on_verdict = {});
+  [[nodiscard]] bool reaches(const machine& host, const machine& other) const;
+  [[nodiscard]] bool is_linked(const machine& host, const machine& other) const;
   [[nodiscard]] machine* numbered(std::uint32_t node);
   [[nodiscard]] machine* running_at(const std::string& address);
 
-  // What people and faults do: growing_world.cpp.
-  std::unique_ptr<consensus::state_machine> with_registry(std::size_t which,
+  // The actions of operators, and the faults, are defined in growing_world.cpp.
+  std::unique_ptr<consensus::state_machine> with_registry(std::size_t index,
                                                           std::unique_ptr<consensus::state_machine> service);
   void found();
   void turn();
   void operate();
   void disturb();
-  void move(machine& one);
-  /// One of these steps is under way for that machine, which may be null.
-  void passes(const std::string& step, machine* concerned);
+  void move(machine& host);
+  /// Called when a step starts for `concerned`, which may be null. Sometimes kills that machine or the
+  /// leader.
+  void on_step(const std::string& step, machine* concerned);
   [[nodiscard]] std::string unfinished();
   void prove_that_it_serves();
   [[nodiscard]] machine* any_running();
-  bool sometimes(std::uint64_t one_in) { return !is_calm_ && dice_.below(one_in) == 0; }
+  bool sometimes(std::uint64_t one_in) { return !is_calm_ && random_.below(one_in) == 0; }
   std::string new_address() { return "m" + std::to_string(++addresses_) + ":7000"; }
 
   const node::node_options options_{};
-  random_stream dice_;
+  random_stream random_;
   simulated_cluster group_;
   std::deque<machine> machines_;
-  enrolment::node_registry log_;  ///< the latest that any replica has applied
+  enrolment::node_registry log_;  ///< The latest revision that any replica has applied.
   std::map<std::string, std::uint64_t> seen_;
   std::uint64_t addresses_ = 0;
-  std::uint64_t told_ = 0;
+  std::uint64_t submitted_ = 0;
   bool is_calm_ = false;
 };
 

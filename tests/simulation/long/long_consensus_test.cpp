@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a group that has worked for long works like one that has just begun: it answers everything, does
-// nothing twice, and counts nothing that is over.
-// Method: simulated groups in which time and network cost nothing, with bounds so low that whatever is left
-// behind by each round fills them within the test. Counted are writes, leaderships, restarts, members and
+// Goal: a group that has run for a long time works like a new one. It answers every request, applies nothing
+// twice, and releases the resources of finished work.
+// Method: simulated groups have no network or disk latency, and limits so low that any leak per round reaches
+// them during the test. The rounds consist of writes, leader changes, restarts, membership changes and
 // snapshots.
 #include <gtest/gtest.h>
 
@@ -15,18 +15,18 @@ using namespace consensus;
 using namespace std::chrono_literals;
 
 TEST(long_consensus, a_follower_forwards_more_writes_under_one_leadership_than_are_remembered) {
-  long_group group{3, 0, [](replica_options& one) {
-                     one.waiting_commands = 300;
-                     one.waiting_bytes = 10'000;
-                     one.snapshot_entries = 5000;
+  long_group group{3, 0, [](replica_options& options) {
+                     options.waiting_commands = 300;
+                     options.waiting_bytes = 10'000;
+                     options.snapshot_entries = 5000;
                    }};
   ASSERT_TRUE(group.await_leader());
-  const auto asker = group.follower();
-  constexpr std::uint64_t at_once = 250;
+  const auto forwarder = group.follower();
+  constexpr std::uint64_t writes_per_round = 250;
   std::uint64_t messages_at_first = 0;
   while (group.asked() < 150'000) {
     const auto before = group.messages();
-    for (std::uint64_t i = 0; i < at_once; ++i) group.write(asker);
+    for (std::uint64_t i = 0; i < writes_per_round; ++i) group.write(forwarder);
     group.settle();
     ASSERT_EQ(group.leftovers(), "") << "after " + std::to_string(group.asked()) + " writes";
     const auto sent = group.messages() - before;
@@ -36,13 +36,13 @@ TEST(long_consensus, a_follower_forwards_more_writes_under_one_leadership_than_a
   }
   EXPECT_EQ(group.outcomes(outcome::done), group.asked());
   EXPECT_EQ(group.leaderships(), 1U);
-  // Nothing but the cache of the last ones is still in memory.
+  // Only the cache of the latest entries is still in memory.
   for (std::size_t i = 0; i < group.size(); ++i)
     EXPECT_LE(group.at(i).disk().recover().entries.size(), 1000U);
   EXPECT_EQ(group.divergence(), "");
 }
 
-/// One leadership ends, while all nodes have more to do than goes into a slot.
+/// Ends the current leadership while every node has more requests than fit into a slot.
 void end_leadership(long_group& group, int round) {
   const auto leading = *group.leader();
   switch (round % 4) {
@@ -63,13 +63,13 @@ void end_leadership(long_group& group, int round) {
 
 TEST(long_consensus, thousands_of_leaderships_leave_nothing_behind_at_those_who_led) {
   for (const auto lease : {0ms, 80ms}) {
-    long_group group{3, 0, [lease](replica_options& one) {
-                       one.window = 1;
-                       one.batch_commands = 4;
-                       one.waiting_commands = 60;
-                       one.waiting_bytes = 2500;
-                       one.snapshot_entries = 700;
-                       one.lease = lease;
+    long_group group{3, 0, [lease](replica_options& options) {
+                       options.window = 1;
+                       options.batch_commands = 4;
+                       options.waiting_commands = 60;
+                       options.waiting_bytes = 2500;
+                       options.snapshot_entries = 700;
+                       options.lease = lease;
                      }};
     ASSERT_TRUE(group.await_leader());
     for (int round = 0; round < 1500; ++round) {
@@ -85,7 +85,7 @@ TEST(long_consensus, thousands_of_leaderships_leave_nothing_behind_at_those_who_
       ASSERT_EQ(group.leftovers(), "") << when;
     }
     EXPECT_GT(group.leaderships(), 1000U);
-    // And there is room for as much at once as there was at first.
+    // The group still accepts as many concurrent writes as at the start.
     const auto done = group.outcomes(outcome::done);
     for (int i = 0; i < 60; ++i) group.write(*group.leader());
     group.pass(1s);
@@ -96,18 +96,18 @@ TEST(long_consensus, thousands_of_leaderships_leave_nothing_behind_at_those_who_
 }
 
 TEST(long_consensus, members_come_and_go_by_the_hundred_and_the_last_one_is_as_welcome_as_the_first) {
-  constexpr std::size_t comers = 150;
-  long_group group{3, comers, [](replica_options& one) { one.snapshot_entries = 50; }};
+  constexpr std::size_t newcomers = 150;
+  long_group group{3, newcomers, [](replica_options& options) { options.snapshot_entries = 50; }};
   ASSERT_TRUE(group.await_leader());
-  // The first one stays.
+  // The first member is never replaced.
   std::size_t second = 1, third = 2;
-  for (std::size_t comer = 3; comer < 3 + comers; ++comer) {
-    ASSERT_EQ(group.replace(second, comer), change_outcome::changed)
-        << "n" << comer + 1 << " for n" << second + 1;
-    second = std::exchange(third, comer);
-    for (const auto one : {std::size_t{0}, second, third}) group.write(one);
+  for (std::size_t newcomer = 3; newcomer < 3 + newcomers; ++newcomer) {
+    ASSERT_EQ(group.replace(second, newcomer), change_outcome::changed)
+        << "n" << newcomer + 1 << " for n" << second + 1;
+    second = std::exchange(third, newcomer);
+    for (const auto node : {std::size_t{0}, second, third}) group.write(node);
     group.pass(100ms);
-    ASSERT_EQ(group.leftovers(), "") << "n" + std::to_string(comer + 1);
+    ASSERT_EQ(group.leftovers(), "") << "n" + std::to_string(newcomer + 1);
   }
   EXPECT_EQ(group.outcomes(outcome::done), group.asked());
   EXPECT_EQ(group.divergence(), "");

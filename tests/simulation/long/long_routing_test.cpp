@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a router that has seen many workers, messages and answers come and go has as much room as a new one.
-// Method: random days of a small router with tight bounds, in which everything is finished in the end; tables
-// whose numbers begin right before their highest.
+// Goal: a router that has seen many workers, messages and responses has as much capacity as a new one.
+// Method: a small router with tight limits runs random rounds, each of which finishes all its work. Tables
+// start their numbering just before it wraps around.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -21,10 +21,10 @@ using namespace std::chrono_literals;
 struct long_routing : routing_table_fixture {
   /// Places as many messages as there is room for.
   std::vector<test_meter*> fill() {
-    std::vector<test_meter*> with;
-    for (auto to = place(); to.what == routing_table::verdict::placed; to = place())
-      with.push_back(static_cast<test_meter*>(to.meter));
-    return with;
+    std::vector<test_meter*> used_meters;
+    for (auto placed = place(); placed.what == routing_table::verdict::placed; placed = place())
+      used_meters.push_back(static_cast<test_meter*>(placed.meter));
+    return used_meters;
   }
 };
 
@@ -37,14 +37,14 @@ TEST_F(long_routing, workers_that_left_with_messages_take_no_room_once_these_are
   random_stream random{5};
   for (int day = 0; day < 5000; ++day, now += 1min) {
     table->tick(now);
-    const auto with = fill();
-    ASSERT_EQ(with.size(), 10U) << "day " << day;
+    const auto used_meters = fill();
+    ASSERT_EQ(used_meters.size(), 10U) << "day " << day;
     const auto gone = random.below(3);
     table->leave(ids[gone]);
     const auto left = ids[gone];
     ids.erase(ids.begin() + static_cast<std::ptrdiff_t>(gone));
     join(1, "w" + std::to_string(static_cast<std::uint64_t>(left) % 5));
-    for (auto* one : with) ++(random.below(4) == 0 ? one->failed_ : one->done_);
+    for (auto* used_meter : used_meters) ++(random.below(4) == 0 ? used_meter->failed_ : used_meter->done_);
     if (random.below(3) == 0)
       for (int i = 0; i < 3; ++i) table->failed(ids[0], now);
     meters.erase(meters.begin(), meters.end() - 3);
@@ -64,20 +64,23 @@ TEST(long_waiting_line, has_room_for_as_many_after_a_long_time) {
     for (int day = 0; day < 10'000; ++day) {
       for (int i = 0; i < 20; ++i) ASSERT_FALSE(line.offer(i, rank(), now)) << "day " << day;
       ASSERT_TRUE(line.offer(20, 0, now)) << "day " << day << " takes more than there is room for";
-      std::size_t out = 0;
+      std::size_t removed = 0;
       for (auto left = random.below(15); left > 0; --left)
-        out += line.take_if([](int) { return waiting_line<int>::choice::take; }).has_value() ? 1 : 0;
-      if (random.below(2) == 0) line.put_first(1, rank(), now), --out;
+        removed += line.take_if([](int) { return waiting_line<int>::choice::take; }).has_value() ? 1 : 0;
+      if (random.below(2) == 0) {
+        line.put_first(1, rank(), now);
+        --removed;
+      }
       now += 1s;
-      out += random.below(2) == 0 ? line.expire(now).size() : line.take_all().size();
-      ASSERT_EQ(out, 20U) << "day " << day;
+      removed += random.below(2) == 0 ? line.expire(now).size() : line.take_all().size();
+      ASSERT_EQ(removed, 20U) << "day " << day;
       ASSERT_TRUE(line.empty() && !line.next_deadline()) << "day " << day;
     }
   }
 }
 
 TEST(long_pending_table, numbers_that_come_to_their_end_begin_anew_and_are_told_apart) {
-  // Few rounds before the highest.
+  // The numbers wrap around after a few rounds.
   pending_table<int> table{0xffff'fff0};
   random_stream random{2};
   std::set<std::uint64_t> open, closed;
@@ -113,8 +116,8 @@ TEST(long_complaint_log, has_room_for_new_matters_once_old_ones_rest) {
   complaint_log log{1min, 10};
   instant now{1h};
   for (int day = 0; day < 20'000; ++day, now += 2min)
-    for (int matter = 0; matter < 10; ++matter)
-      ASSERT_EQ(log.note(std::to_string(day) + "/" + std::to_string(matter), now), 0U) << "day " << day;
+    for (int topic = 0; topic < 10; ++topic)
+      ASSERT_EQ(log.note(std::to_string(day) + "/" + std::to_string(topic), now), 0U) << "day " << day;
 }
 
 }  // namespace

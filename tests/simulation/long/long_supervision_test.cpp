@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: supervisors, detectors and the group's list of nodes, names and children work on the thousandth day
-// as on the first, and remember nothing of what is over but what they say they do.
-// Method: the same round again and again, with a clock that leaps; what a round gives at first is what it
-// must give in the end, and counters and saved states are back where they were.
+// Goal: supervisors, detectors and the group's lists of nodes, names and children work on the thousandth day
+// as on the first, and retain no history beyond what they document.
+// Method: the same round is repeated with a simulated clock. The last round must give the same results as the
+// first, and counters and saved states must not grow.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -24,7 +24,7 @@ namespace {
 using namespace std::chrono_literals;
 
 std::vector<std::string> without_generations(std::vector<std::string> orders) {
-  for (auto& one : orders) one.erase(std::min(one.size(), one.find('#')));
+  for (auto& order : orders) order.erase(std::min(order.size(), order.find('#')));
   return orders;
 }
 
@@ -35,14 +35,14 @@ TEST(long_supervision, a_child_that_crashes_now_and_then_is_restarted_for_ever) 
   steady.own_limit = restart_limit{2, 60s};
   plan_run run{flags_of(restart_strategy::rest_for_one, 5), {named("first"), steady, named("last")}};
   run.begin();
-  std::vector<std::string> at_first;
+  std::vector<std::string> baseline;
   run.orders();
   for (int day = 0; day < 20'000; ++day) {
     run.crash(day % 3 == 0 ? "steady" : "last");
     run.advance(40s);
     const auto orders = without_generations(run.orders());
-    if (day == 0) at_first = orders;
-    ASSERT_TRUE(day % 3 != 0 || orders == at_first) << "day " << day;
+    if (day == 0) baseline = orders;
+    ASSERT_TRUE(day % 3 != 0 || orders == baseline) << "day " << day;
     ASSERT_EQ(run.state("steady"), "up") << "day " << day;
     ASSERT_EQ(run.state("last"), "up") << "day " << day;
     run.published.clear();
@@ -94,28 +94,28 @@ TEST(long_supervision, children_of_a_pool_come_and_go_and_leave_nothing) {
 TEST(long_supervision, storms_that_are_over_leave_no_account) {
   storm_filter filter{{.in_full = 3, .period = 10s, .children_max = 8}};
   instant now{1h};
-  std::size_t told_at_first = 0;
+  std::size_t initial_report_count = 0;
   for (int storm = 0; storm < 3000; ++storm) {
-    std::vector<supervision_event> told;
+    std::vector<supervision_event> reported;
     for (int child = 0; child < 12; ++child)
       for (int crash = 0; crash < 9; ++crash) {
         supervision_event event;
         event.kind = event_kind::exited;
         event.path = "w" + std::to_string(storm % 7 + child);
         event.at = now;
-        filter.step(event, told);
+        filter.step(event, reported);
       }
-    for (auto due = filter.next_wakeup(); due; due = filter.next_wakeup()) filter.tick(now = *due, told);
-    if (storm == 0) told_at_first = told.size();
-    ASSERT_EQ(told.size(), told_at_first) << "storm " << storm;
+    for (auto due = filter.next_wakeup(); due; due = filter.next_wakeup()) filter.tick(now = *due, reported);
+    if (storm == 0) initial_report_count = reported.size();
+    ASSERT_EQ(reported.size(), initial_report_count) << "storm " << storm;
     now += 1min;
   }
 }
 
-// -- who is there ------------------------------------------------------------------------------------------
+// -- failure detection and membership --
 
-/// How long a peer that falls silent now is not yet suspect.
-duration patience_with(failure_detector& detector, instant now) {
+/// Returns how long it takes the detector to suspect a peer that falls silent now.
+duration time_to_suspicion(failure_detector& detector, instant now) {
   std::vector<peer_change> changes;
   for (const auto begin = now; now < begin + 10s; now += 1ms) {
     detector.judge(now, changes);
@@ -140,22 +140,22 @@ TEST(long_supervision, a_detector_judges_after_a_month_as_after_a_minute) {
     };
     listen(600);
     auto copy = detector;
-    const auto at_first = patience_with(copy, now);
+    const auto baseline = time_to_suspicion(copy, now);
     for (int month = 0; month < 10; ++month) {
       listen(60'000);
       // Others are watched for a while.
       for (std::uint32_t other = 2; other < 200; ++other) detector.watch({1, other}, now);
       copy = detector;
-      const auto patience = patience_with(copy, now);
-      EXPECT_NEAR(static_cast<double>(patience.count()), static_cast<double>(at_first.count()), 5e6)
+      const auto detection_time = time_to_suspicion(copy, now);
+      EXPECT_NEAR(static_cast<double>(detection_time.count()), static_cast<double>(baseline.count()), 5e6)
           << to_string(kind) << ", month " << month;
     }
     EXPECT_EQ(detector.state(1), peer_state::up);
   }
 }
 
-/// Nodes live and die, and with them names and children; each round is the same but for incarnations.
-void live_a_day(services_world& world, registry_watch& watches, std::uint64_t day) {
+/// Starts and stops nodes with their names and children. The rounds differ only in their incarnations.
+void run_day(services_world& world, registry_watch& watches, std::uint64_t day) {
   std::vector<watch_event> events;
   for (std::uint32_t node = 1; node <= 5; ++node) {
     const node_life life{node, day + 1};
@@ -188,36 +188,35 @@ TEST(long_supervision, the_state_of_the_group_does_not_grow_with_those_who_are_g
   constexpr std::uint64_t days = 2500;
   std::size_t size_at_first = 0;
   for (std::uint64_t day = 1; day <= days; ++day) {
-    ASSERT_NO_FATAL_FAILURE(live_a_day(world, watches, day));
+    ASSERT_NO_FATAL_FAILURE(run_day(world, watches, day));
     // By then the history and the list of ended tokens are as long as they get.
     if (day == 300) size_at_first = world.group.save().size();
   }
   EXPECT_NEAR(static_cast<double>(world.group.save().size()), static_cast<double>(size_at_first),
               0.02 * static_cast<double>(size_at_first));
-  membership_group again;
-  ASSERT_TRUE(again.restore(world.group.save()));
-  EXPECT_EQ(again.save(), world.group.save());
+  membership_group restored;
+  ASSERT_TRUE(restored.restore(world.group.save()));
+  EXPECT_EQ(restored.save(), world.group.save());
 }
 
-// -- services on other nodes
-// ---------------------------------------------------------------------------------
+// -- services on other nodes --
 
 TEST(long_supervision, requests_that_were_refused_by_a_fence_find_room_for_ever) {
   random_stream random{11};
   fenced_requests<int> waiting{50};
   instant now{1h};
-  std::uint64_t came = 0, left = 0;
+  std::uint64_t added = 0, removed = 0;
   for (std::uint64_t binding = 1; binding <= 20'000; ++binding, now += 1s) {
-    for (int i = 0; i < 10; ++i, ++came) {
+    for (int i = 0; i < 10; ++i, ++added) {
       const auto name = "s" + std::to_string(random.below(4));
       ASSERT_FALSE(waiting.put(name, binding, now + 3s, i)) << "binding " << binding << " finds no room";
     }
-    left += waiting.take_for("s0", binding + 1).size() + waiting.take_all("s1").size();
-    left += waiting.take_late(now).size();
-    ASSERT_EQ(waiting.size(), came - left) << "binding " << binding;
+    removed += waiting.take_for("s0", binding + 1).size() + waiting.take_all("s1").size();
+    removed += waiting.take_late(now).size();
+    ASSERT_EQ(waiting.size(), added - removed) << "binding " << binding;
   }
-  left += waiting.take_everything().size();
-  EXPECT_EQ(left, came);
+  removed += waiting.take_everything().size();
+  EXPECT_EQ(removed, added);
   EXPECT_EQ(waiting.size(), 0U);
 }
 
@@ -227,8 +226,8 @@ TEST(long_supervision, fences_go_with_what_they_stood_before) {
   for (std::uint64_t service = 1; service <= 20'000; ++service) {
     std::vector<fencing::effect> effects;
     const node_life self{1, 1};
-    const auto step = [&](const fencing::event& what) {
-      fences.step(what, self, &world.group, world.now, effects);
+    const auto step = [&](const fencing::event& input) {
+      fences.step(input, self, &world.group, world.now, effects);
     };
     step(fencing::wanted{"s", service});
     step(fencing::serves{"s", service + 1});
