@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: one line gives plain structs their bytes, ids, registration and JSON, and fields can be added later.
-// Method: structs with all kinds of fields are written and read by CAF, by forms and as JSON.
+// Goal: one line gives plain structs serialization, type IDs, registration and JSON, and fields can be added
+// later.
+// Method: structs with all kinds of fields are written and read by CAF, by schema and as JSON.
 #include "bulwark/actors/declared_messages.hpp"
 
 #include <gmock/gmock.h>
@@ -77,9 +78,9 @@ TEST(declared_messages, can_travel_without_being_added_by_hand) {
   std::string bytes;
   ASSERT_TRUE(detail::append_by_caf(&world.system(), bytes, sent));
   std::string_view in = bytes;
-  caf::message got;
-  ASSERT_TRUE(detail::take_by_caf(&world.system(), in, got));
-  EXPECT_EQ(got.get_as<depot::order>(0), some_order());
+  caf::message received;
+  ASSERT_TRUE(detail::take_by_caf(&world.system(), in, received));
+  EXPECT_EQ(received.get_as<depot::order>(0), some_order());
 }
 
 TEST(declared_messages, have_the_bytes_that_the_old_way_gives) {
@@ -118,7 +119,7 @@ TEST(declared_messages, are_refused_by_name_where_ids_overlap) {
 TEST(json, has_the_names_of_the_fields_and_reads_what_it_wrote) {
   const auto written = as_json(some_order());
   std::vector<std::string> names;
-  for (const auto& one : std::get<object>(written.is)) names.push_back(one.name);
+  for (const auto& field : std::get<object>(written.is)) names.push_back(field.name);
   EXPECT_THAT(names, testing::ElementsAre("items", "prices", "numbers", "within", "is_gift"));
   EXPECT_EQ(from_json<depot::order>(written), some_order());
   EXPECT_EQ(from_json<depot::item>({object{}}).pieces, 1);

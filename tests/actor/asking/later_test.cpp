@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: an answer that needs others is one expression, whose errors, limits and repetitions are what the
-// manual says, and which never calls "not done" what may have been done.
-// Method: in virtual time, against a clerk that answers as each request tells it to.
+// Goal: a response that depends on other requests is one expression. Its errors, timeouts and retries follow
+// the manual, and it never reports "not done" for a request that may have been executed.
+// Method: requests go to a server that responds as each request specifies, in virtual time.
 #include <gmock/gmock.h>
 
 #include "bulwark/actors/core/limited_id.hpp"
@@ -17,7 +17,7 @@
 
 namespace counter_desk {
 
-/// Answered with `value` after `wait`; the first `failures` times with that error instead.
+/// The server responds with `value` after `wait`. The first `failures` requests get `error` instead.
 struct fetch {
   using answer = int;
   int value = 0;
@@ -40,63 +40,65 @@ namespace {
 using namespace std::chrono_literals;
 using counter_desk::fetch;
 
-caf::behavior fetching(service_actor* self, int* asked) {
+caf::behavior fetching(service_actor* self, int* request_count) {
   return handlers(
       self,
-      [asked](const fetch& what) -> later<int> {
-        if (++*asked <= what.failures) return caf::make_error(what.error);
-        return wait_for(what.wait).then([what] { return what.value; });
+      [request_count](const fetch& request) -> later<int> {
+        if (++*request_count <= request.failures) return caf::make_error(request.error);
+        return wait_for(request.wait).then([request] { return request.value; });
       },
-      [asked](counter_desk::poke) { return wait_for(1ms).then([asked] { ++*asked; }); });
+      [request_count](counter_desk::poke) {
+        return wait_for(1ms).then([request_count] { ++*request_count; });
+      });
 }
 
-caf::behavior fetching_twice(service_actor* self, const caf::actor& clerk, bool to_the_end) {
+caf::behavior fetching_twice(service_actor* self, const caf::actor& server, bool to_the_end) {
   return handlers(self, [=](counter_desk::twice) {
-    const auto both = ask(clerk, 5s, fetch{1, 100ms})
-                          .then([=](int one) { return ask(clerk, 5s, fetch{one + 1}); })
-                          .then([](int two) { return std::to_string(two); });
+    const auto both = ask(server, 5s, fetch{1, 100ms})
+                          .then([=](int first) { return ask(server, 5s, fetch{first + 1}); })
+                          .then([](int second) { return std::to_string(second); });
     return to_the_end ? both.to_the_end() : both;
   });
 }
 
 caf::behavior passing_on(service_actor* self, const caf::actor& next, duration before) {
-  return handlers(self, [=](counter_desk::twice what) {
-    return wait_for(before).then([=] { return ask(next, 5s, what); });
+  return handlers(self, [=](counter_desk::twice request) {
+    return wait_for(before).then([=] { return ask(next, 5s, request); });
   });
 }
 
 class later_test : public testing::Test {
  protected:
   ~later_test() override {
-    for (const auto& one : {clerk, middle}) kill_now(one);
+    for (const auto& actor : {server, middle}) kill_now(actor);
     world.drain();
   }
 
-  later<int> get(fetch what, duration limit = 5s) const { return ask(clerk, limit, what); }
+  later<int> get(fetch request, duration limit = 5s) const { return ask(server, limit, request); }
 
   template <class T>
-  testkit::reply<T> run(const later<T>& what, duration length = 1min) {
-    const auto got = testkit::started(world.system(), what);
+  testkit::reply<T> run(const later<T>& task, duration length = 1min) {
+    const auto response = testkit::started(world.system(), task);
     world.advance(length);
-    return *got;
+    return *response;
   }
 
-  /// Somebody asks the one in the middle, and ends while that waits for the first of two answers.
-  void ask_and_end(const caf::actor& whom) {
+  /// Spawns a requester, and kills it while `middle` waits for the first of its two responses.
+  void ask_and_end(const caf::actor& target) {
     const auto asker = world.system().spawn(
         [](service_actor* self, const caf::actor& to) {
           self->request(to, 5s, counter_desk::twice{}).then([](const std::string&) {});
         },
-        whom);
+        target);
     world.advance(50ms);
     kill_now(asker);
     world.advance(1s);
   }
 
   testkit::deterministic_system world;
-  int asked = 0;
-  caf::actor clerk = world.system().spawn(fetching, &asked);
-  caf::actor middle = world.system().spawn(fetching_twice, clerk, false);
+  int request_count = 0;
+  caf::actor server = world.system().spawn(fetching, &request_count);
+  caf::actor middle = world.system().spawn(fetching_twice, server, false);
 };
 
 TEST_F(later_test, a_handler_answers_with_what_others_answer) {
@@ -104,12 +106,12 @@ TEST_F(later_test, a_handler_answers_with_what_others_answer) {
 }
 
 TEST_F(later_test, nothing_is_sent_before_it_is_started_and_each_start_sends_anew) {
-  const auto poke = ask(clerk, 1s, counter_desk::poke{});
+  const auto poke = ask(server, 1s, counter_desk::poke{});
   world.advance(1s);
-  EXPECT_EQ(asked, 0);
+  EXPECT_EQ(request_count, 0);
   EXPECT_TRUE(run(poke).value);
   EXPECT_TRUE(run(poke).value);
-  EXPECT_EQ(asked, 2);
+  EXPECT_EQ(request_count, 2);
 }
 
 TEST_F(later_test, an_error_skips_what_follows_and_may_be_made_up_for) {
@@ -121,29 +123,29 @@ TEST_F(later_test, an_error_skips_what_follows_and_may_be_made_up_for) {
 TEST_F(later_test, a_name_that_is_not_found_and_an_answer_of_another_type_are_errors) {
   const caf::expected<caf::actor> nobody = caf::make_error(service_error::no_worker);
   EXPECT_EQ(*run(ask(nobody, 1s, fetch{})).error, service_error::no_worker);
-  EXPECT_EQ(*run(ask<std::string>(clerk, 1s, fetch{})).error, caf::sec::unexpected_response);
+  EXPECT_EQ(*run(ask<std::string>(server, 1s, fetch{})).error, caf::sec::unexpected_response);
 }
 
 TEST_F(later_test, the_asker_is_told_when_the_actor_in_the_middle_ends) {
-  const auto got = testkit::started(world.system(), ask(middle, 5s, counter_desk::twice{}));
+  const auto response = testkit::started(world.system(), ask(middle, 5s, counter_desk::twice{}));
   world.advance(50ms);
   kill_now(middle);
   world.drain();
-  EXPECT_EQ(outcome_of(got->error.value()), request_outcome::unknown);
+  EXPECT_EQ(outcome_of(response->error.value()), request_outcome::unknown);
 }
 
 TEST_F(later_test, no_further_step_is_taken_for_an_asker_that_has_ended) {
   ask_and_end(middle);
-  EXPECT_EQ(asked, 1);
-  kill_now(std::exchange(middle, world.system().spawn(fetching_twice, clerk, true)));
+  EXPECT_EQ(request_count, 1);
+  kill_now(std::exchange(middle, world.system().spawn(fetching_twice, server, true)));
   ask_and_end(middle);
-  EXPECT_EQ(asked, 3) << "unless it is to go to the end";
+  EXPECT_EQ(request_count, 3) << "unless it is to go to the end";
 }
 
 TEST_F(later_test, the_end_of_an_asker_reaches_those_who_were_asked_for_it) {
   const auto first = world.system().spawn(passing_on, middle, 0ms);
   ask_and_end(first);
-  EXPECT_EQ(asked, 1);
+  EXPECT_EQ(request_count, 1);
   kill_now(first);
 }
 
@@ -153,28 +155,28 @@ TEST_F(later_test, a_limit_reaches_through_actors_routers_and_the_way_to_another
   const auto gate = make_remote_gate(world.system(), fence);
   add_worker(router, gate);
   const auto first = world.system().spawn(passing_on, router, 30ms);
-  // The asker lives on, and so does not stop them by its end.
+  // The requester stays alive, so that only the timeout can stop the chain.
   const auto asking_within = [&](duration limit) {
     return ask(first, limit, counter_desk::twice{}).otherwise([](const caf::error&) {
       return wait_for(1s).then([] { return "late"; });
     });
   };
   EXPECT_EQ(run(asking_within(120ms)).value, "late");
-  EXPECT_EQ(asked, 1);
+  EXPECT_EQ(request_count, 1);
   EXPECT_EQ(run(asking_within(140ms)).value, "2");
-  for (const auto& one : {first, router}) kill_now(one);
+  for (const auto& actor : {first, router}) kill_now(actor);
 }
 
 TEST_F(later_test, no_step_is_taken_for_a_request_that_was_given_up_before_it_was_handled) {
   std::vector<letter> held;
-  const auto slow = make_relay(world.system(), [&](letter what) { held.push_back(std::move(what)); });
+  const auto slow = make_relay(world.system(), [&](letter mail) { held.push_back(std::move(mail)); });
   run(ask(slow, 1s, counter_desk::twice{}).otherwise([](const caf::error&) {
     return wait_for(9s).then([] { return ""; });
   }),
       2s);
   post_letter(middle, held.at(0));
   world.advance(9s);
-  EXPECT_EQ(asked, 0);
+  EXPECT_EQ(request_count, 0);
 }
 
 TEST(limited_id, tells_a_limit_that_is_a_little_longer_and_keeps_the_number) {
@@ -198,33 +200,33 @@ TEST_F(later_test, one_limit_holds_for_all_steps) {
 }
 
 TEST_F(later_test, what_was_not_done_is_tried_again_with_growing_delays) {
-  const auto got = testkit::started(
+  const auto response = testkit::started(
       world.system(), get({.value = 4, .failures = 2}).retry({.delays = {.initial = 100ms, .jitter = 0}}));
   world.advance(299ms);
-  EXPECT_EQ(asked, 2);
+  EXPECT_EQ(request_count, 2);
   world.advance(2ms);
-  EXPECT_EQ(got->value, 4);
+  EXPECT_EQ(response->value, 4);
 }
 
 TEST_F(later_test, tries_end_by_their_number_or_by_the_limit) {
   EXPECT_EQ(*run(get({.failures = 99}).retry({.tries = 3})).error, service_error::overloaded);
-  EXPECT_EQ(asked, 3);
+  EXPECT_EQ(request_count, 3);
   EXPECT_EQ(*run(get({.failures = 99}).retry({.tries = 99}).within(1s), 1s).error, service_error::overloaded);
 }
 
 TEST_F(later_test, what_may_have_been_done_is_repeated_only_if_that_is_safe) {
   const auto doubtful = get({.value = 4, .failures = 2, .error = service_error::hung});
   EXPECT_EQ(*run(doubtful.retry()).error, service_error::hung);
-  EXPECT_EQ(asked, 1);
+  EXPECT_EQ(request_count, 1);
   EXPECT_EQ(run(doubtful.retry({.is_repeatable = true})).value, 4);
-  asked = 0;
+  request_count = 0;
   EXPECT_EQ(run(doubtful.reads_only().retry()).value, 4);
 }
 
 TEST_F(later_test, a_whole_whose_first_step_was_done_is_not_called_not_done) {
   const auto second = [this](int) { return get({.failures = 99}); };
   EXPECT_EQ(*run(get({}).then(second).retry()).error, service_error::partly_done);
-  EXPECT_EQ(asked, 2) << "it was not repeated";
+  EXPECT_EQ(request_count, 2) << "it was not repeated";
   EXPECT_EQ(*run(get({}).reads_only().then(second)).error, service_error::overloaded);
   EXPECT_EQ(*run(when_all(get({}), second(0))).error, service_error::partly_done);
   const auto timed_out = get({1, 1s}, 1ms).otherwise([=](const caf::error&) { return second(0); });
@@ -239,7 +241,9 @@ TEST_F(later_test, several_run_at_once_and_keep_their_order) {
       run(when_all(std::vector{get({1, 300ms}), get({2, 100ms}), get({3, 200ms})}), 301ms).value.value(),
       testing::ElementsAre(1, 2, 3));
   const auto both = when_all(get({1, 5ms}), ask(middle, 5s, counter_desk::twice{}));
-  EXPECT_EQ(run(both.then([](int one, const std::string& two) { return std::to_string(one) + two; })).value,
+  EXPECT_EQ(run(both.then([](int first, const std::string& second) {
+              return std::to_string(first) + second;
+            })).value,
             "12");
   EXPECT_TRUE(run(when_all(std::vector<later<int>>{})).value);
 }

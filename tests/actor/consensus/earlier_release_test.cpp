@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: what version 0.1.0 wrote before members agreed on forms opens whole: the log and the snapshot of a
-// node, and a recovery point. A program that has more fields now reads the same. Method: a node on a copy of
-// a directory that such a build has written with the last test here: `--gtest_also_run_disabled_tests`,
-// BULWARK_WRITES_TO names the directory.
+// Goal: the log, snapshot and recovery point that version 0.1.0 wrote, before schemas were negotiated, can
+// still be opened. A program that has gained fields since then reads the same values.
+// Method: a node starts on a copy of a directory that such a build wrote with the last test of this file. To
+// run that test, pass `--gtest_also_run_disabled_tests` and set BULWARK_WRITES_TO to the directory.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -29,7 +29,7 @@ using namespace consensus;
 using namespace std::chrono_literals;
 
 template <class Book>
-class remembering : public recoverable_actor<Book> {
+class recoverable_book : public recoverable_actor<Book> {
  public:
   using recoverable_actor<Book>::recoverable_actor;
   caf::behavior make_behavior() override {
@@ -42,26 +42,26 @@ class remembering : public recoverable_actor<Book> {
   }
 };
 
-/// A cluster of one, with a book.
+/// A single-node cluster that replicates an order book.
 template <class Book>
-class offline_node {
+class single_node {
  public:
-  explicit offline_node(const std::filesystem::path& directory)
+  explicit single_node(const std::filesystem::path& directory)
       : points_{make_recovery({.store = make_file_recovery_store(directory / "points", "book")})},
         node_{system_, options(directory)},
         book_{node_.services().whereis("book").value()} {}
 
-  template <class Reply, class... Words>
-  Reply ask(const caf::actor& whom, Words... words) {
+  template <class Reply, class... Args>
+  Reply ask(const caf::actor& target, Args... args) {
     caf::scoped_actor self{system_};
     Reply reply{};
-    self->request(whom, 20s, words...)
-        .receive([&](Reply& said) { reply = std::move(said); },
-                 [&](const caf::error& why) { ADD_FAILURE() << error_sentence(why); });
+    self->request(target, 20s, args...)
+        .receive([&](Reply& response) { reply = std::move(response); },
+                 [&](const caf::error& error) { ADD_FAILURE() << error_sentence(error); });
     return reply;
   }
   const caf::actor& book() const { return book_; }
-  caf::actor remembers() { return system_.template spawn<remembering<Book>>(points_); }
+  caf::actor spawn_recoverable() { return system_.template spawn<recoverable_book<Book>>(points_); }
   void flush() { points_->flush(std::chrono::steady_clock::now()); }
 
  private:
@@ -72,13 +72,13 @@ class offline_node {
     }
   };
   static cluster_node_options options(const std::filesystem::path& directory) {
-    cluster_node_options chosen;
-    chosen.cluster = "earlier";
-    chosen.self = 1;
-    chosen.directory = directory / "n1";
-    chosen.states = {replicate<Book>("book")};
-    chosen.snapshot_bytes = 20'000;
-    return chosen;
+    cluster_node_options result;
+    result.cluster = "earlier";
+    result.self = 1;
+    result.directory = directory / "n1";
+    result.states = {replicate<Book>("book")};
+    result.snapshot_bytes = 20'000;
+    return result;
   }
 
   settings config_;
@@ -102,33 +102,33 @@ class earlier_release : public testing::Test {
 };
 
 TEST_F(earlier_release, has_written_what_the_same_program_reads) {
-  offline_node<first::book> node{directory};
+  single_node<first::book> node{directory};
   EXPECT_EQ(node.ask<first::order>(node.book(), first::show{"o7"}).pieces, 7U);
   EXPECT_EQ(node.ask<first::order>(node.book(), first::show{"last"}).pieces, 99U);
   const session_key again{"customer", 1};
   EXPECT_EQ(node.ask<first::order>(node.book(), again, first::place{"last", 1}).pieces, 99U)
       << "its first reply";
-  EXPECT_EQ(node.ask<std::uint32_t>(node.remembers(), caf::get_atom_v), 5U);
+  EXPECT_EQ(node.ask<std::uint32_t>(node.spawn_recoverable(), caf::get_atom_v), 5U);
 }
 
 TEST_F(earlier_release, has_written_what_a_program_with_more_fields_reads) {
-  offline_node<second::book> node{directory};
+  single_node<second::book> node{directory};
   const auto seventh = node.ask<second::order>(node.book(), second::show{"o7"});
   EXPECT_EQ(seventh.pieces, 7U);
   EXPECT_EQ(seventh.note, "none");
   EXPECT_EQ(node.ask<second::order>(node.book(), second::place{"o7", 8, "changed"}).note, "changed");
   EXPECT_EQ(node.ask<second::order>(node.book(), second::show{"last"}).pieces, 99U);
-  EXPECT_EQ(node.ask<std::uint32_t>(node.remembers(), caf::get_atom_v), 5U);
+  EXPECT_EQ(node.ask<std::uint32_t>(node.spawn_recoverable(), caf::get_atom_v), 5U);
 }
 
 TEST(earlier_data, DISABLED_is_written) {
-  const char* where = std::getenv("BULWARK_WRITES_TO");
-  ASSERT_NE(where, nullptr);
-  offline_node<first::book> node{where};
+  const char* output_directory = std::getenv("BULWARK_WRITES_TO");
+  ASSERT_NE(output_directory, nullptr);
+  single_node<first::book> node{output_directory};
   for (std::uint32_t number = 0; number < 300; ++number)
     node.ask<first::order>(node.book(), first::place{"o" + std::to_string(number), number});
   node.ask<first::order>(node.book(), session_key{"customer", 1}, first::place{"last", 99});
-  node.ask<std::uint32_t>(node.remembers(), std::uint32_t{5});
+  node.ask<std::uint32_t>(node.spawn_recoverable(), std::uint32_t{5});
   node.flush();
 }
 

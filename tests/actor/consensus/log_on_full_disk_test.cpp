@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a log without room waits for it and says so, also at its start and when a replica begins anew; nobody
-// is restarted for that. Who reads the status learns what is wrong, where, and what to do.
-// Method: virtual time and stores that are told to fail; the words for each trouble, by hand.
+// Goal: a log on a full disk waits for space and warns about it, also at startup and when a replica restarts.
+// The full disk causes no restart. The status names the problem, the directory and the remedy.
+// Method: stores fail on demand in virtual time. The text of each warning is checked separately.
 #include <gmock/gmock.h>
 
 #include <cerrno>
@@ -16,27 +16,27 @@ using namespace std::chrono_literals;
 using testing::AllOf;
 using testing::HasSubstr;
 
-/// A log in memory that says it is on a disk, and finds no room there when told so.
-class cramped_store final : public log_store {
+/// An in-memory log that pretends to be on a disk, which is full while `full` is set.
+class full_disk_store final : public log_store {
  public:
-  cramped_store(std::shared_ptr<memory_log_medium> medium, const bool& full)
+  full_disk_store(std::shared_ptr<memory_log_medium> medium, const bool& full)
       : store_{std::move(medium)}, full_{full} {}
-  static log_failure refusal() {
+  static log_failure no_space_failure() {
     return {log_error::no_space, "write /n1/log: No space left on device", ENOSPC, "/n1/log"};
   }
   void append(std::span<const group_record> records) override {
-    if (full_) throw refusal();
+    if (full_) throw no_space_failure();
     store_.append(records);
   }
   recovered_state recover(group_id group) override {
-    if (full_) throw refusal();
+    if (full_) throw no_space_failure();
     return store_.recover(group);
   }
   std::vector<chosen_entry> read(group_id group, slot first, slot last, std::size_t bytes_max) override {
     return store_.read(group, first, last, bytes_max);
   }
   std::unique_ptr<snapshot_writer> begin_snapshot(group_id group, slot at) override {
-    if (full_) throw refusal();
+    if (full_) throw no_space_failure();
     return store_.begin_snapshot(group, at);
   }
   void finish_snapshot(group_id group, snapshot_writer& written, bool installed) override {
@@ -57,24 +57,24 @@ class log_on_full_disk : public testing::Test {
  protected:
   void start() {
     log = spawn_log_store(system.get(), {.open = [this]() -> std::unique_ptr<log_store> {
-                                           if (full) throw cramped_store::refusal();
-                                           return std::make_unique<cramped_store>(medium, full);
+                                           if (full) throw full_disk_store::no_space_failure();
+                                           return std::make_unique<full_disk_store>(medium, full);
                                          },
                                          .on_ready = [this] { ++ready; },
                                          .detached = false});
     log->attach_functor([this] { ended = true; });
-    client = system.get().spawn<recording_client>(log, heard);
+    client = system.get().spawn<recording_client>(log, responses);
     system.settle();
   }
   void TearDown() override {
-    for (const auto& one : {client, log}) caf::anon_send_exit(one, caf::exit_reason::kill);
+    for (const auto& actor : {client, log}) caf::anon_send_exit(actor, caf::exit_reason::kill);
     system.settle();
     process_warnings().clear("disk");
   }
-  static std::string told() {
-    for (const auto& one : process_warnings().all())
-      if (one.about == "disk")
-        return (one.level == warning_level::problem ? "problem: " : "note: ") + one.text;
+  static std::string current_warning() {
+    for (const auto& warning : process_warnings().all())
+      if (warning.about == "disk")
+        return (warning.level == warning_level::problem ? "problem: " : "note: ") + warning.text;
     return {};
   }
 
@@ -82,7 +82,7 @@ class log_on_full_disk : public testing::Test {
   bool full = false;
   bool ended = false;
   int ready = 0;
-  std::vector<std::string> heard;
+  std::vector<std::string> responses;
   virtual_system system;
   caf::actor log;
   caf::actor client;
@@ -95,13 +95,13 @@ TEST_F(log_on_full_disk, waits_for_room_at_its_start_and_answers_those_who_asked
   system.advance(20s);
   EXPECT_FALSE(ended);
   EXPECT_EQ(ready, 0);
-  EXPECT_TRUE(heard.empty());
-  EXPECT_THAT(told(), AllOf(HasSubstr("problem: the disk is full"), HasSubstr("/n1/log")));
+  EXPECT_TRUE(responses.empty());
+  EXPECT_THAT(current_warning(), AllOf(HasSubstr("problem: the disk is full"), HasSubstr("/n1/log")));
   full = false;
   system.advance(1s);
   EXPECT_EQ(ready, 1);
-  EXPECT_EQ(heard, std::vector<std::string>{"appended 1"});
-  EXPECT_EQ(told(), "");
+  EXPECT_EQ(responses, std::vector<std::string>{"appended 1"});
+  EXPECT_EQ(current_warning(), "");
 }
 
 TEST_F(log_on_full_disk, says_so_until_it_takes_something_again) {
@@ -109,11 +109,11 @@ TEST_F(log_on_full_disk, says_so_until_it_takes_something_again) {
   full = true;
   caf::anon_send(client, append_this{1, 1});
   system.advance(5s);
-  EXPECT_THAT(told(), HasSubstr("problem: the disk is full"));
+  EXPECT_THAT(current_warning(), HasSubstr("problem: the disk is full"));
   full = false;
   system.advance(1s);
-  EXPECT_EQ(heard.back(), "appended 1");
-  EXPECT_EQ(told(), "");
+  EXPECT_EQ(responses.back(), "appended 1");
+  EXPECT_EQ(current_warning(), "");
 }
 
 TEST_F(log_on_full_disk, lets_a_replica_that_begins_anew_wait) {
@@ -124,13 +124,13 @@ TEST_F(log_on_full_disk, lets_a_replica_that_begins_anew_wait) {
   auto waiting = self->request(log, caf::infinite, log_recover{group_id{1}, 7});
   system.advance(5s);
   EXPECT_FALSE(ended);
-  EXPECT_THAT(told(), HasSubstr("problem: the disk is full"));
+  EXPECT_THAT(current_warning(), HasSubstr("problem: the disk is full"));
   full = false;
   system.advance(1s);
   waiting.receive([&](const log_recovered&) { recovered = true; },
                   [&](const caf::error&) { recovered = false; });
   EXPECT_EQ(recovered, true);
-  EXPECT_EQ(told(), "");
+  EXPECT_EQ(current_warning(), "");
 }
 
 TEST_F(log_on_full_disk, tells_when_there_was_no_room_for_a_snapshot) {
@@ -140,34 +140,35 @@ TEST_F(log_on_full_disk, tells_when_there_was_no_room_for_a_snapshot) {
       system.ask<log_snapshot_written>(log, log_write_snapshot{group_id{1}, slot{3}, false, 0, "state", 0});
   ASSERT_TRUE(written.has_value());
   EXPECT_EQ(written->size, 0U);
-  EXPECT_THAT(told(), AllOf(HasSubstr("problem: the disk is full"), HasSubstr("snapshot")));
+  EXPECT_THAT(current_warning(), AllOf(HasSubstr("problem: the disk is full"), HasSubstr("snapshot")));
 }
 
-// -- the words
-// -------------------------------------------------------------------------------------------------
+// -- warning texts --
 
 constexpr disk_room half_full{50ull << 30, 100ull << 30, true};
 
-std::string words(const log_failure* log, const log_failure* snapshot, const std::optional<disk_room>& room) {
+std::string warning_text(const log_failure* log, const log_failure* snapshot,
+                         const std::optional<disk_room>& room) {
   const auto found = disk_warning("/d", log, snapshot, room);
   return found ? found->text : "";
 }
 
 TEST(disk_warning, names_the_trouble_the_place_the_room_and_the_way_out) {
   const log_failure full{log_error::no_space, "write: No space left on device", ENOSPC, "/d"};
-  EXPECT_EQ(words(&full, nullptr, disk_room{4096, 160u << 20, true}),
+  EXPECT_EQ(warning_text(&full, nullptr, disk_room{4096, 160u << 20, true}),
             "the disk is full: the log in /d, where only 4096 B of 160 MiB are free, takes no records, so "
             "that the node "
             "neither votes nor leads; remove other files or enlarge it, and the node goes on");
   const log_failure quota{log_error::no_space, "write: Disk quota exceeded", EDQUOT, "/d"};
-  EXPECT_THAT(words(&quota, nullptr, half_full), HasSubstr("the disk quota is used up"));
+  EXPECT_THAT(warning_text(&quota, nullptr, half_full), HasSubstr("the disk quota is used up"));
   const log_failure frozen{log_error::read_only, "write: Read-only file system", EROFS, "/d"};
-  EXPECT_THAT(words(&frozen, nullptr, half_full), HasSubstr("the file system is read-only"));
+  EXPECT_THAT(warning_text(&frozen, nullptr, half_full), HasSubstr("the file system is read-only"));
   const log_failure other{log_error::no_space, "no new segment: Input/output error", EIO, "/d"};
-  EXPECT_THAT(words(&other, nullptr, half_full),
+  EXPECT_THAT(warning_text(&other, nullptr, half_full),
               HasSubstr("cannot be written (no new segment: Input/output error)"));
-  EXPECT_THAT(words(&full, nullptr, disk_room{1u << 30, 2u << 30, false}), HasSubstr("no file can be added"));
-  EXPECT_THAT(words(nullptr, &full, half_full), HasSubstr("no room for a snapshot in /d"));
+  EXPECT_THAT(warning_text(&full, nullptr, disk_room{1u << 30, 2u << 30, false}),
+              HasSubstr("no file can be added"));
+  EXPECT_THAT(warning_text(nullptr, &full, half_full), HasSubstr("no room for a snapshot in /d"));
 }
 
 TEST(disk_warning, is_a_note_while_there_is_little_room_and_none_while_there_is_enough) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a command or question that takes long costs no election, and the machine still gets one call at a
-// time, in the order of the log. Method: under virtual time a long call lets time pass and all other actors
-// run, from within; a machine that notices any other call meanwhile. The end of a replica with real threads.
+// Goal: a long command or query causes no election, and the state machine still gets one call at a time, in
+// log order.
+// Method: a long call advances virtual time and runs all other actors before it returns. The state machine
+// detects any concurrent call. The exit of a replica is tested with real threads.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -42,10 +43,10 @@ class watched_cursor final : public state_cursor {
   const busy_flag busy_;
 };
 
-/// Calls `meanwhile` within each command or question that begins with "long".
+/// Calls `during_call` inside each command or query that begins with "long".
 class slow_machine final : public state_machine {
  public:
-  explicit slow_machine(std::function<void()> meanwhile) : meanwhile_{std::move(meanwhile)} {}
+  explicit slow_machine(std::function<void()> during_call) : during_call_{std::move(during_call)} {}
   ~slow_machine() override { expect_free(busy_, "the end of the machine"); }
 
   bytes apply(const bytes& command) override {
@@ -76,16 +77,16 @@ class slow_machine final : public state_machine {
 
  private:
   void take_time(const bytes& payload) const {
-    EXPECT_FALSE(is_within_) << "two calls at once";
+    EXPECT_FALSE(is_in_call_) << "two calls at once";
     if (!payload.starts_with("long")) return;
-    *busy_ = is_within_ = true;
-    meanwhile_();
-    *busy_ = is_within_ = false;
+    *busy_ = is_in_call_ = true;
+    during_call_();
+    *busy_ = is_in_call_ = false;
   }
 
   history_machine inner_;
-  mutable bool is_within_ = false;
-  const std::function<void()> meanwhile_;
+  mutable bool is_in_call_ = false;
+  const std::function<void()> during_call_;
   const busy_flag busy_ = std::make_shared<std::atomic<bool>>(false);
 };
 
@@ -103,14 +104,14 @@ class discarding_writer final : public snapshot_writer {
 class long_calls : public testing::Test {
  protected:
   void SetUp() override { ASSERT_NE(leader = group.leader(), 0u); }
-  void TearDown() override { meanwhile = nullptr; }
+  void TearDown() override { during_call = nullptr; }
 
-  /// The next long call at this node takes so long; `first` is done at its beginning.
+  /// Makes the next long call on node `slow_node` run `on_start` and then last for `time`.
   void next_call_takes(
-      std::uint32_t at, duration time, const std::function<void()>& first = [] {}) {
-    meanwhile = [=, this, is_over = false](std::uint32_t node) mutable {
-      if (node != at || std::exchange(is_over, true)) return;
-      first();
+      std::uint32_t slow_node, duration time, const std::function<void()>& on_start = [] {}) {
+    during_call = [=, this, is_over = false](std::uint32_t node) mutable {
+      if (node != slow_node || std::exchange(is_over, true)) return;
+      on_start();
       group.system().advance(time);
     };
   }
@@ -123,7 +124,7 @@ class long_calls : public testing::Test {
     }
   }
 
-  /// The answer is written to `into`.
+  /// Requests the state of `node`, and appends the response to `into`.
   void ask_state(std::uint32_t node, const std::shared_ptr<std::vector<replica_state>>& into) {
     const get_state question{slot::none, [](slot) { return std::make_shared<discarding_writer>(); }, false};
     group.system().get().spawn(
@@ -136,10 +137,10 @@ class long_calls : public testing::Test {
 
   [[nodiscard]] std::uint32_t follower() const { return leader % 3 + 1; }
 
-  std::function<void(std::uint32_t node)> meanwhile;
+  std::function<void(std::uint32_t node)> during_call;
   replica_group group{3, 20, {}, [this](std::uint32_t node) {
                         return std::make_unique<slow_machine>([this, node] {
-                          if (meanwhile) meanwhile(node);
+                          if (during_call) during_call(node);
                         });
                       }};
   std::uint32_t leader = 0;
@@ -160,14 +161,14 @@ TEST_F(long_calls, at_the_leader_cost_no_election_and_what_comes_meanwhile_is_do
 }
 
 TEST_F(long_calls, at_all_members_at_once_cost_no_election) {
-  int running = 0, most = 0;
-  meanwhile = [&](std::uint32_t) {
-    most = std::max(most, ++running);
+  int running = 0, running_max = 0;
+  during_call = [&](std::uint32_t) {
+    running_max = std::max(running_max, ++running);
     group.system().advance(1s);
     --running;
   };
   EXPECT_EQ(group.reply_to(group.write(leader, "long")), "1");
-  EXPECT_EQ(most, 3);
+  EXPECT_EQ(running_max, 3);
   EXPECT_EQ(group.reply_to(group.write(leader, "a")), "2");
   expect_no_election();
 }
@@ -199,21 +200,21 @@ TEST_F(long_calls, in_a_replay_keep_the_rest_of_the_log_on_disk) {
   for (int i = 0; i < 10; ++i) group.reply_to(group.write(leader, "long" + std::string(64, 'x')));
   group.system().advance(2s);
   group.kill(follower());
-  std::uint64_t read_then = 0;
+  std::uint64_t applied_during_call = 0;
   next_call_takes(follower(), 0s, [&] {
     group.system().settle();
-    read_then = group.status(follower()).applied;
+    applied_during_call = group.status(follower()).applied;
   });
   group.start(follower());
-  EXPECT_GT(read_then, 0u);
-  EXPECT_LT(read_then, 4u);
+  EXPECT_GT(applied_during_call, 0u);
+  EXPECT_LT(applied_during_call, 4u);
   EXPECT_GT(group.status(follower()).applied, 10u);
 }
 
 TEST_F(long_calls, may_begin_at_any_turn_of_a_state_that_is_being_written) {
   group.reply_to(group.write(leader, std::string(100, 'x')));
   const auto states = std::make_shared<std::vector<replica_state>>();
-  meanwhile = [&](std::uint32_t) { group.system().settle(); };
+  during_call = [&](std::uint32_t) { group.system().settle(); };
   constexpr std::size_t turns_max = 40;
   for (std::size_t turns = 0; turns < turns_max; ++turns) {
     ask_state(leader, states);
@@ -237,8 +238,8 @@ TEST_F(long_calls, among_snapshots_restarts_and_askers_keep_one_history) {
       default: writes.emplace(payload, group.write(node, payload));
     }
   };
-  meanwhile = [&](std::uint32_t) {
-    // Stops the others at any point of their work.
+  during_call = [&](std::uint32_t) {
+    // Interrupts the other actors at a random point of their work.
     for (auto turns = random() % 20; turns > 0; --turns) group.system().scheduler().run_once();
     if (++depth == 1 && random() % 8 == 0) act();
     if (random() % 4 == 0) group.system().advance(std::chrono::milliseconds{random() % 30});
@@ -255,30 +256,31 @@ TEST_F(long_calls, among_snapshots_restarts_and_askers_keep_one_history) {
     group.isolate(absent, false);
     group.system().advance(1s);
     if (round % 3 != 2) continue;
-    const auto paused = std::exchange(meanwhile, nullptr);
+    const auto paused = std::exchange(during_call, nullptr);
     group.kill(absent);
     group.start(absent);
-    meanwhile = paused;
+    during_call = paused;
   }
-  meanwhile = nullptr;
+  during_call = nullptr;
   group.system().advance(6s);
   const auto history = group.reply_to(group.read(group.leader()));
   std::vector<std::string> order;
   std::istringstream words{history};
   for (std::string word; words >> word;) order.push_back(word);
   std::size_t acknowledged = 0;
-  for (const auto& [payload, one] : writes) {
-    if (!one->result || one->result->outcome != done) continue;
+  for (const auto& [payload, request] : writes) {
+    if (!request->result || request->result->outcome != done) continue;
     ++acknowledged;
-    EXPECT_EQ(order.at(std::stoul(one->result->reply) - 1), payload);
+    EXPECT_EQ(order.at(std::stoul(request->result->reply) - 1), payload);
   }
   EXPECT_GT(acknowledged, 300u);
   for (std::uint32_t node = 1; node <= 3; ++node) ask_state(node, states);
   group.system().advance(1s);
   std::map<slot, std::uint64_t> hashes;
-  for (const auto& one : *states)
-    if (one.found) {
-      EXPECT_EQ(hashes.emplace(one.at, one.hash).first->second, one.hash) << "slot " << number(one.at);
+  for (const auto& state : *states)
+    if (state.found) {
+      EXPECT_EQ(hashes.emplace(state.at, state.hash).first->second, state.hash)
+          << "slot " << number(state.at);
     }
   ASSERT_GT(hashes.size(), 30u);
   EXPECT_EQ(std::ranges::count(*states, hashes.rbegin()->first, &replica_state::at), 3);

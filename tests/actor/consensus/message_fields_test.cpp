@@ -39,11 +39,11 @@ BULWARK_OBJECT(batch, BULWARK_FIELD(jobs))
 
 namespace {
 
-/// Null if it cannot be read.
+/// Serializes `value` and reads it back as a `Read`. Returns nullopt if that fails.
 template <class Read, class Written>
-std::optional<Read> read_from(Written what) {
+std::optional<Read> read_from(Written value) {
   std::string bytes;
-  EXPECT_TRUE(bulwark::detail::append_by_caf(nullptr, bytes, what));
+  EXPECT_TRUE(bulwark::detail::append_by_caf(nullptr, bytes, value));
   std::string_view rest = bytes;
   Read read;
   return bulwark::detail::take_by_caf(nullptr, rest, read) ? std::optional{read} : std::nullopt;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: the members of a group get a new version of their program one after the other, and the old one again;
-// all requests are answered meanwhile, new fields work once all members know them, and the state is the same
-// everywhere. Method: three members in three actor systems of this process, over loopback and real logs, each
-// with one of two versions.
+// Goal: during a rolling upgrade and a rollback, all requests are answered, new fields work once all members
+// know them, and the state is the same everywhere.
+// Method: three members run in three actor systems of this process, over loopback and with real logs. Each
+// runs one of two versions.
 #include <gtest/gtest.h>
 
 #include <unistd.h>
@@ -33,14 +33,14 @@ struct book_config : node_config {
   }
 };
 
-/// A member, whatever its program is.
+/// The interface of a member, independent of the version that it runs.
 class member {
  public:
   virtual ~member() = default;
-  /// The pieces of the order as the reply has them; 0 if there was none.
+  /// Returns the number of pieces in the reply, or 0 if there was no reply.
   virtual std::uint32_t place(const std::string& id, std::uint32_t pieces) = 0;
   virtual std::uint32_t pieces_of(const std::string& id) = 0;
-  /// Who leads, as it sees it.
+  /// Returns the leader that this member knows of.
   virtual std::uint32_t leader() = 0;
   virtual void let_lead(std::uint32_t other) = 0;
 };
@@ -59,7 +59,7 @@ class member_with final : public member {
   std::uint32_t leader() override {
     std::uint32_t found = 0;
     self_->request(service_.member().replica(), 5s, get_replica_status{})
-        .receive([&](const replica_report& is) { found = is.leader; }, [](const caf::error&) {});
+        .receive([&](const replica_report& report) { found = report.leader; }, [](const caf::error&) {});
     return found;
   }
   void let_lead(std::uint32_t other) override {
@@ -67,12 +67,12 @@ class member_with final : public member {
         .receive([](const transfer_result&) {}, [](const caf::error&) {});
   }
 
-  template <class Question>
-  Order call(Question what) {
+  template <class Request>
+  Order call(Request request) {
     Order reply{};
-    self_->request(service_.ref(), 20s, std::move(what))
-        .receive([&](Order& said) { reply = std::move(said); },
-                 [&](const caf::error& why) { ADD_FAILURE() << error_sentence(why); });
+    self_->request(service_.ref(), 20s, std::move(request))
+        .receive([&](Order& response) { reply = std::move(response); },
+                 [&](const caf::error& error) { ADD_FAILURE() << error_sentence(error); });
     return reply;
   }
 
@@ -103,23 +103,23 @@ class rolling_versions : public testing::Test {
     options.listen = {"127.0.0.1", ports_.at(number)};
     for (std::uint32_t other = 1; other <= 3; ++other)
       if (other != number) options.peers[other] = {"127.0.0.1", ports_.at(other)};
-    auto made = std::make_unique<Member>(std::move(options));
-    auto& it = *made;
-    members[number] = std::move(made);
-    return it;
+    auto created = std::make_unique<Member>(std::move(options));
+    auto& result = *created;
+    members[number] = std::move(created);
+    return result;
   }
 
-  /// Each member takes an order, which all others know.
+  /// Places an order at each member, and expects every member to see it.
   void expect_service(const std::string& name) {
-    for (const auto& [number, one] : members) {
+    for (const auto& [number, writer] : members) {
       const auto id = name + std::to_string(number);
-      EXPECT_EQ(one->place(id, number), number) << id;
+      EXPECT_EQ(writer->place(id, number), number) << id;
       for (const auto& [other, reader] : members)
         EXPECT_EQ(reader->pieces_of(id), number) << id << " at " << other;
     }
   }
 
-  /// Only who understands the state can lead.
+  /// Transfers leadership to `wanted`, which succeeds only if that member can read the state.
   void await_leader(std::uint32_t wanted) {
     for (const auto end = std::chrono::steady_clock::now() + 20s; std::chrono::steady_clock::now() < end;) {
       const auto leader = members.at(wanted)->leader();
@@ -152,10 +152,11 @@ TEST_F(rolling_versions, go_up_and_back_while_all_requests_are_answered) {
   expect_service("all new");
 
   start<old_member>(3);
-  expect_service("one back");  // which cannot read the state, and passes requests on
+  expect_service("one back");  // The old member cannot read the state, and forwards requests.
   start<old_member>(2);
   expect_service("two back");
-  await_leader(2);  // most run the old program: the new fields are given up, and old members get the state
+  // A majority runs the old program, so the new fields are dropped and old members get the state.
+  await_leader(2);
   start<old_member>(1);
   expect_service("all back");
   EXPECT_EQ(members.at(1)->pieces_of("fragile"), 4U);

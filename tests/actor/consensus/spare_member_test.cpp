@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a busy leader asks a member whose votes come too late only now and then, and nobody waits longer than
-// the pause for that. Method: three replicas under virtual time, whose packets are counted.
+// Goal: a busy leader only occasionally sends to a member whose votes arrive too late, and this delays no
+// request by more than the pause.
+// Method: three replicas run in virtual time, and their packets are counted.
 #include <gtest/gtest.h>
 
 #include "replica_group.hpp"
@@ -19,7 +20,8 @@ class spare_member : public testing::Test {
     leader = group.leader();
     ASSERT_NE(leader, 0u);
     group.system().advance(1s);
-    quick = leader % 3 + 1, spare = quick % 3 + 1;
+    quick = leader % 3 + 1;
+    spare = quick % 3 + 1;
     const auto lead = [&] { return group.packets_to(quick) - group.packets_to(spare); };
     const auto before = lead();
     for (int i = 0; i < 10; ++i) ASSERT_TRUE(is_done_at_once(leader, request_kind::write));
@@ -27,9 +29,9 @@ class spare_member : public testing::Test {
   }
 
   bool is_done_at_once(std::uint32_t node, request_kind kind) {
-    const auto asked = group.submit(node, kind, "x");
+    const auto request = group.submit(node, kind, "x");
     group.system().settle();
-    return asked->result && asked->result->outcome == done;
+    return request->result && request->result->outcome == done;
   }
 
   replica_group group{3, 0, spare_pause};
@@ -75,12 +77,12 @@ TEST_F(spare_member, takes_the_place_of_one_that_fails_within_the_pause) {
 
 TEST_F(spare_member, is_asked_within_the_pause_for_a_read_that_the_others_leave_open) {
   group.isolate(quick, true);
-  const auto asked = group.submit(leader, request_kind::read, "x");
+  const auto request = group.submit(leader, request_kind::read, "x");
   group.system().settle();
-  EXPECT_FALSE(asked->result);
+  EXPECT_FALSE(request->result);
   group.system().advance(spare_pause);
-  ASSERT_TRUE(asked->result);
-  EXPECT_EQ(asked->result->outcome, done);
+  ASSERT_TRUE(request->result);
+  EXPECT_EQ(request->result->outcome, done);
 }
 
 }  // namespace

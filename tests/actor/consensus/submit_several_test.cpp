@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: submits that come in one message end as they would have alone, and are told in their order.
-// Method: three replicas under virtual time.
+// Goal: requests that are submitted in one message have the same outcomes as if submitted separately, and
+// their results keep their order.
+// Method: three replicas run in virtual time.
 #include "bulwark/consensus/submit_several.hpp"
 
 #include <gmock/gmock.h>
@@ -16,35 +17,38 @@ using testing::ElementsAre;
 
 class several_submits : public testing::Test {
  protected:
-  using words = std::vector<std::string>;
+  using reply_list = std::vector<std::string>;
 
   static submit of_kind(request_kind kind, std::string payload = {}) {
     return {static_cast<std::uint8_t>(kind), std::move(payload), 60'000};
   }
   static submit write(std::string payload) { return of_kind(request_kind::write, std::move(payload)); }
 
-  /// Filled once the answer is there: with the replies, or why there are none.
-  std::shared_ptr<words> ask(std::uint32_t node, const std::vector<submit>& all) {
-    auto heard = std::make_shared<words>();
-    const auto asker = [heard, all](caf::event_based_actor* self, const caf::actor& replica) {
-      self->request(replica, caf::infinite, submit_several{all})
+  /// When the response arrives, the returned list is filled with the reply or the failure of each request.
+  std::shared_ptr<reply_list> ask(std::uint32_t node, const std::vector<submit>& requests) {
+    auto replies = std::make_shared<reply_list>();
+    const auto asker = [replies, requests](caf::event_based_actor* self, const caf::actor& replica) {
+      self->request(replica, caf::infinite, submit_several{requests})
           .then(
-              [heard](const submit_results& results) {
-                for (const auto& one : results.all)
-                  heard->push_back(one.outcome == done      ? one.reply
-                                   : one.outcome == unknown ? "unknown"
-                                                            : "not done");
-                if (results.all.empty()) heard->push_back("nothing");
+              [replies](const submit_results& results) {
+                for (const auto& result : results.all) {
+                  if (result.outcome == done) {
+                    replies->push_back(result.reply);
+                  } else {
+                    replies->push_back(result.outcome == unknown ? "unknown" : "not done");
+                  }
+                }
+                if (results.all.empty()) replies->push_back("nothing");
               },
-              [heard](const caf::error&) { heard->push_back("error"); });
+              [replies](const caf::error&) { replies->push_back("error"); });
     };
     group.system().get().spawn(asker, group.replica(node));
     group.system().settle();
-    return heard;
+    return replies;
   }
 
-  /// From now on stale reads are answered there at once.
-  void vouch_for(std::uint32_t node) {
+  /// After this call, `node` answers stale reads immediately.
+  void fetch_read_index(std::uint32_t node) {
     ASSERT_EQ(ask(node, {of_kind(request_kind::stale_read)})->size(), 1u);
   }
 
@@ -53,7 +57,7 @@ class several_submits : public testing::Test {
 };
 
 TEST_F(several_submits, are_told_in_their_order_though_they_end_in_another) {
-  vouch_for(leader);
+  fetch_read_index(leader);
   EXPECT_THAT(*ask(leader, {write("a"), of_kind(request_kind::stale_read), write("b")}),
               ElementsAre("1", "", "2"));
   EXPECT_THAT(*ask(follower, {write("c"), write("d")}), ElementsAre("3", "4"));
@@ -80,13 +84,13 @@ TEST_F(several_submits, do_nothing_if_one_cannot_be_taken) {
 
 TEST_F(several_submits, keep_what_is_known_when_the_replica_ends) {
   ASSERT_THAT(*ask(leader, {write("a")}), ElementsAre("1"));
-  vouch_for(leader);
+  fetch_read_index(leader);
   group.isolate(leader, true);
-  const auto heard = ask(leader, {write("b"), of_kind(request_kind::stale_read)});
-  ASSERT_THAT(*heard, testing::IsEmpty());
+  const auto replies = ask(leader, {write("b"), of_kind(request_kind::stale_read)});
+  ASSERT_THAT(*replies, testing::IsEmpty());
   group.kill(leader);
   group.system().settle();
-  EXPECT_THAT(*heard, ElementsAre("unknown", "a "));
+  EXPECT_THAT(*replies, ElementsAre("unknown", "a "));
 }
 
 }  // namespace

@@ -8,8 +8,7 @@
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/consensus/replicated.hpp"
 
-/// One state in two versions: the second has a field more in a command and in what the state holds, one in
-/// the state itself, and a command more.
+/// Two versions of one state. The second adds a command, and one field each to `place`, `order` and `book`.
 namespace bulwark::test {
 
 namespace first {
@@ -31,8 +30,8 @@ BULWARK_OBJECT(show, BULWARK_FIELD(id))
 struct book {
   using commands = consensus::message_list<place>;
   using queries = consensus::message_list<show>;
-  order apply(const place& what) { return all[what.id] = {what.pieces}; }
-  [[nodiscard]] order answer(const show& what) const { return all.at(what.id); }
+  order apply(const place& request) { return all[request.id] = {request.pieces}; }
+  [[nodiscard]] order answer(const show& request) const { return all.at(request.id); }
   std::map<std::string, order> all;
 };
 BULWARK_OBJECT(book, BULWARK_FIELD(all))
@@ -64,17 +63,17 @@ BULWARK_OBJECT(cancel, BULWARK_FIELD(id))
 struct book {
   using commands = consensus::message_list<place, cancel>;
   using queries = consensus::message_list<show>;
-  order apply(const place& what) {
+  order apply(const place& request) {
     ++seen;
-    auto& one = all[what.id];
-    one.pieces = what.pieces;
-    if (!what.note.empty()) one.note = what.note;
-    return one;
+    auto& entry = all[request.id];
+    entry.pieces = request.pieces;
+    if (!request.note.empty()) entry.note = request.note;
+    return entry;
   }
-  bool apply(const cancel& what) { return all.erase(what.id) == 1; }
-  [[nodiscard]] order answer(const show& what) const { return all.at(what.id); }
+  bool apply(const cancel& request) { return all.erase(request.id) == 1; }
+  [[nodiscard]] order answer(const show& request) const { return all.at(request.id); }
   std::map<std::string, order> all;
-  std::uint64_t seen = 0;  ///< counts what the first version does not
+  std::uint64_t seen = 0;  ///< The first version lacks this counter.
 };
 BULWARK_OBJECT(book, BULWARK_FIELD(all), BULWARK_FIELD(seen))
 

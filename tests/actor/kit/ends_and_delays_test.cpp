@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a test can end a child in any way, have one that is slow, and see why the root has ended.
-// Method: small trees in virtual time.
+// Goal: a test can make a child exit for any reason, use a slow child, and see why the root has exited.
+// Method: small trees run in virtual time.
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/testkit/matchers.hpp"
@@ -13,9 +13,9 @@ using namespace std::chrono_literals;
 
 TEST(ends_and_delays, a_transient_child_is_restarted_after_an_error_and_not_after_a_normal_end) {
   deterministic_system world;
-  auto one = slow_child("a", {});
-  one.spec.restart = restart_type::transient;
-  auto tree = observe(world, {.children = {one}});
+  auto worker = slow_child("a", {});
+  worker.spec.restart = restart_type::transient;
+  auto tree = observe(world, {.children = {worker}});
   end_with(tree / "a", caf::make_error(service_error::overloaded));
   EXPECT_THAT(tree, InOrder(Crashed("a", Reason("overloaded")), Restarted("a")));
   tree.forget();
@@ -46,10 +46,10 @@ TEST(ends_and_delays, the_root_tells_that_it_gave_up) {
 
 TEST(ends_and_delays, events_of_mail_and_recovery_have_matchers_and_enums_their_names) {
   const auto event = [](event_kind kind) {
-    supervision_event made;
-    made.kind = kind;
-    made.path = "a";
-    return made;
+    supervision_event result;
+    result.kind = kind;
+    result.path = "a";
+    return result;
   };
   EXPECT_THAT(event(event_kind::quarantined), Quarantined("a"));
   EXPECT_THAT(event(event_kind::restored), Restored("a"));

@@ -8,12 +8,12 @@
 
 namespace bulwark::test {
 
-/// Runs `what` in the thread of the network, behind all that waits for it.
-template <class What>
-void in_network(caf::actor_system& system, What what) {
+/// Runs `function` on the network thread after all work that is queued there, and waits for it.
+template <class Function>
+void in_network(caf::actor_system& system, Function function) {
   std::promise<void> done;
   system.middleman().backend().post([&] {
-    what();
+    function();
     done.set_value();
   });
   done.get_future().get();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: frames that are written and read without CAF are those of CAF, so that nodes of any release
-// understand each other. Method: CAF writes the same messages.
+// Goal: frames that are written and read without CAF are identical to CAF's, so that nodes of any release
+// understand each other.
+// Method: CAF writes the same messages for comparison.
 #include "links/packet_frames.hpp"
 
 #include <gtest/gtest.h>
@@ -48,9 +49,10 @@ TEST_F(packet_frames_test, are_byte_for_byte_those_of_caf_in_both_directions) {
       const auto frame = by_caf(sent);
       ASSERT_TRUE(frames.frame_of(sent) == frame) << size;
       ASSERT_TRUE(is_announced(frame));
-      const auto came =
+      const auto received =
           frames.packet_in(frame.substr(frame_header_bytes)).value_or(wire::packet{9, 9, "none"});
-      EXPECT_TRUE(came.session == session && came.channel == sent.channel && came.bytes == sent.bytes)
+      EXPECT_TRUE(received.session == session && received.channel == sent.channel &&
+                  received.bytes == sent.bytes)
           << size;
     }
 }
@@ -60,10 +62,11 @@ TEST_F(packet_frames_test, other_messages_and_other_actors_are_left_to_caf) {
   EXPECT_FALSE(is_announced(by_caf(wire::reset{1})));
   EXPECT_FALSE(is_announced(by_caf(wire::packet{}, from + 1, to)));
   EXPECT_FALSE(is_announced(by_caf(wire::packet{}, from, to + 1)));
-  for (const std::size_t at : {0U, 3U, 15U}) {  // the kind of the frame, its flags, the number of a request
+  for (const std::size_t offset :
+       {0U, 3U, 15U}) {  // the kind of the frame, its flags, the number of a request
     auto frame = by_caf(wire::packet{});
-    frame[at] ^= 1;
-    EXPECT_FALSE(is_announced(frame)) << at;
+    frame[offset] ^= 1;
+    EXPECT_FALSE(is_announced(frame)) << offset;
   }
 }
 

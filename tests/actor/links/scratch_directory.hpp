@@ -9,7 +9,7 @@
 
 namespace bulwark::test {
 
-/// A directory that goes with this object.
+/// A temporary directory that the destructor removes.
 class scratch {
  public:
   scratch() {

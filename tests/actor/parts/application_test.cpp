@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a whole application runs in virtual time, with what its fronts call; an idempotency key keeps a plain
-// service from working twice. Method: its parts on a node_in_memory.
+// Goal: a whole application runs in virtual time, including the routes of its frontends. An idempotency key
+// keeps a plain service from executing a request twice.
+// Method: the application's parts run on a node_in_memory.
 #include <gmock/gmock.h>
 
 #include "bulwark/actors/messages.hpp"
@@ -21,28 +22,30 @@ using namespace std::chrono_literals;
 using post_office::parcel;
 
 caf::behavior stamping(service_actor* self, std::uint32_t* stamped) {
-  return handlers(self, [stamped](const parcel& what) -> later<std::string> {
-    if (++*stamped <= what.failures) return caf::make_error(service_error::overloaded);
-    return wait_for(what.takes).then([what, number = *stamped] { return what.to + std::to_string(number); });
+  return handlers(self, [stamped](const parcel& request) -> later<std::string> {
+    if (++*stamped <= request.failures) return caf::make_error(service_error::overloaded);
+    return wait_for(request.takes).then([request, number = *stamped] {
+      return request.to + std::to_string(number);
+    });
   });
 }
 
-std::string carry(const parcel& what, const job_attempt& at) {
-  if (at.number <= what.failures) throw std::runtime_error{"dropped"};
-  return "at " + what.to;
+std::string carry(const parcel& request, const job_attempt& attempt) {
+  if (attempt.number <= request.failures) throw std::runtime_error{"dropped"};
+  return "at " + request.to;
 }
 
 class application_test : public testing::Test {
  protected:
   template <class T>
-  T within(duration length, const later<T>& what) {
-    const auto got = testkit::started(world.system(), what);
+  T within(duration length, const later<T>& task) {
+    const auto response = testkit::started(world.system(), task);
     tree.advance(length);
-    return got->value.value();
+    return response->value.value();
   }
   later<std::string> post(const std::string& body, const std::string& key) const {
-    return routes.answer({"POST", "/services/stamp/parcel", body, key}).then([](const http_answer& got) {
-      return std::to_string(got.status) + ' ' + got.body;
+    return routes.answer({"POST", "/services/stamp/parcel", body, key}).then([](const http_answer& response) {
+      return std::to_string(response.status) + ' ' + response.body;
     });
   }
 
@@ -85,15 +88,16 @@ TEST_F(application_test, a_plain_service_works_once_for_an_idempotency_key) {
 }
 
 TEST(stored_responses, forgets_the_oldest_beyond_its_bounds) {
-  fronts::stored_responses all;
-  for (std::size_t at = 0; at <= all.count_max; ++at) all.apply(fronts::begin_once{std::to_string(at), 1});
-  EXPECT_EQ(all.apply(fronts::begin_once{"1", 2}).attempt, 1u);
-  EXPECT_EQ(all.apply(fronts::begin_once{"0", 2}).attempt, 2u);
-  EXPECT_FALSE(all.apply(fronts::end_once{"0", {1, 200}})) << "that attempt was forgotten";
-  for (int at = 60'000; at < 60'300; ++at)
-    all.apply(fronts::end_once{std::to_string(at), {1, 200, std::string(all.body_bytes_max, 'x')}});
-  EXPECT_EQ(all.bytes, all.bytes_max);
-  EXPECT_EQ(all.by_key.size(), all.by_place.size());
+  fronts::stored_responses table;
+  for (std::size_t id = 0; id <= table.count_max; ++id)
+    table.apply(fronts::begin_once{std::to_string(id), 1});
+  EXPECT_EQ(table.apply(fronts::begin_once{"1", 2}).attempt, 1u);
+  EXPECT_EQ(table.apply(fronts::begin_once{"0", 2}).attempt, 2u);
+  EXPECT_FALSE(table.apply(fronts::end_once{"0", {1, 200}})) << "that attempt was forgotten";
+  for (int id = 60'000; id < 60'300; ++id)
+    table.apply(fronts::end_once{std::to_string(id), {1, 200, std::string(table.body_bytes_max, 'x')}});
+  EXPECT_EQ(table.bytes, table.bytes_max);
+  EXPECT_EQ(table.by_key.size(), table.by_place.size());
 }
 
 }  // namespace

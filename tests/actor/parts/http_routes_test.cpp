@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a request in JSON reaches its actor or job, and the status tells done, not done, unknown and refused
-// apart. Method: the routes of a front without its sockets, in virtual time.
+// Goal: a JSON request reaches its actor or job, and the HTTP status distinguishes done, not done, unknown
+// and refused.
+// Method: the routes of a frontend run without sockets, in virtual time.
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/parts/http_front.hpp"
@@ -16,11 +17,11 @@ using testing::HasSubstr;
 using testing::StartsWith;
 
 caf::behavior at_the_counter(service_actor* self, bool) {
-  return handlers(self, [](const parcel& what) -> later<std::string> {
-    if (what.to == "busy") return caf::make_error(service_error::overloaded);
-    if (what.to == "lost") return caf::make_error(service_error::hung);
-    if (what.to == "wrong") return caf::make_error(job_error::put_aside);
-    return "to " + what.to;
+  return handlers(self, [](const parcel& request) -> later<std::string> {
+    if (request.to == "busy") return caf::make_error(service_error::overloaded);
+    if (request.to == "lost") return caf::make_error(service_error::hung);
+    if (request.to == "wrong") return caf::make_error(job_error::put_aside);
+    return "to " + request.to;
   });
 }
 
@@ -29,13 +30,13 @@ class http_routes_test : public virtual_nodes<consensus::jobs::replicated_job_ta
   ~http_routes_test() override { kill_now(counter); }
 
   std::vector<http_route> offered() {
-    auto all = job_routes<parcel>(job_queue{state});
-    all.push_back(actor_route<parcel>("/post", counter));
-    return all;
+    auto result = job_routes<parcel>(job_queue{state});
+    result.push_back(actor_route<parcel>("/post", counter));
+    return result;
   }
-  std::string call(const http_request& what) {
-    const auto got = await(routes.answer(what)).value.value();
-    return std::to_string(got.status) + ' ' + got.body;
+  std::string call(const http_request& request) {
+    const auto response = await(routes.answer(request)).value.value();
+    return std::to_string(response.status) + ' ' + response.body;
   }
   std::string post(const std::string& body) { return call({"POST", "/post/parcel", body}); }
 
@@ -86,8 +87,8 @@ TEST_F(http_routes_test, the_result_of_a_job_can_be_waited_for) {
   EXPECT_THAT(call({"GET", "/jobs/parcel/a%2Fb"}), StartsWith("404"));
   call({"POST", "/jobs/parcel", R"({"to": "Ada"})", "a/b"});
   EXPECT_THAT(call({"GET", "/jobs/parcel/a%2Fb?wait_ms=100"}), HasSubstr(R"("state":"ready")"));
-  start(1, consensus::jobs_child(ties(1), {worker_for<parcel>([this](const parcel& what) {
-                                   return ask(counter, std::chrono::seconds{1}, what);
+  start(1, consensus::jobs_child(ties(1), {worker_for<parcel>([this](const parcel& request) {
+                                   return ask(counter, std::chrono::seconds{1}, request);
                                  })}));
   EXPECT_THAT(call({"GET", "/jobs/parcel/a%2Fb?wait_ms=1000"}), HasSubstr(R"("result":"to Ada")"));
 }

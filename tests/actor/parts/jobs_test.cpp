@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: runners and workers do what the board hands out, and jobs outlive failures, hangs and lost nodes.
-// Method: the real runner, workers and board of two nodes in virtual time.
+// Goal: runners and workers execute the jobs that the job table assigns, and jobs survive failures, hangs and
+// lost nodes.
+// Method: the real runner, workers and job table of two nodes run in virtual time.
 #include "../links/log_watch.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/node_warnings.hpp"
@@ -22,28 +23,28 @@ namespace jobs = consensus::jobs;
 class jobs_test : public virtual_nodes<jobs::replicated_job_table> {
  protected:
   void start_node(std::uint32_t node) {
-    const auto deliver = [this, node](const parcel& what, const job_attempt& at) {
-      began.push_back(at.id + '@' + std::to_string(node));
-      stop_tokens.push_back(at.stop);
-      if (what.to == "nowhere") throw job_refused{"no such address"};
-      if (at.number <= what.failures) throw std::runtime_error{"nobody at home"};
-      return wait_for(what.takes).then([=, this]() -> caf::expected<std::string> {
-        if (obeys_stop && at.stop.stop_requested()) return caf::make_error(caf::sec::runtime_error);
-        return what.to + " by n" + std::to_string(node);
+    const auto deliver = [this, node](const parcel& input, const job_attempt& attempt) {
+      attempts.push_back(attempt.id + '@' + std::to_string(node));
+      stop_tokens.push_back(attempt.stop);
+      if (input.to == "nowhere") throw job_refused{"no such address"};
+      if (attempt.number <= input.failures) throw std::runtime_error{"nobody at home"};
+      return wait_for(input.takes).then([=, this]() -> caf::expected<std::string> {
+        if (obeys_stop && attempt.stop.stop_requested()) return caf::make_error(caf::sec::runtime_error);
+        return input.to + " by n" + std::to_string(node);
       });
     };
     start(node,
           consensus::jobs_child(ties(node), {worker_for<parcel>(deliver, rules),
                                              worker_for<post_office::sweep>([this](auto) { ++sweeps; })}));
   }
-  void submit(const std::string& id, const parcel& what, const submit_options& options = {}) {
-    ASSERT_EQ(await(queue.submit(id, what, options)).value, true);
+  void submit(const std::string& id, const parcel& input, const submit_options& options = {}) {
+    ASSERT_EQ(await(queue.submit(id, input, options)).value, true);
   }
   testkit::reply<std::string> result(const std::string& id) { return await(queue.result<parcel>(id, 50s)); }
 
   job_options rules{.workers = 2, .tries = 3, .delays = {.initial = 1s, .jitter = 0}, .time_limit = 20s};
   job_queue queue{state};
-  std::vector<std::string> began;
+  std::vector<std::string> attempts;
   std::vector<std::stop_token> stop_tokens;
   bool obeys_stop = false;
   int sweeps = 0;
@@ -55,7 +56,7 @@ TEST_F(jobs_test, one_that_is_submitted_twice_runs_once_and_its_result_can_be_aw
   EXPECT_EQ(await(queue.submit("j", parcel{"other"})).value, false);
   EXPECT_EQ(*await(queue.result<parcel>("j", 1s)).error, caf::sec::request_timeout);
   EXPECT_EQ(result("j").value, "Ada by n1");
-  EXPECT_THAT(began, ElementsAre("j@1"));
+  EXPECT_THAT(attempts, ElementsAre("j@1"));
   EXPECT_EQ(*result("never").error, job_error::no_such_job);
 }
 
@@ -73,20 +74,21 @@ TEST_F(jobs_test, tries_are_further_and_further_apart_and_then_it_is_put_aside) 
   start_node(1);
   submit("j", {.failures = 9});
   world.advance(2900ms);
-  EXPECT_EQ(began.size(), 2u);
+  EXPECT_EQ(attempts.size(), 2u);
   EXPECT_THAT(error_text(*result("j").error),
               testing::AllOf(HasSubstr("put_aside"), HasSubstr("nobody at home")));
-  EXPECT_EQ(began.size(), 3u);
+  EXPECT_EQ(attempts.size(), 3u);
   submit("k", {"nowhere"});
   EXPECT_THAT(error_text(*result("k").error), HasSubstr("no such address"));
-  EXPECT_EQ(began.size(), 4u) << "that one at once";
+  EXPECT_EQ(attempts.size(), 4u) << "that one at once";
 }
 
 TEST_F(jobs_test, each_node_takes_as_many_as_it_has_free_workers) {
-  start_node(1), start_node(2);
+  start_node(1);
+  start_node(2);
   for (const auto* id : {"a", "b", "c", "d", "e"}) submit(id, {"Ada", 5s});
   world.advance(1s);
-  EXPECT_EQ(began.size(), 4u);
+  EXPECT_EQ(attempts.size(), 4u);
   EXPECT_TRUE(result("e").value);
 }
 
@@ -94,10 +96,10 @@ TEST_F(jobs_test, a_try_ends_with_its_time_or_its_worker) {
   start_node(1);
   submit("j", {"Ada", 1h});
   world.advance(22s);
-  EXPECT_EQ(began.size(), 2u);
+  EXPECT_EQ(attempts.size(), 2u);
   for (const auto* worker : {"parcel-1", "parcel-2"}) testkit::kill(*trees[1] / "jobs" / worker);
   world.advance(3s);
-  EXPECT_EQ(began.size(), 3u);
+  EXPECT_EQ(attempts.size(), 3u);
 }
 
 TEST_F(jobs_test, a_long_job_stays_where_it_is_until_its_node_falls_silent) {
@@ -106,7 +108,7 @@ TEST_F(jobs_test, a_long_job_stays_where_it_is_until_its_node_falls_silent) {
   world.advance(100ms);
   start_node(2);
   world.advance(10s);
-  EXPECT_THAT(began, ElementsAre("j@1"));
+  EXPECT_THAT(attempts, ElementsAre("j@1"));
   cut_off = {1};
   world.advance(6s);
   cut_off = {};
@@ -115,14 +117,15 @@ TEST_F(jobs_test, a_long_job_stays_where_it_is_until_its_node_falls_silent) {
 }
 
 TEST_F(jobs_test, nothing_runs_twice_because_all_have_lost_the_board) {
-  start_node(1), start_node(2);
+  start_node(1);
+  start_node(2);
   submit("j", {"Ada", 15s});
   world.advance(1s);
   cut_off = {1, 2};
   world.advance(1min);
   cut_off = {};
   EXPECT_TRUE(result("j").value);
-  EXPECT_EQ(began.size(), 1u);
+  EXPECT_EQ(attempts.size(), 1u);
 }
 
 TEST_F(jobs_test, a_node_that_drains_finishes_what_it_has_and_takes_no_more) {
@@ -135,7 +138,7 @@ TEST_F(jobs_test, a_node_that_drains_finishes_what_it_has_and_takes_no_more) {
   EXPECT_TRUE(holds_drain(1));
   world.advance(1s);
   EXPECT_FALSE(holds_drain(1));
-  EXPECT_THAT(began, ElementsAre("j@1"));
+  EXPECT_THAT(attempts, ElementsAre("j@1"));
 }
 
 TEST_F(jobs_test, a_node_that_stops_gives_its_jobs_back_without_using_up_a_try) {
@@ -149,7 +152,8 @@ TEST_F(jobs_test, a_node_that_stops_gives_its_jobs_back_without_using_up_a_try) 
 }
 
 TEST_F(jobs_test, runs_at_its_time_and_every_so_often) {
-  start_node(1), start_node(2);
+  start_node(1);
+  start_node(2);
   await(queue.submit("s", post_office::sweep{}, {.after = 10s, .every = 2s}));
   world.advance(9900ms);
   EXPECT_EQ(sweeps, 0);
@@ -168,7 +172,7 @@ TEST_F(jobs_test, a_recurring_job_keeps_an_anchor_that_is_in_the_past) {
   submit("at once", {}, {.at = anchor, .every = 10s});
   submit("delayed", {}, {.after = 8s, .at = anchor, .every = 10s});
   world.advance(1s);
-  EXPECT_THAT(began, ElementsAre("at once@1"));
+  EXPECT_THAT(attempts, ElementsAre("at once@1"));
   EXPECT_EQ(await(queue.find("at once")).value->due_ms, anchor_ms + 30'000);
   EXPECT_EQ(await(queue.find("delayed")).value->due_ms, anchor_ms + 40'000);
 }
@@ -208,7 +212,7 @@ TEST_F(jobs_test, an_attempt_that_obeys_a_shutdown_ends_before_its_job_moves_and
   ask_to_stop(trees.at(1)->root());
   world.advance(250ms);
   EXPECT_TRUE(stop_tokens.at(0).stop_requested());
-  EXPECT_THAT(began, ElementsAre("j@1"));
+  EXPECT_THAT(attempts, ElementsAre("j@1"));
   EXPECT_EQ(result("j").value, "Ada by n2");
 }
 
@@ -251,7 +255,7 @@ TEST_F(jobs_test, a_job_that_outlasts_a_restart_moves_only_after_its_process_mus
   draining = {1};
   stop(1);
   world.advance(4s);
-  EXPECT_THAT(began, ElementsAre("j@1"));
+  EXPECT_THAT(attempts, ElementsAre("j@1"));
   EXPECT_EQ(result("j").value, "Ada by n2");
 }
 
@@ -262,7 +266,7 @@ TEST_F(jobs_test, a_recurring_job_keeps_its_anchor_through_a_manual_run_and_a_ne
   submit("j", {"Ada"}, {.after = 10s, .every = 1h});
   await(queue.steer(jobs::order::retry, "j"));
   world.advance(1s);
-  EXPECT_EQ(began.size(), 1u);
+  EXPECT_EQ(attempts.size(), 1u);
   EXPECT_EQ(current().due_ms, anchor_ms);
   world.advance(12s);
   EXPECT_EQ(await(queue.submit("j", parcel{"Bob"}, {.every = 20s})).value, false);

@@ -12,7 +12,7 @@ struct parcel {
   using answer = std::string;
   std::string to{};
   std::chrono::milliseconds takes{};
-  std::uint32_t failures = 0;  ///< so many tries fail
+  std::uint32_t failures = 0;  ///< The number of attempts that fail.
 };
 struct sweep {};
 

@@ -16,7 +16,7 @@
 
 namespace bulwark::test {
 
-/// Nodes in virtual time around one state, from which each can be cut off.
+/// A fixture of nodes in virtual time that share one state. Each node can be cut off from the state.
 template <class State>
 class virtual_nodes : public testing::Test {
  protected:
@@ -27,21 +27,21 @@ class virtual_nodes : public testing::Test {
   }
 
   consensus::node_context ties(std::uint32_t node) {
-    const auto cable = make_relay(world.system(), [this, node](letter what) {
-      if (intercept) intercept(what.content);
+    const auto relay = make_relay(world.system(), [this, node](letter mail) {
+      if (intercept) intercept(mail.content);
       if (replies_lost.contains(node))
-        what.sender =
+        mail.sender =
             caf::actor_cast<caf::strong_actor_ptr>(make_relay(world.system(), [](const letter&) {}));
-      if (!cut_off.contains(node)) post_letter(state, std::move(what));
+      if (!cut_off.contains(node)) post_letter(state, std::move(mail));
     });
     const auto hold = holds[node] = std::make_shared<bool>();
-    return {node, cable, [this, node] { return draining.contains(node); },
+    return {node, relay, [this, node] { return draining.contains(node); },
             [weak = std::weak_ptr{hold}] { return weak.lock(); }};
   }
 
-  testkit::observed_tree& start(std::uint32_t node, child one) {
+  testkit::observed_tree& start(std::uint32_t node, child spec) {
     trees[node] =
-        std::make_unique<testkit::observed_tree>(world, supervisor_options{.children = {std::move(one)}});
+        std::make_unique<testkit::observed_tree>(world, supervisor_options{.children = {std::move(spec)}});
     return *trees[node];
   }
 
@@ -50,7 +50,7 @@ class virtual_nodes : public testing::Test {
     world.advance(std::chrono::seconds{1});
   }
 
-  /// The last first: each expects no more actors than there were before it.
+  /// Stops the trees in reverse order, because each checks that no more actors remain than existed before it.
   void stop_all() {
     cut_off.clear();
     while (!trees.empty()) trees.erase(std::prev(trees.end()));
@@ -58,13 +58,14 @@ class virtual_nodes : public testing::Test {
 
   [[nodiscard]] bool holds_drain(std::uint32_t node) const { return holds.at(node).use_count() > 1; }
 
-  /// Lets time pass until it has come, for a minute at most.
+  /// Starts `task` and advances time until it completes, for at most a minute.
   template <class T>
-  testkit::reply<T> await(const later<T>& what) {
-    const auto got = testkit::started(world.system(), what);
+  testkit::reply<T> await(const later<T>& task) {
+    const auto response = testkit::started(world.system(), task);
     world.drain();
-    for (int left = 6000; got->pending() && left > 0; --left) world.advance(std::chrono::milliseconds{10});
-    return *got;
+    for (int left = 6000; response->pending() && left > 0; --left)
+      world.advance(std::chrono::milliseconds{10});
+    return *response;
   }
 
   testkit::deterministic_system world;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: the clock of a node delivers all that CAF's does, in order and never early, and keeps nothing that is
-// over. Method: real time; what does not come, or is kept, shows as a test that does not end.
+// Goal: the clock of a node delivers everything that CAF's clock does, in order and never early, and releases
+// obsolete timeouts.
+// Method: the tests run in real time. A lost message or a leaked timeout makes a test hang.
 #include <gtest/gtest.h>
 
 #include <caf/all.hpp>
@@ -26,7 +27,8 @@ TEST_F(node_clock, an_earlier_message_overtakes_and_those_of_one_time_keep_their
   client->scheduled_send(client, due + 1h, -1);
   client->scheduled_send(client, instant::min(), 0);
   for (int number = 1; number < 100; ++number) client->scheduled_send(client, due, number);
-  for (int number = 0; number < 100; ++number) client->receive([&](int got) { EXPECT_EQ(got, number); });
+  for (int number = 0; number < 100; ++number)
+    client->receive([&](int received) { EXPECT_EQ(received, number); });
   EXPECT_GE(client->clock().now(), due);
 }
 
@@ -35,17 +37,17 @@ TEST_F(node_clock, a_group_gets_its_delayed_message) {
   const auto group = system.groups().anonymous();
   client->join(group);
   client->delayed_send(group, 1ms, 7);
-  client->receive([](int got) { EXPECT_EQ(got, 7); });
+  client->receive([](int received) { EXPECT_EQ(received, 7); });
   client->leave(group);
 }
 #endif
 
 TEST_F(node_clock, the_timeout_of_a_behaviour_replaces_the_one_before) {
   const auto waiter = system.spawn(
-      [](service_actor* self, const caf::actor& whom) -> caf::behavior {
+      [](service_actor* self, const caf::actor& target) -> caf::behavior {
         return {[=](int) {
                   self->become(caf::after(1ms) >> [=] {
-                    self->send(whom, 1);
+                    self->send(target, 1);
                     self->become([](int) {});
                   });
                 },
@@ -53,13 +55,13 @@ TEST_F(node_clock, the_timeout_of_a_behaviour_replaces_the_one_before) {
       },
       caf::actor{client});
   caf::anon_send(waiter, 0);
-  client->receive([](int got) { EXPECT_EQ(got, 1); });
-}  // the first timeout would keep it, and so the system
+  client->receive([](int received) { EXPECT_EQ(received, 1); });
+}  // A leaked first timeout would keep the actor alive, and block the system's destructor here.
 
 TEST_F(node_clock, the_timeout_of_a_request_that_was_answered_keeps_nobody_alive) {
   client->spawn<caf::monitored>(
-      [](service_actor* self, const caf::actor& whom) -> caf::behavior {
-        self->request(whom, 3600s, 1).then([](int) {});
+      [](service_actor* self, const caf::actor& target) -> caf::behavior {
+        self->request(target, 3600s, 1).then([](int) {});
         return {[](int) {}};
       },
       caf::actor{client});

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: each error of each category says in words what happened, wherever it is turned into text.
-// Method: all codes of all categories by all ways that there are.
+// Goal: every error of every category is rendered as words, not as a number.
+// Method: all codes of all categories are passed to every function that formats errors.
 #include "bulwark/actors/error_names.hpp"
 
 #include <gmock/gmock.h>
@@ -47,12 +47,12 @@ class error_names_test : public testing::Test {
   }};
 
   std::vector<std::string> texts_of(const caf::error& problem) {
-    std::vector all{to_string(problem), error_sentence(problem),
-                    caf::deep_to_string(caf::make_message(problem))};
+    std::vector texts{to_string(problem), error_sentence(problem),
+                      caf::deep_to_string(caf::make_message(problem))};
 #if CAF_MAJOR_VERSION == 0
-    all.push_back(world.system().render(problem));
+    texts.push_back(world.system().render(problem));
 #endif
-    return all;
+    return texts;
   }
 };
 
@@ -76,7 +76,7 @@ TEST_F(error_names_test, each_of_the_library_means_something_of_its_own) {
     meanings.insert(error_sentence(static_cast<service_error>(code)));
   for (int code = 1; code <= static_cast<int>(supervision_error::gave_up); ++code)
     meanings.insert(error_sentence(static_cast<supervision_error>(code)));
-  for (const auto& one : meanings) EXPECT_THAT(one, ContainsRegex("^[a-z_]+: .{15}"));
+  for (const auto& meaning : meanings) EXPECT_THAT(meaning, ContainsRegex("^[a-z_]+: .{15}"));
   EXPECT_EQ(meanings.size(), static_cast<std::size_t>(service_error::partly_done) +
                                  static_cast<std::size_t>(supervision_error::gave_up));
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: while a child waits for something outside, its siblings serve, whoever is above hears that the tree
-// is ready, and the process warns until the child runs. Method: a start function that throws for some time,
-// at the top and below, in virtual time.
+// Goal: while a child waits for an external dependency, its siblings serve, the parent supervisor sees the
+// tree as ready, and the process warns until the child runs.
+// Method: a start function throws for some time, in root and nested supervisors, in virtual time.
 #include <algorithm>
 #include <stdexcept>
 
@@ -17,17 +17,17 @@ using testing::HasSubstr;
 class late_children : public supervisor_fixture {
  protected:
   child needing_database(const test_worker& worker) {
-    auto made = worker.as_child();
-    made.start = [this, start = made.start](caf::actor_system& system, const caf::actor& supervisor) {
+    auto result = worker.as_child();
+    result.start = [this, start = result.start](caf::actor_system& system, const caf::actor& supervisor) {
       if (!database) throw std::runtime_error{"database:\nconnection refused"};
       return start(system, supervisor);
     };
-    return made;
+    return result;
   }
 
   static std::string warning_about(const std::string& path) {
-    for (const auto& one : process_warnings().all())
-      if (one.about == path) return one.text;
+    for (const auto& warning : process_warnings().all())
+      if (warning.about == path) return warning.text;
     return {};
   }
 
@@ -71,9 +71,9 @@ TEST_F(late_children, end_the_tree_where_nothing_is_said) {
 }
 
 TEST_F(late_children, leave_no_warning_behind_when_their_tree_ends) {
-  auto one = needing_database(a);
-  one.spec.retry_first_start = true;
-  start(restart_strategy::one_for_one, {one});
+  auto worker_child = needing_database(a);
+  worker_child.spec.retry_first_start = true;
+  start(restart_strategy::one_for_one, {worker_child});
   EXPECT_NE(warning_about("a"), "");
   caf::anon_send_exit(root_, caf::exit_reason::user_shutdown);
   root_ = nullptr;
@@ -82,10 +82,10 @@ TEST_F(late_children, leave_no_warning_behind_when_their_tree_ends) {
 }
 
 TEST_F(late_children, that_are_given_up_stay_a_warning_until_an_order_starts_them) {
-  auto one = a.as_child();
-  one.spec.own_limit = restart_limit{1, 1min};
-  one.spec.exceeded = exceeded_policy::stop();
-  start(restart_strategy::one_for_one, {one});
+  auto worker_child = a.as_child();
+  worker_child.spec.own_limit = restart_limit{1, 1min};
+  worker_child.spec.exceeded = exceeded_policy::stop();
+  start(restart_strategy::one_for_one, {worker_child});
   tell(a.ref, "crash");
   tell(a.ref, "crash");
   EXPECT_THAT(warning_about("a"), HasSubstr("stays down"));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: what functions of users throw ends with them: the tree, its siblings and the process go on, and the
-// events tell.
-// Method: hooks, sinks and ends of actors that throw, in virtual time.
+// Goal: an exception from a user's callback is contained and reported as an event. The tree, the siblings and
+// the process keep running.
+// Method: hooks, sinks and exit handlers throw, in virtual time.
 #include <stdexcept>
 
 #include "bulwark/actors/complaints.hpp"
@@ -21,10 +21,10 @@ using hooks = supervisor_fixture;
 [[noreturn]] void fail() { throw std::runtime_error{"no hands"}; }
 
 TEST_F(hooks, that_throw_are_told_and_disturb_nobody) {
-  auto one = a.as_child();
-  one.spec.restart = restart_type::transient;
-  one.gone = [](bool) { fail(); };
-  start(restart_strategy::one_for_one, {one, b.as_child()});
+  auto worker_child = a.as_child();
+  worker_child.spec.restart = restart_type::transient;
+  worker_child.gone = [](bool) { fail(); };
+  start(restart_strategy::one_for_one, {worker_child, b.as_child()});
   tell(a.ref, "quit");
   EXPECT_THAT(recorder.events(), Contains(testkit::Event(event_kind::hook_failed, "a",
                                                          {testkit::Reason("`gone` threw std::runtime_error: "
@@ -34,11 +34,11 @@ TEST_F(hooks, that_throw_are_told_and_disturb_nobody) {
 }
 
 TEST_F(hooks, that_throw_at_the_end_of_a_tree_do_not_end_the_process) {
-  auto one = a.as_child();
-  one.gone = [](bool) { fail(); };
-  one.abandoned = [](const caf::actor&) { throw 7; };
+  auto worker_child = a.as_child();
+  worker_child.gone = [](bool) { fail(); };
+  worker_child.abandoned = [](const caf::actor&) { throw 7; };
   start(restart_strategy::one_for_one,
-        {supervisor_child(below("sub", restart_strategy::one_for_one, {one})), b.as_child()});
+        {supervisor_child(below("sub", restart_strategy::one_for_one, {worker_child})), b.as_child()});
   kill("sub");
   EXPECT_EQ(successor_of(a.ref, 1), 2);
   kill_now(root_);
@@ -66,8 +66,8 @@ TEST_F(hooks, a_sink_that_throws_loses_no_more_than_it_was_told) {
   EXPECT_EQ(recorder.count(event_kind::started, "x"), 1u);
 }
 
-/// Says goodbye in a way that CAF does not survive.
-class bad_loser final : public service_actor {
+/// Throws from on_exit(), which CAF by itself would not survive.
+class throwing_on_exit final : public service_actor {
  public:
   using service_actor::service_actor;
   caf::behavior make_behavior() override {
@@ -78,9 +78,11 @@ class bad_loser final : public service_actor {
 };
 
 TEST_F(hooks, an_actor_whose_end_throws_is_restarted_like_any_other) {
-  auto one = a.as_child();
-  one.start = [](caf::actor_system& system, const caf::actor&) { return system.spawn<bad_loser>(); };
-  start(restart_strategy::one_for_one, {one});
+  auto worker_child = a.as_child();
+  worker_child.start = [](caf::actor_system& system, const caf::actor&) {
+    return system.spawn<throwing_on_exit>();
+  };
+  start(restart_strategy::one_for_one, {worker_child});
   tell(a.ref, "fail");
   EXPECT_THAT(recorder.events(), Contains(testkit::Crashed("a", testkit::Reason("bad_function_call"))));
   EXPECT_EQ(successor_of(a.ref, 1), 2);
@@ -90,7 +92,7 @@ TEST(contained, functions_let_nothing_out) {
   EXPECT_EQ(contain("a test", [] {}), "");
   EXPECT_EQ(contain("a test", [] { fail(); }), "std::runtime_error: no hands");
   EXPECT_EQ(contained(std::function<int(int)>{[](int) -> int { fail(); }}, "a test")(1), 0);
-  EXPECT_EQ(contained(std::function<int(int)>{[](int more) { return more + 1; }}, "a test")(1), 2);
+  EXPECT_EQ(contained(std::function<int(int)>{[](int value) { return value + 1; }}, "a test")(1), 2);
   EXPECT_FALSE(contained(std::function<void()>{}, "a test"));
 }
 

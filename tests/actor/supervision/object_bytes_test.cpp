@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: what is kept of an application's types has the same bytes with every CAF, and those that CAF 0.17
-// wrote for earlier releases. Method: bytes that were written down; on CAF 0.17 also its own, for random
+// Goal: an application's types are stored as the same bytes with every CAF version, namely those that CAF
+// 0.17 wrote for earlier releases.
+// Method: the output is compared with recorded bytes and, on CAF 0.17, with CAF's own output for random
 // values.
 #include "bulwark/actors/object_bytes.hpp"
 
@@ -56,7 +57,7 @@ BULWARK_OBJECT(everything, BULWARK_FIELD(yes), BULWARK_FIELD(tiny), BULWARK_FIEL
                BULWARK_FIELD(rough), BULWARK_FIELD(when), BULWARK_FIELD(bytes), BULWARK_FIELD(wide),
                BULWARK_FIELD(both), BULWARK_FIELD(pair), BULWARK_FIELD(all), BULWARK_FIELD(some))
 
-/// Has an `inspect` as each CAF wants it written, which computes a member when it has read the others.
+/// Has a handwritten `inspect` for each CAF version, which computes `length` after loading the other members.
 struct by_hand {
   std::uint8_t first = 0;
   std::string second;
@@ -84,9 +85,9 @@ bool inspect(Inspector& f, by_hand& x) {
 #endif
 
 template <class T>
-std::string bytes_of(const T& what) {
+std::string bytes_of(const T& value) {
   std::string bytes;
-  EXPECT_TRUE(write_as(bytes, what, nullptr));
+  EXPECT_TRUE(write_as(bytes, value, nullptr));
   return bytes;
 }
 
@@ -102,46 +103,46 @@ everything random_value(random_stream& random) {
     return std::ldexp(random.next01() - 0.5, static_cast<int>(random.below(80)) - 40);
   };
   const auto text = [&] { return std::string(random.below(300), static_cast<char>(random())); };
-  everything one;
-  one.yes = random.below(2) == 1;
-  one.tiny = static_cast<std::int8_t>(random());
-  one.count = static_cast<std::uint32_t>(random());
-  one.big = static_cast<std::int64_t>(random());
-  one.share = static_cast<float>(real());
-  one.price = real();
-  one.paint = static_cast<colour>(random.below(0x200));
-  one.span = std::chrono::milliseconds{one.big};
-  one.rough = std::chrono::duration<float>{one.share};
-  one.when += std::chrono::nanoseconds{one.count};
-  one.bytes.assign(random.below(20'000), static_cast<unsigned char>(random()));
-  one.wide.assign(random.below(5), static_cast<char16_t>(random()));
+  everything original;
+  original.yes = random.below(2) == 1;
+  original.tiny = static_cast<std::int8_t>(random());
+  original.count = static_cast<std::uint32_t>(random());
+  original.big = static_cast<std::int64_t>(random());
+  original.share = static_cast<float>(real());
+  original.price = real();
+  original.paint = static_cast<colour>(random.below(0x200));
+  original.span = std::chrono::milliseconds{original.big};
+  original.rough = std::chrono::duration<float>{original.share};
+  original.when += std::chrono::nanoseconds{original.count};
+  original.bytes.assign(random.below(20'000), static_cast<unsigned char>(random()));
+  original.wide.assign(random.below(5), static_cast<char16_t>(random()));
   for (auto left = random.below(4); left > 0; --left) {
-    auto& part = one.all[text()] = {text(), {}};
+    auto& part = original.all[text()] = {text(), {}};
     for (auto flags = random.below(20); flags > 0; --flags) part.flags.push_back(random.below(2) == 1);
-    one.some.insert(static_cast<int>(random()));
+    original.some.insert(static_cast<int>(random()));
   }
-  return one;
+  return original;
 }
 
 TEST(object_bytes, are_those_that_were_written_down) {
-  const everything one{true,
-                       -2,
-                       0x01020304,
-                       -3,
-                       1.5F,
-                       -0.25,
-                       colour::green,
-                       5ms,
-                       std::chrono::duration<float>{2},
-                       std::chrono::steady_clock::time_point{6ns},
-                       {7, 8},
-                       u"é",
-                       {9, -1},
-                       {'c', {}},
-                       {{"k", {"ab", {true, false, true, false, false, false, false, false, true}}}},
-                       {10}};
+  const everything original{true,
+                            -2,
+                            0x01020304,
+                            -3,
+                            1.5F,
+                            -0.25,
+                            colour::green,
+                            5ms,
+                            std::chrono::duration<float>{2},
+                            std::chrono::steady_clock::time_point{6ns},
+                            {7, 8},
+                            u"é",
+                            {9, -1},
+                            {'c', {}},
+                            {{"k", {"ab", {true, false, true, false, false, false, false, false, true}}}},
+                            {10}};
   EXPECT_EQ(form_of<everything>()->text(), "(1148482888sd{2:2}<1x>[<s(sb)>][4])");
-  EXPECT_EQ(hex_of(bytes_of(one)),
+  EXPECT_EQ(hex_of(bytes_of(original)),
             "01fe01020304fffffffffffffffd3fc00000bfd0000000000000"  // numbers
             "0102000000000000000540000000000000000000000000000006"  // an enum, and times
             "0207080100e90009ffff63"                                // bytes, a wide text, an array, a pair
@@ -152,13 +153,13 @@ TEST(object_bytes, are_those_that_were_written_down) {
 TEST(object_bytes, are_read_again_and_none_that_is_cut_within_a_field) {
   random_stream random{1};
   for (int round = 0; round < 300; ++round) {
-    const auto one = random_value(random);
-    const auto bytes = bytes_of(one);
+    const auto original = random_value(random);
+    const auto bytes = bytes_of(original);
     everything read;
     ASSERT_EQ(read_as(bytes, read, nullptr), reading::whole) << round;
-    ASSERT_TRUE(read == one) << round;
+    ASSERT_TRUE(read == original) << round;
     ASSERT_EQ(read_as(bytes + "x", read, nullptr), reading::failed) << round;
-    const auto twice = bytes_of(std::pair{one, 1});
+    const auto twice = bytes_of(std::pair{original, 1});
     std::pair<everything, int> cut;
     ASSERT_EQ(read_as(std::string_view{twice}.substr(0, random.below(twice.size())), cut, nullptr),
               reading::failed)
@@ -185,13 +186,13 @@ TEST(object_bytes, keep_numbers_without_end_and_the_smallest) {
 }
 
 TEST(object_bytes, that_promise_more_than_they_have_take_no_memory) {
-  const std::string nearly_all = "\xff\xff\xff\xff\x0f";
+  const std::string huge_length = "\xff\xff\xff\xff\x0f";
   std::string text;
   std::u32string wide;
   std::vector<bool> flags;
-  EXPECT_EQ(read_as(nearly_all, text, nullptr), reading::failed);
-  EXPECT_EQ(read_as(nearly_all, wide, nullptr), reading::failed);
-  EXPECT_EQ(read_as(nearly_all + "\x01\x01", flags, nullptr), reading::failed);
+  EXPECT_EQ(read_as(huge_length, text, nullptr), reading::failed);
+  EXPECT_EQ(read_as(huge_length, wide, nullptr), reading::failed);
+  EXPECT_EQ(read_as(huge_length + "\x01\x01", flags, nullptr), reading::failed);
   EXPECT_LT(text.capacity() + wide.capacity() + flags.capacity(), 1000U);
 }
 
@@ -199,10 +200,10 @@ TEST(object_bytes, that_promise_more_than_they_have_take_no_memory) {
 TEST(object_bytes, are_those_of_caf_0_17) {
   random_stream random{2};
   for (int round = 0; round < 2000; ++round) {
-    auto one = random_value(random);
-    std::string of_caf;
-    ASSERT_TRUE(bulwark::detail::append_by_caf(nullptr, of_caf, one));
-    ASSERT_TRUE(bytes_of(one) == of_caf) << round;
+    auto original = random_value(random);
+    std::string caf_bytes;
+    ASSERT_TRUE(bulwark::detail::append_by_caf(nullptr, caf_bytes, original));
+    ASSERT_TRUE(bytes_of(original) == caf_bytes) << round;
   }
 }
 #endif

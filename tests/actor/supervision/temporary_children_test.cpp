@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: what the start function of a temporary child holds goes once the child runs, as nobody starts it
-// again; that of any other child stays as long as it may be restarted.
-// Method: start functions that hold something, and a look at who else does.
+// Goal: the start function of a temporary child is released once the child runs, because it is never
+// restarted. The start function of any other child is kept for as long as the child may be restarted.
+// Method: start functions capture a shared pointer, which the test observes through a weak pointer.
 #include "orders_fixture.hpp"
 
 namespace bulwark {
@@ -9,16 +9,16 @@ namespace {
 
 class start_functions : public supervisor_orders {
  protected:
-  /// The worker as a child whose start function holds what `held` sees.
+  /// Returns the worker as a child whose start function owns the object that `held` observes.
   child holding(const test_worker& worker, restart_type type) {
-    auto made = with(worker, type);
-    auto thing = std::make_shared<int>(7);
-    held = thing;
-    made.start = [thing = std::move(thing), start = made.start](caf::actor_system& system,
-                                                                const caf::actor& supervisor) {
+    auto result = with(worker, type);
+    auto resource = std::make_shared<int>(7);
+    held = resource;
+    result.start = [resource = std::move(resource), start = result.start](caf::actor_system& system,
+                                                                          const caf::actor& supervisor) {
       return start(system, supervisor);
     };
-    return made;
+    return result;
   }
 
   std::weak_ptr<int> held;

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a message that cannot arrive, or that nobody understands, is told at once: to who sent it, and in one
-// line of the log that names the type as it is written.
-// Method: such messages in virtual time, with a log that remembers.
+// Goal: a message that cannot be delivered or handled is reported immediately, to its sender and in one log
+// line that gives the type's C++ name.
+// Method: such messages are sent in virtual time, and the log is recorded.
 #include "../links/log_watch.hpp"
 #include "bulwark/actors/remote_gate.hpp"
 #include "supervisor_fixture.hpp"
 
 namespace shop {
 
-/// Nobody registered it.
+/// This type is deliberately not registered.
 struct order {
   int pieces = 0;
 };
 BULWARK_OBJECT(order, BULWARK_FIELD(pieces))
 
-/// Nor these; each test has one of its own, as the log repeats itself once a minute only.
+/// These types are not registered either. Each test has its own, because a log line is repeated at most once
+/// a minute.
 struct refund {};
 BULWARK_EMPTY_OBJECT(refund)
 struct parcel {};
@@ -22,7 +23,7 @@ BULWARK_EMPTY_OBJECT(parcel)
 
 }  // namespace shop
 
-#if CAF_MAJOR_VERSION > 0  // which does not compile a message of a type that it knows nothing of
+#if CAF_MAJOR_VERSION > 0  // CAF 1 does not compile a message of an undeclared type.
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(shop::order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(shop::parcel)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(shop::refund)
@@ -44,11 +45,12 @@ using testing::HasSubstr;
 
 class unfit_messages : public supervisor_fixture {
  protected:
-  template <class Answer, class Word>
-  std::string problem_with(const caf::actor& whom, Word word) {
-    const auto reply = testkit::ask<Answer>(world.system(), whom, word);
+  template <class Answer, class Request>
+  std::string problem_with(const caf::actor& target, Request request) {
+    const auto reply = testkit::ask<Answer>(world.system(), target, request);
     world.drain();
-    return reply->error ? error_text(*reply->error) : reply->value ? "none" : "pending";
+    if (reply->error) return error_text(*reply->error);
+    return reply->value ? "none" : "pending";
   }
 
   test::log_watch log;
@@ -89,14 +91,14 @@ TEST_F(unfit_messages, that_a_service_does_not_understand_are_told_with_its_name
 
 TEST_F(unfit_messages, answers_of_another_type_than_was_asked_for_are_told_with_the_type) {
   auto asking = b.as_child();
-  asking.start = [whom = a.ref](caf::actor_system& system, const caf::actor&) -> caf::actor {
+  asking.start = [target = a.ref](caf::actor_system& system, const caf::actor&) -> caf::actor {
     return system.spawn(
         [](service_actor* self, const caf::actor& other) -> caf::behavior {
           return {[=](const std::string&) {
             self->request(other, caf::infinite, std::int64_t{1}).then([](bool) {}, [](const caf::error&) {});
           }};
         },
-        whom);
+        target);
   };
   start(restart_strategy::one_for_one, {a.as_child(), asking});
   tell(b.ref, "ask");
