@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: handlers that sleep harm no node, their callers hear of it, and people see which they are. Method:
-// three nodes with 20 workers each, all of which sleep for longer than the test may take.
+// Goal: blocking handlers do not harm a node, their callers get an error, and operators can identify them.
+// Method: three nodes with 20 workers each, all of which sleep for longer than the test may take.
 #include "support.hpp"
 
 #include <gmock/gmock.h>
@@ -32,8 +32,8 @@ TEST(blocking_handlers, harm_nobody_and_are_seen_in_tree_events_and_metrics) {
               ContainsRegex("w20 [^\n]*blocked [0-9]x, up to [0-9]{4} ms at int"));
   const auto events = cluster.events();
   for (const auto kind : {event_kind::blocked, event_kind::hung})
-    EXPECT_TRUE(std::ranges::any_of(events, [&](const auto& one) {
-      return one.kind == kind && one.path == "n2/app/workers/w7";
+    EXPECT_TRUE(std::ranges::any_of(events, [&](const auto& event) {
+      return event.kind == kind && event.path == "n2/app/workers/w7";
     })) << kind;
   const auto metrics = cluster.command({"metrics"}).out;
   EXPECT_THAT(metrics,

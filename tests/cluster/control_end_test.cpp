@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: who asks a node that is restarted as planned is never in doubt whether a service got the question.
-// Method: questions without a pause at the control socket of a real node, so that some meet its end.
+// Goal: during a planned restart, a caller always knows whether its request reached the service.
+// Method: requests go to a node's control socket continuously, so that some arrive during shutdown.
 #include <gtest/gtest.h>
 
 #include <atomic>

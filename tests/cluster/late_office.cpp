@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// An application for late_services_test.cpp: the archive of each node can start only once the file that the
-// environment names as OFFICE_KEY is there, while its porter needs nothing. With OFFICE_HOUSE not even the
-// list of both can be made without that file. With OFFICE_SLOW the porter takes some seconds to start.
+// The application of late_services_test.cpp. The archive can start only once the file named by OFFICE_KEY
+// exists, while the porter needs nothing. With OFFICE_HOUSE, even creating the list of children fails without
+// that file. With OFFICE_SLOW, the porter takes a few seconds to start.
 #include <caf/all.hpp>
 #include <chrono>
 #include <cstdlib>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a service that cannot start yet, as something outside is missing, holds up neither the store nor
-// other services; the status names it, and it serves as soon as it can. Method: an application that needs a
-// file, which comes late.
+// Goal: a service that lacks an external dependency blocks neither the store nor other services. The status
+// names it, and it serves as soon as it can.
+// Method: an application needs a file that is created late.
 #include "support.hpp"
 
 #include <gmock/gmock.h>

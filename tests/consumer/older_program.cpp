@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: a program that was written for an older version goes on compiling and running.
-// Method: it names what programs name, all fields of the options included, and runs it: a supervised service
-// that remembers, behind a router, and a node of a cluster with a replicated state. Never adapt it to a
-// change of the library: what it says, others say.
+// Method: it uses the common API, including all fields of the options, to run a supervised service with
+// recovery behind a router, and a cluster node with a replicated state. Never adapt it to a change of the
+// library, because users have written the same code.
 #include <unistd.h>
 
 #include <bulwark/actors/core/choosers.hpp>
@@ -42,12 +42,12 @@ struct guest_book {
   using commands = bulwark::consensus::message_list<visit>;
   using queries = bulwark::consensus::message_list<how_often>;
 
-  std::int32_t apply(const visit& one, const bulwark::consensus::apply_context& around) {
-    last_ms = around.log_time.count();
-    return ++visits[one.guest];
+  std::int32_t apply(const visit& command, const bulwark::consensus::apply_context& context) {
+    last_ms = context.log_time.count();
+    return ++visits[command.guest];
   }
-  [[nodiscard]] std::int32_t answer(const how_often& what) const {
-    const auto found = visits.find(what.guest);
+  [[nodiscard]] std::int32_t answer(const how_often& query) const {
+    const auto found = visits.find(query.guest);
     return found == visits.end() ? 0 : found->second;
   }
 
@@ -76,7 +76,7 @@ class porter : public bulwark::recoverable_actor<older::guest_book> {
   }
 };
 
-/// A chooser of somebody's own: always the first.
+/// A custom chooser that always picks the first worker.
 struct choose_first {
   std::size_t choose(const bulwark::worker_view&, const bulwark::routing_call&) { return 0; }
 };
@@ -150,7 +150,7 @@ bool remembers_behind_a_router(caf::actor_system& system) {
 
   caf::scoped_actor self{system};
   const bool first = ask<std::int32_t>(self, router, std::string{"Ann"}) == 1;
-  ask<std::int32_t>(self, router, std::string{});  // the porter faints
+  ask<std::int32_t>(self, router, std::string{});  // This crashes the porter.
   const bool second = ask<std::int32_t>(self, router, std::string{"Ann"}) == 2;
   const bool seen = bulwark::to_text(bulwark::tree_of(system, root)).find("porter") != std::string::npos;
   const bool complete = bulwark::counts_of(router).add_up();

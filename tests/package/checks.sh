@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Shell functions that the tests of the package share.
 
-# check SENTENCE COMMAND...: shows what the command printed only if it fails, and then ends the test.
+# check SENTENCE COMMAND...: if the command fails, shows its output and exits the test.
 check() {
   local sentence=$1 printed
   shift
@@ -14,7 +14,7 @@ check() {
   fi
 }
 
-# says PATTERN COMMAND...: whether the command prints something like this, whatever its exit code.
+# says PATTERN COMMAND...: succeeds if the output of the command matches, whatever its exit code.
 says() {
   local pattern=$1 printed
   shift
@@ -23,7 +23,7 @@ says() {
   grep -qE -- "$pattern" <<<"$printed"
 }
 
-# silent COMMAND...: whether it succeeds without a word.
+# silent COMMAND...: succeeds if the command succeeds and prints nothing.
 silent() {
   local printed
   printed=$("$@" 2>&1) && [[ -z $printed ]] && return
@@ -31,7 +31,7 @@ silent() {
   return 1
 }
 
-# soon COMMAND...: whether it succeeds within a minute.
+# soon COMMAND...: retries the command for up to a minute.
 soon() {
   local deadline=$((SECONDS + 60))
   until "$@" >/dev/null 2>&1; do
@@ -43,5 +43,5 @@ soon() {
 # The environment of a machine on which nothing is set.
 plain=(env -i PATH=/usr/sbin:/usr/bin HOME=/ LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive ${http_proxy:+"http_proxy=$http_proxy"})
 
-# within TREE COMMAND...: leaves no mount and no process behind.
+# within TREE COMMAND...: runs the command in a chroot, and leaves no mount or process behind.
 within() { unshare --pid --fork --kill-child --mount-proc="$1/proc" "${plain[@]}" chroot "$@"; }

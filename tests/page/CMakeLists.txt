@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# The page, its port and its types; `run` says what each needs.
+# Tests of the dashboard, its port and its types. `run` checks what each test needs.
 foreach(part types model port browser)
   bulwark_script_test(page.${part} TIMEOUT 600 ENVIRONMENT BULWARK_BIN=$<TARGET_FILE_DIR:bulwark>
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${part})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# For `promtool test rules`: all is well for ten minutes, and then nothing is.
+# Input for `promtool test rules`. The cluster is healthy for ten minutes, and then everything fails.
 rule_files: [../../apps/package/monitoring/alerts.yml]
 tests:
   - interval: 1m

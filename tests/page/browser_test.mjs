@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: the page shows faults and their ends, changes things only when asked twice, keeps text as text, and is of use to everybody.
-// Method: Chromium on real nodes; axe-core in both themes and widths; a stand-in for a cluster that no test machine can run.
+// Goal: the dashboard shows faults and recoveries, makes changes only after confirmation, escapes text, and is accessible.
+// Method: Chromium on real nodes; axe-core in both themes and widths; a mock of a cluster that is too large for a test machine.
 import assert from 'node:assert/strict';
 import {readFileSync} from 'node:fs';
 import {after, test} from 'node:test';
@@ -17,13 +17,13 @@ async function pageFor(t, address, options) {
   return page;
 }
 
-async function clusterFor(t, ...how) {
-  const cluster = await launched(...how);
+async function clusterFor(t, ...options) {
+  const cluster = await launched(...options);
   t.after(cluster.end);
   return cluster;
 }
 
-const officeFor = t => clusterFor(t, 'example_jobs', 3, base => ['--lines-base-port', base + 110]);
+const jobClusterFor = t => clusterFor(t, 'example_jobs', 3, base => ['--lines-base-port', base + 110]);
 const press = (page, name) => page.getByRole('button', {name}).click();
 
 for (const [name, play] of Object.entries(faults))
@@ -70,7 +70,7 @@ test('a token lets it change things, each asked once more and logged', async t =
     await page.shows('#outcome', outcome);
     await page.shows('#node-n1', /out of reach/);
   }
-  assert.equal(JSON.parse(await cluster.run('ps', '-o', 'json')).map(one => one.state).join(), 'down,up,up');
+  assert.equal(JSON.parse(await cluster.run('ps', '-o', 'json')).map(node => node.state).join(), 'down,up,up');
   for (const file of ['n1.log', 'n2.log', 'n2/page-tokens.json']) assert.ok(!readFileSync(`${cluster.folder}/${file}`, 'utf8').includes(address.split('=')[1]));
 
   const other = await pageFor(t, await cluster.run('page'));
@@ -79,7 +79,7 @@ test('a token lets it change things, each asked once more and logged', async t =
 });
 
 test('jobs, services and reasons show as text, and a job can be retried', async t => {
-  const cluster = await officeFor(t), id = '<img/src=x/onerror=alert(1)>`&amp;"';
+  const cluster = await jobClusterFor(t), id = '<img/src=x/onerror=alert(1)>`&amp;"';
   await until(async () => /^(OK|KNOWN)/.test(await say(cluster.base + 111, `SUBMIT ${id} poison x`)), 'a job is taken');
   const page = await pageFor(t, await cluster.run('page', '--operate'));
   await page.shows('#services', /schedulercluster singletonn\d.*countsinstancesn1, n2, n3/);
@@ -104,7 +104,7 @@ test('routers show their workers, and keyed services where they live', async t =
 test('the keyboard reaches an actor and kills it, and keeps its place meanwhile', async t => {
   const cluster = await clusterFor(t), page = await pageFor(t, await cluster.run('page', '--operate'));
   const focused = () => page.evaluate(() => document.activeElement.getAttribute('aria-label') ?? document.activeElement.textContent);
-  const keys = async (...all) => { for (const one of all) await page.keyboard.press(one); };
+  const keys = async (...names) => { for (const name of names) await page.keyboard.press(name); };
   await until(async () => await keys('Tab') || /^root /.test(await focused()), 'the tree has the focus');
   await keys('End', 'Enter', 'Tab');
   assert.equal(await focused(), 'Kill: Kill n1/clients/front?');
@@ -118,7 +118,7 @@ test('the keyboard reaches an actor and kills it, and keeps its place meanwhile'
 });
 
 test('no rule of accessibility is broken, in any theme or width', async t => {
-  const cluster = await officeFor(t), address = await cluster.run('page', '--operate');
+  const cluster = await jobClusterFor(t), address = await cluster.run('page', '--operate');
   await until(async () => /^(OK|KNOWN)/.test(await say(cluster.base + 111, 'SUBMIT j1 poison x')), 'a job is taken');
   await until(async () => /dead=1/.test(await say(cluster.base + 111, 'COUNTS')), 'it is put aside');
   await cluster.run('drain', 'n3');
@@ -132,15 +132,15 @@ test('no rule of accessibility is broken, in any theme or width', async t => {
       assert.equal(await page.evaluate(() => getComputedStyle(document.querySelector('.fresh')).animationName), 'none');
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
       await page.evaluate(require('axe-core').source);
-      const found = await page.evaluate(() => axe.run({preload: false}));
-      assert.deepEqual(found.violations.map(one => `${one.id}: ${one.nodes.map(node => node.target)}`), [], `${colorScheme}, ${width}`);
+      const audit = await page.evaluate(() => axe.run({preload: false}));
+      assert.deepEqual(audit.violations.map(violation => `${violation.id}: ${violation.nodes.map(node => node.target)}`), [], `${colorScheme}, ${width}`);
       await page.close();
     }
 });
 
 test('of a crowd it draws a bounded part, and finds the rest', async t => {
-  const standIn = await crowd(), page = await pageFor(t, standIn.address);
-  t.after(standIn.end);
+  const mock = await crowd(), page = await pageFor(t, mock.address);
+  t.after(mock.end);
   assert.equal(await page.locator('.node').count(), 100);
   await page.shows('#attention', /needs attention.*Many actors are crashing/);
   assert.ok(await page.locator('*').count() < 5000);

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: what lasts stays on top until it is over, and no longer; quantiles are right; nothing grows without bound.
-// Method: looks made by hand.
+// Goal: a lasting problem is shown exactly until it is resolved; quantiles are correct; nothing grows without bound.
+// Method: the model is fed hand-written cluster reports.
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
 import {attentionOf} from '../../apps/platform/dashboard/web/src/attention.js';
 import {JobList} from '../../apps/platform/dashboard/web/src/job_list.js';
 import {Model, quantile} from '../../apps/platform/dashboard/web/src/model.js';
 
-/** Lets time pass, tells events of n1, and returns what needs attention. */
+/** Returns a function that advances time, reports events of n1, and returns what needs attention. */
 function watcher(model = new Model()) {
   let now = 1e9, began = now;
   return (ms, kinds, {life = '1', path = 'app/till'} = {}) => {
     now += ms;
     if (model.seen.n1 && model.seen.n1.life !== life) began = now;
     const list = kinds.map(kind => ({kind, path, ago_ms: 0, reason: {kind: 'error', text: 'no ink'}}));
-    const look = {attention: [], names: [], nodes: [{id: 'n1', life, uptime_s: (now - began) / 1000, events: {last: 0, skipped: 0, list}}]};
-    model.update({}, look, now);
-    return attentionOf(model, look).map(one => `${one.level}: ${one.text}`).join('\n');
+    const report = {attention: [], names: [], nodes: [{id: 'n1', life, uptime_s: (now - began) / 1000, events: {last: 0, skipped: 0, list}}]};
+    model.update({}, report, now);
+    return attentionOf(model, report).map(line => `${line.level}: ${line.text}`).join('\n');
   };
 }
 
@@ -46,7 +46,7 @@ test('a handler that blocks is told of after a second, until it goes on', () => 
 test('jobs that were put aside are found behind many others, and not looked for again', () => {
   const jobs = new JobList(), counts = put_aside => ({job_counts: {kinds: [{put_aside, retries: 0}]}});
   const afters = [counts(0), counts(1), {jobs_put_aside: {jobs: [], next: 'm'}}, {jobs_put_aside: {error: 'no leader'}},
-                  {jobs_put_aside: {jobs: [{id: 'p'}], next: 'z'}}, counts(1)].map(look => { jobs.update(look); return jobs.search?.after; });
+                  {jobs_put_aside: {jobs: [{id: 'p'}], next: 'z'}}, counts(1)].map(report => { jobs.update(report); return jobs.search?.after; });
   assert.deepEqual([afters, jobs.deadLettered], [[undefined, '', 'm', 'm', undefined, undefined], [{id: 'p'}]]);
   jobs.update(counts(0));
   assert.deepEqual(jobs.deadLettered, []);
@@ -59,15 +59,15 @@ test('quantiles lie within their buckets', () => {
 
 test('a day of crashes takes bounded memory', () => {
   const model = new Model(), after = watcher(model);
-  for (let at = 0; at < 3000; ++at) after(30000, ['started', 'exited', 'restarted', 'parked'], {path: `app/${at}`});
-  for (const kept of [model.events.length, model.routine.length, model.bins.size, model.exits.size, model.conditions.size]) assert.ok(kept > 0 && kept <= 2000, `${kept}`);
+  for (let index = 0; index < 3000; ++index) after(30000, ['started', 'exited', 'restarted', 'parked'], {path: `app/${index}`});
+  for (const size of [model.events.length, model.routine.length, model.bins.size, model.exits.size, model.conditions.size]) assert.ok(size > 0 && size <= 2000, `${size}`);
 });
 
 test('a page that is opened after a restart tells of it for half a minute', () => {
   for (const [uptime_s, is_restart, expected] of [[5, true, ['n1 was restarted']], [40, true, []], [5, false, []]]) {
-    const model = new Model(), look = {attention: [], names: [], nodes: [{id: 'n1', life: '2', uptime_s, is_restart, events: {last: 0, skipped: 0, list: []}}]};
-    model.update({}, look, 1e9);
-    assert.deepEqual(attentionOf(model, look).map(line => line.text), expected);
+    const model = new Model(), report = {attention: [], names: [], nodes: [{id: 'n1', life: '2', uptime_s, is_restart, events: {last: 0, skipped: 0, list: []}}]};
+    model.update({}, report, 1e9);
+    assert.deepEqual(attentionOf(model, report).map(line => line.text), expected);
     assert.equal(model.events.length, Number(is_restart));
   }
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: the port of the page lets no other site read, nobody change anything without a token, and no nonsense do harm; `top` and the files for
-// Prometheus and Grafana fit what nodes tell.
+// Goal: the dashboard's port rejects other sites, requires a token for changes, and survives malformed input; `top` and the files for
+// Prometheus and Grafana match what nodes report.
 // Method: plain HTTP to real nodes.
 import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
@@ -10,20 +10,20 @@ import {text} from 'node:stream/consumers';
 import {after, test} from 'node:test';
 import {bin, launched, say, until} from './rig.mjs';
 
-const cluster = await launched('tutorial_6_front', 3, base => ['--http-base-port', base + 120]), [door] = await cluster.pages();
+const cluster = await launched('tutorial_6_front', 3, base => ['--http-base-port', base + 120]), [dashboardUrl] = await cluster.pages();
 after(cluster.end);
 
 /** Unlike fetch, it sends any header. */
-const call = (path, body, headers = {}, method = 'POST') => new Promise((then, fail) =>
-  http.request(door + path, {method, headers, agent: false}, async got => then({status: got.statusCode, headers: got.headers, body: await text(got)}))
-    .on('error', fail).end(typeof body === 'string' ? body : JSON.stringify(body)));
+const call = (path, body, headers = {}, method = 'POST') => new Promise((resolve, reject) =>
+  http.request(dashboardUrl + path, {method, headers, agent: false}, async response => resolve({status: response.statusCode, headers: response.headers, body: await text(response)}))
+    .on('error', reject).end(typeof body === 'string' ? body : JSON.stringify(body)));
 const tokenFor = async (...words) => ({authorization: `Bearer ${(await cluster.run('page', '--operate', ...words)).split('=')[1]}`});
 const kill = {do: 'kill', node: 'n2', actor: 'speaker'};
 
 test('other sites read nothing', async () => {
   for (const headers of [{origin: 'http://other.example'}, {origin: 'null'}, {origin: 'http://127.0.0.1.other.example'}, {host: 'other.example', origin: 'http://other.example'}]) {
-    const got = await call('look', {}, headers);
-    assert.deepEqual([got.status, got.headers['access-control-allow-origin']], [403, undefined], JSON.stringify(headers));
+    const response = await call('look', {}, headers);
+    assert.deepEqual([response.status, response.headers['access-control-allow-origin']], [403, undefined], JSON.stringify(headers));
   }
   assert.equal((await call('look', {}, {origin: 'http://localhost:1'})).headers['access-control-allow-origin'], 'http://localhost:1');
   assert.equal((await call('livez', '', {host: 'other.example'}, 'GET')).status, 200);
@@ -43,9 +43,9 @@ test('a change takes a token that has not ended and was not revoked', async () =
 });
 
 test('nonsense gets an answer, and crashes nothing', async () => {
-  const token = await tokenFor(), odd = [null, -1, 1e300, '', 'n1', 'n99', '/', 'control/x', 'a\n\u0000', [], [1], {}, {n1: 1}, {n1: {life: 1, events: -1}}, true];
+  const token = await tokenFor(), oddValues = [null, -1, 1e300, '', 'n1', 'n99', '/', 'control/x', 'a\n\u0000', [], [1], {}, {n1: 1}, {n1: {life: 1, events: -1}}, true];
   for (const body of ['', '[]', '{', `${'['.repeat(30000)}${']'.repeat(30000)}`, `{"a":${'['.repeat(20000)}${']'.repeat(20000)}}`]) assert.equal((await call('look', body)).status, 400);
-  for (const value of odd) {
+  for (const value of oddValues) {
     for (const name of ['seen', 'node', 'tree', 'actor', 'routers', 'jobs', 'jobs_after']) assert.equal((await call('look', {node: 'n1', [name]: value})).status, 200, name + value);
     for (const order of [{do: value}, {do: 'kill', node: 'n1', actor: value}, {do: 'retry_job', job: value}, {do: 'save_state', node: value}])
       assert.equal((await call('change', order, token)).status, 409, JSON.stringify(order));
@@ -67,19 +67,19 @@ test('alerts and the dashboard ask for metrics and labels that exist', async t =
   await until(async () => (await fetch(`http://127.0.0.1:${cluster.base + 121}/services/pricer/quote`, {method: 'POST', body: '{}'})).ok, 'a router is made');
   const metrics = (await call('metrics', '', {}, 'GET')).body, program = readFileSync(`${bin}/bulwark`);
   const onlyInTrouble = {bulwark_warning: 'node about level', bulwark_handler_blocking_seconds: 'node child'};
-  const targets = JSON.parse(readFileSync(`${folder}dashboard.json`)).panels.flatMap(one => one.targets);
+  const targets = JSON.parse(readFileSync(`${folder}dashboard.json`)).panels.flatMap(panel => panel.targets);
   const alerts = readFileSync(`${folder}alerts.yml`, 'utf8');
-  const asked = [...targets.map(one => `${one.expr} ${one.legendFormat}`), ...alerts.split(/- (?:alert|record):/).slice(1)];
-  assert.ok(asked.length > 15);
-  for (const one of asked) {
-    for (const [name] of one.matchAll(/job:bulwark_[\w:]+/g)) assert.ok(alerts.includes(`record: ${name}\n`), `no rule records ${name}`);
-    const known = [...one.matchAll(/(?<!job:)bulwark_\w+/g)].map(([name]) =>
+  const queries = [...targets.map(target => `${target.expr} ${target.legendFormat}`), ...alerts.split(/- (?:alert|record):/).slice(1)];
+  assert.ok(queries.length > 15);
+  for (const query of queries) {
+    for (const [name] of query.matchAll(/job:bulwark_[\w:]+/g)) assert.ok(alerts.includes(`record: ${name}\n`), `no rule records ${name}`);
+    const known = [...query.matchAll(/(?<!job:)bulwark_\w+/g)].map(([name]) =>
       program.includes(`${name}\0`) && onlyInTrouble[name] || metrics.match(new RegExp(`^${name}\\{.*`, 'm'))?.[0] || assert.fail(`there is no ${name}`));
-    for (const [, label] of one.matchAll(/(?:\{\{|\$labels\.)(\w+)/g)) assert.match(`job instance ${known}`, new RegExp(`\\b${label}\\b`), one);
+    for (const [, label] of query.matchAll(/(?:\{\{|\$labels\.)(\w+)/g)) assert.match(`job instance ${known}`, new RegExp(`\\b${label}\\b`), query);
   }
   const rules = spawnSync('promtool', ['test', 'rules', new URL('alerts_test.yml', import.meta.url).pathname], {encoding: 'utf8'});
   if (rules.error) return t.diagnostic('no query is run: promtool is not installed');
-  const asRules = targets.map(one => ({record: 'panel', expr: one.expr.replace(/\$__\w+/g, '1m')}));
+  const asRules = targets.map(target => ({record: 'panel', expr: target.expr.replace(/\$__\w+/g, '1m')}));
   writeFileSync(`${cluster.folder}/panels.yml`, JSON.stringify({groups: [{name: 'panels', rules: asRules}]}));
-  for (const one of [rules, spawnSync('promtool', ['check', 'rules', `${cluster.folder}/panels.yml`], {encoding: 'utf8'})]) assert.equal(one.status, 0, one.stdout + one.stderr);
+  for (const result of [rules, spawnSync('promtool', ['check', 'rules', `${cluster.folder}/panels.yml`], {encoding: 'utf8'})]) assert.equal(result.status, 0, result.stdout + result.stderr);
 });

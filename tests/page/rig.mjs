@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Real clusters on loopback, and Chromium.
+// Starts real clusters on loopback, and Chromium.
 import {execFile, spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
@@ -12,20 +12,20 @@ import {promisify} from 'node:util';
 export const require = createRequire(new URL('../../apps/platform/dashboard/web/', import.meta.url));
 export const bin = process.env.BULWARK_BIN ?? new URL('../../build/release/bin', import.meta.url).pathname;
 
-const patience = Number(process.env.BULWARK_PATIENCE_MS ?? 60000);
+const timeoutMs = Number(process.env.BULWARK_PATIENCE_MS ?? 60000);
 
-export async function until(look, what) {
-  for (const end = Date.now() + patience; Date.now() < end; await sleep(50)) {
-    const found = await (async () => look())().catch(() => null);
-    if (found) return found;
+export async function until(condition, description) {
+  for (const deadline = Date.now() + timeoutMs; Date.now() < deadline; await sleep(50)) {
+    const result = await (async () => condition())().catch(() => null);
+    if (result) return result;
   }
-  throw new Error(`not in time: ${what}`);
+  throw new Error(`not in time: ${description}`);
 }
 
 /** Claims a block of ports by listening at its first one, as tests/cluster/parts/nodes.py does. */
 async function freeBase() {
-  const isFree = port => new Promise(then => {
-    const server = net.createServer().once('error', () => then(false)).listen(port, '127.0.0.1', () => server.close(() => then(true)));
+  const isFree = port => new Promise(resolve => {
+    const server = net.createServer().once('error', () => resolve(false)).listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
   });
   return until(async () => {
     const base = 12000 + 200 * Math.floor(30 * Math.random());
@@ -34,7 +34,7 @@ async function freeBase() {
   }, 'free ports');
 }
 
-/** One line to a port, and the first that comes back. */
+/** Sends a line to a port, and returns the first reply. */
 export async function say(port, line) {
   const socket = net.connect(port, '127.0.0.1');
   socket.write(`${line}\n`);
@@ -43,7 +43,7 @@ export async function say(port, line) {
   return String(answer).trim();
 }
 
-/** By `up`. `options` gives those of the nodes, by the base port. */
+/** Starts a cluster with `up`. `options` maps the base port to the options of the nodes. */
 export async function launched(program = 'bulwark', nodes = 3, options = () => []) {
   const folder = mkdtempSync(`${tmpdir()}/bulwark-page-`), base = await freeBase();
   const run = async (command, ...words) =>
@@ -57,16 +57,24 @@ export async function launched(program = 'bulwark', nodes = 3, options = () => [
   };
 }
 
-/** Three nodes by hand, whose links pass through this process, so that one can be cut off while all its ports stay open. */
+/** Starts three nodes whose links pass through this process, so that a node can be cut off while all its ports stay open. */
 export async function cabled() {
   const folder = mkdtempSync(`${tmpdir()}/bulwark-page-`), base = await freeBase(), numbers = [1, 2, 3], wires = new Set(), relays = [];
   let cutOff = 0;
-  const follow = wire => wire.sockets.forEach(one => wire.ends.includes(cutOff) ? one.pause() : one.resume());
+  const follow = wire => {
+    for (const socket of wire.sockets) {
+      if (wire.ends.includes(cutOff)) {
+        socket.pause();
+      } else {
+        socket.resume();
+      }
+    }
+  };
   async function relay(from, to) {
     const server = net.createServer({noDelay: true}, near => {
       const wire = {ends: [from, to], sockets: [near, net.connect({port: base + to, host: '127.0.0.1', noDelay: true})]};
-      const drop = () => { wires.delete(wire); wire.sockets.forEach(one => one.destroy()); };
-      wire.sockets.forEach((one, at) => one.on('data', data => wire.sockets[1 - at].write(data)).on('error', drop).on('close', drop));
+      const drop = () => { wires.delete(wire); wire.sockets.forEach(socket => socket.destroy()); };
+      wire.sockets.forEach((socket, index) => socket.on('data', data => wire.sockets[1 - index].write(data)).on('error', drop).on('close', drop));
       wires.add(wire);
       follow(wire);
     }).listen(0, '127.0.0.1');
@@ -80,36 +88,43 @@ export async function cabled() {
                                     '--monitor', `127.0.0.1:${base + 110 + node}`, '--data', `${folder}/n${node}`].map(String), {stdio: 'ignore'});
   }));
   const pages = numbers.map(node => `http://127.0.0.1:${base + 110 + node}/`);
-  for (const one of pages) await until(async () => (await fetch(`${one}readyz`)).ok, `${one} is ready`);
+  for (const url of pages) await until(async () => (await fetch(`${url}readyz`)).ok, `${url} is ready`);
   return {
     pages: async () => pages,
-    /** 0: none. */
+    /** Cuts off the node. Zero heals the partition. */
     cut(node) { cutOff = node; wires.forEach(follow); },
     async end() {
-      await Promise.all(processes.map(one => one.kill('SIGKILL') && once(one, 'exit')));
-      for (const wire of wires) wire.sockets.forEach(one => one.destroy());
-      relays.forEach(one => one.close());
+      await Promise.all(processes.map(child => child.kill('SIGKILL') && once(child, 'exit')));
+      for (const wire of wires) wire.sockets.forEach(socket => socket.destroy());
+      relays.forEach(server => server.close());
       rmSync(folder, {recursive: true});
     },
   };
 }
 
-/** It can look up no name, so nothing leaves this machine. */
+/** The browser cannot resolve names, so nothing leaves this machine. */
 export const startBrowser = () => require('playwright-core').chromium.launch({
   executablePath: '/usr/bin/chromium', args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', '--disable-quic', '--disable-gpu']});
 
 /** `faults` gathers what must never happen: errors, and requests to other hosts. */
 export async function openPage(browser, address, options = {}) {
   const page = await (await browser.newContext({viewport: {width: 1280, height: 900}, ...options})).newPage();
-  page.setDefaultTimeout(patience);
+  page.setDefaultTimeout(timeoutMs);
   page.faults = [];
   page.on('pageerror', problem => page.faults.push(problem.stack));
-  page.on('console', said => said.type() === 'error' && !said.text().startsWith('Failed to load') && page.faults.push(said.text()));
-  page.on('request', asked => new URL(asked.url()).hostname === '127.0.0.1' || page.faults.push(asked.url()));
-  page.shows = (selector, pattern) => until(() => page.evaluate(([where, source]) => new Promise(then => {
-    const end = performance.now() + 1000;
-    const look = () => new RegExp(source).test(document.querySelector(where)?.textContent ?? '') ? then(true) : performance.now() > end ? then(false) : requestAnimationFrame(look);
-    look();
+  page.on('console', message => message.type() === 'error' && !message.text().startsWith('Failed to load') && page.faults.push(message.text()));
+  page.on('request', request => new URL(request.url()).hostname === '127.0.0.1' || page.faults.push(request.url()));
+  page.shows = (selector, pattern) => until(() => page.evaluate(([target, source]) => new Promise(resolve => {
+    const deadline = performance.now() + 1000;
+    const poll = () => {
+      const matches = new RegExp(source).test(document.querySelector(target)?.textContent ?? '');
+      if (matches || performance.now() > deadline) {
+        resolve(matches);
+      } else {
+        requestAnimationFrame(poll);
+      }
+    };
+    poll();
   }), [selector, pattern.source]), `${selector} shows ${pattern}`).catch(async problem => {
     throw new Error(`${problem.message}; it shows: ${await page.locator(selector).allTextContents()}; ${page.faults}`);
   });

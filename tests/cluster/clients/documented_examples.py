@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: the examples of docs/key-value.md work as they stand there. Method: each block of a language that this machine
-has is run against a cluster, with nothing changed but the port; each counts one up.
+"""Goal: the examples in docs/key-value.md work as written.
+Method: each code block in an installed language runs against a cluster, with only the port changed, and increments a counter.
 
   tests/cluster/clients/documented_examples.py --program build/release/bin/bulwark [--modules DIR]"""
 import argparse
@@ -37,15 +37,15 @@ def main():
     print(f"{len(runnable)} of {len(blocks)} examples can run here")
     if not runnable:
         return 77
-    cluster, good = Cluster(os.path.abspath(options.program)), True
+    cluster, passed = Cluster(os.path.abspath(options.program)), True
     try:
         for count, (language, text) in enumerate(runnable, 1):
-            done = run(language, text.replace("7101", str(cluster.client_port)))
-            good = good and done.stdout.split() == [str(count)]
-            print(language, "printed", done.stdout.strip(), done.stderr[-500:])
+            result = run(language, text.replace("7101", str(cluster.client_port)))
+            passed = passed and result.stdout.split() == [str(count)]
+            print(language, "printed", result.stdout.strip(), result.stderr[-500:])
     finally:
         cluster.run("down")
-    return 0 if good else 1
+    return 0 if passed else 1
 
 
 if __name__ == "__main__":

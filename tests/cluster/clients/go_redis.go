@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-// Counts by pipelines with go-redis: see pipelines.py for what it is told and says.
+// Increments counters in pipelines with go-redis. See pipelines.py for the arguments and the output.
 package main
 
 import (

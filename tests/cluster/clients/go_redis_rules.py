@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Counts by pipelines, and sends them again by the rules of go-redis 9: see pipelines.py.
+"""Increments counters in pipelines, and retries them by the rules of go-redis 9. See pipelines.py.
 
 As go-redis does by default: all commands are written, then all replies are read. The whole pipeline is sent again,
 three times at most, if the connection fails at any point, or if the FIRST reply is an error that means "later".
-A pooled connection is looked at before it is used, and a new one is tried five times."""
+A pooled connection is checked before it is used, and a new connection is attempted five times."""
 import random
 import select
 import socket
@@ -11,8 +11,8 @@ import time
 
 from pipeline_report import begin, report
 
-LATER = ("LOADING ", "READONLY ", "MASTERDOWN ", "CLUSTERDOWN ", "TRYAGAIN ", "NOREPLICAS ",
-         "ERR max number of clients reached")
+RETRYABLE = ("LOADING ", "READONLY ", "MASTERDOWN ", "CLUSTERDOWN ", "TRYAGAIN ", "NOREPLICAS ",
+             "ERR max number of clients reached")
 WRITE_BYTES = 32 * 1024
 TIMEOUT = 5.0
 
@@ -22,38 +22,38 @@ pooled = []
 
 def connection():
     while pooled:
-        one = pooled.pop()
-        if not select.select([one], [], [], 0)[0]:
-            return one
-        one.close()  # it has ended
-    for left in range(5, 0, -1):
+        sock = pooled.pop()
+        if not select.select([sock], [], [], 0)[0]:
+            return sock
+        sock.close()  # The server has closed it.
+    for attempts_left in range(5, 0, -1):
         try:
-            one = socket.create_connection(("127.0.0.1", port), TIMEOUT)
-            one.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            return one
+            sock = socket.create_connection(("127.0.0.1", port), TIMEOUT)
+            sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            return sock
         except OSError:
-            if left == 1:
+            if attempts_left == 1:
                 raise
             time.sleep(0.1)
 
 
 def exchange(commands, count):
-    """All replies, each a line, as these commands have no others."""
-    one = connection()
+    """Returns all replies. Each reply to these commands is a single line."""
+    sock = connection()
     try:
-        for at in range(0, len(commands), WRITE_BYTES):
-            one.sendall(commands[at:at + WRITE_BYTES])
-        got = b""
-        while got.count(b"\r\n") < count:
-            more = one.recv(1 << 16)
-            if not more:
+        for offset in range(0, len(commands), WRITE_BYTES):
+            sock.sendall(commands[offset:offset + WRITE_BYTES])
+        received = b""
+        while received.count(b"\r\n") < count:
+            chunk = sock.recv(1 << 16)
+            if not chunk:
                 raise EOFError("EOF")
-            got += more
+            received += chunk
     except BaseException:
-        one.close()
+        sock.close()
         raise
-    pooled.append(one)
-    return got.decode().split("\r\n")[:count]
+    pooled.append(sock)
+    return received.decode().split("\r\n")[:count]
 
 
 def process(commands, count):
@@ -65,7 +65,7 @@ def process(commands, count):
         except (OSError, EOFError) as problem:
             failed, replies = problem, None
             continue
-        if not replies[0].startswith("-") or not replies[0][1:].startswith(LATER):
+        if not replies[0].startswith("-") or not replies[0][1:].startswith(RETRYABLE):
             break
     if replies is None:
         raise failed
@@ -79,7 +79,7 @@ while True:
     key = f"{name}:{number}"
     command = f"*2\r\n$4\r\nINCR\r\n${len(key)}\r\n{key}\r\n".encode()
     try:
-        errors = [one for one in process(command * size, size) if one.startswith("-")]
+        errors = [reply for reply in process(command * size, size) if reply.startswith("-")]
         report(key, len(errors), errors[0] if errors else "")
     except (OSError, EOFError) as problem:
         report(key, size, f"{type(problem).__name__}: {problem}")

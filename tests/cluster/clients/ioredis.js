@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Counts by pipelines with ioredis: see pipelines.py for what it is told and says.
+// Increments counters in pipelines with ioredis. See pipelines.py for the arguments and the output.
 const {begin, report, pause} = require('./pipeline_report.js');
 
 const {port, name, size, resends} = begin();

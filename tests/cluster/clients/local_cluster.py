@@ -20,13 +20,13 @@ class Cluster:
         self.run("up", "--nodes", "3", "--base-port", str(base), "-d")
 
     def run(self, *words):
-        done = subprocess.run([self.program, *words, "--dir", self.folder.name + "/c"], capture_output=True, text=True)
-        if done.returncode != 0:
-            raise RuntimeError(f"{' '.join(words)}: {done.stdout}{done.stderr}")
-        return done.stdout
+        result = subprocess.run([self.program, *words, "--dir", self.folder.name + "/c"], capture_output=True, text=True)
+        if result.returncode != 0:
+            raise RuntimeError(f"{' '.join(words)}: {result.stdout}{result.stderr}")
+        return result.stdout
 
     def fault(self, kind):
-        """`restart` or `kill` of the first node, or `quorum`: the others stand still for a moment."""
+        """`restart` and `kill` act on the first node. `quorum` pauses the other nodes briefly."""
         if kind == "quorum":
             for node in ("n2", "n3"):
                 self.run("pause", node)
@@ -38,9 +38,9 @@ class Cluster:
         time.sleep(1.5)
 
     def values(self, keys):
-        """The numbers that stand there; 0 where nothing does."""
-        with socket.create_connection(("127.0.0.1", self.client_port), 10) as one, one.makefile("rb") as replies:
+        """Yields the number stored at each key, or 0 if the key is missing."""
+        with socket.create_connection(("127.0.0.1", self.client_port), 10) as connection, connection.makefile("rb") as replies:
             for key in keys:
-                one.sendall(f"GET {key}\r\n".encode())
+                connection.sendall(f"GET {key}\r\n".encode())
                 size = int(replies.readline()[1:])
                 yield int(replies.readline()) if size >= 0 else 0

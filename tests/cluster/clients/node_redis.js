@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Counts by commands that travel together with node-redis: see pipelines.py for what it is told and says.
+// Increments counters with node-redis, which pipelines automatically. See pipelines.py for the arguments and the output.
 const {begin, report, pause} = require('./pipeline_report.js');
 
 const {port, name, size} = begin();
@@ -12,8 +12,8 @@ client.on('error', () => {});
   await client.connect();
   for (let number = 1;; ++number) {
     const key = `${name}:${number}`;
-    const all = Array.from({length: size}, () => client.incr(key));
-    const errors = (await Promise.allSettled(all)).filter((one) => one.status === 'rejected');
+    const replies = Array.from({length: size}, () => client.incr(key));
+    const errors = (await Promise.allSettled(replies)).filter((result) => result.status === 'rejected');
     report(key, errors.length, errors.length ? `${errors[0].reason}` : '');
     await pause(10);
   }

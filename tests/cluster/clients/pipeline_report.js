@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// What the JavaScript clients of these tests have in common: see pipeline_report.py.
+// Shared code of the JavaScript clients of pipelines.py. See pipeline_report.py.
 exports.begin = () => {
   const [port, name, size, resends] = process.argv.slice(2);
   return {port: Number(port), name, size: Number(size), resends: resends === 'resends'};
@@ -8,4 +8,4 @@ exports.begin = () => {
 exports.report = (key, errors, first) =>
   console.log('pipeline', key, errors, first.replace(/\n/g, ' ').slice(0, 120));
 
-exports.pause = (milliseconds) => new Promise((done) => setTimeout(done, milliseconds));
+exports.pause = (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds));

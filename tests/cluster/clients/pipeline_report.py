@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""What the Python clients of these tests have in common."""
+"""Shared code of the Python clients of pipelines.py."""
 import sys
 
 
 def begin():
-    """Port, name of the counters, commands of a pipeline, and whether the client sends again by itself."""
+    """Returns the port, the prefix of the counters, the pipeline size, and whether the client retries automatically."""
     port, name, size, resends = sys.argv[1:5]
     return int(port), name, int(size), resends == "resends"
 
 
 def report(key, errors, first):
-    """Of the commands of one pipeline, so many had no good reply."""
+    """Prints how many commands of a pipeline failed, and the first error."""
     print("pipeline", key, errors, first.replace("\n", " ")[:120], flush=True)

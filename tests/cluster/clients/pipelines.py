@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: clients as people have them, which send whole pipelines again by themselves, count nothing twice while a
-node is restarted as planned or the quorum is lost for a moment. Method: each client counts up new keys by pipelines
-of INCR, at the node that is restarted; afterwards the counters are compared with what the client was told.
+"""Goal: common clients, which retry whole pipelines automatically, count nothing twice during a planned restart or a brief
+loss of quorum. Method: each client increments new keys with pipelines of INCR on the node that is restarted. Afterwards,
+the counters are compared with the replies that the client received.
 
   tests/cluster/clients/pipelines.py --rounds 20 --faults restart,quorum,kill --modules DIR
 
-needs redis-py (python3-redis); `npm install ioredis redis` in DIR adds two more clients, --python folders with other
-versions of redis-py, and --go what `go build` makes of go_redis.go. `kill` is for comparison: a crash leaves clients that resend in doubt, so it may double."""
+The test needs redis-py (python3-redis). `npm install ioredis redis` in DIR adds two clients, --python adds a folder with another
+version of redis-py, and --go adds the compiled go_redis.go. `kill` is for comparison: after a crash, a retry may count twice."""
 import argparse
 import collections
 import contextlib
@@ -26,7 +26,7 @@ HERE = Path(__file__).resolve().parent
 
 
 class Counter:
-    """One client in a process of its own: python or node, a script, port, name, size, and whether it may resend."""
+    """Runs a client in its own process."""
 
     def __init__(self, title, command, environment, port, size, resends):
         self.title, self.size = title, size
@@ -40,7 +40,7 @@ class Counter:
         self.process.wait()
 
     def pipelines(self):
-        """Key, commands without a good reply, the first error."""
+        """Yields the key, the number of failed commands and the first error of each pipeline."""
         self.lines.seek(0)
         for line in self.lines:
             words = line.rstrip("\n").split(" ", 3)
@@ -49,7 +49,7 @@ class Counter:
 
 
 def clients(options):
-    """Title, command, environment of each client that is there."""
+    """Yields the title, command and environment of each installed client."""
     python = "/usr/bin/python3"
     yield "go-redis rules", [python, str(HERE / "go_redis_rules.py")], {}
     if options.go:
@@ -76,16 +76,16 @@ def clients(options):
 
 @dataclasses.dataclass
 class Tally:
-    """What became of the pipelines of one client."""
+    """Counts the outcomes of one client's pipelines."""
     pipelines: int = 0
     doubled: int = 0
     lost: int = 0
     errors: collections.Counter = dataclasses.field(default_factory=collections.Counter)
 
     def add(self, counter, cluster):
-        told = list(counter.pipelines())
-        self.pipelines += len(told)
-        for (_, errors, first), value in zip(told, cluster.values(key for key, _, _ in told)):
+        reports = list(counter.pipelines())
+        self.pipelines += len(reports)
+        for (_, errors, first), value in zip(reports, cluster.values(key for key, _, _ in reports)):
             self.doubled += errors == 0 and value > counter.size
             self.lost += value < counter.size - errors
             if errors:
@@ -96,28 +96,28 @@ class Tally:
                 + ", ".join(f"{count} {word}" for word, count in self.errors.items()))
 
 
-def run_cluster(options, found, faults, tallies):
-    """All clients at one cluster, through these faults."""
-    with contextlib.ExitStack() as in_the_end:
+def run_cluster(options, installed, faults, tallies):
+    """Runs all clients against one cluster while the faults are injected."""
+    with contextlib.ExitStack() as cleanup:
         cluster = Cluster(os.path.abspath(options.program), options.base_port)
-        in_the_end.callback(cluster.run, "down")
+        cleanup.callback(cluster.run, "down")
         counters = []
-        for one in found:
-            counters.append(Counter(*one, cluster.client_port, options.size, not options.once))
-            in_the_end.callback(counters[-1].stop)
+        for client in installed:
+            counters.append(Counter(*client, cluster.client_port, options.size, not options.once))
+            cleanup.callback(counters[-1].stop)
         time.sleep(1)
         for kind in faults:
             cluster.fault(kind)
-        for one in counters:
-            one.stop()
-        for one in counters:
-            tallies[one.title].add(one, cluster)
+        for counter in counters:
+            counter.stop()
+        for counter in counters:
+            tallies[counter.title].add(counter, cluster)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--program", default="build/release/bin/bulwark")
-    parser.add_argument("--base-port", type=int, help="of the cluster; by default some that are free")
+    parser.add_argument("--base-port", type=int, help="base port of the cluster (default: a free block of ports)")
     parser.add_argument("--rounds", type=int, default=2)
     parser.add_argument("--faults", default="restart,quorum")
     parser.add_argument("--size", type=int, default=1000, help="commands of a pipeline")
@@ -126,18 +126,18 @@ def main():
     parser.add_argument("--go", help="go_redis.go as a program")
     parser.add_argument("--once", action="store_true", help="tell the clients not to send again")
     options = parser.parse_args()
-    found = list(clients(options))
-    good = True
+    installed = list(clients(options))
+    passed = True
     for kind in options.faults.split(","):
         tallies = collections.defaultdict(Tally)
-        # A launcher waits ever longer with a node that keeps crashing: only a first crash is fair to compare with.
+        # The launcher backs off when a node keeps crashing, so each kill gets a new cluster.
         for faults in [[kind]] * options.rounds if kind == "kill" else [[kind] * options.rounds]:
-            run_cluster(options, found, faults, tallies)
+            run_cluster(options, installed, faults, tallies)
         print(f"\n{options.rounds} x {kind}\n{'client':22} pipelines  failed  doubled  lost   errors")
-        for title, its in tallies.items():
-            print(f"{title:22} {its}", flush=True)
-            good = good and its.pipelines > 0 and its.lost == 0 and (its.doubled == 0 or kind == "kill")
-    return 0 if good else 1
+        for title, tally in tallies.items():
+            print(f"{title:22} {tally}", flush=True)
+            passed = passed and tally.pipelines > 0 and tally.lost == 0 and (tally.doubled == 0 or kind == "kill")
+    return 0 if passed else 1
 
 
 if __name__ == "__main__":

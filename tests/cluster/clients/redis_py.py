@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Counts by pipelines with redis-py: see pipelines.py for what it is told and says."""
+"""Increments counters in pipelines with redis-py. See pipelines.py for the arguments and the output."""
 import time
 
 import redis
@@ -24,7 +24,7 @@ while True:
         pipeline.incr(key)
     try:
         replies = pipeline.execute(raise_on_error=False)
-        errors = [str(one) for one in replies if isinstance(one, Exception)]
+        errors = [str(reply) for reply in replies if isinstance(reply, Exception)]
         report(key, len(errors), errors[0] if errors else "")
     except redis.RedisError as problem:
         report(key, size, f"{type(problem).__name__}: {problem}")

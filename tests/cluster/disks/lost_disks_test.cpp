@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a node whose data is gone does not vote as if it were new. It comes back by itself if most others
-// have
-//       theirs; else nothing empty is served, and the state of one that is left can be saved.
-// Method: real clusters with a launcher, whose directories are removed while they run, or stand still.
+// Goal: a node that has lost its data does not vote as if it were new. It recovers automatically if a
+// majority still has its data. Otherwise no empty state is served, and the state of a survivor can be saved.
+// Method: directories of real clusters are removed while the clusters are running or stopped.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -26,40 +25,40 @@ void expect_equal_states(const local_cluster& cluster) {
   EXPECT_EQ(hash.exit_code, 0) << hash.out << hash.err;
 }
 
-std::string value_at(const local_cluster& cluster, const std::string& id, duration patience) {
+std::string value_at(const local_cluster& cluster, const std::string& id, duration timeout) {
   auto caller = client_of(cluster.endpoint_of(id));
-  const auto got = call_until_done(caller, {"GET", "paid"}, patience);
-  return got.done() ? got.answer.text : "no answer";
+  const auto result = call_until_done(caller, {"GET", "paid"}, timeout);
+  return result.done() ? result.answer.text : "no answer";
 }
 
-/// A cluster that keeps an acknowledged write and has ended.
-class ended_cluster {
+/// A stopped cluster that holds an acknowledged write.
+class stopped_cluster {
  public:
-  ended_cluster() : cluster_{{.program = program(), .nodes = 3}} {
+  stopped_cluster() : cluster_{{.program = program(), .nodes = 3}} {
     auto caller = client_of(cluster_.endpoint_of("n1"));
     EXPECT_TRUE(call_until_done(caller, {"SET", "paid", "yes"}).done());
     EXPECT_TRUE(cluster_.await_all_up(20s)) << cluster_.describe();
     EXPECT_TRUE(cluster_.stop());
   }
 
-  void remove(const std::string& what) { std::filesystem::remove_all(cluster_.directory() / what); }
+  void remove(const std::string& path) { std::filesystem::remove_all(cluster_.directory() / path); }
   void start() {
     launcher_.emplace(
         std::vector<std::string>{program().string(), "up", "--dir", cluster_.directory().string()},
         cluster_.directory() / "up.out");
   }
-  /// It runs, and somebody says so.
+  /// Waits until `status` fails and prints the text.
   bool await_status(const std::string& text) const {
     return eventually(20s, [&] {
-      const auto told = cluster_.command({"status"});
-      return told.exit_code != 0 && told.out.find(text) != std::string::npos;
+      const auto status = cluster_.command({"status"});
+      return status.exit_code != 0 && status.out.find(text) != std::string::npos;
     });
   }
-  /// The launcher, on its terminal.
-  bool has_said(const std::string& text) const {
-    std::ostringstream said;
-    said << std::ifstream{cluster_.directory() / "up.out"}.rdbuf();
-    return said.str().find(text) != std::string::npos;
+  /// Returns whether the launcher has printed the text.
+  bool has_printed(const std::string& text) const {
+    std::ostringstream output;
+    output << std::ifstream{cluster_.directory() / "up.out"}.rdbuf();
+    return output.str().find(text) != std::string::npos;
   }
   const local_cluster& operator*() const { return cluster_; }
   const local_cluster* operator->() const { return &cluster_; }
@@ -96,9 +95,9 @@ TEST(lost_disks, a_node_whose_log_is_removed_while_it_runs_comes_back_by_itself)
     ASSERT_TRUE(cluster.signal(id, SIGKILL));
     ASSERT_TRUE(eventually(30s,
                            [&] {
-                             const auto told = cluster.status(id);
-                             return told && told->state == "up" &&
-                                    (told->role == "follower" || told->role == "leader");
+                             const auto status = cluster.status(id);
+                             return status && status->state == "up" &&
+                                    (status->role == "follower" || status->role == "leader");
                            }))
         << id << " does not vote again: " << cluster.log_tail(id);
   }
@@ -107,7 +106,7 @@ TEST(lost_disks, a_node_whose_log_is_removed_while_it_runs_comes_back_by_itself)
 }
 
 TEST(lost_disks, what_most_nodes_lost_is_not_served_as_empty_and_can_be_saved_from_the_last) {
-  ended_cluster cluster;
+  stopped_cluster cluster;
   cluster.remove("n1");
   cluster.remove("n2");
   cluster.start();
@@ -121,7 +120,7 @@ TEST(lost_disks, what_most_nodes_lost_is_not_served_as_empty_and_can_be_saved_fr
 }
 
 TEST(lost_disks, a_launcher_in_the_background_says_what_is_lost_and_its_advice_works) {
-  ended_cluster cluster;
+  stopped_cluster cluster;
   cluster.remove("n1");
   cluster.remove("n2");
   const auto started = cluster->command({"up", "--detach", "--wait", "20"}, 60s);
@@ -139,7 +138,7 @@ TEST(lost_disks, a_launcher_in_the_background_says_what_is_lost_and_its_advice_w
 }
 
 TEST(lost_disks, a_node_without_data_saves_no_empty_state) {
-  ended_cluster cluster;
+  stopped_cluster cluster;
   cluster.remove("n1");
   const auto file = cluster->directory() / "saved";
   const auto saved = cluster->command({"snapshot", "save", file.string(), "--from", "n1"}, 30s);
@@ -151,13 +150,13 @@ TEST(lost_disks, a_node_without_data_saves_no_empty_state) {
 }
 
 TEST(lost_disks, a_cluster_that_lost_everything_does_not_begin_anew) {
-  ended_cluster cluster;
+  stopped_cluster cluster;
   for (const auto* id : {"n1", "n2", "n3"}) cluster.remove(id);
   cluster.start();
   EXPECT_TRUE(cluster.await_status("lost its data")) << cluster->command({"status"}).out;
-  // Any two of them are too many.
+  // Any two lost nodes are too many, so the last text names no particular node.
   for (const auto* words : {"n1 lost its data", "n2 lost its data", "n3 lost its data", ": its data is lost"})
-    EXPECT_TRUE(eventually(10s, [&] { return cluster.has_said(words); })) << words;
+    EXPECT_TRUE(eventually(10s, [&] { return cluster.has_printed(words); })) << words;
   EXPECT_EQ(value_at(*cluster, "n1", 1s), "no answer");
 }
 

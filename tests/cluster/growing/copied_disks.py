@@ -19,17 +19,17 @@ class CopiedDisks(Machines):
         subprocess.run(["cp", "-a", "--sparse=always", self.data(source), self.data(target)], check=True)
 
     def await_status(self, machine, text):
-        until(lambda: text in self.typed(machine, "status", code=None), f"status says: {text}", 30)
+        until(lambda: text in self.cli(machine, "status", code=None), f"status says: {text}", 30)
 
     def write(self, machine, key):
         until(lambda: self.redis(machine, f"SET {key} yes") == "+OK", "a write succeeds", 30)
 
     def expect_one_clone_to_stop(self, original):
-        self.found(3, *LONG_TIMEOUTS)
+        self.create_cluster(3, *LONG_TIMEOUTS)
         self.stop(original, signal.SIGTERM)
         self.copy_disk(original, 4)
         self.start(4)
-        until(lambda: self.page(4, "/livez"), "the clone runs")
+        until(lambda: self.http_get(4, "/livez"), "the clone runs")
         self.start(original)
         loser = until(lambda: next((machine for machine in (original, 4) if self.processes[machine].poll()), None), "a clone stops", 40)
         self.assertEqual(self.stop(loser), 73)
@@ -37,7 +37,7 @@ class CopiedDisks(Machines):
         self.await_status(2, f"two processes ran as n{original}")
         self.await_healthy(2)
         self.await_ready(*self.processes)
-        until(lambda: all(node["role"] != "learner" for node in self.told(2, "ps")), "the survivor votes")
+        until(lambda: all(node["role"] != "learner" for node in self.cli_json(2, "ps")), "the survivor votes")
         self.stop(2)
         for machine in self.processes:
             self.write(machine, "after")
@@ -49,7 +49,7 @@ class CopiedDisks(Machines):
         self.expect_one_clone_to_stop(1)
 
     def test_a_snapshot_of_a_running_machine_does_not_outvote_a_later_write(self):
-        self.found(3, *LONG_TIMEOUTS)
+        self.create_cluster(3, *LONG_TIMEOUTS)
         self.processes[3].send_signal(signal.SIGSTOP)
         self.copy_disk(3, 4)
         self.processes[3].send_signal(signal.SIGCONT)
@@ -72,7 +72,7 @@ class CopiedDisks(Machines):
         self.assertEqual(self.redis(3, "EXISTS paid"), ":1")
 
     def test_a_stopped_cluster_moves(self):
-        self.found(3, *LONG_TIMEOUTS)
+        self.create_cluster(3, *LONG_TIMEOUTS)
         self.write(1, "paid")
         for machine in (1, 2, 3):
             self.stop(machine)

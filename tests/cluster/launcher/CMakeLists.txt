@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# What lies around the nodes: those who read their output, the launcher, its end, and what it says.
+# Tests of the launcher: its messages, its shutdown, and output that cannot be written.
 find_package(nlohmann_json 3.11 REQUIRED)
 bulwark_test(launcher_process_test LABELS cluster TIMEOUT 90
   DEPENDS bulwark::cluster bulwark::load nlohmann_json::nlohmann_json

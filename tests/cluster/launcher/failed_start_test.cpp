@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: `up` says why a node does not start, where it is called, and does not wait for what will not come.
-// Method: directories and ports that cannot be used, in real clusters; each must be named long before the
-// wait is over.
+// Goal: `up` prints why a node does not start, and does not wait for a node that cannot start.
+// Method: real clusters get unusable directories and ports. Each must be reported long before the timeout.
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -21,58 +20,58 @@ using std::chrono::steady_clock;
 using testing::AllOf;
 using testing::HasSubstr;
 
-load::run_result up_again(const place& where, duration at_most = 20s) {
+load::run_result up_again(const place& site, duration time_limit = 20s) {
   const auto began = steady_clock::now();
-  auto result = where.run({"up", "-d", "--wait", "60"}, 65s);
-  EXPECT_LT(steady_clock::now() - began, at_most) << result.out << result.err;
+  auto result = site.run({"up", "-d", "--wait", "60"}, 65s);
+  EXPECT_LT(steady_clock::now() - began, time_limit) << result.out << result.err;
   return result;
 }
 
-std::filesystem::path first_segment(const place& where, const std::string& node) {
-  for (const auto& one : std::filesystem::directory_iterator{where.directory() / node / "log"})
-    if (one.path().extension() == ".log") return one.path();
+std::filesystem::path first_segment(const place& site, const std::string& node) {
+  for (const auto& entry : std::filesystem::directory_iterator{site.directory() / node / "log"})
+    if (entry.path().extension() == ".log") return entry.path();
   return {};
 }
 
 TEST(failed_start, a_directory_of_another_cluster_is_named) {
-  const place here;
-  ASSERT_EQ(here.up().exit_code, 0);
-  ASSERT_EQ(here.run({"down"}).exit_code, 0);
-  auto config = load::file_content(here.directory() / "cluster.json");
+  const place site;
+  ASSERT_EQ(site.up().exit_code, 0);
+  ASSERT_EQ(site.run({"down"}).exit_code, 0);
+  auto config = load::file_content(site.directory() / "cluster.json");
   const auto name = config.find("local-");
   ASSERT_NE(name, std::string::npos);
-  std::ofstream{here.directory() / "cluster.json"} << config.replace(name, 6, "other-");
-  const auto result = up_again(here);
+  std::ofstream{site.directory() / "cluster.json"} << config.replace(name, 6, "other-");
+  const auto result = up_again(site);
   EXPECT_EQ(result.exit_code, 1);
   EXPECT_THAT(result.err, AllOf(HasSubstr("did not get ready: n1: exit code 73: "), HasSubstr("belongs to")));
   EXPECT_THAT(result.out, HasSubstr("n1 ended: exit code 73: "));
 }
 
 TEST(failed_start, a_damaged_log_is_named) {
-  const place here;
-  ASSERT_EQ(here.up().exit_code, 0);
-  ASSERT_EQ(here.run({"down"}).exit_code, 0);
-  const auto log = first_segment(here, "n1");
+  const place site;
+  ASSERT_EQ(site.up().exit_code, 0);
+  ASSERT_EQ(site.run({"down"}).exit_code, 0);
+  const auto log = first_segment(site, "n1");
   ASSERT_FALSE(log.empty());
   std::fstream{log, std::ios::in | std::ios::out | std::ios::binary}.seekp(20) << "damage";
-  const auto result = up_again(here);
+  const auto result = up_again(site);
   EXPECT_EQ(result.exit_code, 1);
   EXPECT_THAT(result.err, AllOf(HasSubstr("did not get ready: n1: "), HasSubstr(log.filename().string())));
 }
 
 TEST(failed_start, a_missing_permission_is_named) {
   if (::geteuid() != 0) GTEST_SKIP() << "only root can give a file to somebody else";
-  const place here;
-  ASSERT_EQ(here.up().exit_code, 0);
-  ASSERT_EQ(here.run({"down"}).exit_code, 0);
-  const auto log = first_segment(here, "n1");
+  const place site;
+  ASSERT_EQ(site.up().exit_code, 0);
+  ASSERT_EQ(site.run({"down"}).exit_code, 0);
+  const auto log = first_segment(site, "n1");
   for (const auto* command : {"chmod 755 '{}/..'", "chown -R 65534 '{}'"}) {
     std::string line{command};
-    line.replace(line.find("{}"), 2, here.directory().string());
+    line.replace(line.find("{}"), 2, site.directory().string());
     ASSERT_EQ(load::run({"/bin/sh", "-c", line}, 10s).exit_code, 0);
   }
   ASSERT_EQ(::chown(log.c_str(), 0, 0), 0);
-  auto line = here.line({"up", "-d", "--wait", "60"});
+  auto line = site.line({"up", "-d", "--wait", "60"});
   line.insert(line.begin(), {"setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups"});
   const auto began = steady_clock::now();
   const auto result = load::run(line, 65s);
@@ -82,26 +81,26 @@ TEST(failed_start, a_missing_permission_is_named) {
   EXPECT_THAT(result.err, HasSubstr("Permission denied"));
 }
 
-/// Takes a port as soon as the launcher has found it free.
+/// The test occupies the client port of a node while that node is down.
 TEST(failed_start, a_port_that_somebody_took_is_named_with_the_holder) {
-  const place here;
-  ASSERT_EQ(here.up("3").exit_code, 0);
-  ASSERT_EQ(here.run({"drain", "n3"}).exit_code, 0);
+  const place site;
+  ASSERT_EQ(site.up("3").exit_code, 0);
+  ASSERT_EQ(site.run({"drain", "n3"}).exit_code, 0);
   const cluster::unique_fd socket{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   const int yes = 1;
   ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   sockaddr_in address{};
   address.sin_family = AF_INET;
-  address.sin_port = htons(here.port(103));
+  address.sin_port = htons(site.port(103));
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   ASSERT_EQ(::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
   ASSERT_EQ(::listen(socket.get(), 1), 0);
-  const auto wanted = "port " + std::to_string(here.port(103)) + " is in use by ";
-  const auto result = here.run({"restart", "n3"});
+  const auto expected = "port " + std::to_string(site.port(103)) + " is in use by ";
+  const auto result = site.run({"restart", "n3"});
   EXPECT_EQ(result.exit_code, 1);
-  EXPECT_THAT(result.err, AllOf(HasSubstr(wanted), HasSubstr("(pid " + std::to_string(::getpid()) + ")")));
-  EXPECT_THAT(here.run({"ps"}).out, HasSubstr(wanted));
-  EXPECT_THAT(here.run({"status"}).out, HasSubstr(wanted));
+  EXPECT_THAT(result.err, AllOf(HasSubstr(expected), HasSubstr("(pid " + std::to_string(::getpid()) + ")")));
+  EXPECT_THAT(site.run({"ps"}).out, HasSubstr(expected));
+  EXPECT_THAT(site.run({"status"}).out, HasSubstr(expected));
 }
 
 }  // namespace

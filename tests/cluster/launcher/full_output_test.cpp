@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a command whose output was lost does not say that all is well. Method: all commands that print, to a
-// device that is always full, and to a pipe whose reader has gone, which is common. And with
-// no output at all, whose numbers the next files would get.
+// Goal: a command fails if its output was lost.
+// Method: all commands that print write to /dev/full, and to a pipe without a reader, which is normal use.
+// Some also run with closed standard descriptors, whose numbers newly opened files would otherwise get.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -19,22 +19,22 @@ namespace {
 using testing::HasSubstr;
 
 TEST(full_output, is_a_failure_of_every_command) {
-  const place here;
-  ASSERT_EQ(here.up().exit_code, 0);
-  const auto shell = [](const std::string& command, const std::string& where,
-                        const std::string& before = {}) {
+  const place site;
+  ASSERT_EQ(site.up().exit_code, 0);
+  const auto shell = [](const std::string& command, const std::string& suffix,
+                        const std::string& prefix = {}) {
     std::ostringstream line;
-    line << before << BULWARK_PROGRAM << ' ' << command << ' ' << where;
+    line << prefix << BULWARK_PROGRAM << ' ' << command << ' ' << suffix;
     return load::run({"/bin/bash", "-c", line.str()}, 20s);
   };
-  const auto in_place = "--dir '" + here.directory().string() + "'";
+  const auto dir_option = "--dir '" + site.directory().string() + "'";
   for (const std::string command : {"ps", "ps -o json", "status", "members", "services -o json", "tree",
                                     "events", "logs", "metrics", "member list", "hash", "log inspect n1"}) {
-    const auto full = shell(command, in_place + " > /dev/full");
+    const auto full = shell(command, dir_option + " > /dev/full");
     EXPECT_EQ(full.exit_code, 1) << command;
     EXPECT_THAT(full.err, HasSubstr("No space left on device")) << command;
-    EXPECT_EQ(shell(command, in_place).exit_code, 0) << command;
-    const auto unread = shell(command, in_place + " | true", "trap '' PIPE; ");
+    EXPECT_EQ(shell(command, dir_option).exit_code, 0) << command;
+    const auto unread = shell(command, dir_option + " | true", "trap '' PIPE; ");
     EXPECT_EQ(unread.err, "") << command;
   }
   for (const std::string command :
@@ -43,17 +43,17 @@ TEST(full_output, is_a_failure_of_every_command) {
 }
 
 TEST(closed_output, is_not_replaced_by_files_of_the_cluster) {
-  const place here;
-  ASSERT_EQ(here.up().exit_code, 0);
-  const auto closed = [&](const std::string& command, const std::string& which) {
+  const place site;
+  ASSERT_EQ(site.up().exit_code, 0);
+  const auto closed = [&](const std::string& command, const std::string& redirections) {
     const auto line =
-        std::string{BULWARK_PROGRAM} + ' ' + command + " --dir '" + here.directory().string() + "' ";
-    return load::run({"/bin/bash", "-c", line + which}, 30s).exit_code;
+        std::string{BULWARK_PROGRAM} + ' ' + command + " --dir '" + site.directory().string() + "' ";
+    return load::run({"/bin/bash", "-c", line + redirections}, 30s).exit_code;
   };
   EXPECT_EQ(closed("ps", ">&-"), 1);
   ASSERT_EQ(closed("down", "<&- 2>&-"), 0);
   EXPECT_EQ(closed("up --detach", "<&- 2>&-"), 0);
-  EXPECT_TRUE(cluster::directory_lock::is_held(cluster::cluster_directory{here.directory()}));
+  EXPECT_TRUE(cluster::directory_lock::is_held(cluster::cluster_directory{site.directory()}));
   EXPECT_EQ(closed("down", "<&- 2>&-"), 0);
 }
 

@@ -9,13 +9,13 @@
 #include "bulwark/load/process.hpp"
 #include "test_paths.hpp"
 
-/// What the tests of the launcher share.
+/// Shared code of the launcher tests.
 namespace bulwark::launcher_test {
 
 using namespace std::chrono_literals;
 
-/// A directory and ports for a cluster that a test starts by the command line. What runs there is stopped in
-/// the end.
+/// A directory and ports for a cluster that a test starts from the command line. The destructor stops the
+/// cluster.
 class place {
  public:
   explicit place(std::string program = BULWARK_PROGRAM)
@@ -26,7 +26,7 @@ class place {
 
   std::filesystem::path directory() const { return directory_.path() / "my cluster"; }
   std::filesystem::path folder() const { return directory_.path(); }
-  std::uint16_t port(std::uint32_t at) const { return ports_.at(at); }
+  std::uint16_t port(std::uint32_t offset) const { return ports_.at(offset); }
   std::string base_port() const { return std::to_string(ports_.base()); }
 
   std::vector<std::string> line(std::vector<std::string> words) const {
@@ -34,8 +34,8 @@ class place {
     words.insert(words.end(), {"--dir", directory().string()});
     return words;
   }
-  load::run_result run(const std::vector<std::string>& words, duration patience = 40s) const {
-    return load::run(line(words), patience);
+  load::run_result run(const std::vector<std::string>& words, duration timeout = 40s) const {
+    return load::run(line(words), timeout);
   }
   load::run_result up(const std::string& nodes = "1") const {
     return run({"up", "-d", "--nodes", nodes, "--base-port", base_port()});
@@ -47,7 +47,7 @@ class place {
   load::temporary_directory directory_;
 };
 
-/// Processes that name the directory in their command line.
+/// Returns the processes whose command line contains the directory.
 std::vector<pid_t> processes_in(const std::filesystem::path& directory);
 
 }  // namespace bulwark::launcher_test

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: whoever is to read a log and does not stops neither a node nor the launcher. Method: real processes
-// whose output is a pipe that is full from the start.
+// Goal: a stalled log reader blocks neither a node nor the launcher.
+// Method: real processes write their output to a pipe that is full from the start.
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -22,7 +22,7 @@ using load::eventually;
 using std::chrono::steady_clock;
 using testing::HasSubstr;
 
-/// A pipe with a name, in which there is no room until somebody reads.
+/// A named pipe that is full until the test reads from it.
 class full_pipe {
  public:
   explicit full_pipe(std::filesystem::path name) : name_{std::move(name)} {
@@ -37,8 +37,8 @@ class full_pipe {
 
   std::string read() const {
     std::string text(1 << 20, '\0');
-    const auto got = ::read(fd_.get(), text.data(), text.size());
-    text.resize(got > 0 ? static_cast<std::size_t>(got) : 0);
+    const auto count = ::read(fd_.get(), text.data(), text.size());
+    text.resize(count > 0 ? static_cast<std::size_t>(count) : 0);
     return text;
   }
 
@@ -53,28 +53,29 @@ bool is_served(std::uint16_t port) {
 }
 
 TEST(standing_reader, a_node_starts_serves_and_ends_and_says_its_words_later) {
-  const place here;
-  const full_pipe output{here.folder() / "output"};
-  load::process node({BULWARK_PROGRAM, "node", "--id", "1", "--data", here.directory().string(), "--resp",
-                      "127.0.0.1:" + std::to_string(here.port(1))},
+  const place site;
+  const full_pipe output{site.folder() / "output"};
+  load::process node({BULWARK_PROGRAM, "node", "--id", "1", "--data", site.directory().string(), "--resp",
+                      "127.0.0.1:" + std::to_string(site.port(1))},
                      output.name());
-  EXPECT_TRUE(eventually(20s, [&] { return is_served(here.port(1)); }));
+  EXPECT_TRUE(eventually(20s, [&] { return is_served(site.port(1)); }));
   node.signal(SIGTERM);
   EXPECT_EQ(node.wait(steady_clock::now() + 20s), 0);
-  std::string told;
-  EXPECT_TRUE(eventually(10s, [&] { return (told += output.read()).find("stopped") != std::string::npos; }))
-      << told;
-  EXPECT_THAT(told, HasSubstr("ready id=n1"));
+  std::string printed;
+  EXPECT_TRUE(eventually(10s, [&] {
+    return (printed += output.read()).find("stopped") != std::string::npos;
+  })) << printed;
+  EXPECT_THAT(printed, HasSubstr("ready id=n1"));
 }
 
 TEST(standing_reader, the_launcher_goes_on_looking_after_its_nodes) {
-  const place here;
-  const full_pipe output{here.folder() / "output"};
-  load::process launcher(here.line({"up", "--nodes", "1", "--base-port", here.base_port()}), output.name());
-  ASSERT_TRUE(eventually(20s, [&] { return is_served(here.port(101)); }));
-  EXPECT_EQ(here.run({"kill", "n1"}).exit_code, 0);
-  EXPECT_TRUE(eventually(20s, [&] { return is_served(here.port(101)); })) << "it is to be started again";
-  const auto down = here.run({"down"});
+  const place site;
+  const full_pipe output{site.folder() / "output"};
+  load::process launcher(site.line({"up", "--nodes", "1", "--base-port", site.base_port()}), output.name());
+  ASSERT_TRUE(eventually(20s, [&] { return is_served(site.port(101)); }));
+  EXPECT_EQ(site.run({"kill", "n1"}).exit_code, 0);
+  EXPECT_TRUE(eventually(20s, [&] { return is_served(site.port(101)); })) << "it is to be started again";
+  const auto down = site.run({"down"});
   EXPECT_EQ(down.exit_code, 0) << down.err;
   EXPECT_TRUE(launcher.wait(steady_clock::now() + 1s));
 }

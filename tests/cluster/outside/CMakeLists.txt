@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Nodes on a machine whose surroundings fail: name servers without an answer, certificates that end, disks that are full.
+# Nodes in a failing environment: unresponsive name servers, expiring certificates and full disks.
 bulwark_test(outside_test LABELS cluster TIMEOUT 90
   DEPENDS bulwark::cluster bulwark::load bulwark::testkit nlohmann_json::nlohmann_json
   SOURCES

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: a local cluster that runs for years has certificates that are in force. Method: the renewal of the
-// launcher, with a date that the test sets and a pause of a millisecond.
+// Goal: the certificates of a local cluster stay valid for years.
+// Method: the launcher's renewal runs every millisecond, with a date that the test sets.
 #include "launcher/certificate_renewal.hpp"
 
 #include <gmock/gmock.h>
@@ -35,13 +35,13 @@ class certificate_renewal_test : public ::testing::Test {
     renewal.start();
   }
 
-  /// Lets the renewal look a few times, at this date.
-  void live_at(std::chrono::system_clock::time_point when) {
+  /// Lets the renewal run a few times at this date.
+  void run_at(std::chrono::system_clock::time_point when) {
     date = when;
     io.restart();
     io.run_for(50ms);
   }
-  [[nodiscard]] auto end_of(std::uint32_t node) const {
+  [[nodiscard]] auto expiry_of(std::uint32_t node) const {
     return read_certificate(certificate_files(directory.certificates(), node).certificate).not_after;
   }
 
@@ -49,28 +49,28 @@ class certificate_renewal_test : public ::testing::Test {
   cluster_directory directory{root.path()};
   const cluster_config config = with_tls(plan_cluster(2, cluster_config::default_port, "renewed"));
   boost::asio::io_context io;
-  std::vector<std::string> troubles;
+  std::vector<std::string> errors;
   std::chrono::system_clock::time_point date = std::chrono::system_clock::now();
   certificate_renewal renewal{io,
                               directory,
                               config,
-                              [this](const std::string& what) { troubles.push_back(what); },
+                              [this](const std::string& message) { errors.push_back(message); },
                               {.every = 1ms, .date = [this] { return date; }}};
 };
 
 TEST_F(certificate_renewal_test, certificates_are_renewed_before_anybody_is_warned) {
-  const auto first = end_of(1);
-  live_at(first - 40 * 24h);
-  EXPECT_EQ(end_of(1), first);
-  live_at(first - 29 * 24h);
-  for (const std::uint32_t node : {1u, 2u}) EXPECT_GT(end_of(node), first + 300 * 24h);
-  EXPECT_THAT(troubles, IsEmpty());
+  const auto first = expiry_of(1);
+  run_at(first - 40 * 24h);
+  EXPECT_EQ(expiry_of(1), first);
+  run_at(first - 29 * 24h);
+  for (const std::uint32_t node : {1u, 2u}) EXPECT_GT(expiry_of(node), first + 300 * 24h);
+  EXPECT_THAT(errors, IsEmpty());
 }
 
 TEST_F(certificate_renewal_test, an_authority_that_cannot_sign_is_told_once) {
   std::filesystem::remove(directory.certificates() / "ca.key");
-  live_at(end_of(1));
-  EXPECT_THAT(troubles, ElementsAre(HasSubstr("cannot renew the certificates: cannot read")));
+  run_at(expiry_of(1));
+  EXPECT_THAT(errors, ElementsAre(HasSubstr("cannot renew the certificates: cannot read")));
 }
 
 }  // namespace

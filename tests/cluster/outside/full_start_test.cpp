@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: nodes that begin on a full disk are said to wait for room, though they can write no log and have no
-// control socket yet. Method: a real cluster on a small file system in a namespace of its own.
+// Goal: nodes that start on a full disk are reported as waiting for space, although they can write no log and
+// have no control socket yet.
+// Method: a real cluster runs on a small file system in its own namespace.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/mount.h>
@@ -20,7 +21,7 @@ namespace {
 class full_start : public ::testing::Test {
  protected:
   void SetUp() override {
-    if (const auto why = small_world::obstacle(); !why.empty()) GTEST_SKIP() << why;
+    if (const auto reason = small_world::unavailable_reason(); !reason.empty()) GTEST_SKIP() << reason;
     world.emplace();
     std::filesystem::create_directory(disk);
     ASSERT_EQ(::mount("small", disk.c_str(), "tmpfs", 0, "size=160m"), 0);

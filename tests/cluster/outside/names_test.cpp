@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: nodes whose peers are known by names serve although a name server does not answer, and find a host
-// that came back with another address. Method: real nodes in namespaces of their own, where a name server
-// listens and says nothing.
+// Goal: nodes whose peers have host names serve even if the name server does not answer, and find a host
+// whose address has changed.
+// Method: real nodes run in their own namespaces, with a name server that never replies.
 #include <gtest/gtest.h>
 #include <netdb.h>
 #include <sys/socket.h>
@@ -28,7 +28,7 @@ using load::eventually;
 class names_test : public ::testing::Test {
  protected:
   void SetUp() override {
-    if (const auto why = small_world::obstacle(); !why.empty()) GTEST_SKIP() << why;
+    if (const auto reason = small_world::unavailable_reason(); !reason.empty()) GTEST_SKIP() << reason;
     world.emplace();
   }
 
@@ -49,8 +49,8 @@ class names_test : public ::testing::Test {
                              "--data", (directory.path() / number).string()},
                             directory.path() / (number + ".log")});
   }
-  /// A group begins with all its voters; afterwards it does without the first.
-  void begin_and_end() {
+  /// The first start needs all voters. Afterwards, the group works without n1.
+  void bootstrap_and_stop() {
     world->name_hosts("127.0.0.1 n1.test n2.test n3.test\n");
     for (const unsigned node : {1u, 2u, 3u}) start(node);
     ASSERT_TRUE(serves(20s)) << log_of(3);
@@ -59,11 +59,11 @@ class names_test : public ::testing::Test {
   [[nodiscard]] std::string log_of(unsigned node) const {
     return load::file_content(directory.path() / (std::to_string(node) + ".log"));
   }
-  bool serves(duration patience) {
+  bool serves(duration timeout) {
     auto caller = client_of(clients_of(3));
-    return call_until_done(caller, {"SET", "k", "v"}, patience).done();
+    return call_until_done(caller, {"SET", "k", "v"}, timeout).done();
   }
-  bool says(unsigned node, const std::string& text) {
+  bool await_log(unsigned node, const std::string& text) {
     return eventually(20s, [&] { return log_of(node).find(text) != std::string::npos; });
   }
 
@@ -73,27 +73,27 @@ class names_test : public ::testing::Test {
 };
 
 TEST_F(names_test, a_name_server_without_an_answer_holds_up_only_those_who_need_it) {
-  begin_and_end();
+  bootstrap_and_stop();
   world->name_hosts("127.0.0.1 n2.test\n127.0.0.1 n3.test\n");
   start(2);
   start(3);
   EXPECT_TRUE(serves(20s)) << log_of(3);
-  EXPECT_TRUE(says(3, "cannot reach n1 at n1.test:7001: its name was not resolved within 3000 ms"))
+  EXPECT_TRUE(await_log(3, "cannot reach n1 at n1.test:7001: its name was not resolved within 3000 ms"))
       << log_of(3);
 }
 
 TEST_F(names_test, a_host_that_came_back_elsewhere_is_found) {
-  begin_and_end();
+  bootstrap_and_stop();
   world->name_hosts("127.0.0.1 n3.test\n127.0.0.1 n1.test\n127.0.0.9 n2.test\n");
   start(2);
   start(3);
-  ASSERT_TRUE(says(3, "cannot reach n2 at n2.test:7002: 127.0.0.9: Connection refused")) << log_of(3);
+  ASSERT_TRUE(await_log(3, "cannot reach n2 at n2.test:7002: 127.0.0.9: Connection refused")) << log_of(3);
   world->name_hosts("127.0.0.1 n3.test\n127.0.0.1 n1.test\n127.0.0.1 n2.test\n");
   EXPECT_TRUE(serves(20s)) << log_of(3);
-  EXPECT_TRUE(says(3, "n2 at n2.test:7002 is reached now")) << log_of(3);
+  EXPECT_TRUE(await_log(3, "n2 at n2.test:7002 is reached now")) << log_of(3);
 }
 
-/// What is said to a PING there, or why nobody can be asked.
+/// Returns the reply to a PING, or the reason why the request failed.
 std::string answer_at(const char* address, const char* port) {
   addrinfo hints{};
   hints.ai_flags = AI_NUMERICHOST;

@@ -21,25 +21,25 @@ namespace {
 
 using cluster::unique_fd;
 
-void require(bool worked, const std::string& what) {
-  if (!worked) throw std::system_error(errno, std::generic_category(), what);
+void require(bool worked, const std::string& action) {
+  if (!worked) throw std::system_error(errno, std::generic_category(), action);
 }
 
-unique_fd present(const char* kind) {
-  unique_fd here{::open((std::string{"/proc/thread-self/ns/"} + kind).c_str(), O_RDONLY | O_CLOEXEC)};
-  require(here.get() >= 0, std::string{"open the namespace "} + kind);
-  return here;
+unique_fd current_namespace(const char* kind) {
+  unique_fd fd{::open((std::string{"/proc/thread-self/ns/"} + kind).c_str(), O_RDONLY | O_CLOEXEC)};
+  require(fd.get() >= 0, std::string{"open the namespace "} + kind);
+  return fd;
 }
 
-void wake_loopback() {
-  const unique_fd any{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
+void enable_loopback() {
+  const unique_fd control{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
   ifreq loopback{};
   std::strcpy(loopback.ifr_name, "lo");
   loopback.ifr_flags = IFF_UP;
-  require(::ioctl(any.get(), SIOCSIFFLAGS, &loopback) == 0, "wake loopback");
+  require(::ioctl(control.get(), SIOCSIFFLAGS, &loopback) == 0, "wake loopback");
 }
 
-/// Where name servers are asked, of this network namespace alone.
+/// Binds the DNS port of this network namespace.
 unique_fd listen_silently() {
   unique_fd server{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
   sockaddr_in address{};
@@ -53,17 +53,17 @@ unique_fd listen_silently() {
 
 void write(const std::filesystem::path& file, const std::string& text) { std::ofstream{file} << text; }
 
-void put_over(const std::filesystem::path& file, const std::filesystem::path& place) {
-  const auto real = std::filesystem::canonical(place);
+void bind_mount(const std::filesystem::path& file, const std::filesystem::path& target) {
+  const auto real = std::filesystem::canonical(target);
   require(::mount(file.c_str(), real.c_str(), nullptr, MS_BIND, nullptr) == 0,
           "put a file over " + real.string());
 }
 
 }  // namespace
 
-std::string small_world::obstacle() {
+std::string small_world::unavailable_reason() {
   try {
-    const small_world tried;
+    const small_world probe;
     return {};
   } catch (const std::system_error& problem) {
     return std::string{"namespaces need root (CAP_SYS_ADMIN): "} + problem.what();
@@ -71,17 +71,19 @@ std::string small_world::obstacle() {
 }
 
 small_world::small_world()
-    : files_{"bulwark-world"}, network_before_{present("net")}, files_before_{present("mnt")} {
+    : files_{"bulwark-world"},
+      network_before_{current_namespace("net")},
+      files_before_{current_namespace("mnt")} {
   require(::unshare(CLONE_NEWNET | CLONE_NEWNS) == 0, "make namespaces");
   require(::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0, "keep mounts to itself");
-  wake_loopback();
+  enable_loopback();
   silent_server_ = listen_silently();
-  const auto& where = files_.path();
-  write(where / "resolv.conf", "nameserver 127.0.0.1\noptions timeout:30 attempts:1\n");
-  write(where / "nsswitch.conf", "hosts: files dns\n");
-  write(where / "hosts", "");
+  const auto& folder = files_.path();
+  write(folder / "resolv.conf", "nameserver 127.0.0.1\noptions timeout:30 attempts:1\n");
+  write(folder / "nsswitch.conf", "hosts: files dns\n");
+  write(folder / "hosts", "");
   for (const auto* name : {"resolv.conf", "nsswitch.conf", "hosts"})
-    put_over(where / name, std::filesystem::path{"/etc"} / name);
+    bind_mount(folder / name, std::filesystem::path{"/etc"} / name);
 }
 
 small_world::~small_world() {
@@ -89,11 +91,11 @@ small_world::~small_world() {
   ::setns(network_before_.get(), CLONE_NEWNET);
 }
 
-/// In place and at once: who found the file empty meanwhile would wait for the name server.
+/// Overwrites the file without truncating it. A reader that found it empty would wait for the name server.
 void small_world::name_hosts(const std::string& lines) const {
-  constexpr std::size_t room = 512;
-  const auto all = lines + std::string(room - lines.size(), '\n');
-  std::fstream{files_.path() / "hosts", std::ios::in | std::ios::out} << all;
+  constexpr std::size_t file_size = 512;
+  const auto padded = lines + std::string(file_size - lines.size(), '\n');
+  std::fstream{files_.path() / "hosts", std::ios::in | std::ios::out} << padded;
 }
 
 }  // namespace bulwark::cluster_test

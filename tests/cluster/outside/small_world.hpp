@@ -9,22 +9,21 @@
 
 namespace bulwark::cluster_test {
 
-/// Namespaces for the network and for files, which the calling thread and the processes that it starts from
-/// then on have for themselves: there is loopback and nothing else, names are those that the test makes up,
-/// and for all others there is a name server that listens and never answers.
+/// Private network and mount namespaces for the calling thread and the processes that it starts. They have
+/// only loopback. The test defines the host names; all other names go to a name server that never answers.
 class small_world {
  public:
-  /// Why a world cannot be made here; empty if it can.
-  [[nodiscard]] static std::string obstacle();
+  /// Returns why the namespaces cannot be created here, or an empty string if they can.
+  [[nodiscard]] static std::string unavailable_reason();
 
   /// Throws std::system_error.
   small_world();
-  /// The calling thread is where it was before.
+  /// Returns the calling thread to its original namespaces.
   ~small_world();
   small_world(const small_world&) = delete;
   small_world& operator=(const small_world&) = delete;
 
-  /// "127.0.0.1 n2.test" and so on, in place of what was said before.
+  /// Replaces the contents of /etc/hosts with lines such as "127.0.0.1 n2.test".
   void name_hosts(const std::string& lines) const;
 
  private:

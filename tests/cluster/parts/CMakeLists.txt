@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Jobs, keyed services and fronts of real nodes, spoken to from another language.
+# Jobs, keyed services and frontends of real nodes, with clients in Python.
 set(programs PARTS=$<TARGET_FILE:bulwark-parts> EXAMPLE_JOBS=$<TARGET_FILE:example_jobs>)
 bulwark_unittest_cases(parts.under_faults under_faults.py TIMEOUT 600 ENVIRONMENT ${programs})
 foreach(script earlier_release fronts jobs_example)

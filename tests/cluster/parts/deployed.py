@@ -13,7 +13,7 @@ from nodes import HTTP, Launched
 
 
 def call(port, path, body=None, key=None, method="POST", seconds=15):
-    """Returns the status and the body. The status is 0 if the connection failed. `port` may be a Door."""
+    """Returns the status and the body. The status is 0 if the connection failed. `port` may be a NamespacePort."""
     with contextlib.closing(http.client.HTTPConnection("127.0.0.1", getattr(port, "port", port), timeout=seconds)) as connection:
         try:
             if not isinstance(port, int):

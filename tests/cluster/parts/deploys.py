@@ -10,7 +10,7 @@ import time
 import unittest
 
 from deployed import Deployed, call, call_any, load
-from islands import Door, Islands
+from islands import NamespacePort, Islands
 from nodes import sized, until
 from under_faults import kill, kill_all, partition
 
@@ -55,7 +55,7 @@ class Deploys(unittest.TestCase):
 
     def test_retries_on_a_hot_key_apply_once_through_kills_and_partitions(self):
         nodes = self.enterContext(Islands(os.environ["PARTS"], 3, "--http-port", 7200))
-        ports, totals = [Door(place, 7200) for place in nodes.places.values()], []
+        ports, totals = [NamespacePort(namespace, 7200) for namespace in nodes.namespaces.values()], []
 
         def add(client, sequence):
             totals.append(call_any(ports, client, "/keyed/sum/hot/add", {"amount": 1}, f"{client}-{sequence}", (0, 503, 504), 1))

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: the fronts serve real clients, name what is wrong, stay bounded and fail nobody in a planned restart; an
-application's options, log lines and metrics are where the node's are. Method: real nodes and Python's own clients."""
+"""Goal: the frontends serve real clients, explain errors, stay bounded and fail no request in a planned restart; an
+application's options, log lines and metrics appear with those of the node. Method: real nodes and Python's standard clients."""
 import contextlib
 import http.client
 import json
@@ -29,9 +29,9 @@ def call(port, path, body=None, headers=None):
 
 
 def raw(port, data):
-    with socket.create_connection(("127.0.0.1", port), 20) as one, one.makefile("rb") as replies:
-        one.sendall(data)
-        one.shutdown(socket.SHUT_WR)
+    with socket.create_connection(("127.0.0.1", port), 20) as connection, connection.makefile("rb") as replies:
+        connection.sendall(data)
+        connection.shutdown(socket.SHUT_WR)
         return replies.read().decode()
 
 
@@ -67,10 +67,10 @@ class OpenFronts(unittest.TestCase):
         self.assertIn("/keyed/sum/{key}/add", call(self.port, "/openapi.json")[1]["paths"])
 
     def test_bad_requests_get_a_status_that_names_the_cause(self):
-        status, told = call(self.port, "/services/echo/add", '{"amount": "4"}')
-        self.assertEqual((status, told["field"]), (400, "amount"))
-        status, told = call(self.port, "/services/echo/add", " " * (3 << 20))
-        self.assertEqual((status, told["field"]), (413, "body"))
+        status, response = call(self.port, "/services/echo/add", '{"amount": "4"}')
+        self.assertEqual((status, response["field"]), (400, "amount"))
+        status, response = call(self.port, "/services/echo/add", " " * (3 << 20))
+        self.assertEqual((status, response["field"]), (413, "body"))
         self.assertEqual(call(self.port, "/services/echo/add", iter([b" " * (1 << 19)] * 3))[0], 413)
         self.assertEqual(call(self.port, "/services/echo/add", "{")[0], 400)
         self.assertEqual(call(self.port, f"/keyed/sum/{'k' * 256}/add", "{}")[0], 400)
@@ -80,10 +80,10 @@ class OpenFronts(unittest.TestCase):
 
     def test_requests_may_follow_each_other_come_in_chunks_or_ask_first(self):
         head = b"POST /services/echo/add HTTP/1.1\r\nHost: a\r\n"
-        told = raw(self.port, head + b'Content-Length: 12\r\n\r\n{"amount":1}' +
-                   head + b'Transfer-Encoding: chunked\r\n\r\n5\r\n{"amo\r\n7\r\nunt":2}\r\n0\r\n\r\n' +
-                   head + b'Expect: 100-continue\r\nContent-Length: 12\r\n\r\n{"amount":3}')
-        self.assertEqual(re.findall(r"^(\d)$|(100) Continue", told, re.M), [("1", ""), ("2", ""), ("", "100"), ("3", "")])
+        response = raw(self.port, head + b'Content-Length: 12\r\n\r\n{"amount":1}' +
+                       head + b'Transfer-Encoding: chunked\r\n\r\n5\r\n{"amo\r\n7\r\nunt":2}\r\n0\r\n\r\n' +
+                       head + b'Expect: 100-continue\r\nContent-Length: 12\r\n\r\n{"amount":3}')
+        self.assertEqual(re.findall(r"^(\d)$|(100) Continue", response, re.M), [("1", ""), ("2", ""), ("", "100"), ("3", "")])
 
     def test_bad_framing_is_refused_and_a_trailer_is_no_header(self):
         head = b"POST /jobs/doubling HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: %s\r\n\r\n"
@@ -100,28 +100,28 @@ class OpenFronts(unittest.TestCase):
 
     def test_lines_are_answered_in_their_order_and_a_long_one_is_refused(self):
         port = self.cluster.lines(1)
-        told = raw(port, b"".join(b"K o%d\r\nR\nK o%d\nK o%d\n" % (at, at, at) for at in range(100))).split()
-        # Two messages for a key may pass each other while that moves.
-        self.assertEqual([(told[at + 1], sorted(told[at:at + 4])) for at in range(0, 400, 4)], [("1", ["1", "1", "2", "3"])] * 100)
+        response = raw(port, b"".join(b"K o%d\r\nR\nK o%d\nK o%d\n" % (index, index, index) for index in range(100))).split()
+        # Two messages for a key may be reordered while the key moves.
+        self.assertEqual([(response[index + 1], sorted(response[index:index + 4])) for index in range(0, 400, 4)], [("1", ["1", "1", "2", "3"])] * 100)
         self.assertRegex(raw(port, b"J\nR\n"), r"^ERROR unknown .*out_of_range.*\n1\n$")
         self.assertRegex(raw(port, b"R\n" + b"x" * (2 << 20)), r"^1\nERROR refused .*too long.*\n$")
 
     def test_ten_thousand_connections_may_rest(self):
-        most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-        if most < 10_500:
-            self.skipTest(f"a process may have {most} descriptors here")
-        resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-        with contextlib.ExitStack() as all_open:
-            idle = [all_open.enter_context(socket.create_connection(("127.0.0.1", self.port), 20)) for _ in range(10_000)]
-            for one in idle:  # so that their ports are free again at once
-                one.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        if hard_limit < 10_500:
+            self.skipTest(f"a process may have {hard_limit} descriptors here")
+        resource.setrlimit(resource.RLIMIT_NOFILE, (hard_limit, hard_limit))
+        with contextlib.ExitStack() as cleanup:
+            idle = [cleanup.enter_context(socket.create_connection(("127.0.0.1", self.port), 20)) for _ in range(10_000)]
+            for connection in idle:  # A reset frees the ports immediately.
+                connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             self.assertEqual(call(self.port, "/services/echo/add", '{"amount": 4}'), (200, 4))
-            for one in idle[::1000]:
-                one.sendall(b"GET /openapi.json HTTP/1.1\r\nHost: a\r\n\r\n")
-                self.assertEqual(one.recv(12), b"HTTP/1.1 200")
+            for connection in idle[::1000]:
+                connection.sendall(b"GET /openapi.json HTTP/1.1\r\nHost: a\r\n\r\n")
+                self.assertEqual(connection.recv(12), b"HTTP/1.1 200")
 
     def test_a_planned_restart_fails_no_request(self):
-        is_over, done, failed = threading.Event(), [], []
+        is_over, succeeded, failed = threading.Event(), [], []
 
         def customer(node):
             client = http.client.HTTPConnection("127.0.0.1", self.cluster.http(node), timeout=20)
@@ -129,8 +129,8 @@ class OpenFronts(unittest.TestCase):
                 try:
                     client.request("POST", "/keyed/sum/drained/add", '{"amount": 1}')
                     answer = client.getresponse()
-                    (done if answer.status == 200 else failed).append(json.load(answer))
-                except ConnectionRefusedError:  # nothing was sent: the next node takes it
+                    (succeeded if answer.status == 200 else failed).append(json.load(answer))
+                except ConnectionRefusedError:  # Nothing was sent, so the request can go to the next node.
                     node = node % 3 + 1
                     client = http.client.HTTPConnection("127.0.0.1", self.cluster.http(node), timeout=20)
                 except (OSError, http.client.HTTPException) as problem:
@@ -139,20 +139,20 @@ class OpenFronts(unittest.TestCase):
             client.close()
 
         customers = [threading.Thread(target=customer, args=(node,)) for node in (1, 2, 3)]
-        for one in customers:
-            one.start()
+        for thread in customers:
+            thread.start()
         restarted = self.cluster.run("rolling-restart")
         is_over.set()
-        for one in customers:
-            one.join()
+        for thread in customers:
+            thread.join()
         self.assertEqual(restarted.returncode, 0, restarted.stderr)
         self.assertEqual(failed, [])
-        self.assertGreater(len(done), 100)
-        self.assertEqual(sorted(done), list(range(1, len(done) + 1)))
+        self.assertGreater(len(succeeded), 100)
+        self.assertEqual(sorted(succeeded), list(range(1, len(succeeded) + 1)))
 
     def test_log_lines_and_metrics_of_the_application_stand_beside_the_nodes(self):
         say(self.cluster.lines(2), ['? "a" {} \x1b[2J', "K measured"])
-        logged = until(lambda: [one for one in self.cluster.run("logs", "n2").stdout.splitlines() if "understood" in one], "a line")
+        logged = until(lambda: [line for line in self.cluster.run("logs", "n2").stdout.splitlines() if "understood" in line], "a line")
         self.assertIn('"level":"warning","node":"n2"', logged[0])
         self.assertNotIn("\x1b", logged[0])
         metrics = self.cluster.run("metrics").stdout
@@ -166,10 +166,10 @@ class Options(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def refusal(self, *words):
-        done = subprocess.run([PROGRAM, "node", "--id", "1", "--data", self.folder / "d", *words], capture_output=True,
-                              text=True, timeout=30, check=False)
-        self.assertEqual(done.returncode, 2, done.stderr)
-        return done.stderr
+        result = subprocess.run([PROGRAM, "node", "--id", "1", "--data", self.folder / "d", *words], capture_output=True,
+                                text=True, timeout=30, check=False)
+        self.assertEqual(result.returncode, 2, result.stderr)
+        return result.stderr
 
     def test_those_of_the_application_are_read_and_refused_as_the_nodes(self):
         self.assertIn("--workers: expected a whole number", self.refusal("--workers", "-1"))
@@ -178,7 +178,7 @@ class Options(unittest.TestCase):
         self.assertRegex(subprocess.check_output([PROGRAM, "node", "--help"], text=True), r"--workers VALUE\W+32")
 
     def test_other_machines_are_not_served_without_a_token(self):
-        # An address that is kept for documents, and that no machine has.
+        # This address is reserved for documentation, so no machine has it.
         self.assertIn("--http-token-file", self.refusal("--http-port", str(free_base()), "--http-host", "192.0.2.1"))
 
     def test_a_token_is_asked_of_everybody_and_never_shown(self):
@@ -186,8 +186,8 @@ class Options(unittest.TestCase):
         (self.folder / "token").write_bytes(b"\xef\xbb\xbf" + token.encode() + b"\r\n")
         files = [word for front in ("http", "lines") for word in (f"--{front}-token-file", self.folder / "token")]
         with Launched(PROGRAM, 1, *files) as cluster:
-            for shown in ("", "Bearer", "Bearer " + token[:-1], "Bearer " + token * 2, token):
-                self.assertEqual(call(cluster.http(1), "/openapi.json", headers={"Authorization": shown})[0], 401)
+            for header in ("", "Bearer", "Bearer " + token[:-1], "Bearer " + token * 2, token):
+                self.assertEqual(call(cluster.http(1), "/openapi.json", headers={"Authorization": header})[0], 401)
             self.assertEqual(call(cluster.http(1), "/openapi.json", headers={"Authorization": "bearer " + token})[0], 200)
             self.assertRegex(raw(cluster.lines(1), b"TOKEN guess\nR\n"), r"^ERROR refused [^\n]*\n$")
             self.assertEqual(say(cluster.lines(1), ["TOKEN " + token, "R"])[0], ["OK", "1"])
@@ -202,33 +202,33 @@ class Options(unittest.TestCase):
         return files
 
     def test_tls_serves_those_with_a_certificate_and_takes_up_a_new_one(self):
-        own, root = self.certificate("front"), self.certificate("root")
+        server, root = self.certificate("front"), self.certificate("root")
         intermediate, stranger = self.certificate("intermediate", root), self.certificate("stranger", root)
         client = self.certificate("client", intermediate)
 
-        def told(port, data, shows=client):
-            context = ssl.create_default_context(cafile=own[0])
-            if shows:
-                context.load_cert_chain(*shows)
+        def exchange(port, data, identity=client):
+            context = ssl.create_default_context(cafile=server[0])
+            if identity:
+                context.load_cert_chain(*identity)
             with contextlib.suppress(OSError), context.wrap_socket(socket.create_connection(("127.0.0.1", port), 20), server_hostname="127.0.0.1",
-                                                                   suppress_ragged_eofs=False) as one, one.makefile("rb") as replies:
-                one.sendall(data)
+                                                                   suppress_ragged_eofs=False) as connection, connection.makefile("rb") as replies:
+                connection.sendall(data)
                 return replies.read().decode()
             return ""
 
-        self.assertIn("--http-tls-key", self.refusal("--http-port", str(free_base()), "--http-tls-cert", own[0]))
-        files = [word for front in ("http", "lines") for what, file in zip(("cert", "key", "ca"), (*own, intermediate[0]))
-                 for word in (f"--{front}-tls-{what}", file)]
+        self.assertIn("--http-tls-key", self.refusal("--http-port", str(free_base()), "--http-tls-cert", server[0]))
+        files = [word for front in ("http", "lines") for kind, file in zip(("cert", "key", "ca"), (*server, intermediate[0]))
+                 for word in (f"--{front}-tls-{kind}", file)]
         body = b'{"amount": 4}'.ljust(100_000)
         request = b"POST /services/echo/add HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body)
         with Launched(PROGRAM, 1, *files) as cluster:
-            self.assertRegex(told(cluster.http(1), request), r"(?s)^HTTP/1.1 200.*\n4\n$")
-            self.assertRegex(told(cluster.lines(1), b"R\n" * 5000 + b"x" * ((1 << 20) + 1)), r"^(1\n){5000}ERROR refused .*too long.*\n$")
-            for shows in (None, stranger):
-                self.assertEqual(told(cluster.http(1), request, shows) + told(cluster.lines(1), b"R\n", shows), "")
+            self.assertRegex(exchange(cluster.http(1), request), r"(?s)^HTTP/1.1 200.*\n4\n$")
+            self.assertRegex(exchange(cluster.lines(1), b"R\n" * 5000 + b"x" * ((1 << 20) + 1)), r"^(1\n){5000}ERROR refused .*too long.*\n$")
+            for identity in (None, stranger):
+                self.assertEqual(exchange(cluster.http(1), request, identity) + exchange(cluster.lines(1), b"R\n", identity), "")
             self.assertNotIn("1", say(cluster.lines(1), ["R"] * 9)[0])
             self.certificate("front")
-            until(lambda: told(cluster.http(1), request), "it has the new certificate", 10)
+            until(lambda: exchange(cluster.http(1), request), "it has the new certificate", 10)
 
     def test_a_front_is_off_unless_it_is_asked_for(self):
         with Launched(PROGRAM, 1, http=False) as cluster:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Nodes without a launcher, each in a network namespace of its own, with a cable to a switch in a further one."""
+"""Runs nodes without a launcher, each in its own network namespace. A bridge in another namespace connects them."""
 import collections
 import contextlib
 import ctypes
@@ -15,7 +15,7 @@ from nodes import say, until
 
 CLONE_NEWNET = 0x40000000
 LIBC = ctypes.CDLL(None, use_errno=True)
-NOWHERE = "02:00:00:00:00:ff"  # the switch gives such a frame to all, and nobody takes it
+NOWHERE = "02:00:00:00:00:ff"  # No interface has this MAC address, so frames sent to it are lost.
 
 
 def must(result):
@@ -23,29 +23,29 @@ def must(result):
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
 
 
-def present_namespace():
+def current_namespace():
     return os.open("/proc/thread-self/ns/net", os.O_RDONLY)
 
 
 @contextlib.contextmanager
-def within(place):
-    """For this thread. None: a new one."""
-    home = present_namespace()
+def within(namespace):
+    """Moves the calling thread into a network namespace, or into a new one if None is given."""
+    original = current_namespace()
     try:
-        must(LIBC.unshare(CLONE_NEWNET) if place is None else LIBC.setns(place, CLONE_NEWNET))
+        must(LIBC.unshare(CLONE_NEWNET) if namespace is None else LIBC.setns(namespace, CLONE_NEWNET))
         yield
     finally:
-        LIBC.setns(home, CLONE_NEWNET)
-        os.close(home)
+        LIBC.setns(original, CLONE_NEWNET)
+        os.close(original)
 
 
 def new_namespace():
     with within(None):
-        return present_namespace()
+        return current_namespace()
 
 
-def ip(place, *lines):
-    with within(place):
+def ip(namespace, *lines):
+    with within(namespace):
         subprocess.run(["ip", "-batch", "-"], input="\n".join(lines) + "\n", text=True, check=True)
 
 
@@ -53,16 +53,16 @@ def address(node):
     return f"10.77.0.{node}"
 
 
-class Door(collections.namedtuple("Door", "place port")):
+class NamespacePort(collections.namedtuple("NamespacePort", "namespace port")):
     """A port on the loopback of a namespace."""
 
     def connect(self, seconds):
-        with within(self.place):
+        with within(self.namespace):
             return socket.create_connection(("127.0.0.1", self.port), seconds)
 
 
 class Network:
-    """Namespaces by their numbers."""
+    """Holds numbered network namespaces that are connected by a bridge."""
 
     def __init__(self):
         try:
@@ -70,21 +70,21 @@ class Network:
             ip(self.switch, "link add switch type bridge", "link set switch up")
         except (OSError, subprocess.CalledProcessError) as problem:
             raise unittest.SkipTest(f"network namespaces need root and iproute2: {problem}")
-        self.places = {}
+        self.namespaces = {}
 
     def add(self, number):
-        place = self.places[number] = new_namespace()
-        ip(self.switch, f"link add port{number} type veth peer name eth0 netns /proc/{os.getpid()}/fd/{place}",
+        namespace = self.namespaces[number] = new_namespace()
+        ip(self.switch, f"link add port{number} type veth peer name eth0 netns /proc/{os.getpid()}/fd/{namespace}",
            f"link set port{number} master switch up")
-        ip(place, "link set lo up", f"address add {address(number)}/24 dev eth0", "link set eth0 up")
+        ip(namespace, "link set lo up", f"address add {address(number)}/24 dev eth0", "link set eth0 up")
 
     def close(self):
-        for place in (self.switch, *self.places.values()):
-            os.close(place)
+        for namespace in (self.switch, *self.namespaces.values()):
+            os.close(namespace)
 
 
 class Islands(Network, contextlib.AbstractContextManager):
-    """The first `count` vote and run at once; `spare` more have never run. What is killed stays dead until it is started."""
+    """The first `count` nodes are voters and start at once; the `spare` nodes do not start. Killed nodes are not restarted."""
 
     def __init__(self, program, count, *extra, spare=0):
         super().__init__()
@@ -111,42 +111,42 @@ class Islands(Network, contextlib.AbstractContextManager):
         return pathlib.Path(self.folder.name, f"{node}.log").read_text(errors="replace")
 
     def start(self, node):
-        peers = ",".join(f"{other}={address(other)}:7000" for other in self.places if other != node)
+        peers = ",".join(f"{other}={address(other)}:7000" for other in self.namespaces if other != node)
         line = [self.program, "node", "--id", node, "--listen", f"{address(node)}:7000", "--peers", peers, "--insecure",
                 "--voters", ",".join(map(str, self.numbers)), "--data", f"{self.folder.name}/{node}", "--lines-port", 7100, *self.extra]
-        with open(f"{self.folder.name}/{node}.log", "ab") as log, within(self.places[node]):
+        with open(f"{self.folder.name}/{node}.log", "ab") as log, within(self.namespaces[node]):
             self.processes[node] = subprocess.Popen(map(str, line), stdout=log, stderr=log)
 
-    def kill(self, node, how=signal.SIGKILL):
-        self.processes[node].send_signal(how)
+    def kill(self, node, signal_number=signal.SIGKILL):
+        self.processes[node].send_signal(signal_number)
         return self.processes.pop(node).wait(30)
 
     def cut(self, node, is_cut=True):
-        """Its packets are lost, in both directions; no connection is reset."""
-        def line(to):
-            return (f"neighbour replace {address(to)} lladdr {NOWHERE} dev eth0 nud permanent" if is_cut else
-                    f"neighbour delete {address(to)} dev eth0")
+        """Drops the node's packets in both directions, without resetting any connection."""
+        def line(peer):
+            return (f"neighbour replace {address(peer)} lladdr {NOWHERE} dev eth0 nud permanent" if is_cut else
+                    f"neighbour delete {address(peer)} dev eth0")
 
-        others = [one for one in self.places if one != node]
-        ip(self.places[node], *map(line, others))
-        for one in others:
-            ip(self.places[one], line(node))
+        others = [other for other in self.namespaces if other != node]
+        ip(self.namespaces[node], *map(line, others))
+        for other in others:
+            ip(self.namespaces[other], line(node))
 
     def lines(self, node):
-        return Door(self.places[node], 7100)
+        return NamespacePort(self.namespaces[node], 7100)
 
     def answers(self, node, line):
-        """Its answer, if it gives one without an error."""
-        return [one for one in say(self.lines(node), [line])[0] if not one.startswith("ERROR")]
+        """Returns a list with the node's reply, or an empty list if the request failed."""
+        return [reply for reply in say(self.lines(node), [line])[0] if not reply.startswith("ERROR")]
 
     def ask(self, node, line):
-        """Until that node answers it without an error."""
+        """Repeats the request until the node answers it without an error."""
         return self.wait(node, lambda: self.answers(node, line), f"answers {line}")[0]
 
-    def wait(self, node, is_true, what):
-        """As until(), and a failure tells what became of the node."""
+    def wait(self, node, condition, description):
+        """Works like until(), but a failure also shows the node's exit status and log."""
         try:
-            return until(is_true, f"n{node} {what}")
+            return until(condition, f"n{node} {description}")
         except AssertionError as problem:
             status = self.processes[node].poll()
             problem.add_note(f"it {'runs' if status is None else f'has ended with {status}'}:\n{self.log(node)[-3000:]}")

@@ -13,23 +13,23 @@ SOURCE = pathlib.Path(__file__).resolve().parents[3] / "apps/examples/src/jobs.c
 
 class Example(unittest.TestCase):
     def test_is_short(self):
-        lines = [one.strip() for one in SOURCE.read_text(encoding="utf-8").splitlines()]
-        self.assertLessEqual(sum(bool(one) and not one.startswith("//") for one in lines), 75)
+        lines = [line.strip() for line in SOURCE.read_text(encoding="utf-8").splitlines()]
+        self.assertLessEqual(sum(bool(line) and not line.startswith("//") for line in lines), 75)
 
     def test_does_its_jobs_and_obeys_commands(self):
         with Launched(os.environ["EXAMPLE_JOBS"], 3, http=False) as cluster:
-            def tell(*lines):
+            def send(*lines):
                 return say(cluster.lines(1), lines)[0]
 
             def jobs(*words):
-                done = cluster.run("jobs", *words, "-o", "json")
-                self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-                return json.loads(done.stdout)
+                result = cluster.run("jobs", *words, "-o", "json")
+                self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+                return json.loads(result.stdout)
 
             def await_counts(text):
-                until(lambda: text in tell("COUNTS")[0], text)
+                until(lambda: text in send("COUNTS")[0], text)
 
-            self.assertEqual(tell("SUBMIT a plain two words", "SUBMIT a plain again", "SUBMIT b flaky x", "SUBMIT c poison x",
+            self.assertEqual(send("SUBMIT a plain two words", "SUBMIT a plain again", "SUBMIT b flaky x", "SUBMIT c poison x",
                                   "SUBMIT d hang x", "AFTER 3600000 e plain x", "SUBMIT f"),
                              ["OK a", "KNOWN a", "OK b", "OK c", "OK d", "OK e", "ERROR expected SUBMIT ID KIND PAYLOAD"])
             await_counts("queued=1 running=0 done=3 dead=1 retries=7")
@@ -50,11 +50,11 @@ class Example(unittest.TestCase):
             jobs("resume", "task")
             await_counts("queued=0 running=0 done=4 dead=0")
 
-            for words, code, said in ((["show", "c"], 1, 'there is no job "c"'), (["retry", "a"], 1, "that waits or was put aside"),
-                                      (["pause", "tusk"], 1, "expected one of: task"), (["list", "--state", "dead"], 2, "put_aside")):
-                done = cluster.run("jobs", *words)
-                self.assertEqual(done.returncode, code)
-                self.assertIn(said, done.stderr)
+            for words, code, expected in ((["show", "c"], 1, 'there is no job "c"'), (["retry", "a"], 1, "that waits or was put aside"),
+                                          (["pause", "tusk"], 1, "expected one of: task"), (["list", "--state", "dead"], 2, "put_aside")):
+                result = cluster.run("jobs", *words)
+                self.assertEqual(result.returncode, code)
+                self.assertIn(expected, result.stderr)
 
     def test_jobs_are_retried_and_cancelled_by_kind_and_state(self):
         count = sized(1200, 12_000)
@@ -79,10 +79,10 @@ class Example(unittest.TestCase):
 
     def test_its_scheduler_moves_when_its_node_is_lost(self):
         with Launched(os.environ["EXAMPLE_JOBS"], 3, http=False) as cluster:
-            def where():
+            def scheduler_node():
                 return cluster.run("ask", "child/scheduler").stdout.rpartition(" ")[2].strip()
 
-            first = until(where, "it runs")
+            first = until(scheduler_node, "it runs")
             self.assertEqual(cluster.run("pause", first).returncode, 0)
             other = "n2" if first == "n1" else "n1"
             until(lambda: cluster.run("ask", "child/scheduler", "--at", other).stdout.strip()[-2:] not in ("", first), "it has moved")

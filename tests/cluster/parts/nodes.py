@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Nodes of an application on loopback, and a client of their lines."""
+"""Runs the nodes of an application on loopback, and provides a client for their line protocol."""
 import atexit
 import contextlib
 import os
@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 import time
 
-PEERS, CLIENTS, LINES, HTTP = 0, 100, 110, 120  # node N listens at a base plus one of these plus N
+PEERS, CLIENTS, LINES, HTTP = 0, 100, 110, 120  # Node N listens at the base port plus one of these offsets plus N.
 CLAIMS_MAX = 3  # No test or benchmark runs more clusters at a time.
 claims = []
 
@@ -38,23 +38,23 @@ def free_base():
     return until(claim_a_block, "a block of ports is free")
 
 
-def until(is_true, what, seconds=60):
-    end, pause = time.monotonic() + seconds, 0.05
-    while not (found := is_true()):
-        if time.monotonic() > end:
-            raise AssertionError(f"not within {seconds} s: {what}")
+def until(condition, description, seconds=60):
+    deadline, pause = time.monotonic() + seconds, 0.05
+    while not (result := condition()):
+        if time.monotonic() > deadline:
+            raise AssertionError(f"not within {seconds} s: {description}")
         time.sleep(pause)
         pause = min(pause * 1.2, 0.25)  # Many checks start a process, which would take the processor from the nodes.
-    return found
+    return result
 
 
 def say(port, lines, seconds=15):
-    """The answers that came, and how the connection ended: "closed", "refused" or "broken". `port` may be a Door."""
+    """Sends the lines. Returns the replies, and how the connection ended: "closed", "refused" or "broken". `port` may be a NamespacePort."""
     answers = []
     try:
-        one = socket.create_connection(("127.0.0.1", port), seconds) if isinstance(port, int) else port.connect(seconds)
-        with one, one.makefile("rb") as replies:
-            one.sendall("".join(line + "\n" for line in lines).encode())
+        connection = socket.create_connection(("127.0.0.1", port), seconds) if isinstance(port, int) else port.connect(seconds)
+        with connection, connection.makefile("rb") as replies:
+            connection.sendall("".join(line + "\n" for line in lines).encode())
             while len(answers) < len(lines) and (reply := replies.readline()).endswith(b"\n"):
                 answers.append(reply[:-1].decode())
     except ConnectionRefusedError:
@@ -65,7 +65,7 @@ def say(port, lines, seconds=15):
 
 
 class Launched(contextlib.AbstractContextManager):
-    """By `up`, with these options for its nodes."""
+    """Starts a cluster with `up`, and passes the extra options to its nodes."""
 
     def __init__(self, program, count, *extra, http=True):
         self.program, self.base = program, free_base()
@@ -74,8 +74,8 @@ class Launched(contextlib.AbstractContextManager):
         self.up = ["--nodes", count, "--base-port", self.base, "--detach", "--", *ports, *extra]
 
     def __enter__(self):
-        done = self.run("up", *self.up)
-        assert done.returncode == 0, done.stdout + done.stderr
+        result = self.run("up", *self.up)
+        assert result.returncode == 0, result.stdout + result.stderr
         return self
 
     def __exit__(self, *_):

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Goal: when the leader dies, a SCAN goes on with its cursor, and clients of Sentinel and of Redis Cluster find the next one.
-Method: redis-py, as its manual has it, against nodes of which the leader is killed and stays dead."""
+Method: redis-py is used as its manual describes. The leader is killed and not restarted."""
 import contextlib
 import logging
 
 from nodes import until
-from stores import NODES, PATIENT, Bare, StoreTest, main, others, redis, served
+from stores import NODES, LONG_TIMEOUTS, Bare, StoreTest, main, others, redis, served
 
 
 class FindingTheWay(StoreTest):
     def setUp(self):
-        self.store = self.enterContext(Bare(*PATIENT))
+        self.store = self.enterContext(Bare(*LONG_TIMEOUTS))
         self.store.await_serving()
         self.leader = self.store.leader()
         for node in NODES:
@@ -20,7 +20,7 @@ class FindingTheWay(StoreTest):
         return "127.0.0.1", self.store.port(node)
 
     def kill_leader(self):
-        """The next one."""
+        """Kills the leader, and returns its successor."""
         self.store.kill(self.leader)
         return self.store.leader(others(self.leader))
 
@@ -60,27 +60,27 @@ class FindingTheWay(StoreTest):
         listeners = [self.store.client(node).pubsub() for node in others(self.leader)]
         listeners[0].subscribe("+switch-master")
         listeners[1].psubscribe("+sw*")
-        for one in listeners:
-            self.assertEqual(one.get_message(timeout=20)["data"], 1)
+        for listener in listeners:
+            self.assertEqual(listener.get_message(timeout=20)["data"], 1)
         successor = self.kill_leader()
-        for one in listeners:
-            told = one.get_message(timeout=20)
-            self.assertEqual(told["channel"], "+switch-master")
-            self.assertEqual(told["data"].split(), ["mymaster", *map(str, self.address(self.leader) + self.address(successor))])
+        for listener in listeners:
+            message = listener.get_message(timeout=20)
+            self.assertEqual(message["channel"], "+switch-master")
+            self.assertEqual(message["data"].split(), ["mymaster", *map(str, self.address(self.leader) + self.address(successor))])
 
     def test_a_client_of_redis_cluster_goes_on(self):
-        logging.disable()  # it logs each connection that fails
-        # redis-py 4.3 cannot connect anew to the first node of its list: that one must stay alive.
+        logging.disable()  # redis-py logs each failed connection.
+        # redis-py 4.3 cannot reconnect to the first node of its list, so that node must stay alive.
         known = [redis.cluster.ClusterNode(*self.address(node)) for node in (*others(self.leader), self.leader)]
         client = redis.RedisCluster(startup_nodes=known, dynamic_startup_nodes=False, socket_timeout=20)
-        self.assertEqual([one.port for one in client.get_primaries()], [self.store.port(self.leader)])
+        self.assertEqual([primary.port for primary in client.get_primaries()], [self.store.port(self.leader)])
         self.assertEqual(len(client.get_replicas()), 2)
         client.set("color", "blue", ex=3600)
         self.assertEqual(client.eval("return redis.call('GET', KEYS[1])", 1, "color"), b"blue")
         self.assertEqual(client.pipeline().incr("a").incr("b").execute(), [1, 1])
         self.assertCountEqual(client.scan_iter(), [b"color", b"a", b"b"])
         successor = self.kill_leader()
-        with contextlib.suppress(IndexError):  # redis-py 4.3 raises that once, as it goes on taking the successor for a replica
+        with contextlib.suppress(IndexError):  # redis-py 4.3 raises this once, because it still treats the successor as a replica.
             served(lambda: client.get("color"))
         self.assertEqual(served(lambda: client.getset("color", "red")), b"blue")
         self.assertEqual(client.get_node_from_key("color").port, self.store.port(successor))

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: very many keys that end at once cost no election and are erased everywhere; eviction takes the same keys at all nodes.
-Method: real nodes, whose states are compared. BULWARK_KEYS in the environment says how many keys end."""
+"""Goal: many keys that expire at once cause no election and are erased everywhere; all nodes evict the same keys.
+Method: the states of real nodes are compared. The environment variable BULWARK_KEYS sets how many keys expire."""
 import os
 import time
 
 from nodes import until
-from stores import NODES, PATIENT, Launched, StoreTest, main, redis, repeating, served
+from stores import NODES, LONG_TIMEOUTS, Launched, StoreTest, main, redis, repeating, served
 
 FILL = "for i = ARGV[1], ARGV[2] do redis.call('SET', 'key:' .. i, string.rep('v', ARGV[3]), unpack(ARGV, 4)) end"
 
@@ -18,30 +18,30 @@ def fill(client, numbers, value_bytes, *options):
 class FullStores(StoreTest):
     def test_keys_that_end_at_once_stop_nobody(self):
         count = int(os.environ.get("BULWARK_KEYS", 50_000))
-        store = self.enterContext(Launched(*PATIENT))
+        store = self.enterContext(Launched(*LONG_TIMEOUTS))
         client, waits = store.client(store.leader()), []
         began = time.time()
         fill(client, range(count), 32, "EX", 86400)
-        end = time.time() + 2 * (time.time() - began) + 0.5
-        fill(client, range(count), 32, "PXAT", int(end * 1000))
+        expiry = time.time() + 2 * (time.time() - began) + 0.5
+        fill(client, range(count), 32, "PXAT", int(expiry * 1000))
         ballot = client.info("bulwark")["ballot"]
 
         def bystander(node):
-            its = store.client(node)
+            node_client = store.client(node)
 
             def step():
                 for words in (("INCR", "count"), ("GET", "key:0")):
-                    asked = time.monotonic()
-                    its.execute_command(*words)
-                    waits.append(time.monotonic() - asked)
+                    sent_at = time.monotonic()
+                    node_client.execute_command(*words)
+                    waits.append(time.monotonic() - sent_at)
 
             return step
 
-        time.sleep(max(0, end - 0.3 - time.time()))
+        time.sleep(max(0, expiry - 0.3 - time.time()))
         with repeating(*map(bystander, NODES)):
             for node in NODES:
                 until(lambda: store.client(node).info("keyspace")["db0"]["keys"] == 1, f"n{node} has erased them")
-        print(f"{count} keys were erased {time.time() - end:.2f} s after their end; the longest of {len(waits)} waits was {max(waits) * 1000:.0f} ms")
+        print(f"{count} keys were erased {time.time() - expiry:.2f} s after their end; the longest of {len(waits)} waits was {max(waits) * 1000:.0f} ms")
         self.assertEqual(client.info("bulwark")["ballot"], ballot)
         store.expect_equal_states()
 

@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 from nodes import until
-from stores import PATIENT, Bare, StoreTest, main, redis, served
+from stores import LONG_TIMEOUTS, Bare, StoreTest, main, redis, served
 
 # Users rely on these categories, which Redis does not give.
 EXTRA_CATEGORIES = {"memory|usage": {"@keyspace"}, **{f"cluster|{name}": {"@connection"} for name in ("info", "myid", "nodes", "shards", "slots")}}
@@ -35,7 +35,7 @@ def comparable(row, extra_categories=()):
 
 class LikeRedis(StoreTest):
     def setUp(self):
-        self.store = self.enterContext(Bare(*PATIENT))
+        self.store = self.enterContext(Bare(*LONG_TIMEOUTS))
         self.store.await_serving()
         self.ours = raw_caller(self.store.client(1))
         self.ports = itertools.count(self.store.base + 110)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Goal: two clients never hold a lock of SET NX PX, and its fencing tokens only grow, whatever happens to leaders and clocks.
-Method: clients take it, and release it by a script or leave it to end, while leaders are killed and frozen and wall clocks
-jump. By one steady clock, each holds it from the reply until it begins to release it, or until its time is up since it asked.
-BULWARK_ROUNDS and BULWARK_SEED in the environment give more faults, and others."""
+Method: clients take the lock, and release it with a script or let it expire, while leaders are killed and frozen and wall clocks
+jump. On a shared monotonic clock, a client holds the lock from the reply until it starts the release, or until the TTL has passed
+since its request. The environment variables BULWARK_ROUNDS and BULWARK_SEED set the number and the choice of faults."""
 import collections
 import itertools
 import os
@@ -11,7 +11,7 @@ import struct
 import time
 
 from nodes import until
-from stores import NODES, Bare, StoreTest, is_of_a_fault, main, others, redis, repeating, served
+from stores import NODES, Bare, StoreTest, is_caused_by_fault, main, others, redis, repeating, served
 
 RELEASE = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0"
 HOUR = 3600 * 10**9
@@ -29,23 +29,23 @@ class Contender:
         try:
             self.contend(self.random.choice(self.clients), next(self.names))
         except redis.RedisError as problem:
-            if not is_of_a_fault(problem) and not isinstance(problem, redis.WatchError):
+            if not is_caused_by_fault(problem) and not isinstance(problem, redis.WatchError):
                 raise
 
     def contend(self, client, name):
         key, milliseconds = self.lock
-        asked = time.monotonic()
+        sent_at = time.monotonic()
         is_taken, (token,) = client.pipeline().set(key, name, nx=True, px=milliseconds).execute_command("REVISION", key).execute()
         if not is_taken:
             return
-        begin, is_up = time.monotonic(), asked + milliseconds / 1000
+        begin, expiry = time.monotonic(), sent_at + milliseconds / 1000
         if self.random.random() < 0.3:
-            self.holds.append(Hold(begin, is_up, token, True))
+            self.holds.append(Hold(begin, expiry, token, True))
             return
         time.sleep(self.random.random() / 100)
-        self.holds.append(Hold(begin, min(time.monotonic(), is_up), token, False))
+        self.holds.append(Hold(begin, min(time.monotonic(), expiry), token, False))
         is_released = client.register_script(RELEASE)([key], [name])
-        assert is_released or time.monotonic() >= is_up, f"{key} was gone {is_up - time.monotonic():.3f} s before its time"
+        assert is_released or time.monotonic() >= expiry, f"{key} was gone {expiry - time.monotonic():.3f} s before its time"
 
 
 class Locks(StoreTest):
@@ -63,19 +63,19 @@ class Locks(StoreTest):
             file.write(struct.pack("q", hours * HOUR))
 
     def start(self, node):
-        """A node that is elected before it has followed anybody goes by its wall clock."""
+        """Waits until the node knows the log time, because a node that is elected before that uses its wall clock."""
         self.store.start(node)
 
         def knows_the_time():
-            told = served(self.store.client(node).info)
-            return told["revision"] > 0 and told["knows_the_time"]
+            info = served(self.store.client(node).info)
+            return info["revision"] > 0 and info["knows_the_time"]
 
         until(knows_the_time, f"n{node} has learned the time of the log")
 
-    def fault(self, kind, dice):
+    def fault(self, kind, rng):
         leader = self.store.leader()
         for node in NODES:
-            self.move_clock(node, dice.choice((-9000, -1, 0, 1, 9000)))
+            self.move_clock(node, rng.choice((-9000, -1, 0, 1, 9000)))
         if kind == "kill":
             self.store.kill(leader)
             self.store.leader(others(leader))
@@ -86,8 +86,8 @@ class Locks(StoreTest):
         self.store.await_serving()
 
     def test_is_never_held_by_two_and_its_tokens_grow(self):
-        dice = random.Random(int(os.environ.get("BULWARK_SEED", 1)))
-        holds = {("short", 100): [], ("long", 900): []}  # the second outlasts a change of leader
+        rng = random.Random(int(os.environ.get("BULWARK_SEED", 1)))
+        holds = {("short", 100): [], ("long", 900): []}  # The long lock outlasts a change of leader.
         faults = collections.Counter()
 
         def await_turns():
@@ -98,14 +98,14 @@ class Locks(StoreTest):
         with repeating(*(Contender(self.store, number, *lock) for number, lock in enumerate(locks))):
             for kind in ("jump", "kill", "freeze") * int(os.environ.get("BULWARK_ROUNDS", 4)):
                 await_turns()
-                self.fault(kind, dice)
+                self.fault(kind, rng)
                 faults[kind] += 1
             await_turns()
-            until(lambda: all(any(one.was_left for one in its[:-1]) for its in holds.values()), "each lock has ended by itself")
-        for (key, _), its in holds.items():
-            print(f"{key}: held {len(its)} times, {sum(one.was_left for one in its)} left to end; faults: {dict(faults)}")
-            self.assertEqual(len({one.token for one in its}), len(its), "a token was given twice")
-            in_time = sorted(one for one in its if one.begin < one.end)
+            until(lambda: all(any(hold.was_left for hold in history[:-1]) for history in holds.values()), "each lock has ended by itself")
+        for (key, _), history in holds.items():
+            print(f"{key}: held {len(history)} times, {sum(hold.was_left for hold in history)} left to end; faults: {dict(faults)}")
+            self.assertEqual(len({hold.token for hold in history}), len(history), "a token was given twice")
+            in_time = sorted(hold for hold in history if hold.begin < hold.end)
             for earlier, later in zip(in_time, in_time[1:]):
                 self.assertLessEqual(earlier.end, later.begin, f"two held {key}: {earlier}, {later}")
                 self.assertLess(earlier.token, later.token)

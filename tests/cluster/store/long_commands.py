@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: a script that takes longer than a node may be silent costs no election, and no write beside or behind it.
+"""Goal: a script that runs longer than the failure timeout causes no election, and no concurrent or later write is lost.
 Method: real nodes with their usual timers, and scripts that run to their limit."""
 import time
 
@@ -9,14 +9,14 @@ SLOW = "local t = {} for i = 1, %d do t[1] = 1.5 .. 'x' end"
 
 
 def endless_script(client, command):
-    """One that meets its limit after half a second and a little, however quick the machine is: two of them are longer than a node
-    may be silent, and shorter than a request may wait. A script that writes runs on all nodes, and so takes longer on few cores."""
-    turns, times = 20_000, []
+    """Returns a script that reaches its limit after just over half a second on any machine. Two of them take longer than the failure
+    timeout, but less than the request timeout. A script that writes runs on all nodes, and so takes longer on few cores."""
+    iterations, times = 20_000, []
     for _ in range(5):
         began = time.monotonic()
-        client.execute_command(command, SLOW % turns, 0)
+        client.execute_command(command, SLOW % iterations, 0)
         times.append(time.monotonic() - began)
-    return SLOW % (turns * 0.5 / min(times)) + " while true do end"
+    return SLOW % (iterations * 0.5 / min(times)) + " while true do end"
 
 
 class LongCommands(StoreTest):
@@ -28,17 +28,17 @@ class LongCommands(StoreTest):
         endless = {command: endless_script(client, command) for command in ("EVAL", "EVAL_RO")}
 
         def bystander(node):
-            its = store.client(node)
-            return lambda: counted.append(its.incr("count"))
+            node_client = store.client(node)
+            return lambda: counted.append(node_client.incr("count"))
 
         with repeating(*map(bystander, NODES)):
             for command, as_transaction in (("EVAL", True), ("EVAL_RO", False)):
-                began, both = time.monotonic(), client.pipeline(transaction=as_transaction)
+                began, pipeline = time.monotonic(), client.pipeline(transaction=as_transaction)
                 for _ in range(2):
-                    both.execute_command(command, endless[command], 0)
-                replies = both.execute(raise_on_error=False)
+                    pipeline.execute_command(command, endless[command], 0)
+                replies = pipeline.execute(raise_on_error=False)
                 print(f"two of {command} took {time.monotonic() - began:.2f} s")
-                self.assertEqual(["used up its" in str(one) for one in replies], [True, True], replies)
+                self.assertEqual(["used up its" in str(reply) for reply in replies], [True, True], replies)
                 counted.append(client.incr("count"))
         self.assertEqual(sorted(counted), list(range(1, len(counted) + 1)))
         self.assertEqual(client.info("bulwark")["ballot"], ballot)

@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: a subscriber at any node hears each later message once and in order, or loses its connection.
+"""Goal: a subscriber at any node receives each later message once and in order, or loses its connection.
 Method: redis-py against real nodes, whose leader is killed and whose replicas read their logs again."""
 import itertools
 
 from nodes import sized, until
-from stores import NODES, PATIENT, Bare, Launched, StoreTest, main, others, redis, served
+from stores import NODES, LONG_TIMEOUTS, Bare, Launched, StoreTest, main, others, redis, served
 
 
 def subscriber(client, *channels):
-    """Bare, as redis-py's own would connect again without a word."""
+    """Returns a raw connection, because redis-py's PubSub would reconnect silently."""
     connection = client.connection_pool.get_connection("SUBSCRIBE")
     connection.send_command("SUBSCRIBE", *channels)
     for count, channel in enumerate(channels, 1):
@@ -16,7 +16,7 @@ def subscriber(client, *channels):
     return connection
 
 
-def heard(connection, count):
+def receive(connection, count):
     return [connection.read_response()[-1] for _ in range(count)]
 
 
@@ -26,23 +26,23 @@ class Messages(StoreTest):
             connection.read_response()
 
     def test_all_hear_the_same_through_a_failover_until_the_majority_is_lost(self):
-        store = self.enterContext(Bare(*PATIENT))
+        store = self.enterContext(Bare(*LONG_TIMEOUTS))
         store.await_serving()
         leader = store.leader()
         clients, numbers = [store.client(node) for node in others(leader)], itertools.count(1)
         served(lambda: clients[0].publish("news", "too soon"))
-        listeners = [subscriber(one, "news") for one in clients]
+        listeners = [subscriber(client, "news") for client in clients]
         for number in itertools.islice(numbers, 200):
             if number == 100:
                 store.kill(leader)
             served(lambda: clients[number % 2].execute_command("SESSION", "sender", number, "PUBLISH", "news", number))
-        for one in listeners:
-            self.assertEqual(heard(one, 200), [str(number) for number in range(1, 201)])
+        for listener in listeners:
+            self.assertEqual(receive(listener, 200), [str(number) for number in range(1, 201)])
         store.kill(others(leader)[0])
         self.expect_closed(listeners[1])
 
     def test_subscribers_are_counted_on_all_nodes(self):
-        store = self.enterContext(Bare(*PATIENT))
+        store = self.enterContext(Bare(*LONG_TIMEOUTS))
         store.await_serving()
         clients = [store.client(node) for node in NODES]
         listeners = [subscriber(client, "news") for client in clients]
@@ -51,7 +51,7 @@ class Messages(StoreTest):
         many = [f"result:{number}" for number in range(sized(15_000, 130_000))]
         for first in range(0, len(many), 5000):
             listeners[2].send_command("SUBSCRIBE", *many[first:first + 5000])
-            self.assertEqual(heard(listeners[2], 5000)[-1], first + 5001)
+            self.assertEqual(receive(listeners[2], 5000)[-1], first + 5001)
         for client in clients:
             until(lambda: client.pubsub_numsub("news", many[-1]) == [("news", 3), (many[-1], 1)] and client.pubsub_numpat() == 1, "all are counted", 10)
             self.assertEqual([client.publish("news", "a"), *client.pipeline().publish("news", "b").execute()], [4, 4])
@@ -61,7 +61,7 @@ class Messages(StoreTest):
         until(lambda: served(lambda: clients[2].publish("news", "c")) == 3, "the restarted node counts those of the others")
 
     def test_a_log_that_is_read_again_repeats_nothing(self):
-        store = self.enterContext(Launched(*PATIENT))
+        store = self.enterContext(Launched(*LONG_TIMEOUTS))
         node = others(store.leader())[0]
         client = store.client(node)
         listener = subscriber(client, "news")
@@ -70,10 +70,10 @@ class Messages(StoreTest):
         store.run("kill", f"n{node}/replica")
         store.await_serving()
         store.client(others(node)[0]).publish("news", "last")
-        self.assertEqual(heard(listener, 4), ["first", "queued", "scripted", "last"])
+        self.assertEqual(receive(listener, 4), ["first", "queued", "scripted", "last"])
 
     def test_who_loses_a_channel_is_killed_or_does_not_read_is_disconnected(self):
-        store = self.enterContext(Launched(*PATIENT))
+        store = self.enterContext(Launched(*LONG_TIMEOUTS))
         admin = store.client(NODES[0])
         admin.execute_command("ACL", "SETUSER", "reader", "on", ">secret", "+@pubsub", "resetchannels", "&news")
         reader = store.client(NODES[1], username="reader", password="secret")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Stores of three nodes on loopback, with a launcher and without, and clients that work on through faults."""
+"""Runs three-node stores on loopback, with or without a launcher, and provides clients that keep working through faults."""
 import contextlib
 import json
 import os
@@ -21,24 +21,24 @@ except ImportError:
 
 PROGRAM = os.environ["BULWARK"]
 NODES = (1, 2, 3)
-PATIENT = ("--election-timeout-ms", 5000, "--timeout-ms", 5000)  # a busy machine is not taken for a dead one
+LONG_TIMEOUTS = ("--election-timeout-ms", 5000, "--timeout-ms", 5000)  # A busy machine must not be mistaken for a dead one.
 NOT_DONE = ("CLUSTERDOWN", "TRYAGAIN", "BUSY")
 
 
-def is_of_a_fault(problem):
-    """Whether dead and frozen nodes explain it."""
+def is_caused_by_fault(problem):
+    """Returns whether a dead or frozen node explains the error."""
     if isinstance(problem, redis.AuthenticationError):
         return False
     return isinstance(problem, (redis.ConnectionError, redis.TimeoutError)) or str(problem).startswith((*NOT_DONE, "TIMEOUT"))
 
 
 def served(action):
-    """Its result, once no fault is in its way."""
+    """Retries the action while it fails because of a fault, and returns its result."""
     def attempt():
         try:
             return [action()]
         except redis.RedisError as problem:
-            if not is_of_a_fault(problem):
+            if not is_caused_by_fault(problem):
                 raise
         return None
 
@@ -46,10 +46,10 @@ def served(action):
 
 
 def make_certificate(folder, name, *addresses):
-    """Signed by itself. The files of the certificate and of its key."""
+    """Creates a self-signed certificate, and returns the paths of the certificate and its key."""
     files = folder / f"{name}.crt", folder / f"{name}.key"
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
-                    "-subj", f"/CN={name}", "-addext", "subjectAltName=" + ",".join(f"IP:{one}" for one in ("127.0.0.1", *addresses)),
+                    "-subj", f"/CN={name}", "-addext", "subjectAltName=" + ",".join(f"IP:{address}" for address in ("127.0.0.1", *addresses)),
                     "-out", files[0], "-keyout", files[1]], check=True, capture_output=True)
     return files
 
@@ -59,7 +59,7 @@ class Store(contextlib.AbstractContextManager):
         self.extra, self.program, self.base = extra, program, free_base()
         self.temporary = tempfile.TemporaryDirectory(prefix="bulwark-store-")
         self.folder = pathlib.Path(self.temporary.name)
-        self.login = {}  # options of all clients
+        self.login = {}  # These options apply to all clients.
 
     def port(self, node):
         return self.base + CLIENTS + node
@@ -80,11 +80,11 @@ class Store(contextlib.AbstractContextManager):
         return until(lambda: next(filter(leads, among), None), "somebody leads")
 
     def logs(self):
-        return "".join(one.read_text(errors="replace") for one in sorted(self.folder.glob("*.log")))
+        return "".join(path.read_text(errors="replace") for path in sorted(self.folder.glob("*.log")))
 
 
 class Launched(Store):
-    """By `up`, which starts again what is killed."""
+    """Starts the store with `up`, which restarts killed nodes."""
 
     def __init__(self, *extra, program=PROGRAM, restore=None):
         super().__init__(extra, program)
@@ -99,11 +99,11 @@ class Launched(Store):
         self.temporary.cleanup()
 
     def run(self, command, *words, code=0):
-        """What it prints. `code`: None for any."""
+        """Runs a command and returns its output. `code` is the expected exit code; None accepts any."""
         line = [self.program, *command.split(), "--dir", self.folder, "--timeout", 5000, *words]
-        done = subprocess.run(map(str, line), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120, check=False)
-        assert code in (None, done.returncode), f"{command}: {done.stdout}{self.logs()[-3000:]}"
-        return done.stdout
+        result = subprocess.run(map(str, line), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120, check=False)
+        assert code in (None, result.returncode), f"{command}: {result.stdout}{self.logs()[-3000:]}"
+        return result.stdout
 
     def await_healthy(self):
         until(lambda: json.loads(self.run("status", "-o", "json", code=None)).get("verdict") == "healthy", "the cluster is healthy")
@@ -114,7 +114,7 @@ class Launched(Store):
 
 
 class Bare(Store):
-    """What is killed stays dead until it is started. `environments` are by node."""
+    """Starts the nodes without a launcher, so killed nodes stay down. `environments` maps a node to its environment."""
 
     def __init__(self, *extra, environments=None):
         super().__init__(extra, PROGRAM)
@@ -151,12 +151,12 @@ class Bare(Store):
 
 
 def others(node):
-    return [one for one in NODES if one != node]
+    return [other for other in NODES if other != node]
 
 
 @contextlib.contextmanager
 def repeating(*steps):
-    """Each in a thread of its own, again and again. What one of them raises comes out in the end."""
+    """Repeats each step in its own thread. The first exception of a step is raised at the end."""
     is_over, problems = threading.Event(), []
 
     def repeat(step):
@@ -166,15 +166,15 @@ def repeating(*steps):
         except Exception as problem:
             problems.append(problem)
 
-    threads = [threading.Thread(target=repeat, args=(one,)) for one in steps]
-    for one in threads:
-        one.start()
+    threads = [threading.Thread(target=repeat, args=(step,)) for step in steps]
+    for thread in threads:
+        thread.start()
     try:
         yield
     finally:
         is_over.set()
-        for one in threads:
-            one.join()
+        for thread in threads:
+            thread.join()
         if problems:
             raise problems[0]
 
@@ -185,4 +185,4 @@ class StoreTest(unittest.TestCase):
 
 
 def main():
-    unittest.main(warnings="ignore")  # of connections that redis-py leaves to the collector
+    unittest.main(warnings="ignore")  # redis-py leaves connections to the garbage collector, which warns about them.

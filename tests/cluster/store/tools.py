@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: MONITOR shows what clients send and no password, and `redis-cli --rdb` fetches one moment of the store as a file that Redis loads.
+"""Goal: MONITOR shows what clients send and no password, and `redis-cli --rdb` fetches a snapshot of the store as a file that Redis loads.
 Method: redis-py, redis-cli and a real Redis with real nodes."""
 import itertools
 import re
@@ -9,7 +9,7 @@ import sys
 import time
 
 from nodes import until
-from stores import PATIENT, Launched, StoreTest, main, others, redis, repeating
+from stores import LONG_TIMEOUTS, Launched, StoreTest, main, others, redis, repeating
 
 if not shutil.which("redis-server") or not shutil.which("redis-cli"):
     print("skipped: install redis-server and redis-tools")
@@ -17,7 +17,7 @@ if not shutil.which("redis-server") or not shutil.which("redis-cli"):
 
 
 def monitor(client):
-    """Bare, as redis-py's own would connect again without a word."""
+    """Returns a raw connection, because redis-py's Monitor would reconnect silently."""
     connection = client.connection_pool.get_connection("MONITOR")
     connection.send_command("MONITOR")
     assert connection.read_response() == "OK"
@@ -25,14 +25,14 @@ def monitor(client):
 
 
 def shown_until(connection, last):
-    """The words of each line."""
+    """Returns the commands that MONITOR shows before `last`."""
     lines = iter(lambda: re.fullmatch(r"\d{10}\.\d{6} \[0 127\.0\.0\.1:\d+\] (.*)", connection.read_response())[1], last)
     return list(lines)
 
 
 class Monitor(StoreTest):
     def setUp(self):
-        self.store = self.enterContext(Launched(*PATIENT))
+        self.store = self.enterContext(Launched(*LONG_TIMEOUTS))
         self.node = others(self.store.leader())[0]
         self.client = self.store.client(self.node)
 
@@ -51,11 +51,11 @@ class Monitor(StoreTest):
         self.client.execute_command("SESSION", "s", 1, "DBSIZE")
         self.store.client(others(self.node)[0]).get("elsewhere")
         self.client.echo("end")
-        for one in watchers:
-            self.assertEqual([line for line in shown_until(one, '"ECHO" "end"') if line != '"UNWATCH"'], [
+        for watcher in watchers:
+            self.assertEqual([line for line in shown_until(watcher, '"ECHO" "end"') if line != '"UNWATCH"'], [
                 r'"SET" "a\"\\" "\r\n+OK\x00\xff"', '"GET" "p"', '"PING"', '"EXPIRE" "p" "5"', '"WATCH" "n"', '"MULTI"', '"INCRBY" "n" "1"',
                 '"EXEC"', '"SESSION" "s" "1" "DBSIZE"'])
-        self.assertEqual([one["flags"] for one in self.client.client_list()].count("O"), 2)
+        self.assertEqual([entry["flags"] for entry in self.client.client_list()].count("O"), 2)
         watchers[0].send_command("RESET")
         until(lambda: watchers[0].read_response() == "RESET", "it is reset")
         self.client.echo("unseen")
@@ -87,7 +87,7 @@ class Monitor(StoreTest):
         lazy = monitor(self.client)
         for _ in range(30):
             self.assertEqual(self.client.set("large", "\0" * 1_000_000), True)
-        self.assertNotIn("O", [one["flags"] for one in self.client.client_list()])
+        self.assertNotIn("O", [entry["flags"] for entry in self.client.client_list()])
         self.expect_closed(lazy)
 
 
@@ -112,13 +112,13 @@ class Dump(StoreTest):
 
     def dumped(self, store, node):
         file = self.scratch() / "dump.rdb"
-        done = subprocess.run(["redis-cli", "-p", str(store.port(node)), "--rdb", file], capture_output=True, text=True, timeout=60, check=False)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertNotIn("error", done.stderr)
+        result = subprocess.run(["redis-cli", "-p", str(store.port(node)), "--rdb", file], capture_output=True, text=True, timeout=60, check=False)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertNotIn("error", result.stderr)
         return self.redis_with(file)
 
     def test_redis_loads_what_the_store_held_at_one_moment(self):
-        store = self.enterContext(Launched(*PATIENT))
+        store = self.enterContext(Launched(*LONG_TIMEOUTS))
         node = others(store.leader())[0]
         client = store.client(node, decode_responses=False)
         self.assertEqual(self.dumped(store, node).dbsize(), 0)
@@ -126,7 +126,7 @@ class Dump(StoreTest):
                    **{b"size:%d" % size: b"v" * size for size in (63, 64, 16_383, 16_384, 1 << 20)},
                    **{b"key:%d" % number: b"%d" % number * 50 for number in range(10_000)}}
         client.mset(content)
-        self.assertEqual(self.dumped(store, node).mget(content), list(content.values()))  # in the form of 0.1.0
+        self.assertEqual(self.dumped(store, node).mget(content), list(content.values()))  # The store still has the format of 0.1.0.
         client.set("lasting", 1, ex=1000)
         client.set("ended", 1, px=1)
         client.execute_command("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() return 7 end)")
@@ -136,7 +136,7 @@ class Dump(StoreTest):
             client.mset(dict.fromkeys(("a", "z"), next(numbers)))
 
         change_both_ends()
-        time.sleep(0.05)  # the time of day that is told may be off by 20 ms
+        time.sleep(0.05)  # The reported wall time may be off by 20 ms.
         with repeating(change_both_ends):
             copy = self.dumped(store, node)
         self.assertEqual(copy.mget(content), list(content.values()))

@@ -1,48 +1,48 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: clusters and backups of a program that knows no expiry open whole, and an upgrade from it serves all the time.
+"""Goal: clusters and backups of a release without expiry open with all their data, and a rolling upgrade from it fails no request.
 Method: that program, named by BULWARK_OLD in the environment, is replaced in a real cluster whose clients check each reply."""
 import os
 import shutil
 import sys
 
 from nodes import until
-from stores import NODES, NOT_DONE, PATIENT, PROGRAM, Launched, StoreTest, main, redis, repeating, served
+from stores import NODES, NOT_DONE, LONG_TIMEOUTS, PROGRAM, Launched, StoreTest, main, redis, repeating, served
 
 OLD = os.environ.get("BULWARK_OLD")
 CONTENT = {**{f"key:{number}": f"{number}" * (number % 50) for number in range(5000)}, "large": "v" * 500_000, "\0\r\n": ""}
 
 
 class Counter:
-    """Asks the next node only if one has certainly done nothing."""
+    """Increments a counter. It retries on the next node only if the command was certainly not executed."""
 
     def __init__(self, store, node):
-        self.connections = [redis.Connection("127.0.0.1", store.port(one), socket_timeout=20) for one in NODES]
-        self.key, self.at, self.count = f"counter:{node}", node, 0
+        self.connections = [redis.Connection("127.0.0.1", store.port(member), socket_timeout=20) for member in NODES]
+        self.key, self.position, self.count = f"counter:{node}", node, 0
 
     def __call__(self):
         until(self.is_served, "some node serves", 10)
 
     def is_served(self):
-        one = self.connections[self.at % len(NODES)]
+        connection = self.connections[self.position % len(NODES)]
         try:
-            one.connect()
-            one.can_read()  # raises if the node has ended the connection
+            connection.connect()
+            connection.can_read()  # This raises if the node has closed the connection.
         except redis.ConnectionError:
-            return self.move_on(one)
+            return self.move_on(connection)
         try:
-            one.send_command("INCR", self.key)
-            told = one.read_response()
+            connection.send_command("INCR", self.key)
+            reply = connection.read_response()
         except (redis.ResponseError, redis.BusyLoadingError) as problem:
             if isinstance(problem, redis.ResponseError) and not str(problem).startswith(NOT_DONE):
                 raise
-            return self.move_on(one)
+            return self.move_on(connection)
         self.count += 1
-        assert told == self.count, f"{self.key} is {told}; expected {self.count}"
+        assert reply == self.count, f"{self.key} is {reply}; expected {self.count}"
         return True
 
-    def move_on(self, one):
-        one.disconnect()
-        self.at += 1
+    def move_on(self, connection):
+        connection.disconnect()
+        self.position += 1
         return False
 
 
@@ -50,7 +50,7 @@ class Upgrade(StoreTest):
     def setUp(self):
         self.folder = self.scratch()
         self.install(OLD)
-        self.store = self.enterContext(Launched(*PATIENT, program=self.folder / "bulwark"))
+        self.store = self.enterContext(Launched(*LONG_TIMEOUTS, program=self.folder / "bulwark"))
         client = self.store.client(1)
         served(lambda: client.mset(CONTENT))
         self.assertEqual(client.execute_command("SESSION", "till", 1, "INCR", "sold"), 1)
@@ -73,7 +73,7 @@ class Upgrade(StoreTest):
         for client in map(store.client, NODES):
             self.assertTrue(client.set("new", 1, ex=100))
             self.assertGreater(client.eval("return redis.call('TTL', KEYS[1])", 1, "new"), 0)
-            self.assertCountEqual(client.scan_iter("key:*", 1000), [one for one in CONTENT if one.startswith("key:")])
+            self.assertCountEqual(client.scan_iter("key:*", 1000), [key for key in CONTENT if key.startswith("key:")])
         self.expect_whole(store)
         store.expect_equal_states()
 
@@ -98,17 +98,17 @@ class Upgrade(StoreTest):
                     store.run("leader move", f"n{node}")
                     self.expect_refused(upgraded, "upgrade of all nodes")
                 store.expect_equal_states()
-                before = [one.count for one in counters]
+                before = [counter.count for counter in counters]
                 store.run("restart", f"n{node}")
-                until(lambda: all(one.count > count + 20 for one, count in zip(counters, before)), "each client is served", 20)
+                until(lambda: all(counter.count > count + 20 for counter, count in zip(counters, before)), "each client is served", 20)
             self.expect_upgraded(store)
-        print(f"{sum(one.count for one in counters)} increments, none failed")
+        print(f"{sum(counter.count for counter in counters)} increments, none failed")
         self.assertIsNone(store.client(1).get("refused"))
 
-    def expect_refused(self, at, reason):
+    def expect_refused(self, node, reason):
         for words in (("SET", "refused", 1, "EX", 100), ("EVAL", "return redis.call('SET', 'refused', 1)", 0), ("CONFIG", "SET", "requirepass", "x")):
             with self.assertRaisesRegex(redis.ResponseError, reason):
-                served(lambda: self.store.client(at).execute_command(*words))
+                served(lambda: self.store.client(node).execute_command(*words))
 
     def test_what_was_refused_stays_so_when_the_log_is_read_again(self):
         self.install(PROGRAM)

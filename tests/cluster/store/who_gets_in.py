@@ -8,21 +8,21 @@ import subprocess
 from islands import Network, address, within
 from stores import NODES, PROGRAM, Launched, StoreTest, main, make_certificate, redis, repeating, served
 
-SECRETS = OF_DEFAULT, OF_READER, WRONG, MISPLACED = "secret-of-default", "secret-of-reader", "secret-wrong", "secret-misplaced"
+SECRETS = DEFAULT_PASSWORD, READER_PASSWORD, WRONG, MISPLACED = "secret-of-default", "secret-of-reader", "secret-wrong", "secret-misplaced"
 
 
 class WhoGetsIn(StoreTest):
     def protect(self, store):
         admin = store.client(1)
         served(lambda: admin.set("open:door", "green"))
-        admin.execute_command("ACL SETUSER", "reader", "on", ">" + OF_READER, "~open:*", "+@read")
-        admin.config_set("requirepass", OF_DEFAULT)
-        store.login = {"password": OF_DEFAULT}
+        admin.execute_command("ACL SETUSER", "reader", "on", ">" + READER_PASSWORD, "~open:*", "+@read")
+        admin.config_set("requirepass", DEFAULT_PASSWORD)
+        store.login = {"password": DEFAULT_PASSWORD}
 
     def expect_protected(self, store):
         store.await_serving()
         for node in NODES:
-            reader = store.client(node, username="reader", password=OF_READER)
+            reader = store.client(node, username="reader", password=READER_PASSWORD)
             self.assertEqual(served(lambda: reader.get("open:door")), "green")
             self.assertRaises(redis.exceptions.NoPermissionError, reader.get, "other")
             self.assertRaises(redis.exceptions.NoPermissionError, reader.set, "open:door", "red")
@@ -69,39 +69,39 @@ class WhoGetsIn(StoreTest):
         store = self.enterContext(Launched("--log-level", "trace"))
         self.protect(store)
         self.expect_protected(store)
-        admin, reader = store.client(1), store.client(1, username="reader", password=OF_READER)
+        admin, reader = store.client(1), store.client(1, username="reader", password=READER_PASSWORD)
         reader.get("open:door")
-        shown = []
+        outputs = []
         for words in (("AUTH", MISPLACED, "x"), ("HELLO", 2, "AUTH", "reader", WRONG), ("ACL", "SETUSER", "reader", "<" + WRONG),
                       ("CONFIG", "SET", "requirepass", WRONG, "nonsense", 1), ("SESSION", "s", 1, "CONFIG", "SET", "requirepass", WRONG, "x")):
             with self.assertRaises(redis.ResponseError) as refused:
                 admin.execute_command(*words)
-            shown.append(refused.exception)
+            outputs.append(refused.exception)
         self.assertRaises(redis.ResponseError, admin.pipeline().config_set("requirepass", WRONG).execute)
-        shown += admin.client_list(), admin.acl_list(), admin.acl_getuser("reader"), admin.config_get("*"), admin.info("all")
-        shown += store.run("metrics"), store.run("events"), store.run("snapshot save", store.folder / "backup")
+        outputs += admin.client_list(), admin.acl_list(), admin.acl_getuser("reader"), admin.config_get("*"), admin.info("all")
+        outputs += store.run("metrics"), store.run("events"), store.run("snapshot save", store.folder / "backup")
         self.assertIn("a login from 127.0.0.1 has failed", store.logs())
         store.run("down")
-        written = {one: one.read_bytes() for one in store.folder.rglob("*") if one.is_file()}
+        written = {path: path.read_bytes() for path in store.folder.rglob("*") if path.is_file()}
         self.assertGreater(sum(b"open:door" in content for content in written.values()), len(NODES), "the search is blind")
         for secret in SECRETS:
-            self.assertNotIn(secret, str(shown))
+            self.assertNotIn(secret, str(outputs))
             self.assertEqual([name for name, content in written.items() if secret.encode() in content], [], secret)
 
     def serve_a_network(self, *extra):
-        """Machine 1 has a node, machine 2 a client. Returns how to give a command at either."""
+        """Starts a node on machine 1. Returns a function that sends it a command from machine 1 or 2."""
         network, folder = Network(), self.scratch()
         self.addCleanup(network.close)
         network.add(1)
         network.add(2)
-        with within(network.places[1]):
+        with within(network.namespaces[1]):
             self.node = self.enterContext(subprocess.Popen(
                 [PROGRAM, "node", "--id", "1", "--data", folder / "n1", "--resp", "0.0.0.0:7100", *extra],
                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
         self.addCleanup(self.node.kill)
 
         def command(machine, *words, **options):
-            with within(network.places[machine]):
+            with within(network.namespaces[machine]):
                 client = redis.Redis("127.0.0.1" if machine == 1 else address(1), 7100, socket_timeout=20, decode_responses=True, **options)
                 return served(lambda: client.execute_command(*words))
 
@@ -114,9 +114,9 @@ class WhoGetsIn(StoreTest):
         for words in (("GET", "color"), ("CONFIG", "SET", "requirepass", WRONG), ("EVAL", "return 1", 0), ("INFO",)):
             for login in ({}, {"password": WRONG}):
                 self.assertRaisesRegex(redis.ResponseError, "DENIED", command, 2, *words, **tls, **login)
-        command(1, "CONFIG", "SET", "requirepass", OF_DEFAULT, **tls)
+        command(1, "CONFIG", "SET", "requirepass", DEFAULT_PASSWORD, **tls)
         self.assertRaises(redis.AuthenticationError, command, 2, "GET", "color", **tls)
-        tls["password"] = OF_DEFAULT
+        tls["password"] = DEFAULT_PASSWORD
         self.assertEqual(command(2, "GET", "color", **tls), "blue")
         self.assertEqual(command(2, "SENTINEL", "get-master-addr-by-name", "mymaster", **tls), [address(1), "7100"])
         command(1, "CONFIG", "SET", "requirepass", "", **tls)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# One application in two versions, and what happens when one takes the place of the other.
+# Upgrades and rollbacks between two versions of an application.
 foreach(version IN ITEMS 1 2)
   bulwark_program(orders_v${version} DEPENDS bulwark::program SOURCES orders.cpp PCH <caf/all.hpp>)
   target_compile_definitions(orders_v${version} PRIVATE ORDERS_VERSION=${version})

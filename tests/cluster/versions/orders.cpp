@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// A small application in two versions, for tests of upgrades: ORDERS_VERSION is 1 or 2. The second has a
-// field more in a command, in what stands in its state many times, in the state itself and in a reply, and
-// one more command.
+// A small application for upgrade tests. ORDERS_VERSION is 1 or 2. Version 2 adds a command, and adds a field
+// to a command, to the elements of the state, to the state itself and to a reply.
 //
 //     orders_v1 up --nodes 3
 //     orders_v1 ask desk place o1 4        then: finish o1, show o1, sum
@@ -49,7 +48,7 @@ BULWARK_EMPTY_OBJECT(sum)
 
 struct order {
   std::uint32_t pieces = 0;
-  std::uint32_t finished = 0;  ///< so many times
+  std::uint32_t finished = 0;  ///< How often the order was finished.
   SINCE_VERSION_2(std::string note = "none";)
 };
 BULWARK_OBJECT(order, BULWARK_FIELD(pieces), BULWARK_FIELD(finished) SINCE_VERSION_2(, BULWARK_FIELD(note)))
@@ -72,73 +71,75 @@ struct book {
   using commands = bulwark::consensus::message_list<place, finish SINCE_VERSION_2(, annotate)>;
   using queries = bulwark::consensus::message_list<sum, show>;
 
-  bool apply(const place& what) {
-    const auto [at, is_new] = all.try_emplace(what.id);
+  bool apply(const place& request) {
+    const auto [entry, is_new] = all.try_emplace(request.id);
     if (!is_new) return false;
-    at->second.pieces = what.pieces;
+    entry->second.pieces = request.pieces;
 #if ORDERS_VERSION >= 2
-    if (!what.note.empty()) at->second.note = what.note, ++noted;
+    if (!request.note.empty()) {
+      entry->second.note = request.note;
+      ++noted;
+    }
     ++seen;
 #endif
     return true;
   }
-  bool apply(const finish& what) {
-    const auto at = all.find(what.id);
-    if (at == all.end()) return false;
-    return ++at->second.finished == 1;
+  bool apply(const finish& request) {
+    const auto entry = all.find(request.id);
+    if (entry == all.end()) return false;
+    return ++entry->second.finished == 1;
   }
 #if ORDERS_VERSION >= 2
-  bool apply(const annotate& what) {
-    const auto at = all.find(what.id);
-    if (at == all.end()) return false;
-    at->second.note = what.note;
+  bool apply(const annotate& request) {
+    const auto entry = all.find(request.id);
+    if (entry == all.end()) return false;
+    entry->second.note = request.note;
     ++noted;
     return true;
   }
 #endif
   [[nodiscard]] totals answer(const sum&) const {
-    totals all_of_them{.placed = all.size()};
-    for (const auto& [id, one] : all) {
-      if (one.finished > 0) ++all_of_them.finished;
-      if (one.finished > 1) ++all_of_them.twice;
+    totals result{.placed = all.size()};
+    for (const auto& [id, item] : all) {
+      if (item.finished > 0) ++result.finished;
+      if (item.finished > 1) ++result.twice;
     }
-    SINCE_VERSION_2(all_of_them.noted = noted;)
-    return all_of_them;
+    SINCE_VERSION_2(result.noted = noted;)
+    return result;
   }
-  [[nodiscard]] order answer(const show& what) const {
-    const auto at = all.find(what.id);
-    return at == all.end() ? order{} : at->second;
+  [[nodiscard]] order answer(const show& request) const {
+    const auto entry = all.find(request.id);
+    return entry == all.end() ? order{} : entry->second;
   }
 
   std::map<std::string, order> all;
   SINCE_VERSION_2(std::uint64_t noted = 0;)
-  /// Counts what the older version does not: nodes that were upgraded at different times must agree all the
-  /// same.
+  /// Version 1 does not count this. Nodes that were upgraded at different times must still agree on it.
   SINCE_VERSION_2(std::uint64_t seen = 0;)
 };
 BULWARK_OBJECT(book, BULWARK_FIELD(all) SINCE_VERSION_2(, BULWARK_FIELD(noted), BULWARK_FIELD(seen)))
 
 std::string text(bool changed) { return changed ? "yes" : "no"; }
-std::string text(const totals& all) {
+std::string text(const totals& counts) {
   std::ostringstream out;
-  out << "placed=" << all.placed << " finished=" << all.finished << " twice=" << all.twice;
-  SINCE_VERSION_2(out << " noted=" << all.noted;)
+  out << "placed=" << counts.placed << " finished=" << counts.finished << " twice=" << counts.twice;
+  SINCE_VERSION_2(out << " noted=" << counts.noted;)
   return out.str();
 }
-std::string text(const order& one) {
+std::string text(const order& item) {
   std::ostringstream out;
-  out << one.pieces << " pieces, finished " << one.finished << " times";
-  SINCE_VERSION_2(out << ", note " << one.note;)
+  out << item.pieces << " pieces, finished " << item.finished << " times";
+  SINCE_VERSION_2(out << ", note " << item.note;)
   return out.str();
 }
 
-/// Takes words, and hands them on to the book.
+/// Parses a line of text, and forwards the request to the order book.
 caf::behavior desk(bulwark::service_actor* self, const caf::actor& book) {
-  const auto ask = [=](const auto& what, auto reply) {
+  const auto ask = [=](const auto& request, auto reply) {
     bulwark::reply_promise answer{self};
-    self->request(book, 10s, what)
-        .then([=](const decltype(reply)& said) mutable { answer.deliver(text(said)); },
-              [=](const caf::error& why) mutable { answer.deliver(why); });
+    self->request(book, 10s, request)
+        .then([=](const decltype(reply)& response) mutable { answer.deliver(text(response)); },
+              [=](const caf::error& error) mutable { answer.deliver(error); });
     return answer.later();
   };
   return {[=](const std::string& line) {
@@ -149,16 +150,16 @@ caf::behavior desk(bulwark::service_actor* self, const caf::actor& book) {
     if (verb == "show") return ask(show{id}, order{});
     if (verb == "sum") return ask(sum{}, totals{});
     if (verb == "place") {
-      place what{.id = id};
-      words >> what.pieces;
-      SINCE_VERSION_2(words >> what.note;)
-      return ask(what, bool{});
+      place request{.id = id};
+      words >> request.pieces;
+      SINCE_VERSION_2(words >> request.note;)
+      return ask(request, bool{});
     }
 #if ORDERS_VERSION >= 2
     if (verb == "annotate") {
-      annotate what{.id = id};
-      words >> what.note;
-      return ask(what, bool{});
+      annotate request{.id = id};
+      words >> request.note;
+      return ask(request, bool{});
     }
 #endif
     throw std::invalid_argument{"\"" + verb + "\"; expected place, finish, show or sum"};

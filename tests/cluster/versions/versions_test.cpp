@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: an application gets a new version and goes back to the old one while it is used: no request fails,
-// every order that was acknowledged is finished once, and all nodes have the same state. Method: two builds
-// of one program, the second with more fields in messages and state, take each other's place in a real
-// cluster.
+// Goal: an application is upgraded and rolled back under load. No request fails, every acknowledged order is
+// finished once, and all nodes have the same state.
+// Method: two builds of one program replace each other in a real cluster. The second has more fields in its
+// messages and state.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -25,33 +25,33 @@ using namespace std::chrono_literals;
 using load::local_cluster;
 using ::testing::HasSubstr;
 
-/// What a node's service answers to a line of text; nothing if it does not.
-std::string ask(const std::filesystem::path& node, const std::string& text, std::string* why = nullptr) {
+/// Returns the service's answer to a line of text, or an empty string if the request fails.
+std::string ask(const std::filesystem::path& node, const std::string& text, std::string* error = nullptr) {
   const nlohmann::json request{{"do", "ask"}, {"service", "desk"}, {"text", text}};
   const auto answer = cluster::ask({node, request.dump()}, 12s);
-  const auto told = nlohmann::json::parse(answer.line, nullptr, false);
-  if (told.is_object() && told.value("ok", false)) return told.value("answer", "");
-  if (why) *why = answer.ok() ? answer.line : answer.error;
+  const auto response = nlohmann::json::parse(answer.line, nullptr, false);
+  if (response.is_object() && response.value("ok", false)) return response.value("answer", "");
+  if (error) *error = answer.ok() ? answer.line : answer.error;
   return {};
 }
 
 /// A cluster whose program can be replaced.
 class shop {
  public:
-  explicit shop(const char* program) : program_{place_.path() / "orders"}, cluster_{options(program)} {
+  explicit shop(const char* program) : program_{directory_.path() / "orders"}, cluster_{options(program)} {
     EXPECT_TRUE(load::eventually(20s, [&] { return !tell("sum").empty(); }));
   }
 
-  /// As an installation does it: the old one may still run.
+  /// Replaces the program by renaming, because the old one may still be running.
   void install(const char* program) const {
     std::filesystem::copy_file(program, program_.string() + ".new");
     std::filesystem::rename(program_.string() + ".new", program_);
   }
 
-  /// Asks one node after the other, as a client does, until one is there.
-  std::string tell(const std::string& text, std::string* why = nullptr) const {
+  /// Tries the nodes in turn until one answers, as a client would.
+  std::string tell(const std::string& text, std::string* error = nullptr) const {
     for (const auto& id : cluster_.ids())
-      if (auto answer = ask(cluster_.directory() / id, text, why); !answer.empty()) return answer;
+      if (auto answer = ask(cluster_.directory() / id, text, error); !answer.empty()) return answer;
     return {};
   }
 
@@ -68,7 +68,7 @@ class shop {
     return chosen;
   }
 
-  load::temporary_directory place_{"bulwark-versions"};
+  load::temporary_directory directory_{"bulwark-versions"};
   std::filesystem::path program_;
   local_cluster cluster_;
 };
@@ -76,8 +76,8 @@ class shop {
 /// Places orders and finishes them, one after the other.
 class customer {
  public:
-  customer(const shop& where, std::string name, std::string note = {})
-      : where_{where}, name_{std::move(name)}, note_{std::move(note)}, thread_{[this] { buy(); }} {}
+  customer(const shop& target, std::string name, std::string note = {})
+      : target_{target}, name_{std::move(name)}, note_{std::move(note)}, thread_{[this] { buy(); }} {}
   ~customer() { leave(); }
 
   void leave() {
@@ -90,14 +90,14 @@ class customer {
   void buy() {
     for (int number = 0; !leaves_; ++number) {
       const auto id = name_ + std::to_string(number);
-      std::string why;
-      for (const auto& what : {"place " + id + " 3 " + note_, "finish " + id})
-        if (where_.tell(what, &why) != "yes") ADD_FAILURE() << what << ": " << why;
+      std::string error;
+      for (const auto& request : {"place " + id + " 3 " + note_, "finish " + id})
+        if (target_.tell(request, &error) != "yes") ADD_FAILURE() << request << ": " << error;
       ++placed_;
     }
   }
 
-  const shop& where_;
+  const shop& target_;
   const std::string name_;
   const std::string note_;
   std::atomic<bool> leaves_{false};
@@ -105,14 +105,14 @@ class customer {
   std::thread thread_;
 };
 
-void expect_equal_states(const shop& where) {
-  const auto hashed = where.run({"hash"});
+void expect_equal_states(const shop& target) {
+  const auto hashed = target.run({"hash"});
   EXPECT_EQ(hashed.exit_code, 0) << hashed.out << hashed.err;
 }
 
-void expect_rolling_restart(const shop& where) {
-  const auto restarted = where.run({"rolling-restart"});
-  EXPECT_EQ(restarted.exit_code, 0) << restarted.out << restarted.err << where.run({"status"}).out;
+void expect_rolling_restart(const shop& target) {
+  const auto restarted = target.run({"rolling-restart"});
+  EXPECT_EQ(restarted.exit_code, 0) << restarted.out << restarted.err << target.run({"status"}).out;
 }
 
 std::string sum_of(std::uint64_t orders) {
@@ -123,11 +123,11 @@ TEST(versions, go_up_and_back_under_load_and_every_order_is_finished_once) {
   const shop orders{ORDERS_V1};
   std::uint64_t placed = 0;
   {
-    customer old_one{orders, "a"};
+    customer old_customer{orders, "a"};
     orders.install(ORDERS_V2);
     expect_rolling_restart(orders);
-    old_one.leave();
-    EXPECT_GT(placed += old_one.placed(), 5U);
+    old_customer.leave();
+    EXPECT_GT(placed += old_customer.placed(), 5U);
   }
   EXPECT_THAT(orders.tell("sum"), HasSubstr(sum_of(placed)));
   EXPECT_THAT(orders.tell("show a0"), HasSubstr("3 pieces, finished 1 times, note none"));
@@ -135,18 +135,18 @@ TEST(versions, go_up_and_back_under_load_and_every_order_is_finished_once) {
   EXPECT_THAT(orders.tell("show a0"), HasSubstr("note late"));
   expect_equal_states(orders);
   {
-    customer new_one{orders, "b", "urgent"};
-    EXPECT_TRUE(load::eventually(20s, [&] { return new_one.placed() > 3; }));
-    new_one.leave();
-    placed += new_one.placed();
+    customer new_customer{orders, "b", "urgent"};
+    EXPECT_TRUE(load::eventually(20s, [&] { return new_customer.placed() > 3; }));
+    new_customer.leave();
+    placed += new_customer.placed();
   }
   EXPECT_THAT(orders.tell("show b0"), HasSubstr("note urgent"));
   {
-    customer old_one{orders, "c"};
+    customer old_customer{orders, "c"};
     orders.install(ORDERS_V1);
     expect_rolling_restart(orders);
-    old_one.leave();
-    placed += old_one.placed();
+    old_customer.leave();
+    placed += old_customer.placed();
   }
   EXPECT_EQ(orders.tell("sum"), sum_of(placed));
   EXPECT_EQ(orders.tell("show b0"), "3 pieces, finished 1 times");
