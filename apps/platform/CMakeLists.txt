@@ -52,17 +52,22 @@ bulwark_library(os COLD
     os/terminal.cpp
     os/whole_file.cpp)
 
+# The TLS client is a unit of its own, so that a program without a server pulls in no actor code.
 bulwark_library(net
+  UNITY_GROUPS "tls_connection|host_header"
   DEPENDS bulwark::os
-  PRIVATE_DEPENDS ${internals} bulwark::certificates OpenSSL::SSL OpenSSL::Crypto Threads::Threads
+  PRIVATE_DEPENDS ${internals} bulwark::actors bulwark::certificates OpenSSL::SSL OpenSSL::Crypto Threads::Threads
   HEADERS
     net/include/bulwark/cluster/host_header.hpp
   SOURCES
     net/client_stream.cpp
+    net/connection.cpp
     net/host_header.cpp
-    net/http_exchange.cpp
+    net/http_connection.cpp
+    net/server.cpp
     net/slow_port.cpp
-    net/tls_connection.cpp)
+    net/tls_connection.cpp
+    net/web_port.cpp)
 
 # The client side of administration: the launcher and the commands.
 bulwark_library(cluster COLD
@@ -73,6 +78,7 @@ bulwark_library(cluster COLD
   HEADERS
     admin/include/bulwark/cluster/cluster_config.hpp
     admin/include/bulwark/cluster/cluster_view.hpp
+    admin/include/bulwark/cluster/common_options.hpp
     admin/include/bulwark/cluster/control_client.hpp
     admin/include/bulwark/cluster/control_server.hpp
     admin/include/bulwark/cluster/control_socket.hpp
@@ -116,31 +122,53 @@ bulwark_library(cluster COLD
     cli/certificate_command.cpp
     cli/client_tls_command.cpp
     cli/command_line.cpp
-    cli/commands.cpp
+    cli/command_options.cpp
+    cli/command_output.cpp
+    cli/command_registry.cpp
     cli/detached.cpp
+    cli/down_command.cpp
+    cli/drain_command.cpp
     cli/events_command.cpp
-    cli/growing_commands.cpp
-    cli/growing_line.cpp
     cli/hash_command.cpp
+    cli/help_command.cpp
     cli/help_text.cpp
+    cli/invite_command.cpp
     cli/jobs_command.cpp
+    cli/kill_command.cpp
     cli/leader_command.cpp
+    cli/log_command.cpp
+    cli/login_command.cpp
     cli/logs_command.cpp
     cli/member_command.cpp
+    cli/members_command.cpp
+    cli/metrics_command.cpp
+    cli/node_requests.cpp
     cli/offline_node.cpp
     cli/page_command.cpp
     cli/part_command.cpp
+    cli/pause_command.cpp
+    cli/ps_command.cpp
     cli/rebuild_command.cpp
     cli/reminders_command.cpp
     cli/remove_command.cpp
+    cli/restart_command.cpp
+    cli/resume_command.cpp
+    cli/retire_command.cpp
     cli/rolling_restart_command.cpp
+    cli/services_command.cpp
     cli/snapshot_command.cpp
     cli/states_command.cpp
+    cli/status_command.cpp
     cli/top_command.cpp
+    cli/tree_command.cpp
     cli/unclaimed_states.cpp
     cli/up_command.cpp
-    cli/up_line.cpp
-    cli/up_reporter.cpp)
+    cli/up_reporter.cpp
+    cli/version_command.cpp
+    cli/voters_command.cpp)
+# The exceptions parse their own command lines, and the program adds them to `application::commands`.
+include(declare_commands)
+bulwark_declare_commands(bulwark_cluster EXCEPT jobs part reminders states)
 bulwark_library(command_line DEPENDS bulwark::cluster)
 
 # The components of a node. apps/bulwark assembles them.
@@ -160,6 +188,7 @@ bulwark_library(platform COLD
     node/application.cpp
     node/application_metrics.cpp
     node/architecture.cpp
+    node/branch_options.cpp
     node/control.cpp
     node/control_socket.cpp
     node/end_cause.cpp
@@ -169,6 +198,8 @@ bulwark_library(platform COLD
     node/group_json.cpp
     node/logging.cpp
     node/members_json.cpp
+    node/node_operations.cpp
+    node/operation_table.cpp
     node/option_files.cpp
     node/options.cpp
     node/process_end.cpp
@@ -176,6 +207,7 @@ bulwark_library(platform COLD
     node/status_json.cpp
     enrollment/admin_listener.cpp
     enrollment/admin_requests.cpp
+    enrollment/backup_transfer.cpp
     enrollment/client_tls.cpp
     enrollment/enrol.cpp
     enrollment/join.cpp
@@ -212,6 +244,7 @@ bulwark_library(parts
     frontends/stored_responses.cpp
     frontends/unknown_fields.cpp
     parts/job_admin.cpp
+    parts/part_operations.cpp
     parts/reminder_admin.cpp)
 
 set(web_folder "${CMAKE_CURRENT_SOURCE_DIR}/dashboard/web/src")

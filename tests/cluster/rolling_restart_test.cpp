@@ -68,7 +68,7 @@ TEST(rolling_restart, stops_at_once_when_a_node_is_not_well) {
   ASSERT_EQ(cluster.command({"pause", "n3"}).exit_code, 0);
   const auto result = cluster.command({"rolling-restart", "--wait", "4"}, 60s);
   EXPECT_EQ(result.exit_code, 1) << result.out;
-  EXPECT_EQ(result.out, "waits for at most 4 s: n3 is paused\n");
+  EXPECT_EQ(result.out, "waiting up to 4 s: n3 is paused\n");
   EXPECT_NE(result.err.find("n3 is paused, so no further node is restarted"), std::string::npos)
       << result.err;
   EXPECT_EQ(cluster.process_of("n1")->pid, before);

@@ -27,7 +27,7 @@ TEST(saved_state, states_are_equal_at_one_slot_while_clients_write) {
   ASSERT_NO_FATAL_FAILURE(await_more(load, 300));
   const auto busy = cluster.command({"hash"}, 60s);
   EXPECT_EQ(busy.exit_code, 0) << busy.out << busy.err;
-  EXPECT_THAT(busy.out, HasSubstr("all states that were told are equal"));
+  EXPECT_THAT(busy.out, HasSubstr("all reported states are equal"));
   load.stop();
   ASSERT_EQ(cluster.command({"pause", "n2"}).exit_code, 0);
   const auto partly = cluster.command({"hash"}, 60s);
@@ -45,7 +45,7 @@ TEST(saved_state, a_new_cluster_begins_with_it) {
   const auto saved = before.command({"snapshot", "save", file});
   ASSERT_EQ(saved.exit_code, 0) << saved.err;
   ASSERT_TRUE(call_until_done(writer, {"SET", "color", "red"}).done());
-  EXPECT_THAT(before.command({"snapshot", "verify", file}).out, HasSubstr("is whole"));
+  EXPECT_THAT(before.command({"snapshot", "verify", file}).out, HasSubstr("is intact"));
 
   local_cluster after({.program = program(), .nodes = 5, .extra = {"--voters", "3", "--restore", file}});
   ASSERT_TRUE(after.await_all_up(10s)) << after.describe();
@@ -130,7 +130,7 @@ TEST(saved_state, a_damaged_one_begins_nothing) {
   }
   const auto verified = cluster.command({"snapshot", "verify", file});
   EXPECT_EQ(verified.exit_code, 1);
-  EXPECT_THAT(verified.err, HasSubstr("the state is not as it was written"));
+  EXPECT_THAT(verified.err, HasSubstr("the state does not match its checksum"));
   EXPECT_THROW(local_cluster({.program = program(), .nodes = 3, .extra = {"--restore", file}}),
                std::runtime_error);
   EXPECT_TRUE(cluster.stop()) << "the cluster did not stop when asked to";

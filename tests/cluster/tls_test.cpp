@@ -137,7 +137,7 @@ TEST(tls, files_that_cannot_work_are_told_before_anything_is_done) {
   EXPECT_THAT(other_node.err, HasSubstr("expected the name n1.cluster-test"));
   const auto other_key = node(file("n1.crt"), file("n2.key"));
   EXPECT_EQ(other_key.exit_code, 2);
-  EXPECT_THAT(other_key.err, HasSubstr("is not that of the certificate"));
+  EXPECT_THAT(other_key.err, HasSubstr("does not match the certificate"));
   const auto none = node(file("none.crt"), file("n1.key"));
   EXPECT_EQ(none.exit_code, 2);
   EXPECT_THAT(none.err, HasSubstr("cannot read"));

@@ -145,20 +145,19 @@ TEST_F(log_on_full_disk, tells_when_there_was_no_room_for_a_snapshot) {
 
 // -- warning texts --
 
-constexpr disk_room half_full{50ull << 30, 100ull << 30, true};
+constexpr disk_space half_full{50ull << 30, 100ull << 30, true};
 
 std::string warning_text(const log_failure* log, const log_failure* snapshot,
-                         const std::optional<disk_room>& room) {
+                         const std::optional<disk_space>& room) {
   const auto found = disk_warning("/d", log, snapshot, room);
   return found ? found->text : "";
 }
 
 TEST(disk_warning, names_the_trouble_the_place_the_room_and_the_way_out) {
   const log_failure full{log_error::no_space, "write: No space left on device", ENOSPC, "/d"};
-  EXPECT_EQ(warning_text(&full, nullptr, disk_room{4096, 160u << 20, true}),
-            "the disk is full: the log in /d, where only 4096 B of 160 MiB are free, takes no records, so "
-            "that the node "
-            "neither votes nor leads; remove other files or enlarge it, and the node goes on");
+  EXPECT_EQ(warning_text(&full, nullptr, disk_space{4096, 160u << 20, true}),
+            "the disk is full: the log in /d, where only 4096 B of 160 MiB are free, cannot be written, so "
+            "the node cannot vote or lead; remove other files or enlarge the disk, and the node will resume");
   const log_failure quota{log_error::no_space, "write: Disk quota exceeded", EDQUOT, "/d"};
   EXPECT_THAT(warning_text(&quota, nullptr, half_full), HasSubstr("the disk quota is used up"));
   const log_failure frozen{log_error::read_only, "write: Read-only file system", EROFS, "/d"};
@@ -166,7 +165,7 @@ TEST(disk_warning, names_the_trouble_the_place_the_room_and_the_way_out) {
   const log_failure other{log_error::no_space, "no new segment: Input/output error", EIO, "/d"};
   EXPECT_THAT(warning_text(&other, nullptr, half_full),
               HasSubstr("cannot be written (no new segment: Input/output error)"));
-  EXPECT_THAT(warning_text(&full, nullptr, disk_room{1u << 30, 2u << 30, false}),
+  EXPECT_THAT(warning_text(&full, nullptr, disk_space{1u << 30, 2u << 30, false}),
               HasSubstr("no file can be added"));
   EXPECT_THAT(warning_text(nullptr, &full, half_full), HasSubstr("no room for a snapshot in /d"));
 }
@@ -174,7 +173,7 @@ TEST(disk_warning, names_the_trouble_the_place_the_room_and_the_way_out) {
 TEST(disk_warning, is_a_note_while_there_is_little_room_and_none_while_there_is_enough) {
   EXPECT_EQ(disk_warning("/d", nullptr, nullptr, half_full), std::nullopt);
   EXPECT_EQ(disk_warning("/d", nullptr, nullptr, std::nullopt), std::nullopt);
-  const auto little = disk_warning("/d", nullptr, nullptr, disk_room{900u << 20, 100ull << 30, true});
+  const auto little = disk_warning("/d", nullptr, nullptr, disk_space{900u << 20, 100ull << 30, true});
   ASSERT_TRUE(little);
   EXPECT_EQ(little->level, warning_level::note);
   EXPECT_EQ(little->text,
@@ -183,18 +182,18 @@ TEST(disk_warning, is_a_note_while_there_is_little_room_and_none_while_there_is_
 
 TEST(disk_watch, follows_the_room_and_forgets_a_snapshot_once_there_is_enough) {
   node_warnings warnings;
-  std::optional<disk_room> room{half_full};
+  std::optional<disk_space> room{half_full};
   disk_watch watch{[&](const std::string&) { return room; }, warnings};
-  watch.log_takes("/d");
+  watch.log_writable("/d");
   EXPECT_TRUE(warnings.all().empty());
   room->free_bytes = 0;
-  watch.look_again();
+  watch.refresh();
   ASSERT_EQ(warnings.all().size(), 1U);
   EXPECT_EQ(warnings.all()[0].level, warning_level::note);
   watch.snapshot_refused({log_error::no_space, "write: No space left on device", ENOSPC, "/d"});
   EXPECT_EQ(warnings.all()[0].level, warning_level::problem);
   room = half_full;
-  watch.look_again();
+  watch.refresh();
   EXPECT_TRUE(warnings.all().empty());
 }
 

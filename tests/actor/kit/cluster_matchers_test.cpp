@@ -146,7 +146,7 @@ TEST_F(cluster_matchers_test, the_group_as_it_is_is_expected_of_all_who_tell_or_
   EXPECT_THAT(seen.group(1), Owner("ledger", 3));
   EXPECT_EQ(complaint(View({{1, up}, {2, suspect}, {3, up}}), seen), "n2: view 6: n1 up, n2 up, n3 up");
   EXPECT_EQ(complaint(View({{1, up}}, {3}), seen), "n3: no group is known");
-  EXPECT_EQ(complaint(View({}), witness{world}), "no node told of its group");
+  EXPECT_EQ(complaint(View({}), witness{world}), "no node reported its group");
   EXPECT_EQ(complaint(Owner("ledger", 1), seen), "n1: \"ledger\" belongs to n3/13, token 1");
   EXPECT_EQ(complaint(Owner("index", 1), seen.group(1)), "\"index\" belongs to nobody");
   EXPECT_EQ(complaint(NoOwner("ledger", {2}), seen), "n2: \"ledger\" belongs to n3/13, token 1");
@@ -232,7 +232,7 @@ TEST_F(cluster_matchers_test, a_failure_shows_all_that_was_seen_and_what_was_exp
             "    +1.500 s  n1: \"ledger\" owned by n3/13, token 1\n");
   EXPECT_THAT(complaint(InOrder(NodeDown(2, SeenBy(1))), seen),
               AllOf(HasSubstr("there is no event that"), HasSubstr("says that n2 is down in a new view"),
-                    HasSubstr("is told by n1")));
+                    HasSubstr("is reported by n1")));
   EXPECT_THAT(
       testing::DescribeMatcher<const witness&>(EventuallySees(View({{1, up}, {2, down}}, {1, 3}), 1s)),
       "within 1 s the members are n1 up, n2 down, as seen by n1, n3");

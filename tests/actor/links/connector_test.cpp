@@ -152,7 +152,7 @@ TEST_F(connector_test, without_a_descriptor_for_the_connection_it_tries_on) {
     const scarce_descriptors none;
     ask_for(1);
     EXPECT_TRUE(log->await("cannot reach n1 at 127.0.0.1:" + std::to_string(one.port()) +
-                           ": Too many open files; trying on"));
+                           ": Too many open files; retrying"));
     EXPECT_FALSE(one.somebody_waits());
   }
   EXPECT_TRUE(turn_away(one));
@@ -165,7 +165,7 @@ TEST_F(connector_test, without_a_descriptor_to_end_the_connection_by_it_ends_it_
     scarce_descriptors all_but_one;
     all_but_one.let_go_of_one();
     ask_for(1);
-    EXPECT_TRUE(log->await(": no more descriptors; trying on"));
+    EXPECT_TRUE(log->await(": out of file descriptors; retrying"));
   }
   const auto ended = one.let_in();
   ASSERT_TRUE(ended);

@@ -77,7 +77,7 @@ TEST_F(tls_credentials_test, new_files_are_taken_up_by_the_next_handshake) {
   now += 1s;
   EXPECT_TRUE(presents(*credentials, next.path() / "n1.crt"));
   EXPECT_THAT(warnings.all(), IsEmpty());
-  EXPECT_EQ(log->count("tls: took up the new files"), 1);
+  EXPECT_EQ(log->count("tls: reloaded the certificate files"), 1);
 }
 
 TEST_F(tls_credentials_test, half_a_pair_keeps_the_old_one_and_is_told_if_it_lasts) {
@@ -90,7 +90,7 @@ TEST_F(tls_credentials_test, half_a_pair_keeps_the_old_one_and_is_told_if_it_las
   advance(*credentials, 10s);
   ASSERT_THAT(warnings.all(), SizeIs(1));
   EXPECT_EQ(warnings.all().front().level, warning_level::problem);
-  EXPECT_THAT(warnings.all().front().text, HasSubstr("is not that of the certificate"));
+  EXPECT_THAT(warnings.all().front().text, HasSubstr("does not match the certificate"));
   EXPECT_TRUE(presents(*credentials, next.path() / "old.crt"));
   replace("n1.key");
   advance(*credentials, 2s);
@@ -114,7 +114,7 @@ TEST_F(tls_credentials_test, authorities_are_taken_up_as_well) {
   const auto credentials = make_credentials();
   std::ofstream{files().authority, std::ios::app} << std::ifstream{files().authority}.rdbuf();
   advance(*credentials, 2s);
-  EXPECT_EQ(log->count("tls: took up the new files"), 1);
+  EXPECT_EQ(log->count("tls: reloaded the certificate files"), 1);
 }
 
 TEST_F(tls_credentials_test, the_end_of_a_certificate_is_told_in_time) {
@@ -132,8 +132,8 @@ TEST_F(tls_credentials_test, the_end_of_a_certificate_is_told_in_time) {
   EXPECT_EQ(level_at(4 * 24h), "problem");
   EXPECT_EQ(level_at(-24h), "problem");
   EXPECT_THAT(warnings.all().front().text, HasSubstr("the certificate in " + files().certificate.string() +
-                                                     " ended on " + date_text(expiry)));
-  EXPECT_EQ(log->count(" ended on "), 1);
+                                                     " expired on " + date_text(expiry)));
+  EXPECT_EQ(log->count(" expired on "), 1);
   EXPECT_EQ(level_at(200 * 24h), "") << "it is told no longer than it holds";
 }
 

@@ -166,11 +166,11 @@ TEST_F(tls_test, a_node_of_another_authority_is_refused) {
   files.authority = here.path() / "ca.crt";  // so that it is the listener who refuses
   const auto one = listener();
   const auto foreign = dialler(3, *one, std::make_shared<tls_endpoint>(make_tls_context(files), "test"));
-  EXPECT_TRUE(log->await("tls: refused 127.0.0.1: its certificate does not hold"));
+  EXPECT_TRUE(log->await("tls: refused 127.0.0.1: its certificate failed verification"));
   EXPECT_TRUE(log->await("cannot reach n1 at 127.0.0.1:" + std::to_string(one->port()) +
                          ": it refused this node's certificate"));
   expect_service(*one);
-  EXPECT_EQ(log->count("its certificate does not hold"), 1) << "said more than once in a minute";
+  EXPECT_EQ(log->count("its certificate failed verification"), 1) << "said more than once in a minute";
 }
 
 TEST_F(tls_test, a_certificate_that_is_over_is_refused) {
@@ -185,7 +185,8 @@ TEST_F(tls_test, a_certificate_that_is_over_is_refused) {
   const auto files = certificate_files(past.path(), 3);
   const auto one = listener();
   const auto late = dialler(3, *one, std::make_shared<tls_endpoint>(make_tls_context(files), "test"));
-  EXPECT_TRUE(log->await("tls: refused 127.0.0.1: its certificate does not hold: certificate has expired"));
+  EXPECT_TRUE(
+      log->await("tls: refused 127.0.0.1: its certificate failed verification: certificate has expired"));
   expect_service(*one);
 }
 
@@ -196,7 +197,7 @@ TEST_F(tls_test, a_node_of_another_cluster_with_the_same_authority_is_refused) {
   const auto other = dialler(
       3, *one, std::make_shared<tls_endpoint>(make_tls_context(certificate_files(here.path(), 3)), "test"));
   EXPECT_TRUE(
-      log->await("tls: refused 127.0.0.1: its certificate is that of n3.elsewhere; expected a node of "
+      log->await("tls: refused 127.0.0.1: its certificate was issued for n3.elsewhere; expected a node of "
                  "the cluster \"test\""));
   expect_service(*one);
 }
@@ -213,7 +214,7 @@ TEST_F(tls_test, a_node_cannot_claim_to_be_another_one) {
 TEST_F(tls_test, who_listens_where_another_node_is_expected_is_not_talked_to) {
   link_node wrong{{.id = 1, .peers = {{3, 0}}, .tls = endpoint(2)}};
   const auto three = dialler(3, wrong, endpoint(3));
-  EXPECT_TRUE(log->await("its certificate is that of n2.test; expected n1.test"));
+  EXPECT_TRUE(log->await("its certificate was issued for n2.test; expected n1.test"));
   EXPECT_FALSE(wrong.report(3).up);
 }
 
@@ -230,7 +231,7 @@ TEST_F(tls_test, garbage_and_silence_disturb_nobody) {
   }
   expect_service(*one);
   EXPECT_TRUE(log->await("tls: refused 127.0.0.1: it does not speak TLS"));
-  EXPECT_TRUE(log->await("too many others knocked"));
+  EXPECT_TRUE(log->await("too many other connections arrived"));
   EXPECT_EQ(log->count("it does not speak TLS"), 1) << "said more than once in a minute";
 }
 
@@ -241,7 +242,7 @@ TEST_F(tls_test, a_peer_that_says_nothing_holds_up_no_other_one) {
   EXPECT_TRUE(three.await_up(2));
   EXPECT_TRUE(two.await_up(3));
   EXPECT_TRUE(log->await("cannot reach n1 at 127.0.0.1:" + std::to_string(deaf.port()) +
-                         ": it did not say who it is within"));
+                         ": the handshake timed out after"));
 }
 
 }  // namespace

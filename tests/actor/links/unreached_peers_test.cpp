@@ -45,10 +45,10 @@ class unreached_peers_test : public ::testing::Test {
 TEST_F(unreached_peers_test, one_that_is_not_there_is_named_once_and_again_when_it_comes) {
   const auto port = free_port();
   link_node n2{{.id = 2, .peers = {{1, port}}}};
-  ASSERT_TRUE(log->await(unreached(port) + "Connection refused; trying on"));
+  ASSERT_TRUE(log->await(unreached(port) + "Connection refused; retrying"));
   const link_node n1{{.id = 1, .port = port, .peers = {{2, 0}}}};
   ASSERT_TRUE(n2.await_up(1));
-  EXPECT_TRUE(log->await("n1 at 127.0.0.1:" + std::to_string(port) + " is reached now, after "));
+  EXPECT_TRUE(log->await("n1 at 127.0.0.1:" + std::to_string(port) + " is now reachable, after "));
   EXPECT_EQ(log->count(unreached(port) + "Connection refused"), 1);
 }
 

@@ -81,7 +81,7 @@ TEST_F(application_test, a_plain_service_works_once_for_an_idempotency_key) {
   const auto first = testkit::started(world.system(), post(slow, "k"));
   tree.advance(1s);
   EXPECT_THAT(within(3s, post(slow, "k")),
-              testing::AllOf(testing::StartsWith("504"), testing::HasSubstr("is at work")));
+              testing::AllOf(testing::StartsWith("504"), testing::HasSubstr("is still in progress")));
   EXPECT_EQ(first->value, R"(200 "a2")");
   EXPECT_EQ(within(1s, post(slow, "k")), R"(200 "a2")");
   EXPECT_EQ(within(4s, post(slow, "other")), R"(200 "a3")");

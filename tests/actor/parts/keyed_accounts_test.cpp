@@ -53,7 +53,7 @@ TEST_F(keyed_accounts_test, the_size_limit_is_configurable_and_announced) {
   world.advance(2s);
   EXPECT_THAT(status(), HasSubstr("keyed_options::bytes_max"));
   await(ask(key("b"), 5s, deposit{}));
-  EXPECT_THAT(error_text(*await(ask(key("c"), 5s, deposit{})).error), HasSubstr("take all their room"));
+  EXPECT_THAT(error_text(*await(ask(key("c"), 5s, deposit{})).error), HasSubstr("is full; delete keys"));
   EXPECT_EQ(await(ask(key("a"), 5s, deposit{})).value, 2);
 }
 
@@ -70,7 +70,7 @@ TEST_F(keyed_accounts_test, an_idempotency_key_of_another_message_is_refused) {
   start_nodes(1);
   once("a");
   EXPECT_THAT(error_text(*once("a", accounts::pass_on{}).error),
-              HasSubstr("already used for another message"));
+              HasSubstr("already used for a message type other than"));
 }
 
 TEST_F(keyed_accounts_test, a_call_cycle_is_named_long_before_any_timeout) {

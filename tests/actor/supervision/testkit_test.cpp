@@ -208,10 +208,10 @@ TEST_F(testkit_test, a_probe_takes_messages_and_ends) {
   client.expect<std::int64_t>(Eq(42));
   client.expect_none(1s);
   EXPECT_NONFATAL_FAILURE(client.expect<int>(Eq(1)), "none came");
-  EXPECT_NONFATAL_FAILURE((void)client.expect_down(w1.ref), "goes on");
+  EXPECT_NONFATAL_FAILURE((void)client.expect_down(w1.ref), "still running");
   crash(tree / "w1");
   EXPECT_NONFATAL_FAILURE((void)client.expect_down(w1.ref),
-                          "goes on");  // a service outlives its incarnations
+                          "still running");  // a service outlives its incarnations
   caf::anon_send_exit(tree.root(), caf::exit_reason::user_shutdown);
   EXPECT_TRUE(client.expect_down(w1.ref).has_value());
 }

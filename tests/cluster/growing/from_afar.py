@@ -42,7 +42,7 @@ class FromAfar(Machines):
         self.create_cluster(3, "--supervised", *LONG_TIMEOUTS)
         self.assertIn("eva may read", self.cli(EVA, *self.invitation(1, "--person", "eva")))
         for words, expected in ((["ps"], f"{address(3)}:7000"), (["status", "--at", admin_address(3)], "healthy"),
-                                (["tree", "n2"], "steward"), (["events"], "started"),
+                                (["tree", "n2"], "reconciler"), (["events"], "started"),
                                 (["logs", "n3", "-n", 500], "link n1: up"), (["members"], "n3"), (["services"], ""), (["metrics"], "bulwark_ready")):
             self.assertIn(expected, self.cli(EVA, *words))
         for words in (["drain", "n2"], ["retire", "n2"], ["invite"], ["ask", "x"], ["kill", "n2/front"], ["snapshot", "save", self.home(EVA) / "s"]):
@@ -168,7 +168,7 @@ class FromAfar(Machines):
         (self.folder / "node.toml").write_text(f'join = ["{admin_address(9)}", "{admin_address(1)}"]\ntoken-file = "{self.folder}/token"\n')
         line = "node", "--data", self.data(2), "--config", self.folder / "node.toml"
         self.start(2, *line, environment={"NOTIFY_SOCKET": str(self.folder / "notify"), "WATCHDOG_USEC": "5000000"})
-        await_word("waits to join")
+        await_word("waiting to join")
         (self.folder / "token").write_text(self.invitation(1)[2])
         await_word("READY=1")
         await_word("WATCHDOG=1")

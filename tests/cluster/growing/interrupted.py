@@ -36,7 +36,7 @@ class Interrupted(Machines):
         with self.checked_load(may_fail=True):
             for new, step in enumerate(steps, 5):
                 self.replace_node(new, step, kill_leader)
-        self.assertIn("all states that were told are equal", self.cli(new, "hash"))
+        self.assertIn("all reported states are equal", self.cli(new, "hash"))
 
     def replace_node(self, new, step, kill_leader):
         """Adds and moves one node, and retires another. A node that retries its join keeps its number, so the numbers have no gaps."""

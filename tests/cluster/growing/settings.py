@@ -75,8 +75,8 @@ class Settings(Machines):
                             ("node --cluster-id other", "belongs to shop"), ("node --set-aside", "expected --join"), ("node --listen 10.77.0.1:0", "port 0"),
                             ("node --id 1 --data unused --zone a", "no effect"), ("status --dir a --context b", "only one"), ("metrics -o json", "text format"),
                             ("snapshot restore file --context b --nodes 3", "on this machine"), ("log inspect n1 --context b", "this machine only"),
-                            ("login a b --context c", "takes none"), ("node --id 1 --data unused --join a --set-aside", "no effect"),
-                            ("invite --revoke a --uses 2", "excludes"), ("client-tls off --names a", "goes with")):
+                            ("login a b --context c", "does not accept"), ("node --id 1 --data unused --join a --set-aside", "no effect"),
+                            ("invite --revoke a --uses 2", "excludes"), ("client-tls off --names a", "is valid only with")):
             self.assertIn(cause, self.cli(1, *line.split(), code=2))
 
     def test_a_remote_restore_takes_effect_at_once(self):

@@ -44,7 +44,7 @@ TEST(failed_start, a_directory_of_another_cluster_is_named) {
   const auto result = up_again(site);
   EXPECT_EQ(result.exit_code, 1);
   EXPECT_THAT(result.err, AllOf(HasSubstr("did not get ready: n1: exit code 73: "), HasSubstr("belongs to")));
-  EXPECT_THAT(result.out, HasSubstr("n1 ended: exit code 73: "));
+  EXPECT_THAT(result.out, HasSubstr("n1 exited: exit code 73: "));
 }
 
 TEST(failed_start, a_damaged_log_is_named) {
@@ -77,7 +77,7 @@ TEST(failed_start, a_missing_permission_is_named) {
   const auto result = load::run(line, 65s);
   EXPECT_LT(steady_clock::now() - began, 20s);
   EXPECT_EQ(result.exit_code, 1);
-  EXPECT_THAT(result.out, AllOf(HasSubstr("n1 ended: "), HasSubstr("Permission denied")));
+  EXPECT_THAT(result.out, AllOf(HasSubstr("n1 exited: "), HasSubstr("Permission denied")));
   EXPECT_THAT(result.err, HasSubstr("Permission denied"));
 }
 

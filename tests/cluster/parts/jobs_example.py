@@ -50,7 +50,7 @@ class Example(unittest.TestCase):
             jobs("resume", "task")
             await_counts("queued=0 running=0 done=4 dead=0")
 
-            for words, code, expected in ((["show", "c"], 1, 'there is no job "c"'), (["retry", "a"], 1, "that waits or was put aside"),
+            for words, code, expected in ((["show", "c"], 1, 'there is no job "c"'), (["retry", "a"], 1, "that is waiting or dead-lettered"),
                                           (["pause", "tusk"], 1, "expected one of: task"), (["list", "--state", "dead"], 2, "put_aside")):
                 result = cluster.run("jobs", *words)
                 self.assertEqual(result.returncode, code)

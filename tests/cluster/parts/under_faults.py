@@ -208,7 +208,7 @@ class Keys(unittest.TestCase):
             return hang_and_fail
 
         self.run_faults([(while_handlers_hang(partition), 2), (while_handlers_hang(freeze), 3), (restart, 1)])
-        self.assertIn("a handler is still at work", self.nodes.log(2))
+        self.assertIn("a handler is still running", self.nodes.log(2))
 
     def test_a_frozen_node_that_is_within_no_handler_lives_on(self):
         say(self.nodes.lines(2), [f"K k{number}" for number in range(60)])

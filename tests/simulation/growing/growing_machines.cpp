@@ -164,8 +164,8 @@ void growing_world::contact(machine& host, machine& other) {
     return cluster::objection_to(observer.registry->file()->known, peer.number(), peer.key).empty();
   };
   const auto exchange = [&host, &other] {
-    other.registry->hear(host.registry->file()->known);
-    host.registry->hear(other.registry->file()->known);
+    other.registry->merge(host.registry->file()->known);
+    host.registry->merge(other.registry->file()->known);
   };
   if (!reaches(host, other) || host.registry->file()->known.is_retired(other.number())) return;
   if (knows(other, host)) return exchange();
@@ -176,7 +176,7 @@ void growing_world::contact(machine& host, machine& other) {
            if (host.life != life) return;
            if (knows(other, host)) return exchange();
            ++seen_["a node is turned away"];
-           host.registry->note_turned_away();
+           host.registry->note_rejected();
          });
 }
 
@@ -190,7 +190,7 @@ void growing_world::follow_links() {
 void growing_world::submit(machine& target, nlohmann::json request, verdict_callback on_verdict) {
   const auto kind = request.empty() ? consensus::request_kind::read : consensus::request_kind::write;
   if (!request.empty()) request["told"] = ++submitted_;
-  group_.request(target.which(), kind, node::register_request(request),
+  group_.request(target.which(), kind, node::registry_request(request),
                  [&target, on_verdict = std::move(on_verdict)](const consensus::answer& response) {
                    if (response.result != consensus::outcome::done) return;
                    if (const auto result = target.registry->take_reply(response.reply); result && on_verdict)

@@ -154,7 +154,7 @@ TEST_F(certificates_test, a_node_is_no_authority_for_itself) {
   (void)make_certificates(order({1}));
   auto own = files(1);
   own.authority = own.certificate;
-  EXPECT_THAT(problem_with(own, "n1.shop"), HasSubstr("holds no certificate of an authority"));
+  EXPECT_THAT(problem_with(own, "n1.shop"), HasSubstr("holds no CA certificate"));
 }
 
 TEST_F(certificates_test, a_key_without_a_certificate_is_made_anew) {
@@ -194,7 +194,7 @@ std::ostream& operator<<(std::ostream& out, const fault& one) { return out << on
 TEST_F(certificates_test, each_fault_is_told_by_what_was_expected) {
   const fault faults[] = {
       {"no file", [](tls_files& it, const path& dir) { it.certificate = dir / "none"; }, "cannot read"},
-      {"a directory", [](tls_files& it, const path& dir) { it.key = dir; }, "it is no regular file"},
+      {"a directory", [](tls_files& it, const path& dir) { it.key = dir; }, "not a regular file"},
       {"no certificate", [](tls_files& it, const path&) { it.authority = it.key; }, "holds no certificate"},
       {"no key", [](tls_files& it, const path&) { it.key = it.certificate; }, "holds no private key"},
       {"garbage",
@@ -204,15 +204,15 @@ TEST_F(certificates_test, each_fault_is_told_by_what_was_expected) {
        },
        "holds no certificate"},
       {"another key", [](tls_files& it, const path& dir) { it.key = dir / "n1.key"; },
-       "is not that of the certificate"},
+       "does not match the certificate"},
       {"another authority", [](tls_files& it, const path& dir) { it.authority = dir / "ca.crt"; },
-       "does not hold before"},
+       "cannot be verified against"},
       {"another node",
        [](tls_files& it, const path&) {
          it.certificate.replace_filename("n2.crt");
          it.key.replace_filename("n2.key");
        },
-       "is that of n2.shop; expected the name n1.shop"},
+       "was issued for n2.shop; expected the name n1.shop"},
       {"two of three", [](tls_files& it, const path&) { it.authority.clear(); }, "expected all three"},
   };
   (void)make_certificates(order({1, 2}));
@@ -227,7 +227,8 @@ TEST_F(certificates_test, each_fault_is_told_by_what_was_expected) {
 }
 
 TEST_F(certificates_test, a_certificate_that_is_over_or_not_yet_in_force_is_told) {
-  for (const auto& [shift, told] : {std::pair{-400 * 24h, "ended on"}, std::pair{24h, "begins on"}}) {
+  for (const auto& [shift, told] :
+       {std::pair{-400 * 24h, "expired on"}, std::pair{24h, "is not valid before"}}) {
     auto what = order({1});
     what.directory = root / told;
     what.now = std::chrono::system_clock::now() + shift;

@@ -132,8 +132,7 @@ TEST_F(local_cluster, a_killed_node_comes_back_as_a_new_process) {
   EXPECT_EQ(node(1)["restarts"], 1);
   EXPECT_THAT(node(1)["reason"].get<std::string>(), HasSubstr("signal 9"));
   EXPECT_EQ(node(0)["restarts"], 0);
-  EXPECT_THAT(text_of(root_ / "up.log"),
-              HasSubstr("n2 ended: killed by signal 9 (Killed); starts again now"));
+  EXPECT_THAT(text_of(root_ / "up.log"), HasSubstr("n2 exited: killed by signal 9 (Killed); restarting now"));
 
   const auto third = pid_of(2);
   ASSERT_GT(third, 0) << "0 would mean this test itself";
@@ -243,7 +242,7 @@ TEST_F(local_cluster, a_node_that_crash_loops_is_retried_slower_and_slower_and_h
   EXPECT_EQ(status.code, 1);
   EXPECT_EQ(node(0)["restarts"], 0);
   const auto log = text_of(root_ / "up.log");
-  EXPECT_THAT(log, HasSubstr("n2 ended: exit code 70: told to crash; starts again in"));
+  EXPECT_THAT(log, HasSubstr("n2 exited: exit code 70: told to crash; restarting in"));
   fs::remove(root_ / "n2.crash");
   EXPECT_TRUE(eventually([&] { return is(1, "up"); }));
 }
@@ -300,7 +299,7 @@ TEST_F(local_cluster, runs_in_the_foreground_until_a_signal_and_heeds_options) {
   EXPECT_THAT(text_of(root_ / "n1.log"), HasSubstr("--log-level trace"));
   EXPECT_EQ(bulwark("kill n3").code, 0);
   EXPECT_TRUE(eventually(
-      [&] { return text_of(output).find("✘ n3 ended: killed by signal 9") != std::string::npos; }));
+      [&] { return text_of(output).find("✘ n3 exited: killed by signal 9") != std::string::npos; }));
   ::kill(pid, SIGINT);
   EXPECT_EQ(await_end(pid, 15s), 0);
   EXPECT_THAT(text_of(output), HasSubstr("stopping all nodes: interrupted"));
@@ -361,7 +360,7 @@ TEST_F(local_cluster, options_that_its_nodes_would_refuse_are_refused_at_once) {
   for (const std::string option : {"--voters", "--accept-quorum", "--cluster-id"}) {
     const auto unheard = bulwark("up", {"--", option, "2"});
     EXPECT_EQ(unheard.code, 2) << option;
-    EXPECT_THAT(unheard.err, HasSubstr(option + " is a matter of the cluster"));
+    EXPECT_THAT(unheard.err, HasSubstr(option + " applies to the whole cluster"));
   }
   EXPECT_FALSE(fs::exists(root_ / "cluster.json"));
 }

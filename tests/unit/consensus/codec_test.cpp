@@ -202,7 +202,7 @@ TEST(codec, one_bad_frame_rejects_its_packet_and_leaves_the_output_alone) {
   packet.back() = 0;
   packet.pop_back();
   std::vector<std::pair<group_id, envelope>> got(1);
-  EXPECT_THAT(decode_packet(packet, got), HasSubstr("a cut frame (at byte 26 of the packet)"));
+  EXPECT_THAT(decode_packet(packet, got), HasSubstr("a truncated frame (at byte 26 of the packet)"));
   EXPECT_EQ(got.size(), 1u);
 }
 

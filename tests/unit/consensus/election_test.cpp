@@ -218,7 +218,7 @@ TEST(options, what_cannot_work_is_named) {
       {[](replica_options&) {}, ""},
       {[](replica_options& o) { o.members.clear(); }, "members is empty, expected at least self"},
       {[](replica_options& o) { o.self = node_id{9}; }, "self, n9, is not among the members"},
-      {[](replica_options& o) { o.members.push_back(node_id{2}); }, "member n2 stands twice"},
+      {[](replica_options& o) { o.members.push_back(node_id{2}); }, "member n2 is listed twice"},
       {[](replica_options& o) { o.members.push_back(node_id::none); },
        "a member has the id 0, which means no node"},
       {[](replica_options& o) { o.window = 0; }, "window is 0, expected at least 1"},

@@ -207,7 +207,7 @@ TEST(group_machine, the_service_is_heard_through_all_that_a_node_has_beside_it) 
   EXPECT_FALSE(all.understands());
   EXPECT_TRUE(all.may_take_long(command));
   EXPECT_FALSE(all.may_take_long(join_command(1, 7)));
-  EXPECT_FALSE(all.may_take_long(register_request({})));
+  EXPECT_FALSE(all.may_take_long(registry_request({})));
 }
 
 }  // namespace

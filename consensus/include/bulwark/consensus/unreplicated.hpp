@@ -3,6 +3,7 @@
 
 #include <caf/actor.hpp>
 #include <caf/actor_system.hpp>
+#include <caf/all.hpp>  // Programs written for earlier releases may rely on it.
 #include <caf/behavior.hpp>
 #include <caf/result.hpp>
 #include <chrono>
