@@ -42,10 +42,11 @@ target_include_directories(bulwark_kv SYSTEM PRIVATE ${BULWARK_LUA_HEADERS})
 set(lua_wrapped luaS_newlstr luaO_str2d luaH_get luaH_set luaH_next luaT_gettm luaD_precall luaD_poscall
   strcoll malloc realloc free stdin stdout stderr)
 set(lua_roots lua_newstate luaS_resize luaopen_base luaopen_table luaopen_math luaopen_string luaopen_bit luaopen_cjson)
-list(TRANSFORM lua_wrapped PREPEND --wrap=)
-list(TRANSFORM lua_roots PREPEND --undefined=)
+list(TRANSFORM lua_wrapped PREPEND -Wl,--wrap=)
+list(TRANSFORM lua_roots PREPEND -Wl,--undefined=)
+# The compiler runs the linker, because lld does not infer the architecture from archives alone.
 add_custom_command(OUTPUT lua_runtime.o
-  COMMAND "${CMAKE_LINKER}" -r -o lua_runtime.o ${lua_wrapped} ${lua_roots} ${BULWARK_LUA_LIBRARIES}
+  COMMAND "${CMAKE_CXX_COMPILER}" -r -nostdlib -o lua_runtime.o ${lua_wrapped} ${lua_roots} ${BULWARK_LUA_LIBRARIES}
   DEPENDS ${BULWARK_LUA_LIBRARIES}
   VERBATIM)
 target_sources(bulwark_kv PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/lua_runtime.o")
