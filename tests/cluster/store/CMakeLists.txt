@@ -5,3 +5,5 @@ foreach(script locks finding_the_way messages tools who_gets_in client_tls full_
     ENVIRONMENT BULWARK=$<TARGET_FILE:bulwark> CLOCK_SHIM=$<TARGET_FILE:bulwark_clock_shim>
     COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/${script}.py)
 endforeach()
+# It sizes its scripts by the machine's speed, which must not change while it runs.
+set_tests_properties(store.long_commands PROPERTIES RUN_SERIAL ON)
