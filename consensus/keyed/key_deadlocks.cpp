@@ -25,6 +25,21 @@ caf::error call_cycle_error(const std::vector<key_control::turn_id>& path) {
 
 }  // namespace
 
+// A shard moves only when its turns have ended, and a turn may wait for a call into that shard or into
+// another one that is moving. So calls from keyed actors still run while a turn looks blocked, which means
+// that it has lasted for half as long as the move. That threshold grows, so a steady stream of calls cannot
+// delay the move forever.
+bool key_residents::accepts(const visit& request, std::uint32_t shard) const {
+  if (!vacating_[shard] || request.what.content.match_elements<key_control::deadlock_probe>()) return true;
+  if (request.caller.number == 0) return false;
+  const auto halfway = vacating_since_[shard] + (host_.clock().now() - vacating_since_[shard]) / 2;
+  for (const auto* activation : busy_) {
+    if (activation->since > halfway) break;
+    if (activation->turn && shard_of(*activation->key) == shard) return true;
+  }
+  return false;
+}
+
 void key_residents::probe_blocked_requests() {
   const auto now = host_.clock().now();
   auto probes_left = probes_per_step_max;

@@ -108,7 +108,7 @@ class key_host final : public holder_actor {
   void route(visit one) {
     const auto shard = shard_of(one.key);
     const auto& owner = grants_[shard];
-    if (is_mine(shard) && !residents_->is_vacating(shard)) {
+    if (is_mine(shard) && residents_->accepts(one, shard)) {
       residents_->admit(std::move(one), owner.token);
       if (residents_->has_news()) speak_soon();
     } else if (one.is_forwarded || owner.host == 0 || owner.node == ties_.node) {

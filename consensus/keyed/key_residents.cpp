@@ -100,6 +100,10 @@ void key_residents::advance(resident& one) {
   const bool leaves = vacating_[shard_of(*one.key)];
   if (leaves)
     for (auto& waited : std::exchange(one.waiting, {})) {
+      if (accepts(waited, shard_of(*one.key))) {
+        one.waiting.push_back(std::move(waited));
+        continue;
+      }
       waited.request.reset();
       if (waited.is_reminder)
         one.expects_reminder = false;
@@ -181,6 +185,7 @@ void key_residents::tick() {
 
 void key_residents::vacate(std::uint32_t shard) {
   if (stuck_[shard] > 0 || std::exchange(vacating_[shard], true)) return;
+  vacating_since_[shard] = host_.clock().now();
   reminder_delays_[shard].clear();
   for (auto next = all_[shard].begin(); next != all_[shard].end();) advance(next++->second);
 }

@@ -92,10 +92,12 @@ class key_residents {
   /// Ends turns that take too long, and stops actors that are idle.
   void tick();
 
-  /// No further turn begins in that shard, until it is_vacant(), or one of its actors is stuck.
+  /// Turns away new requests for the shard (see accepts()) until it is vacant or one of its actors is stuck.
   void vacate(std::uint32_t shard);
   [[nodiscard]] bool is_vacating(std::uint32_t shard) const { return vacating_[shard]; }
   [[nodiscard]] bool is_vacant(std::uint32_t shard) const { return vacating_[shard] && all_[shard].empty(); }
+  /// Returns whether the request may run here. That is always so unless its shard is being vacated.
+  [[nodiscard]] bool accepts(const visit& request, std::uint32_t shard) const;
   void reopen(std::uint32_t shard) { vacating_[shard] = false; }
 
   [[nodiscard]] bool has_news() const {
@@ -179,6 +181,7 @@ class key_residents {
   request_lookups requests_;  ///< Must outlive all visits.
   std::array<std::unordered_map<std::string, resident>, shard_count> all_;
   std::array<bool, shard_count> vacating_{};
+  std::array<instant, shard_count> vacating_since_{};
   std::array<std::size_t, shard_count> stuck_{};
   /// The delays of the reminders that are failing, by shard, key and name. They outlive the key's actor.
   std::array<std::map<std::pair<std::string, std::string>, backoff>, shard_count> reminder_delays_;

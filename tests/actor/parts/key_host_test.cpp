@@ -8,6 +8,7 @@
 #include "bulwark/actors/part_metrics.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
 #include "bulwark/consensus/node_in_memory.hpp"
+#include "keyed/key_residents.hpp"
 #include "keyed/lease_watchdog.hpp"
 #include "keyed_accounts.hpp"
 
@@ -29,6 +30,23 @@ class key_host_test : public keyed_accounts_test {
       if (command.match_elements<key_exchange>()) exchanges->push_back(command.get_as<key_exchange>(0));
     };
     return exchanges;
+  }
+  void start_host(decltype(keyed_kind::spawn) spawn) {
+    auto kind = keyed_kind_of("account", keyed_options{.turn_limit = 1s}, keep_account, &shared, 1U);
+    kind.spawn = std::move(spawn);
+    auto host = consensus::key_host_child(ties(1), kind,
+                                          [this](std::uint32_t node) { return shared.hosts.at(node); });
+    host.ref = shared.hosts[1] = make_stable_ref(world.system());
+    start(1, host);
+  }
+  /// Returns two one-letter keys of the same shard.
+  static std::pair<std::string, std::string> keys_of_one_shard() {
+    std::map<std::uint32_t, std::string> by_shard;
+    for (char letter = 1;; ++letter) {
+      const std::string name{letter};
+      const auto [found, is_new] = by_shard.emplace(consensus::keys::shard_of(name), name);
+      if (!is_new) return {found->second, name};
+    }
   }
   std::uint64_t stored_bytes() { return await(ask(state, 1s, consensus::keys::count{})).value.value().bytes; }
 };
@@ -193,19 +211,55 @@ TEST_F(key_host_test, a_call_that_has_timed_out_is_no_part_of_a_cycle) {
 }
 
 TEST_F(key_host_test, requests_for_an_actor_that_cannot_be_stopped_are_rejected) {
-  auto kind = keyed_kind_of("account", keyed_options{.turn_limit = 1s}, keep_account, &shared, 1U);
-  kind.spawn = [](caf::actor_system& system, const key_start&) {
-    return make_relay(system, [](const letter&) {});
-  };
-  auto host =
-      consensus::key_host_child(ties(1), kind, [this](std::uint32_t node) { return shared.hosts.at(node); });
-  host.ref = shared.hosts[1] = make_stable_ref(world.system());
-  start(1, host);
+  caf::actor stuck;
+  start_host([&](caf::actor_system& system, const key_start&) {
+    stuck = make_relay(system, [](const letter&) {});
+    return stuck;
+  });
   const auto hung = send("k"), queued = send("k");
   world.advance(3s);
   EXPECT_EQ(hung->error.value(), service_error::hung);
   EXPECT_EQ(queued->error.value(), service_error::not_handled);
   EXPECT_EQ(send("k")->error.value(), service_error::not_handled);
+
+  caf::anon_send(shared.hosts.at(1), consensus::keys::key_ended{"k", stuck.id(), {}});
+  world.drain();
+  const auto exchanges = record_exchanges();
+  stop_all();
+  EXPECT_TRUE(std::ranges::any_of(*exchanges, &key_exchange::leaves))
+      << "its shard can move once it has ended";
+}
+
+TEST_F(key_host_test, every_request_for_an_unreadable_state_gets_the_error) {
+  start_host([](caf::actor_system&, const key_start&) -> caf::actor { throw schema_error{"unreadable"}; });
+  world.advance(1s);
+  const auto first = testkit::started(world.system(), ask(key("k"), 60s, deposit{}));
+  const auto second = send("k");
+  EXPECT_TRUE(first->error);
+  EXPECT_TRUE(second->error);
+}
+
+TEST_F(key_host_test, calls_between_keys_complete_while_their_shard_moves) {
+  start_nodes(2);
+  const auto [caller, callee] = keys_of_one_shard();
+  const auto route = "uvwxyz" + callee;
+  for (const std::uint32_t node : {1, 2}) {
+    const auto reply = send(caller, accounts::pass_on{route});
+    draining = {node};
+    world.advance(4s);
+    EXPECT_EQ(reply->value, 0);
+    EXPECT_FALSE(holds_drain(node));
+  }
+}
+
+TEST_F(key_host_test, a_cycle_is_named_while_its_shards_move) {
+  start_nodes(2);
+  for (const std::uint32_t node : {1, 2}) {
+    const auto reply = send("a", accounts::pass_on{"bcdefga"});
+    draining = {node};
+    world.advance(4s);
+    EXPECT_THAT(error_sentence(reply->error.value()), HasSubstr("account/g -> account/a"));
+  }
 }
 
 TEST(keyed_names, a_renamed_service_answers_under_all_its_names) {
@@ -233,6 +287,17 @@ TEST(key_lease_watchdog, is_armed_by_the_first_handler) {
     if (watchdog.enter(start)) std::this_thread::sleep_for(5s);
   };
   EXPECT_EXIT(run(), testing::KilledBySignal(SIGKILL), "");
+}
+
+TEST(key_lease_watchdog, never_fires_before_the_lease_ends) {
+  const auto run = [] {
+    consensus::lease_watchdog watchdog;
+    const auto start = std::chrono::steady_clock::now();
+    watchdog.extend(start + consensus::lease_watchdog::grace);
+    if (watchdog.enter(start)) std::this_thread::sleep_for(1ms);
+    std::_Exit(0);
+  };
+  EXPECT_EXIT(run(), testing::ExitedWithCode(0), "");
 }
 
 TEST(key_lease_watchdog, kills_only_a_process_whose_handler_outlasts_the_lease) {
