@@ -82,6 +82,7 @@ class command_line {
     if (format_ != "table" && format_ != "json")
       throw failure(exit_code::usage, "-o " + format_ + ": unknown format", "expected table or json");
     common_.json = format_ == "json";
+    warn_of_unused_options();
     if (wants_version_) return print_version();
     if (action_) return action_();
     std::cout << app_.help() << std::flush;
@@ -107,6 +108,21 @@ class command_line {
   }
 
  private:
+  /// Earlier releases accepted these combinations, so they are not errors.
+  void warn_of_unused_options() const {
+    const auto* up = app_.get_subcommand("up");
+    if (up->parsed() && up->count("--wait") > 0 && up->count("--detach") == 0)
+      std::cerr << "warning: --wait has no effect without -d\n";
+    const auto* snapshot = app_.get_subcommand("snapshot");
+    if (!app_.got_subcommand("version") && !app_.got_subcommand("help") &&
+        !app_.got_subcommand("certificate") && !(snapshot->parsed() && snapshot->got_subcommand("verify")))
+      return;
+    for (const auto& [flag, value] : {std::pair{"--context", common_.context},
+                                      {"--at", common_.at},
+                                      {"--token-file", common_.token_file}})
+      if (!value.empty()) std::cerr << "warning: " << flag << " has no effect on this command\n";
+  }
+
   void add_common(CLI::App& to) {
     cluster::add_common_options(to, common_, format_, to.get_name() == "ask" ? &node_ : nullptr);
   }

@@ -86,6 +86,8 @@ std::vector<std::string> node_options::doubts() const {
     all.push_back("--election-timeout-ms is " + std::to_string(election_timeout.count()) +
                   ", and has no effect beyond --timeout-ms, which is " + std::to_string(timeout.count()) +
                   ": raise that as well");
+  if (!monitor && !monitor_allowed_hosts.empty())
+    all.emplace_back("--monitor-allowed-hosts has no effect, because the monitor port is off");
   return all;
 }
 

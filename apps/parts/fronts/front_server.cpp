@@ -289,7 +289,15 @@ void server::tick() {
 application_part front_part(const std::string& name, const std::shared_ptr<front_options>& options,
                             std::function<connection_maker(const services&)> connections) {
   const auto children = [name, options, connections = std::move(connections)](const services& names) {
-    if (options->port == 0 && options->base_port == 0) return std::vector<child>{};
+    if (options->port == 0 && options->base_port == 0) {
+      if (options->host != front_options{}.host ||
+          !(options->token_file + options->tls_cert + options->tls_key + options->tls_ca +
+            options->allowed_hosts)
+               .empty())
+        spdlog::warn("the options of the {0} frontend have no effect without --{0}-port or --{0}-base-port",
+                     name);
+      return std::vector<child>{};
+    }
     child front;
     front.spec.id = name + "-front";
     front.start = [name, options, names, at = endpoint_of(name, *options, names.node()),

@@ -78,6 +78,7 @@ class Settings(Machines):
                             ("login a b --context c", "takes none"), ("node --id 1 --data unused --join a --set-aside", "no effect"),
                             ("invite --revoke a --uses 2", "excludes"), ("client-tls off --names a", "goes with")):
             self.assertIn(cause, self.typed(1, *line.split(), code=2))
+        self.assertIn("--context has no effect", self.typed(1, "snapshot", "verify", "/etc/hosts", "--context", "b", code=1))
 
     def test_a_remote_restore_takes_effect_at_once(self):
         backup = self.folder / "backup"
