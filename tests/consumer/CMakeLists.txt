@@ -24,12 +24,21 @@ target_link_libraries(cluster_service PRIVATE bulwark::consensus)
 add_executable(last_of_tutorial ../../apps/examples/tutorial/7_upgrade.cpp)
 target_link_libraries(last_of_tutorial PRIVATE bulwark::program)
 
-if(BULWARK_CAF STREQUAL "0.17")  # it speaks to CAF as that one wants it
+if(BULWARK_CAF STREQUAL "0.17")  # It uses the API of CAF 0.17.
   add_executable(older_program older_program.cpp)
   target_link_libraries(older_program PRIVATE bulwark::consensus)
 endif()
 
-# Whatever could be included once can be included still.
+# An application written for release 0.2.0.
+add_library(market_parts STATIC market/http_client.cpp market/market.cpp)
+set_target_properties(market_parts PROPERTIES UNITY_BUILD ON)
+target_link_libraries(market_parts PUBLIC bulwark::program)
+add_executable(market market/main.cpp)
+target_link_libraries(market PRIVATE market_parts)
+add_executable(market_test market/market_test.cpp)
+target_link_libraries(market_test PRIVATE market_parts bulwark::testkit GTest::gtest_main)
+
+# Every header and name of an earlier release is still available.
 file(STRINGS promised_headers.txt promised REGEX "^[^#]")
 list(TRANSFORM promised REPLACE "(.+)" "#include <\\1>")
 list(JOIN promised "\n" promised)

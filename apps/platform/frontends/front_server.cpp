@@ -150,7 +150,15 @@ void server::run_in_actor(std::function<void(service_actor*)> task) {
 application_part front_part(const std::string& name, const std::shared_ptr<front_options>& options,
                             std::function<connection_factory(const services&)> make_factory) {
   const auto children = [name, options, make_factory = std::move(make_factory)](const services& node) {
-    if (options->port == 0 && options->base_port == 0) return std::vector<child>{};
+    if (options->port == 0 && options->base_port == 0) {
+      if (options->host != front_options{}.host ||
+          !(options->token_file + options->tls_cert + options->tls_key + options->tls_ca +
+            options->allowed_hosts)
+               .empty())
+        spdlog::warn("the options of the {0} frontend have no effect without --{0}-port or --{0}-base-port",
+                     name);
+      return std::vector<child>{};
+    }
     child frontend;
     frontend.spec.id = name + "-front";
     frontend.start = [name, options, node, address = listen_address_of(name, *options, node.node()),

@@ -103,6 +103,10 @@ void key_activations::advance(key_activation& activation) {
   const bool is_releasing = vacating_[shard_of(*activation.key)];
   if (is_releasing)
     for (auto& queued : std::exchange(activation.waiting, {})) {
+      if (accepts(queued, shard_of(*activation.key))) {
+        activation.waiting.push_back(std::move(queued));
+        continue;
+      }
       queued.request.reset();
       if (queued.is_reminder)
         activation.expects_reminder = false;
@@ -194,6 +198,7 @@ void key_activations::tick() {
 
 void key_activations::vacate(std::uint32_t shard) {
   if (stuck_[shard] > 0 || std::exchange(vacating_[shard], true)) return;
+  vacating_since_[shard] = host_.clock().now();
   reminder_delays_[shard].clear();
   for (auto next = shards_[shard].begin(); next != shards_[shard].end();) advance(next++->second);
 }

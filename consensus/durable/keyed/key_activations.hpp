@@ -65,7 +65,6 @@ struct pending_request {
   /// Replies with an unwrapped error, so that a host that forwarded the request can try another node.
   void refuse(caf::error cause) const { answer_letter(envelope, caf::make_message(std::move(cause))); }
 };
-using visit = pending_request;  ///< key_deadlocks.cpp uses this name.
 
 /// Manages the active keys of a node: their actors, queued messages and unsaved changes.
 ///
@@ -93,13 +92,15 @@ class key_activations {
   /// Fails turns that have timed out, and stops idle actors.
   void tick();
 
-  /// Starts to release a shard, which is complete when is_vacant(). No further turn begins in the shard,
-  /// unless one of its actors gets stuck, which cancels the release.
+  /// Starts to release a shard, which is complete when is_vacant(). From now on, accepts() limits
+  /// which requests run. If one of the actors gets stuck, the release is cancelled.
   void vacate(std::uint32_t shard);
   [[nodiscard]] bool is_vacating(std::uint32_t shard) const { return vacating_[shard]; }
   [[nodiscard]] bool is_vacant(std::uint32_t shard) const {
     return vacating_[shard] && shards_[shard].empty();
   }
+  /// Returns whether the request may run here. That is always so unless its shard is being vacated.
+  [[nodiscard]] bool accepts(const pending_request& request, std::uint32_t shard) const;
   void reopen(std::uint32_t shard) { vacating_[shard] = false; }
 
   [[nodiscard]] bool needs_exchange() const {
@@ -143,7 +144,6 @@ class key_activations {
     std::list<key_activation*>::iterator position;
     instant since{};  ///< The time at which the activation entered that queue.
   };
-  using resident = key_activation;  ///< key_deadlocks.cpp uses this name.
 
   [[nodiscard]] key_activation* find(const std::string& key);
   /// Moves the activation to the end of `queue`, or out of its current queue if `queue` is null.
@@ -188,6 +188,7 @@ class key_activations {
   request_lookups requests_;  ///< This must outlive all pending requests.
   std::array<std::unordered_map<std::string, key_activation>, shard_count> shards_;
   std::array<bool, shard_count> vacating_{};
+  std::array<instant, shard_count> vacating_since_{};
   std::array<std::size_t, shard_count> stuck_{};
   /// The delays of the reminders that are failing, by shard, key and name. They outlive the key's actor.
   std::array<std::map<std::pair<std::string, std::string>, backoff>, shard_count> reminder_delays_;

@@ -25,6 +25,21 @@ caf::error call_cycle_error(const std::vector<key_control::turn_id>& path) {
 
 }  // namespace
 
+// A shard moves only when its turns have ended, and a turn may wait for a call into that shard or into
+// another one that is moving. So calls from keyed actors still run while a turn looks blocked, which means
+// that it has lasted for half as long as the move. That threshold grows, so a steady stream of calls cannot
+// delay the move forever.
+bool key_activations::accepts(const pending_request& request, std::uint32_t shard) const {
+  if (!vacating_[shard] || request.what.content.match_elements<key_control::deadlock_probe>()) return true;
+  if (request.caller.number == 0) return false;
+  const auto halfway = vacating_since_[shard] + (host_.clock().now() - vacating_since_[shard]) / 2;
+  for (const auto* activation : busy_) {
+    if (activation->since > halfway) break;
+    if (activation->turn && shard_of(*activation->key) == shard) return true;
+  }
+  return false;
+}
+
 void key_activations::probe_blocked_requests() {
   const auto now = host_.clock().now();
   auto probes_left = probes_per_step_max;
@@ -40,7 +55,7 @@ void key_activations::probe_blocked_requests() {
   }
 }
 
-void key_activations::pass_to_caller(const visit& request, key_control::deadlock_probe probe) {
+void key_activations::pass_to_caller(const pending_request& request, key_control::deadlock_probe probe) {
   const auto& caller = request.caller;
   if (caller.number == 0 || (request.above && host_.clock().now() >= request.above->deadline)) return;
   const auto host =
@@ -49,11 +64,11 @@ void key_activations::pass_to_caller(const visit& request, key_control::deadlock
   if (host) caf::anon_send(keyed_ref{host}[caller.key], std::move(probe));
 }
 
-void key_activations::follow(resident& activation, const key_control::deadlock_probe& probe) {
+void key_activations::follow(key_activation& activation, const key_control::deadlock_probe& probe) {
   const auto& path = probe.path;
   if (path.empty() || !activation.turn || activation.turn->number != path.back().number) return;
   if (path.front().number == path.back().number) {
-    const auto victim = std::ranges::find(activation.waiting, probe.request, &visit::number);
+    const auto victim = std::ranges::find(activation.waiting, probe.request, &pending_request::number);
     if (victim == activation.waiting.end()) return;
     victim->fail(call_cycle_error(path));
     activation.waiting.erase(victim);

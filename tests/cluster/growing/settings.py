@@ -78,6 +78,7 @@ class Settings(Machines):
                             ("login a b --context c", "does not accept"), ("node --id 1 --data unused --join a --set-aside", "no effect"),
                             ("invite --revoke a --uses 2", "excludes"), ("client-tls off --names a", "is valid only with")):
             self.assertIn(cause, self.cli(1, *line.split(), code=2))
+        self.assertIn("--context has no effect", self.cli(1, "version", "--context", "b"))
 
     def test_a_remote_restore_takes_effect_at_once(self):
         backup = self.folder / "backup"
