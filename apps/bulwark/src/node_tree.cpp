@@ -12,6 +12,7 @@
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/peer_directory.hpp"
+#include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/tls.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
@@ -41,7 +42,7 @@ using consensus::member_tree;
 
 namespace {
 
-/// Of a member.
+/// The maximum number of roles of a member.
 constexpr std::size_t roles_max = 16;
 
 /// For the application to stop before the node leaves its group.
@@ -72,8 +73,15 @@ struct node_tree::impl {
       settings.announced = to_string(parts.options->address);
       settings.has_chosen_voters = [this] { return has_chosen_voters(); };
     }
-    for (const auto* role : {extended_store_role, third_rules_role})
-      if (settings.roles.size() < roles_max) settings.roles.emplace_back(role);
+    for (const auto* role : {extended_store_role, third_rules_role}) {
+      if (settings.roles.size() < roles_max)
+        settings.roles.emplace_back(role);
+      else
+        spdlog::warn(
+            "this node has too many roles to announce its release ({}), so newer features stay off; give it "
+            "at most 12 roles",
+            role);
+    }
     settings.lookout = collector;
     settings.serves_at = [this] { return primary->announced_address(); };
     settings.on_serves_at = [this](std::uint32_t peer, const std::string& address) {

@@ -9,7 +9,7 @@
 namespace bulwark::node {
 
 /// What the control socket answers to `events`: those behind number `after` of the question, else the
-/// `newest` so many; docs/control-sockets.md lists the fields.
+/// `newest` so many; docs/protocol.md lists the fields.
 [[nodiscard]] nlohmann::json events_json(const event_ring& events, std::uint64_t incarnation,
                                          const nlohmann::json& question);
 

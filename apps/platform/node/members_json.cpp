@@ -20,6 +20,7 @@ json member_json(const member& one) {
     if (round == one.round) accusers.push_back(name_of_node(observer));
   auto roles = one.roles;
   std::erase(roles, extended_store_role);  // nobody has given it that
+  std::erase(roles, third_rules_role);
   json out{{"id", name_of_node(one.life.node)},
            {"incarnation", one.life.incarnation},
            {"state", to_string(one.state)},

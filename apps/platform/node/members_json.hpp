@@ -8,7 +8,7 @@
 namespace bulwark::node {
 
 /// What the control socket answers to `members`: view, members, names and history;
-/// docs/control-sockets.md lists the fields. `group` may be null: nobody has joined yet.
+/// docs/protocol.md lists the fields. `group` may be null: nobody has joined yet.
 [[nodiscard]] nlohmann::json members_json(const membership_group* group);
 
 }  // namespace bulwark::node

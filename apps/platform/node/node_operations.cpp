@@ -295,6 +295,15 @@ bool has_actor(const tree_node& tree, const std::string& id) {
                              [&](const tree_node& child) { return child.id == id || has_actor(child, id); });
 }
 
+/// An application may have chosen an id before one of the node's own actors was renamed to it. The id then
+/// still means the application's actor.
+std::string find_actor(tree_node tree, const std::string& id) {
+  if (auto path = find_path(tree, id); !path.empty()) return path;
+  for (const auto& [former, current] : former_actor_paths)
+    if (id == current) std::erase_if(tree.children, [&](const tree_node& child) { return child.id == id; });
+  return find_path(tree, id);
+}
+
 void handle_kill(control_actor& self, operation_call& call) {
   const auto& reply = call.reply;
   const auto target = call.argument("actor");
@@ -313,7 +322,7 @@ void handle_kill(control_actor& self, operation_call& call) {
             // An actor of the application may have the former id, and then takes precedence.
             const auto id = path.substr(path.rfind('/') + 1);
             if (renamed_to && !has_actor(tree, id)) return kill_path(self, root, renamed_to, reply);
-            const auto found = id == path ? find_path(tree, id) : path;
+            const auto found = id == path ? find_actor(tree, id) : path;
             if (found.empty())
               return reply(failure("no actor, or more than one, is called \"" + path + "\"; see the tree"));
             kill_path(self, root, found, reply);

@@ -30,7 +30,8 @@ caf::error call_cycle_error(const std::vector<key_control::turn_id>& path) {
 // that it has lasted for half as long as the move. That threshold grows, so a steady stream of calls cannot
 // delay the move forever.
 bool key_activations::accepts(const pending_request& request, std::uint32_t shard) const {
-  if (!vacating_[shard] || request.what.content.match_elements<key_control::deadlock_probe>()) return true;
+  if (!vacating_[shard] || request.envelope.content.match_elements<key_control::deadlock_probe>())
+    return true;
   if (request.caller.number == 0) return false;
   const auto halfway = vacating_since_[shard] + (host_.clock().now() - vacating_since_[shard]) / 2;
   for (const auto* activation : busy_) {

@@ -117,7 +117,7 @@ class key_host final : public lease_holder {
   void route(pending_request pending) {
     const auto shard = shard_of(pending.key);
     const auto& owner = grants_[shard];
-    if (owns(shard) && activations_->accepts(request, shard)) {
+    if (owns(shard) && activations_->accepts(pending, shard)) {
       activations_->admit(std::move(pending), owner.token);
       if (activations_->needs_exchange()) flush_soon();
     } else if (pending.is_forwarded || owner.host == 0 || owner.node == node_context_.node) {

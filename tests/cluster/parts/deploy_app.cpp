@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // The application of deploys.py. Files in the folder that `--home` names choose its release: "renamed",
-// "removed" and "fixed". Jobs append to the file "trace" there.
+// "removed", "debugged" and "fixed". Jobs append to the file "trace" there.
+#include <unistd.h>
+
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -20,6 +23,8 @@ struct add {
   int amount = 0;
 };
 struct set_fatal_reminder {};
+/// Stops the process inside a handler, as a debugger does.
+struct breakpoint {};
 /// Goes back and forth between the two services.
 struct bounce {
   using answer = int;
@@ -32,7 +37,7 @@ struct task {
 
 }  // namespace deployed
 
-BULWARK_MESSAGES(deployed, 1000, add, set_fatal_reminder, bounce, task)
+BULWARK_MESSAGES(deployed, 1000, add, set_fatal_reminder, bounce, task, breakpoint)
 
 namespace {
 
@@ -52,6 +57,10 @@ caf::behavior count_up(keyed_actor<counter>* self, const services& names) {
   return handlers(
       self, [self](add request) { return self->kept().total += request.amount; },
       [self](set_fatal_reminder) { self->remind("fatal", 200ms); },
+      [](breakpoint) {
+        std::ofstream{home + "/stopped"} << ::getpid();
+        std::raise(SIGSTOP);
+      },
       [self, names](bounce request) {
         return ask(names.keyed(request.to_wallet ? "wallet" : "counter")[self->key() == "a" ? "b" : "a"], 30s,
                    bounce{!request.to_wallet});
@@ -80,8 +89,9 @@ int main(int argc, char** argv) {
   // The parts are chosen before the options are parsed.
   for (int index = 1; index + 1 < argc; ++index)
     if (std::string_view{argv[index]} == "--home") home = argv[index + 1];
-  std::vector parts{keyed_service("counter", count_up), durable_jobs({worker_for<task>(run_task)})};
-  std::vector offers{offer_keyed<add, set_fatal_reminder, bounce>("counter"), offer_job<task>()};
+  std::vector parts{keyed_service("counter", count_up, {.kills_process = !has_flag("debugged")}),
+                    durable_jobs({worker_for<task>(run_task)})};
+  std::vector offers{offer_keyed<add, set_fatal_reminder, bounce, breakpoint>("counter"), offer_job<task>()};
   if (has_flag("renamed")) {
     parts.push_back(keyed_service("purse", count_up, {.former_names = {"wallet"}}));
     offers.push_back(offer_keyed<add>("purse"));

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Goal: applications survive upgrades, rollbacks, removed parts, retries, and work that crashes its node.
 Method: real clusters, whose clients check every answer."""
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -149,6 +150,27 @@ class Deploys(unittest.TestCase):
         kill(nodes, 1)
         self.assertEqual(nodes.ask(1, "G key"), "1")
         until(lambda: "without waiting for its lease" in nodes.log(1), "the takeover is logged")
+
+    def test_a_breakpoint_in_a_handler_is_fatal_unless_kills_process_is_off(self):
+        cluster = self.start(1)
+        stopped = cluster.home / "stopped"
+        background = self.enterContext(concurrent.futures.ThreadPoolExecutor())
+
+        def stop_in_handler():
+            stopped.write_text("")
+            cluster.post("/keyed/counter/a/add")
+            background.submit(call, cluster.http(1), "/keyed/counter/a/breakpoint")
+            until(stopped.read_text, "the handler runs")
+            return pathlib.Path("/proc", stopped.read_text())
+
+        process = stop_in_handler()
+        (cluster.home / "debugged").touch()
+        until(lambda: not process.exists(), "the lease expires")
+        process = stop_in_handler()
+        time.sleep(4)
+        self.assertTrue(process.exists())
+        os.kill(int(process.name), signal.SIGCONT)
+        self.assertEqual(cluster.post("/keyed/counter/a/add", {"amount": 1}, "afterwards"), 1)
 
     def test_a_call_cycle_across_services_is_named(self):
         cluster = self.start()
