@@ -165,14 +165,15 @@ struct node_tree::impl {
 
   /// Opens the port for administration, which keeps this until the process ends.
   std::vector<child> enrollment_branches(const std::shared_ptr<impl>& self) const {
-    const auto& told = *parts.options;
+    const auto& options = *parts.options;
     const auto shared = enrollment(self);
     set_doorkeeper(*parts.tls, [own = parts.own](std::uint32_t node, const std::string& key) {
       return cluster::objection_to(own->file()->known, node, key);
     });
-    parts.facts->admin = to_string(cluster::admin_address_of({0, to_string(told.address)}));
-    open_slow_port({told.listen.host, static_cast<std::uint16_t>(told.listen.port + cluster::admin_above)},
-                   [shared](cluster::unique_fd socket) { serve_admin(shared, std::move(socket)); });
+    parts.facts->admin = to_string(cluster::admin_address_of({0, to_string(options.address)}));
+    open_slow_port(
+        {options.listen.host, static_cast<std::uint16_t>(options.listen.port + cluster::admin_above)},
+        [shared](cluster::unique_fd socket) { serve_admin(shared, std::move(socket)); });
     return {member_child("reconciler", {},
                          [shared](caf::actor_system& sys, const caf::actor&) {
                            return spawn_reconciler(sys, shared);
@@ -183,8 +184,8 @@ struct node_tree::impl {
   }
 
   std::string own_host() const {
-    const auto& told = *parts.options;
-    return told.address.host.empty() ? told.listen.host : told.address.host;
+    const auto& options = *parts.options;
+    return options.address.host.empty() ? options.listen.host : options.address.host;
   }
 
   caf::actor_system& system;
@@ -210,11 +211,11 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
                           consensus::told_to(node.branches.status(), node.parts.sink));
   root.children.push_back(node.control_branch(impl_));
   root.children.push_back(node.collector_branch(impl_));
-  if (const auto& told = *node.parts.options; told.monitor) {
-    const auto chosen =
-        open_monitor_port({*told.monitor, told.data, node.parts.facts->id, node.own_host(), node.collector,
-                           node.branches.peers(), told.insecure, told.monitor_allowed_hosts});
-    node.parts.facts->monitor = to_string(endpoint{told.monitor->host, chosen});
+  if (const auto& options = *node.parts.options; options.monitor) {
+    const auto chosen = open_monitor_port({*options.monitor, options.data, node.parts.facts->id,
+                                           node.own_host(), node.collector, node.branches.peers(),
+                                           options.insecure, options.monitor_allowed_hosts});
+    node.parts.facts->monitor = to_string(endpoint{options.monitor->host, chosen});
   }
   if (node.parts.own) std::ranges::move(node.enrollment_branches(impl_), std::back_inserter(root.children));
   std::ranges::move(node.primary->children(), std::back_inserter(root.children));
