@@ -13,6 +13,6 @@ const char* malloc_conf = "thp:always";
 int main(int argc, char** argv) {
   return bulwark::run_program(
       argc, argv,
-      {.commands = {
-           {"demo", "Show what it survives: load, faults, a table of what happened", bulwark::run_demo}}});
+      {.commands = {{"demo", "Inject faults into a temporary cluster and report how it recovers",
+                     bulwark::run_demo}}});
 }

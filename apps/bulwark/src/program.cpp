@@ -118,7 +118,7 @@ application with_administration(application app) {
   auto admin = reminder_admin(with_parts_taken_in(app).states);
   auto commands = std::exchange(admin.commands, {});
   commands.push_back(
-      {"states", "List or drop replicated states that this program no longer has", run_states_command});
+      {"states", "List or delete replicated data that this program no longer uses", run_states_command});
   if (admin.children) app.parts.push_back(std::move(admin));
   app = with_parts_taken_in(std::move(app));
   for (auto& command : commands)

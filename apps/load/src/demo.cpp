@@ -74,7 +74,7 @@ class demo {
     watch(load, steady_clock::now() + phase);
     demo_report report{.nodes = options_.nodes};
     for (const auto& each : faults) report.rows.push_back(suffer(each, cluster, load, phase));
-    progress_.step("reading everything back");
+    progress_.step("verifying the stored data");
     load.stop();
     report.last_audit = load.audit(std::chrono::seconds(15));
     report.total = load.totals();

@@ -58,29 +58,29 @@ bool demo_report::ok() const {
 
 std::string to_table(const demo_report& report) {
   char text[256];
-  std::snprintf(text, sizeof text, "%-52s %9s %9s %9s %9s %8s %8s %8s %5s\n", "FAULT", "T_FAIL", "T_RECOVER",
-                "T_RESTART", "NO WRITES", "DONE", "REFUSED", "UNKNOWN", "LOST");
+  std::snprintf(text, sizeof text, "%-52s %9s %9s %9s %9s %8s %8s %8s %5s\n", "FAULT", "DETECTION",
+                "RECOVERY", "TOTAL", "NO WRITES", "DONE", "REFUSED", "UNKNOWN", "LOST");
   std::string table = text;
   for (const auto& row : report.rows) {
     table += line(row.name + " (" + row.victim + ")", as_text(row.detected), as_text(recovery(row)),
                   as_text(row.recovered), as_text(row.writes_stopped), row.operations);
   }
-  table += line("all, with the time between faults", "", "", "", "", report.total);
+  table += line("whole run, including the time between faults", "", "", "", "", report.total);
   table +=
-      "T_FAIL: from the fault until it was noticed.  T_RECOVER: from then until the cluster recovered.  "
-      "T_RESTART: the sum.\n"
-      "NO WRITES: the longest time in which no write was acknowledged.  A paused leader has recovered when "
-      "another leads.\n";
+      "DETECTION: time until the fault was noticed.  RECOVERY: further time until the cluster recovered.\n"
+      "TOTAL: the sum of both.  A pause of the leader counts as recovered once another node leads.\n"
+      "NO WRITES: the longest time in which no write was acknowledged.\n"
+      "DONE, REFUSED, UNKNOWN: requests that succeeded, were rejected, or have an unknown outcome.\n"
+      "LOST: acknowledged writes that are missing.\n";
   std::snprintf(
-      text, sizeof text,
-      "Writes took %s in the median, %s at the 99th percentile. %zu keys were read back in the end.\n",
+      text, sizeof text, "Write latency: median %s, 99th percentile %s. The final check verified %zu keys.\n",
       as_text(report.write_p50).c_str(), as_text(report.write_p99).c_str(), report.last_audit.verified);
   table += text;
   for (const auto& finding : report.findings) table += "  " + finding + "\n";
   if (report.last_audit.unverified > 0) {
     table += std::to_string(report.last_audit.unverified) + " keys could not be read back.\n";
   }
-  table += report.ok() ? "Everything acknowledged is there.\n" : "CHECK FAILED: see above.\n";
+  table += report.ok() ? "No acknowledged write was lost.\n" : "CHECK FAILED: see above.\n";
   return table;
 }
 

@@ -109,7 +109,7 @@ live_fault crash_actor(const local_cluster& cluster, bool at_leader, const path_
   auto node = cluster.await_leader(leader_patience);
   if (!at_leader) node = all_but(cluster, node).front();
   const auto before = cluster.tree(node);
-  if (!before) throw std::runtime_error(node + " does not show its tree");
+  if (!before) throw std::runtime_error(node + " did not return its supervision tree");
   const auto victim = std::find_if(before->begin(), before->end(),
                                    [&](const auto& each) { return matches(last_component(each.path)); });
   if (victim == before->end()) throw std::runtime_error(node + " has no such actor");

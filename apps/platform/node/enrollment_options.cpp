@@ -42,7 +42,7 @@ void add_enrollment_options(CLI::App& parser, const std::string& command, node_o
                     "serve remote Redis clients on all nodes, with TLS certificates from the cluster's CA");
   } else if (command == "join") {
     parser.description(
-        "Joins a cluster and runs the node in the foreground. An existing member just starts.");
+        "Joins a cluster, unless the node is already a member, and runs the node in the foreground.");
     parser
         .add_option_function<std::string>(
             "ADDRESS", read_admin_addresses,
@@ -86,7 +86,7 @@ void add_enrollment_options(CLI::App& parser, const std::string& command, node_o
   parser.add_option("--zone", options.zone, "rack, room or region; voters are spread over zones");
   parser.add_flag(
       "--supervised", options.is_supervised,
-      "the node runs under a process supervisor, so `restart` may exit it; automatic under systemd");
+      "declare that a process supervisor restarts the node, as `restart` requires; automatic under systemd");
   parser.add_option_function<std::string>(
       "--monitor",
       [&options](const std::string& text) {

@@ -137,7 +137,7 @@ std::string node_options::validate() const {
     return "--election-timeout-ms is " + std::to_string(election_timeout.count()) + "; expected 1 to 600000";
   if (lease < 0ms || lease > interval + timeout)
     return "--lease-ms is " + std::to_string(lease.count()) + "; expected 0 (no leases) to " +
-           std::to_string((interval + timeout).count()) + ", which is T_interval + T_timeout";
+           std::to_string((interval + timeout).count()) + ", which is --interval-ms + --timeout-ms";
   if (drain < 0ms || drain > 10min)
     return "--drain-ms is " + std::to_string(drain.count()) + "; expected 0 to 600000";
   if (replace_after < 0s || replace_after > 24h)
@@ -204,25 +204,25 @@ node_options parse_node_options(int argc, char** argv, const std::string& progra
                  "election priority, up to 255; the eligible node with the highest value is preferred")
       ->check(CLI::Range(0, 255));
   app.add_option("--data", options.data, "directory for the node's data");
-  app.add_option("--config", config, "TOML file with these options; the command line wins");
+  app.add_option("--config", config, "TOML file with these options; the command line takes precedence");
   app.add_option("--cluster-id", options.cluster,
                  "name of the cluster; nodes of other clusters are rejected");
-  app.add_option("--interval-ms", interval, "T_interval: time between heartbeats");
-  app.add_option("--timeout-ms", timeout,
-                 "T_timeout: a peer silent for T_interval + T_timeout is considered down");
+  app.add_option("--interval-ms", interval, "time between heartbeats");
+  app.add_option("--timeout-ms", timeout, "how late a heartbeat may be before its node is considered down");
   app.add_option("--election-timeout-ms", election_timeout,
-                 "a leader silent for T_interval + this is replaced; no longer than T_timeout, and no "
-                 "shorter than a lease");
+                 "how late the leader's heartbeat may be before an election starts; capped at "
+                 "--timeout-ms, and extended to cover --lease-ms");
   app.add_option("--lease-ms", lease,
                  "duration of the leader's lease, which lets it serve reads locally; requires reliable "
                  "clocks; 0: no lease");
-  app.add_option("--detector", detector,
-                 "failure detector: fixed uses only T_timeout; phi adapts to each peer's heartbeat history")
+  app.add_option(
+         "--detector", detector,
+         "failure detector: fixed uses only --timeout-ms; phi adapts to each peer's heartbeat history")
       ->check(CLI::IsMember({"fixed", "phi"}));
   app.add_option("--replace-after-s", replace_after,
                  "replace a voter that is down for this long with a learner, if one is up; 0: never");
   app.add_option("--drain-ms", drain, "how long requests in flight may take after SIGTERM");
-  app.add_option("--sessions", options.sessions, "session workers for client connections");
+  app.add_option("--sessions", options.sessions, "number of workers that serve Redis connections");
   app.add_option(
       "--tls-cert", options.tls.certificate,
       "certificate of this node (PEM), issued for a name such as n1.CLUSTER; enables TLS between nodes");

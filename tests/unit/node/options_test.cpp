@@ -75,7 +75,7 @@ TEST(node_options_test, numbers_that_cannot_work_are_named_with_what_was_expecte
       {"--election-timeout-ms is 0", [](auto& options) { options.election_timeout = 0ms; }},
       {"--election-timeout-ms is 600001", [](auto& options) { options.election_timeout = 600001ms; }},
       {"--lease-ms is -1", [](auto& options) { options.lease = -1ms; }},
-      {"which is T_interval + T_timeout",
+      {"which is --interval-ms + --timeout-ms",
        [](auto& options) { options.lease = options.interval + options.timeout + 1ms; }},
       {"--drain-ms is -1", [](auto& options) { options.drain = -1ms; }},
       {"--drain-ms is 600001", [](auto& options) { options.drain = 600001ms; }},
