@@ -203,21 +203,23 @@ struct node_tree::impl {
 node_tree::node_tree(caf::actor_system& system, node_parts parts)
     : impl_{std::make_shared<impl>(system, std::move(parts))} {
   auto& node = *impl_;
-  node.fill_operation_table(impl_);
+  const std::weak_ptr<impl> weak_node = impl_;
+  node.fill_operation_table(weak_node);
   const auto& listen = node.parts.options->listen;
   const auto port = node.branches.listen(listen.host, listen.port);
   node.parts.facts->listen = to_string(endpoint{listen.host, port});
   auto root = member_tree("root", restart_strategy::one_for_one, node.branches.children(),
                           consensus::told_to(node.branches.status(), node.parts.sink));
-  root.children.push_back(node.control_branch(impl_));
-  root.children.push_back(node.collector_branch(impl_));
+  root.children.push_back(node.control_branch(weak_node));
+  root.children.push_back(node.collector_branch(weak_node));
   if (const auto& options = *node.parts.options; options.monitor) {
     const auto chosen = open_monitor_port({*options.monitor, options.data, node.parts.facts->id,
                                            node.own_host(), node.collector, node.branches.peers(),
                                            options.insecure, options.monitor_allowed_hosts});
     node.parts.facts->monitor = to_string(endpoint{options.monitor->host, chosen});
   }
-  if (node.parts.own) std::ranges::move(node.enrollment_branches(impl_), std::back_inserter(root.children));
+  if (node.parts.own)
+    std::ranges::move(node.enrollment_branches(weak_node), std::back_inserter(root.children));
   std::ranges::move(node.primary->children(), std::back_inserter(root.children));
   if (const auto& app = *node.parts.app; app.children)
     root.children.push_back(supervisor_child(

@@ -31,7 +31,7 @@ class key_host_test : public keyed_accounts_test {
     };
     return exchanges;
   }
-  void start_host(decltype(keyed_kind::spawn) spawn) {
+  void start_host(decltype(consensus::keyed_kind::spawn) spawn) {
     auto kind = keyed_kind_of("account", keyed_options{.turn_limit = 1s}, keep_account, &shared, 1U);
     kind.spawn = std::move(spawn);
     auto host = consensus::key_host_child(ties(1), kind,
