@@ -14,6 +14,8 @@ CAF = os.environ.get("BULWARK_CAF") or "0.17"
 FOLDER = "build/lint" if CAF == "0.17" else "build/lint-caf1"
 FOR_OTHER_CAF = re.compile("/(caf|compat)_1" if CAF == "0.17" else "/(caf|compat)_0_17")
 FILES_PER_BATCH = 24
+# Limits how far the static analyzer follows the paths through one function. Without the limit, it takes most of clang-tidy's time.
+ANALYZER_LIMIT = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=10000"]
 
 
 @functools.cache
@@ -54,6 +56,9 @@ class ClangTidy(Checker):
     program = "clang-tidy-14"
     is_slow = True
 
+    def __init__(self, is_exhaustive: bool) -> None:
+        self.analyzer_options = [] if is_exhaustive else ANALYZER_LIMIT
+
     def applies_to(self, name: str) -> bool:
         return name.endswith((".hpp", ".cpp")) and not FOR_OTHER_CAF.search(name)
 
@@ -74,7 +79,7 @@ class ClangTidy(Checker):
         unit.write_text("".join(f'#include "{os.path.abspath(name)}"  // NOLINT(bugprone-suspicious-include)\n' for name in names), "utf-8")
         header_filter = "/(" + "|".join(map(re.escape, names)) + ")$"
         findings = run_tool([self.program, "--quiet", "--warnings-as-errors=*", f"--header-filter={header_filter}", str(unit),
-                             "--", *target_and_flags(names[0])[1]], names)
+                             "--", *target_and_flags(names[0])[1], *self.analyzer_options], names)
         if "[clang-diagnostic-error" in findings.text and len(names) > 1:  # The files may only clash with each other.
             first, second = self.check(names[:len(names) // 2]), self.check(names[len(names) // 2:])
             return Findings(first.text + second.text, first.files + second.files)
