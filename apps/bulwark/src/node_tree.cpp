@@ -204,7 +204,7 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
     : impl_{std::make_shared<impl>(system, std::move(parts))} {
   auto& node = *impl_;
   const std::weak_ptr<impl> weak_node = impl_;
-  node.fill_operation_table(weak_node);
+  node.fill_operation_table(impl_);
   const auto& listen = node.parts.options->listen;
   const auto port = node.branches.listen(listen.host, listen.port);
   node.parts.facts->listen = to_string(endpoint{listen.host, port});
@@ -218,8 +218,7 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
                                            options.insecure, options.monitor_allowed_hosts});
     node.parts.facts->monitor = to_string(endpoint{options.monitor->host, chosen});
   }
-  if (node.parts.own)
-    std::ranges::move(node.enrollment_branches(weak_node), std::back_inserter(root.children));
+  if (node.parts.own) std::ranges::move(node.enrollment_branches(impl_), std::back_inserter(root.children));
   std::ranges::move(node.primary->children(), std::back_inserter(root.children));
   if (const auto& app = *node.parts.app; app.children)
     root.children.push_back(supervisor_child(

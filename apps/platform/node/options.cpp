@@ -52,11 +52,12 @@ std::vector<std::uint32_t> parse_voters(const std::string& text) {
 
 /// Hides the store's options, but keeps them in the parser so that the error can name the cause.
 void reject_store_options(CLI::App& parser) {
-  const auto reject = [](const std::string&) -> std::string {
-    return "this program is built without the store; remove the option";
-  };
-  for (const auto* name : {"--resp", "--resp-cert", "--resp-key", "--sessions", "--client-tls"})
+  for (const std::string name : {"--resp", "--resp-cert", "--resp-key", "--sessions", "--client-tls"}) {
+    const auto reject = [name](const std::string&) -> std::string {
+      throw CLI::ConversionError{name + ": this program is built without the store; remove the option"};
+    };
     if (auto* option = parser.get_option_no_throw(name)) option->group("")->check(reject);
+  }
 }
 
 void add_own(CLI::App& to, const application_option& one) {

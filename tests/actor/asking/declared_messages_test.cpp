@@ -146,7 +146,7 @@ TEST(json, names_the_field_that_does_not_fit) {
 TEST(json, describes_a_type_that_contains_itself_and_refuses_one_without_names) {
   EXPECT_EQ(std::get<object>(json_schema<depot::folder>().is).size(), 3u);
   EXPECT_THAT([] { return json_schema<depot::by_hand>(); },
-              ThrowsMessage<std::invalid_argument>(HasSubstr("depot::by_hand has no form")));
+              ThrowsMessage<std::invalid_argument>(HasSubstr("depot::by_hand has no JSON representation")));
 }
 
 }  // namespace

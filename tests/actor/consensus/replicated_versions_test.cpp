@@ -64,11 +64,11 @@ TEST(versions, members_of_both_keep_the_same_bytes_until_all_know_the_new_fields
   old_machine old_member;
   new_machine new_member;
   new_machine late;
-  for (state_machine* machine :
+  for (state_machine* member :
        {static_cast<state_machine*>(&old_member), static_cast<state_machine*>(&new_member)}) {
-    agree(*machine, old_schemas);
-    machine->apply(written(old_schemas, 0, first::place{"a", 3}));
-    EXPECT_EQ(answer_to(*machine, written(old_schemas, 0, second::place{"b", 4, ""})),
+    agree(*member, old_schemas);
+    member->apply(written(old_schemas, 0, first::place{"a", 3}));
+    EXPECT_EQ(answer_to(*member, written(old_schemas, 0, second::place{"b", 4, ""})),
               machine_answer::formed_reply);
   }
   EXPECT_EQ(old_member.save(), new_member.save());
@@ -80,8 +80,8 @@ TEST(versions, members_of_both_keep_the_same_bytes_until_all_know_the_new_fields
   agree(new_member, new_schemas);
   agree(late, new_schemas);
   EXPECT_EQ(new_member.save(), late.save());
-  for (auto* machine : {&new_member, &late})
-    EXPECT_EQ(answer_to(*machine, written(new_schemas, 0, second::place{"b", 4, "a note"})),
+  for (auto* member : {&new_member, &late})
+    EXPECT_EQ(answer_to(*member, written(new_schemas, 0, second::place{"b", 4, "a note"})),
               machine_answer::formed_reply);
   EXPECT_EQ(late.state().all.at("b").note, "a note");
   EXPECT_EQ(late.state().seen, 1U);

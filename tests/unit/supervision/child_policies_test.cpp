@@ -44,7 +44,7 @@ TEST(failure_rules, stop_leaves_the_child_down_and_escalate_ends_the_supervisor)
   run.orders();
   run.fail("a", {exit_kind::failure, "no space", "disk", 1});
   EXPECT_THAT(run.orders(), ElementsAre("stop b#1", "gave_up"));
-  EXPECT_THAT(run.why_gave_up, HasSubstr("escalated: no space"));
+  EXPECT_THAT(run.why_gave_up, HasSubstr("escalate the failure: no space"));
 }
 
 TEST(failure_rules, hold_for_restarts_that_fail) {
