@@ -90,7 +90,7 @@ TEST_F(names_test, a_host_that_came_back_elsewhere_is_found) {
   ASSERT_TRUE(await_log(3, "cannot reach n2 at n2.test:7002: 127.0.0.9: Connection refused")) << log_of(3);
   world->name_hosts("127.0.0.1 n3.test\n127.0.0.1 n1.test\n127.0.0.1 n2.test\n");
   EXPECT_TRUE(serves(20s)) << log_of(3);
-  EXPECT_TRUE(await_log(3, "n2 at n2.test:7002 is reached now")) << log_of(3);
+  EXPECT_TRUE(await_log(3, "n2 at n2.test:7002 is now reachable")) << log_of(3);
 }
 
 /// Returns the reply to a PING, or the reason why the request failed.
