@@ -61,7 +61,7 @@ function summaryOf(model, report, isDisconnected) {
     return `${lastUpdate}The dashboard keeps retrying${report?.has_commands ? `; \`bulwark ps${report.command_suffix ?? ''}\` shows which nodes are running` : ''}.`;
   }
   if (!report) return '';
-  return `${report.leader ? `${report.leader} is the leader` : 'There is no leader'}. ${report.votes} of ${counted(report.voters, 'voter')} up, ${report.quorum} needed.`;
+  return `${report.leader ? `${report.leader} is the leader` : 'There is no leader'}. ${report.votes} of ${counted(report.voters, 'voter')} answer; a quorum is ${report.quorum}.`;
 }
 
 /** @param {import('./model.js').Model} model @param {ClusterReport | null} report @param {boolean} isDisconnected @param {Controls} controls */
