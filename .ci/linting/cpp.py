@@ -32,9 +32,11 @@ def without_files(command: list[str]) -> list[str]:
 
 
 def nearest_source(name: str) -> str:
-    """Finds the source whose command suits a file: it shares most of the path, then has the same name, then is least deep."""
-    def likeness(source: str) -> tuple[int, bool, int]:
-        return len(os.path.commonpath([name, source])), pathlib.Path(source).stem == pathlib.Path(name).stem, -source.count("/")
+    """Finds the source whose command suits a file: it shares most of the path, then has the same name, then includes it, then is least deep."""
+    def likeness(source: str) -> tuple[int, bool, bool, int]:
+        file, candidate = pathlib.Path(name), pathlib.Path(source)
+        includes_file = candidate.parent == file.parent and f'"{file.name}"' in contents_of(source)
+        return len(os.path.commonpath([name, source])), candidate.stem == file.stem, includes_file, -source.count("/")
 
     if name in compile_commands():
         return name
