@@ -2,8 +2,8 @@
 #pragma once
 
 #include <algorithm>
+#include <caf/all.hpp>
 #include <caf/error.hpp>
-#include <caf/make_message.hpp>
 #include <caf/sec.hpp>
 #include <chrono>
 #include <cstdint>
