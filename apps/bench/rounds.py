@@ -36,7 +36,7 @@ def server(port: int, *command: object) -> Iterator[subprocess.Popen[bytes]]:
 @contextlib.contextmanager
 def durable_redis() -> Iterator[tuple[int, int]]:
     """Runs a Redis server that syncs each write, and yields its port and process ID."""
-    port = free_base()
+    port = free_base() + 1  # The first port of a block marks it as taken.
     with tempfile.TemporaryDirectory() as folder, server(port, "redis-server", "--port", port, "--bind", "127.0.0.1", "--dir", folder,
                                                          "--save", "", "--appendonly", "yes", "--appendfsync", "always") as process:
         yield port, process.pid
