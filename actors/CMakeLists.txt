@@ -55,7 +55,7 @@ bulwark_library(certificates
 bulwark_library(actors
   UNITY_GROUPS "^links/" "^(refs|routing)/"
   DEPENDS bulwark::actors_core bulwark::certificates CAF::core
-  PRIVATE_DEPENDS CAF::io OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
+  PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> CAF::io OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
   HEADERS
     ${caf_headers}
     include/bulwark/actors/actor_as.hpp
@@ -92,6 +92,7 @@ bulwark_library(actors
     include/bulwark/actors/peer_book.hpp
     include/bulwark/actors/peer_directory.hpp
     include/bulwark/actors/proxy_actor.hpp
+    include/bulwark/actors/random_source.hpp
     include/bulwark/actors/relay.hpp
     include/bulwark/actors/remote_gate.hpp
     include/bulwark/actors/reply_promise.hpp
@@ -168,6 +169,7 @@ bulwark_library(actors
     runtime/own_turn.cpp
     runtime/service_actor.cpp
     runtime/service_actor_mail.cpp
+    runtime/time_and_randomness.cpp
     runtime/watched_handler.cpp
     runtime/worker_pool.cpp
     runtime/worker_pool_monitor.cpp

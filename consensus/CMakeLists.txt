@@ -52,7 +52,7 @@ find_package(spdlog REQUIRED)
 bulwark_library(consensus
   UNITY_GROUPS "^(log|replica)/|group_exchange" "^replicated/"
   DEPENDS bulwark::consensus_store bulwark::supervision CAF::core
-  PRIVATE_DEPENDS spdlog::spdlog
+  PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> spdlog::spdlog
   HEADERS
     include/bulwark/consensus/application_option.hpp
     include/bulwark/consensus/application_part.hpp

@@ -11,7 +11,7 @@ find_package(Boost 1.74 REQUIRED)  # CRC, headers only
 bulwark_library(supervision
   UNITY_GROUPS "^(detection|services)/"
   DEPENDS bulwark::supervision_core bulwark::actors
-  PRIVATE_DEPENDS $<BUILD_INTERFACE:Boost::headers> spdlog::spdlog
+  PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> $<BUILD_INTERFACE:Boost::headers> spdlog::spdlog
   HEADERS
     include/bulwark/supervision/actor_child.hpp
     include/bulwark/supervision/distributed_child.hpp

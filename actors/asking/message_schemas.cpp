@@ -7,6 +7,7 @@
 
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/known_schemas.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "encoded_value.hpp"
 #include "runtime/elements.hpp"
 #include "runtime/message_types.hpp"
@@ -35,11 +36,21 @@ codec_registry& codecs() {
   return registry;
 }
 
+std::string portable_type_name(std::string name) {
+  if (is_simulated()) return simulated_process::current->portable_type_name(std::move(name));
+  return name;
+}
+
+bool has_portable_name(const std::string& type, const std::string& name) {
+  if (is_simulated()) return portable_type_name(type) == name;
+  return type == name;
+}
+
 caf::message encode_value(caf::actor_system& system, const caf::message& content, std::size_t index) {
   const auto* found = codecs().find([&](const auto& entry) { return entry.second.matches(content, index); });
   if (!found) return value_at(content, index);
   const auto& [type, codec] = *found;
-  encoded_value value{type, codec.schema()->schema()};
+  encoded_value value{portable_type_name(type), codec.schema()->schema()};
   detail::form_writer out{value.bytes, &system, attach_schemas};
   if (!codec.write(out, content, index)) throw schema_error{"a " + type + " cannot be encoded"};
   return caf::make_message(std::move(value));
@@ -48,7 +59,8 @@ caf::message encode_value(caf::actor_system& system, const caf::message& content
 caf::message decode_value(caf::actor_system& system, const caf::message& content, std::size_t index) {
   if (!content.match_element<encoded_value>(index)) return value_at(content, index);
   const auto& value = content.get_as<encoded_value>(index);
-  const auto* found = codecs().find([&](const auto& entry) { return entry.first == value.type; });
+  const auto* found =
+      codecs().find([&](const auto& entry) { return has_portable_name(entry.first, value.type); });
   if (!found)
     throw schema_error{"the message type " + value.type + " is unknown to the release that received it"};
   const auto& own = *found->second.schema();
@@ -98,7 +110,7 @@ std::uint64_t message_schemas_fingerprint() {
   std::string summary;
   const std::shared_lock guard{codecs().mutex};
   for (const auto& [type, codec] : codecs().by_type)
-    summary += type + ' ' + std::to_string(codec.schema()->fingerprint());
+    summary += portable_type_name(type) + ' ' + std::to_string(codec.schema()->fingerprint());
   return stable_hash_of(summary) | 1;
 }
 
@@ -110,6 +122,8 @@ caf::message resolve_schemas(caf::actor_system& system, const caf::message& cont
   return convert_values(system, content, decode_value);
 }
 
-std::string message_type_names(const caf::message& content) { return types_text(content); }
+std::string message_type_names(const caf::message& content) {
+  return portable_type_name(types_text(content));
+}
 
 }  // namespace bulwark

@@ -7,6 +7,7 @@
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/core/complaint_log.hpp"
 #include "bulwark/actors/core/one_line.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark {
@@ -18,20 +19,14 @@ struct warning_limiter {
   complaint_log log;
 };
 
-/// The limiter is never destroyed, because threads may still log while the process exits.
-warning_limiter& process_warning_limiter() {
-  static auto& limiter = *new warning_limiter;
-  return limiter;
-}
-
 }  // namespace
 
 void complain(const std::string& topic, const std::string& text) {
   std::optional<std::uint64_t> suppressed;
   {
-    auto& limiter = process_warning_limiter();
+    auto& limiter = process_local<warning_limiter>();
     const std::lock_guard guard{limiter.mutex};
-    suppressed = limiter.log.note(topic, std::chrono::steady_clock::now());
+    suppressed = limiter.log.note(topic, steady_now());
   }
   if (!suppressed) return;
   if (*suppressed == 0)

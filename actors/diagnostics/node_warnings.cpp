@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "bulwark/actors/simulated_process.hpp"
+
 namespace bulwark {
 
 bool node_warnings::warn(node_warning warning) {
@@ -26,10 +28,6 @@ std::vector<node_warning> node_warnings::all() const {
   return list;
 }
 
-node_warnings& process_warnings() {
-  // It is never destroyed, because threads may still warn while the process exits.
-  static auto& warnings = *new node_warnings;
-  return warnings;
-}
+node_warnings& process_warnings() { return process_local<node_warnings>(); }
 
 }  // namespace bulwark

@@ -5,6 +5,8 @@
 #include <mutex>
 #include <utility>
 
+#include "bulwark/actors/simulated_process.hpp"
+
 namespace bulwark {
 namespace {
 
@@ -13,22 +15,16 @@ struct published_samples {
   std::map<std::string, std::vector<metric_sample>> by_part;
 };
 
-/// It is never destroyed, because threads may still publish while the process exits.
-published_samples& samples_of_process() {
-  static auto& published = *new published_samples;
-  return published;
-}
-
 }  // namespace
 
 void publish_part_metrics(const std::string& part, std::vector<metric_sample> samples) {
-  auto& published = samples_of_process();
+  auto& published = process_local<published_samples>();
   const std::lock_guard guard{published.mutex};
   published.by_part[part] = std::move(samples);
 }
 
 std::vector<metric_sample> part_metrics() {
-  auto& published = samples_of_process();
+  auto& published = process_local<published_samples>();
   std::vector<metric_sample> result;
   const std::lock_guard guard{published.mutex};
   for (const auto& [part, samples] : published.by_part)

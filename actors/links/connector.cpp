@@ -3,13 +3,14 @@
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
 #include <memory>
-#include <random>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/peer_directory.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "hello_check.hpp"
 #include "link_failure_log.hpp"
@@ -18,6 +19,7 @@
 #include "links/tcp/tcp_stream.hpp"
 #include "links/tls/tls_stream.hpp"
 #include "runtime/basp.hpp"
+#include "simulated_transport.hpp"
 
 namespace bulwark {
 
@@ -37,6 +39,23 @@ struct end_overdue {
 struct dial_over {
   std::uint32_t peer = 0;
   std::shared_ptr<dialled> outcome;
+};
+
+/// Replaces dial_over in a test cluster.
+struct simulated_dial_over {
+  std::uint32_t peer = 0;
+  simulated_dial outcome;
+};
+
+/// Keeps the means to close a connection that CAF has taken over.
+struct connection_closer {
+  tcp_socket socket{};
+  std::function<void()> shut_down_simulated{};
+
+  void shut_down() {
+    socket.shut_down();
+    if (shut_down_simulated) shut_down_simulated();
+  }
 };
 
 /// A TLS handshake with a peer that was dialled is over.
@@ -59,6 +78,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::dial_now)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::dial_over)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::end_overdue)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::hands_shaken)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::simulated_dial_over)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::vouched_hello)
 
 namespace bulwark {
@@ -82,10 +102,8 @@ constexpr duration end_timeout = std::chrono::seconds{1};
 class connector final : public system_actor {
  public:
   connector(caf::actor_config& config, connector_options options)
-      : system_actor{config},
-        options_{std::move(options)},
-        random_{std::random_device{}()},
-        dialler_{{.connect_timeout = options_.connect_timeout}} {
+      : system_actor{config}, options_{std::move(options)}, random_{random_bits()} {
+    if (!simulated_) dialler_.emplace(tcp_dialler_options{.connect_timeout = options_.connect_timeout});
     follow_peers();
   }
 
@@ -101,6 +119,7 @@ class connector final : public system_actor {
             },
             [this](const dial_now& due) { connect(due.peer); },
             [this](dial_over& over) { connected(over.peer, std::move(*over.outcome)); },
+            [this](const simulated_dial_over& over) { connected(over.peer, over.outcome); },
             [this](const end_overdue& late) {
               if (auto* to = find(late.peer); to && to->ending) ended(late.peer, *to);
             },
@@ -121,14 +140,14 @@ class connector final : public system_actor {
   struct route {
     backoff delays;
     peer_address address;
-    caf::actor requester{};    ///< the link that wants the door
-    bool under_way = false;    ///< a dial is due or in progress
-    tcp_socket connection{};   ///< that CAF was given
-    caf::actor_addr door{};    ///< reached through it
-    bool ending = false;       ///< its end is awaited
-    bool delayed = false;      ///< the last dial came to nothing
-    std::size_t answered = 0;  ///< which of the addresses of its name took the last dial
-    std::size_t first = 0;     ///< with which of them the next dial begins
+    caf::actor requester{};          ///< the link that wants the door
+    bool under_way = false;          ///< a dial is due or in progress
+    connection_closer connection{};  ///< that CAF was given
+    caf::actor_addr door{};          ///< reached through it
+    bool ending = false;             ///< its end is awaited
+    bool delayed = false;            ///< the last dial came to nothing
+    std::size_t answered = 0;        ///< which of the addresses of its name took the last dial
+    std::size_t first = 0;           ///< with which of them the next dial begins
   };
 
   route* find(std::uint32_t peer) {
@@ -195,19 +214,35 @@ class connector final : public system_actor {
     delayed_send(this, delay, dial_now{peer});
   }
 
+  void connect_simulated(std::uint32_t peer) {
+    const auto report = [self = address(), peer](simulated_dial outcome) {
+      if (const auto alive = caf::actor_cast<caf::actor>(self))
+        caf::anon_send(alive, simulated_dial_over{peer, std::move(outcome)});
+    };
+    if (const auto* to = find(peer)) simulated_->dial(to->address, options_.connect_timeout, report);
+  }
+
+  void connected(std::uint32_t peer, const simulated_dial& outcome) {
+    if (!find(peer)) return;
+    if (!outcome.problem.empty()) return failed(peer, outcome.problem);
+    find(peer)->connection.shut_down_simulated = outcome.shut_down;
+    hand_over(peer, outcome.connection, std::make_shared<std::string>());
+  }
+
   void connect(std::uint32_t peer) {
+    if (simulated_) return connect_simulated(peer);
     auto report = [self = caf::actor_cast<caf::actor_addr>(this), peer](dialled outcome) {
       if (const auto alive = caf::actor_cast<caf::actor>(self))
         caf::anon_send(alive, dial_over{peer, std::make_shared<dialled>(std::move(outcome))});
     };
-    if (const auto* to = find(peer)) dialler_.dial(to->address, to->first, std::move(report));
+    if (const auto* to = find(peer)) dialler_->dial(to->address, to->first, std::move(report));
   }
 
   void connected(std::uint32_t peer, dialled outcome) {
     if (!find(peer)) return;
     auto& to = *find(peer);
     auto [socket, problem, answered] = std::move(outcome);
-    if (problem.empty() && !(to.connection = socket.duplicate())) problem = "out of file descriptors";
+    if (problem.empty() && !(to.connection.socket = socket.duplicate())) problem = "out of file descriptors";
     if (!problem.empty()) return failed(peer, problem);
     // Who listens there may be somebody else: then the next address of the name has its turn.
     to.answered = answered;
@@ -304,12 +339,14 @@ class connector final : public system_actor {
   random_stream random_;
   std::map<std::uint32_t, route> routes_;
   link_failure_log troubles_;
-  tcp_dialler dialler_;
+  simulated_transport* const simulated_ = simulated_transport_of(system());
+  std::optional<tcp_dialler> dialler_;
 };
 
 }  // namespace
 
 caf::actor spawn_connector(caf::actor_system& system, connector_options options) {
+  if (is_simulated()) return system.spawn<connector>(std::move(options));
   return system.spawn<connector, caf::detached>(std::move(options));
 }
 

@@ -13,6 +13,7 @@
 #include "links/tcp/tcp_stream.hpp"
 #include "links/tls/tls_stream.hpp"
 #include "runtime/basp.hpp"
+#include "simulated_transport.hpp"
 
 namespace bulwark {
 
@@ -52,6 +53,10 @@ void close_with(const caf::actor& connector, const caf::actor& basp, std::uint16
 
 std::uint16_t open_door(caf::actor_system& system, const caf::actor& connector, const std::string& host,
                         std::uint16_t port, const std::shared_ptr<tls_endpoint>& tls) {
+  if (auto* const simulated = simulated_transport_of(system)) {
+    simulated->listen(connector, port);
+    return port;
+  }
   await_closed_doors(system);
   auto listener = listen(host, port);
   const auto opened = listener.port();

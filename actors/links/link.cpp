@@ -4,7 +4,6 @@
 #include <caf/all.hpp>
 #include <caf/io/middleman.hpp>
 #include <memory>
-#include <random>
 #include <utility>
 
 #include "bulwark/actors/core/invariant.hpp"
@@ -12,6 +11,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "guarded_peer.hpp"
@@ -65,15 +65,10 @@ namespace bulwark {
 
 namespace {
 
-std::uint64_t random_seed() {
-  std::random_device source;
-  return std::uint64_t{source()} << 32 | source();
-}
-
 /// In the network's thread: it runs what packets set in motion, once it is through with those that are there.
 void run_with_the_network(caf::actor_system& system) {
   thread_local std::unique_ptr<own_turn> turn;
-  if (turn) return;
+  if (turn || is_simulated()) return;
   turn = std::make_unique<own_turn>(system);
   system.middleman().backend().post([] { turn.reset(); });
 }
@@ -86,7 +81,7 @@ void run_with_the_network(caf::actor_system& system) {
 class link final : public system_actor {
  public:
   link(caf::actor_config& config, link_options options)
-      : system_actor{config}, options_{std::move(options)}, traffic_{options_}, random_{random_seed()} {
+      : system_actor{config}, options_{std::move(options)}, traffic_{options_}, random_{random_bits()} {
     report_.peer = options_.peer;
   }
 

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "router_hub.hpp"
 
-#include <random>
-
 #include "brought_message.hpp"
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "router_control.hpp"
 #include "runtime/element_in_hand.hpp"
 
@@ -34,7 +33,7 @@ router_hub::router_hub(caf::actor_system& system, router_options options)
       chooser_{make_chooser(options_.policy)},
       kind_{options_.policy.kind},
       line_{options_.rules.bounds},
-      pending_{std::random_device{}()} {
+      pending_{static_cast<std::uint32_t>(random_bits())} {
   const auto& bounds = options_.rules.bounds;
   signals_->judges = options_.rules.ejection.failures > 0;
   signals_->bounded = bounds.per_worker > 0 || bounds.in_flight > 0;

@@ -6,6 +6,7 @@
 
 #include "bulwark/actors/core/choosers.hpp"
 #include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "worker_slot.hpp"
 
 namespace bulwark {
@@ -86,6 +87,7 @@ namespace {
 
 /// Each thread has numbers of its own: no cache line to share, and no two threads that go in step.
 std::uint64_t next_ticket() noexcept {
+  if (is_simulated()) return simulated_process::current->next_random();
   static std::atomic<std::uint64_t> threads{1};
   static constinit thread_local std::uint64_t ticket = 0;
   if (ticket == 0) ticket = threads.fetch_add(1, std::memory_order_relaxed) << 40;

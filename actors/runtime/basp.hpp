@@ -18,6 +18,11 @@ namespace bulwark {
 /// The buffer type of CAF's connections.
 using network_bytes = std::remove_reference_t<decltype(std::declval<caf::io::scribe&>().wr_buf())>;
 
+struct node_config_options;
+
+/// Configures the connections of CAF as a node needs them.
+void set_network_options(caf::actor_system_config& config, const node_config_options& options);
+
 /// Returns the CAF actor that manages connections between nodes.
 [[nodiscard]] caf::actor basp_of(caf::actor_system& system);
 

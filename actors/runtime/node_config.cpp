@@ -6,11 +6,20 @@
 #include <caf/io/all.hpp>
 #include <thread>
 
+#include "basp.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "node_scheduler.hpp"
 
 namespace bulwark {
+
+void set_network_options(caf::actor_system_config& config, const node_config_options& options) {
+  set_option(config, "middleman.heartbeat-interval", caf::timespan{options.connection_interval});
+  set_option(config, "middleman.connection-timeout", caf::timespan{options.connection_timeout});
+  // Messages are small: to read one where it arrives takes less than to hand it to another thread.
+  set_option(config, "middleman.workers", std::size_t{0});
+  set_option(config, "middleman.enable-automatic-connections", false);
+}
 
 node_config::node_config(const node_config_options& options) {
   load<caf::io::middleman>();
@@ -22,11 +31,7 @@ node_config::node_config(const node_config_options& options) {
   caf::put(content, spare_threads_setting, options.spare_threads);
   // Without a limit one actor that feeds itself starves all others.
   set_option(*this, "scheduler.max-throughput", options.throughput);
-  set_option(*this, "middleman.heartbeat-interval", caf::timespan{options.connection_interval});
-  set_option(*this, "middleman.connection-timeout", caf::timespan{options.connection_timeout});
-  // Messages are small: to read one where it arrives takes less than to hand it to another thread.
-  set_option(*this, "middleman.workers", std::size_t{0});
-  set_option(*this, "middleman.enable-automatic-connections", false);
+  set_network_options(*this, options);
   add_actors_messages(*this);
   add_link_messages(*this);
 }

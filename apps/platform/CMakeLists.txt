@@ -241,6 +241,7 @@ bulwark_library(parts
     frontends/http_routes.cpp
     frontends/json_text.cpp
     frontends/line_front.cpp
+    frontends/simulated_front.cpp
     frontends/stored_responses.cpp
     frontends/unknown_fields.cpp
     parts/job_admin.cpp

@@ -2,6 +2,7 @@
 # Durable jobs and keyed services, which are clients of replicated<T>.
 bulwark_library(durable
   DEPENDS bulwark::consensus
+  PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix>
   PCH <caf/all.hpp>
   HEADERS
     include/bulwark/consensus/ask_once.hpp

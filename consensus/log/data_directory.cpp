@@ -21,6 +21,7 @@
 #include "checked_text.hpp"
 #include "disk_identity_store.hpp"
 #include "log_files.hpp"
+#include "simulated_files.hpp"
 
 namespace bulwark::consensus {
 namespace {
@@ -69,8 +70,8 @@ data_directory::data_directory(std::filesystem::path path, data_identity identit
     throw log_failure{log_error::foreign, "a cluster id must have 1 to 255 printable characters"};
   try {
     system_files().create_directories(path_);
-    lock();
-    const bool had_identity = std::filesystem::exists(path_ / "identity");
+    if (!simulated_disk_of_process()) lock();
+    const bool had_identity = path_exists(path_ / "identity");
     if (had_identity) check_identity(identity);
     // Whoever finds an identity without the book of a log knows that there was a log: so the book comes
     // first.
@@ -161,7 +162,7 @@ void data_directory::write_identity(const data_identity& identity) const {
 
 void data_directory::read_lost() {
   const auto file_path = path_ / lost_name;
-  if (!std::filesystem::exists(file_path)) return;
+  if (!path_exists(file_path)) return;
   const auto text = read_all(*system_files().open(file_path, open_mode::read));
   std::istringstream lines{text};
   const auto next_number = [&lines](const std::string& key) {

@@ -14,6 +14,7 @@
 #include "checked_text.hpp"
 #include "log_files.hpp"
 #include "random_not_zero.hpp"
+#include "simulated_files.hpp"
 
 namespace bulwark::consensus {
 namespace {
@@ -74,7 +75,7 @@ own_disk new_disk(disk_standing standing) { return {disk_id{random_not_zero()}, 
 }  // namespace
 
 bool has_log(const std::filesystem::path& log_directory) {
-  if (!std::filesystem::exists(log_directory)) return false;
+  if (!path_exists(log_directory)) return false;
   const auto names = system_files().list(log_directory);
   return std::ranges::any_of(names, [](const std::string& name) {
     return name.ends_with(".log") || name.ends_with(".snap") || name == "beginning";
@@ -85,7 +86,7 @@ void disk_identity_store::begin(const std::filesystem::path& log_directory, earl
   const auto file = log_directory / disk_file_name;
   const bool log_exists = has_log(log_directory);
   try {
-    if (std::filesystem::exists(file)) {
+    if (path_exists(file)) {
       if (!log_exists && disk_identity_store{file}.now().standing == disk_standing::sound)
         write_whole(file, encode_disk_file(new_disk(disk_standing::forgot)));
       return;
@@ -106,7 +107,7 @@ void disk_identity_store::begin(const std::filesystem::path& log_directory, earl
 
 std::shared_ptr<disk_identity_store> disk_identity_store::open(const std::filesystem::path& log_directory) {
   const auto file = log_directory / disk_file_name;
-  return std::filesystem::exists(file) ? std::make_shared<disk_identity_store>(file) : nullptr;
+  return path_exists(file) ? std::make_shared<disk_identity_store>(file) : nullptr;
 }
 
 disk_identity_store::disk_identity_store(std::filesystem::path file) : file_{std::move(file)} {

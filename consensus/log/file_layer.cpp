@@ -11,6 +11,7 @@
 
 #include "bulwark/actors/errno_error.hpp"
 #include "overwritten_file.hpp"
+#include "simulated_files.hpp"
 
 namespace bulwark::consensus {
 namespace {
@@ -107,6 +108,7 @@ class system_file_layer final : public file_layer {
 }  // namespace
 
 file_layer& system_files() {
+  if (auto* const disk = simulated_disk_of_process()) return *disk;
   static system_file_layer layer;
   return layer;
 }

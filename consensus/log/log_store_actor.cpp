@@ -49,7 +49,8 @@ class log_store_actor final : public actor_base {
   const char* name() const override { return "bulwark.log"; }
 
   caf::behavior make_behavior() override {
-    in_use_ = std::unique_lock{*options_.in_use};
+    in_use_ = std::unique_lock{*options_.in_use, std::defer_lock};
+    if (options_.detached) in_use_.lock();
     set_down_handler([this](caf::down_msg& down) {
       if (down.reason && down.reason != caf::exit_reason::user_shutdown) quit(std::move(down.reason));
     });
@@ -84,6 +85,8 @@ class log_store_actor final : public actor_base {
   /// What it does once the store is open, or until it is. Without room it waits: a restart would find no
   /// more, and who asks something meanwhile is answered later.
   caf::behavior open() {
+    // Without a thread of its own, waiting for the lock would keep the previous log from releasing it.
+    if (!in_use_ && !in_use_.try_lock()) return open_after(std::chrono::milliseconds{1});
     try {
       store_ = std::make_shared<shared_log_store>(options_.open());
     } catch (const log_failure& failure) {
@@ -92,9 +95,7 @@ class log_store_actor final : public actor_base {
         return {};
       }
       disk_->log_unwritable(failure);
-      keep_unknown_messages();
-      delayed_send(this, options_.retry, open_now{});
-      return {[this](open_now) { become(open()); }};
+      return open_after(options_.retry);
     }
     refuse_unknown_messages();
     snapshots_.open(store_);
@@ -102,6 +103,12 @@ class log_store_actor final : public actor_base {
     disk_->log_writable(store_->directory());
     if (options_.on_ready) options_.on_ready();
     return serving();
+  }
+
+  caf::behavior open_after(duration delay) {
+    keep_unknown_messages();
+    delayed_send(this, delay, open_now{});
+    return {[this](open_now) { become(open()); }};
   }
 
   caf::behavior serving() {

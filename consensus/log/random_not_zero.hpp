@@ -2,14 +2,11 @@
 #pragma once
 
 #include <cstdint>
-#include <random>
+
+#include "bulwark/actors/simulated_process.hpp"
 
 namespace bulwark::consensus {
 
-inline std::uint64_t random_not_zero() {
-  std::random_device source;
-  const auto high = std::uint64_t{source()};
-  return (high << 32 | source()) | 1;
-}
+inline std::uint64_t random_not_zero() { return random_bits() | 1; }
 
 }  // namespace bulwark::consensus

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <chrono>
-#include <random>
 #include <utility>
 
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/sync_times.hpp"
 #include "log_files.hpp"
 
@@ -80,7 +80,7 @@ segment_header segment_writer::new_header(std::uint64_t number, std::uint64_t ca
           number,
           next_sequence_,
           capacity,
-          std::random_device{}()};
+          static_cast<std::uint32_t>(random_bits())};
 }
 
 /// Makes the spare file the active segment. Its new name is not durable yet.

@@ -5,12 +5,12 @@
 #include <caf/all.hpp>
 #include <future>
 #include <optional>
-#include <random>
 #include <utility>
 
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/group_machine.hpp"
@@ -79,7 +79,7 @@ class membership_actor final : public system_actor {
   [[nodiscard]] node_life life() const { return {options_.self, options_.board->incarnation()}; }
 
   void begin_life() {
-    observer_.emplace(suspicion_options{}, life(), std::random_device{}());
+    observer_.emplace(suspicion_options{}, life(), random_bits());
     said_.reset();
   }
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/file_log_store.hpp"
@@ -26,6 +27,9 @@ namespace bulwark::consensus {
 using namespace std::chrono_literals;
 
 namespace {
+
+/// Small segments start quickly, and let short tests fill several.
+constexpr std::uint64_t simulated_segment_bytes = 64u << 10;
 
 /// Between two tries to hand the leadership over.
 constexpr auto look_again = 10ms;
@@ -106,8 +110,12 @@ child links_branch(const caf::actor& connector, connector_options dialling,
 std::vector<child> replica_children(const caf::actor& log, const caf::actor& replica,
                                     std::filesystem::path log_directory, const std::string& cluster,
                                     replica_actor_options settings) {
-  const file_log_options files{
+  file_log_options files{
       .directory = std::move(log_directory), .cluster = cluster, .node = settings.core.self};
+  if (is_simulated()) {
+    files.segment_bytes = simulated_segment_bytes;
+    files.background = false;
+  }
   settings.log = log;
   if (!settings.disk) settings.disk = disk_identity_store::open(files.directory);
   return {log_child(log, [files] { return std::make_unique<file_log_store>(files); }),

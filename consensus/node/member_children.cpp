@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/supervision/messages.hpp"
@@ -73,6 +74,7 @@ child log_child(const caf::actor& ref, std::function<std::unique_ptr<log_store>(
                              ready_report report{supervisor};
                              log_store_actor_options one{.open = open, .on_ready = report.callback()};
                              one.in_use = in_use;
+                             one.detached = !is_simulated();
                              return report.born(spawn_log_store(system, std::move(one)));
                            });
   made.reports_ready = true;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/supervision/messages.hpp"
@@ -35,6 +36,23 @@ peer_list make_peer_list(caf::actor_system& system, const std::map<std::uint32_t
   return list;
 }
 
+/// Blocks until the link has stopped, except in a test cluster, whose only thread must keep running.
+void stop_link(const caf::actor& branch, std::uint32_t peer, const std::function<void()>& on_stopped) {
+  constexpr std::chrono::seconds timeout{10};
+  const terminate_child request{link_name(peer)};
+  const auto on_reply = [on_stopped](caf::ok_atom) { on_stopped(); };
+  const auto on_error = [on_stopped](const caf::error&) { on_stopped(); };
+  if (is_simulated()) {
+    const auto send_request = [=](caf::event_based_actor* self, const caf::actor& receiver) {
+      self->request(receiver, timeout, request).then(on_reply, on_error);
+    };
+    branch->home_system().spawn(send_request, branch);
+    return;
+  }
+  caf::scoped_actor self{branch->home_system()};
+  self->request(branch, timeout, request).receive(on_reply, on_error);
+}
+
 }  // namespace
 
 node_assembly::node_assembly(caf::actor_system& system, node_identity self,
@@ -46,7 +64,8 @@ node_assembly::node_assembly(caf::actor_system& system, node_identity self,
       connector_options_{
           .self = std::move(self), .addresses = {}, .links = {}, .tls = std::move(tls), .book = directory_} {
   if (!log_directory.empty()) disk_ = disk_identity_store::open(log_directory);
-  if (disk_)
+  // The guard has a thread of its own, and simulated disks cannot be copied.
+  if (disk_ && !is_simulated())
     guard_ = std::make_shared<identity_guard>(connector_options_.self, disk_, log_directory,
                                               std::move(architecture));
   connector_options_.guard = guard_;
@@ -106,13 +125,12 @@ void node_assembly::set_peers(const std::map<std::uint32_t, peer_address>& wante
                                                     link)});
   for (const auto& [peer, link] : previous->links) {
     if (wanted.contains(peer)) continue;
-    caf::scoped_actor self{system_};
-    self->request(links_, std::chrono::seconds{10}, terminate_child{link_name(peer)})
-        .receive([](caf::ok_atom) {}, [](const caf::error&) {});
-    caf::anon_send(links_, delete_child{link_name(peer)});
-    close(link, caf::exit_reason::normal);
-    for (const auto& subscriber : subscribers) caf::anon_send(subscriber, peer_link_state{peer, false});
-    caf::anon_send(gateway, peer_link_state{peer, false});
+    stop_link(links_, peer, [branch = links_, peer = peer, link = link, subscribers, gateway] {
+      caf::anon_send(branch, delete_child{link_name(peer)});
+      close(link, caf::exit_reason::normal);
+      for (const auto& subscriber : subscribers) caf::anon_send(subscriber, peer_link_state{peer, false});
+      caf::anon_send(gateway, peer_link_state{peer, false});
+    });
   }
 }
 

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
@@ -160,7 +161,7 @@ struct node_branches::impl {
                           // before.
                           const auto known = settings.book->latest();
                           for (const auto& [peer, link] : known->links) where.set_anomalous(peer, false);
-                          shown->begin_hearing(std::chrono::steady_clock::now());
+                          shown->begin_hearing(steady_now());
                           return spawn_heartbeat_monitor(sys, settings);
                         });
   }
@@ -172,8 +173,7 @@ struct node_branches::impl {
       const auto measured = measure();
       const auto group = shown->latest();
       const auto known = group ? group->children().reported_load({node, shown->incarnation()}) : 0;
-      const auto word =
-          report.step(load_permille(measured.cpu_permille, cores), known, std::chrono::steady_clock::now());
+      const auto word = report.step(load_permille(measured.cpu_permille, cores), known, steady_now());
       if (word) report_node_load(where, *word);
       return measured;
     };

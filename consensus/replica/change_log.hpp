@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 
@@ -8,6 +9,7 @@
 namespace bulwark::consensus {
 
 inline void log_change(node_id self, const leader_changed& change) {
+  if (is_simulated()) simulated_process::current->on_leader_changed(number(change.leader.node));
   spdlog::info("replica {}: follows {}", to_string(self),
                change.leader == ballot{} ? "no leader" : to_string(change.leader));
 }

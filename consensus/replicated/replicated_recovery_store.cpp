@@ -13,6 +13,7 @@
 #include <thread>
 #include <variant>
 
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/replicated.hpp"
 
 namespace bulwark::consensus {
@@ -196,6 +197,10 @@ class replicated_recovery_store final : public recovery_store {
 
 std::shared_ptr<recovery_store> make_replicated_recovery_store(caf::actor_system& system, caf::actor service,
                                                                std::string shelf, duration patience) {
+  if (is_simulated())
+    throw std::logic_error{
+        "a replicated recovery store blocks, so it cannot run in a test cluster; use "
+        "make_memory_recovery_store() there"};
   return std::make_shared<replicated_recovery_store>(system, std::move(service), std::move(shelf), patience);
 }
 

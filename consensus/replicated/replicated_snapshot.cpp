@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/state_pieces.hpp"
 #include "bulwark/consensus/core/wire.hpp"
@@ -90,10 +91,10 @@ std::optional<bytes> replicated_machine_base::save() const {
 
 std::unique_ptr<state_cursor> replicated_machine_base::begin_save() {
   if (!baseline_) {
-    const auto start = std::chrono::steady_clock::now();
+    const auto start = steady_now();
     auto cursor = state_machine::begin_save();
     report_save_time(std::string{own_forms().state().type},
-                     std::chrono::floor<std::chrono::milliseconds>(std::chrono::steady_clock::now() - start));
+                     std::chrono::floor<std::chrono::milliseconds>(steady_now() - start));
     return cursor;
   }
   auto header = save_header();

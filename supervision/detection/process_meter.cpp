@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/supervision/core/mailbox_age.hpp"
 
 namespace bulwark {
@@ -40,6 +41,7 @@ std::uint64_t resident_kib() {
 
 vitals process_meter::measure(instant now) {
   vitals result;
+  if (is_simulated()) return result;
   rusage used{};
   ::getrusage(RUSAGE_SELF, &used);
   const auto cpu = cpu_us_of(used);
@@ -61,7 +63,7 @@ std::function<vitals()> measured_load(std::vector<caf::actor> main_actors) {
   std::vector<watched_actor> all;
   for (auto& one : main_actors) all.push_back({std::move(one), {}});
   return [meter = process_meter{}, watched = std::move(all)]() mutable {
-    const auto now = std::chrono::steady_clock::now();
+    const auto now = steady_now();
     auto measured = meter.measure(now);
     std::int64_t waiting = 0;
     duration oldest{};

@@ -30,6 +30,7 @@
 #include "net/slow_port.hpp"
 #include "node/branch_options.hpp"
 #include "node/control.hpp"
+#include "node/drain_times.hpp"
 #include "node/process_end.hpp"
 #include "node/release_roles.hpp"
 #include "parts/part_operations.hpp"
@@ -44,9 +45,6 @@ namespace {
 
 /// The maximum number of roles of a member.
 constexpr std::size_t roles_max = 16;
-
-/// For the application to stop before the node leaves its group.
-constexpr auto app_stop_patience = 2s;
 
 }  // namespace
 
@@ -239,7 +237,7 @@ std::string node_tree::resp() const { return impl_->primary->address(); }
 void node_tree::leave(duration patience) {
   if (impl_->parts.app->children) {
     caf::scoped_actor self{impl_->system};
-    self->request(impl_->root, app_stop_patience, terminate_child{"app"})
+    self->request(impl_->root, app_stop_timeout, terminate_child{"app"})
         .receive([](caf::ok_atom) {}, [](const caf::error&) {});  // then it is stopped with the tree
   }
   impl_->branches.leave(patience);

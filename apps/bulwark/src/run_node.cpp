@@ -30,6 +30,7 @@
 #include "enrollment/enrol.hpp"
 #include "enrollment/local_registry.hpp"
 #include "node/architecture.hpp"
+#include "node/drain_times.hpp"
 #include "node/logging.hpp"
 #include "node/option_parser.hpp"
 #include "node/process_end.hpp"
@@ -52,18 +53,8 @@ using node::exit_usage;
 /// Events of the tree that can be asked for.
 constexpr std::size_t events_kept = 1000;
 
-/// How long a node that ends waits for the group to hear of it: when all nodes end, the last ones wait in
-/// vain.
-constexpr auto leave_patience = 300ms;
-
-/// What a node served goes on for so long after others have taken over, for those who use it in this process.
-constexpr auto hand_over_grace = 1s;
-
 /// Who has just been told that the node is ready still gets in.
 constexpr auto ready_grace = 100ms;
-
-/// For the whole tree to stop; who has not by then is left behind.
-constexpr std::uint32_t stop_limit_ms = 4000;
 
 /// Tells the main thread that the tree has ended, or got ready.
 constexpr int signal_ended = SIGUSR1;
@@ -217,6 +208,7 @@ class node_run {
     };
   }
 
+  /// A test cluster repeats these steps without blocking, in tests/kit/cluster/process/graceful_stop.cpp.
   int stop(int signal) {
     spdlog::info("got {}; drains for at most {} ms", strsignal(signal), options_.drain.count());
     node::notify_service_manager("STOPPING=1");
@@ -233,15 +225,15 @@ class node_run {
       rest_for(2ms);
     tree_->drain_services();
     while (!tree_->is_relieved() && clock::now() < drained_by) rest_for(10ms);
-    if (app_.children && tree_->has_successor()) rest_for(hand_over_grace);
+    if (app_.children && tree_->has_successor()) rest_for(node::hand_over_grace);
     while (before == node::node_phase::up && clock::now() < open_until) rest_for(2ms);
     // Last: a client that knows no other address misses the node from here on until it is started again.
     tree_->drain_clients();
     const auto parted_by = std::max(drained_by, clock::now() + std::min<clock::duration>(options_.drain, 1s));
     while (tree_->connections() > 0 && clock::now() < parted_by) rest_for(2ms);
-    tree_->leave(leave_patience);
+    tree_->leave(node::leave_timeout);
     // One child that does not stop must not keep the others from it.
-    caf::anon_send(tree_->root(), stop_tree{stop_limit_ms});
+    caf::anon_send(tree_->root(), stop_tree{node::tree_stop_timeout_ms});
     const auto stopped_by = clock::now() + options_.drain + 5s;
     while (!has_ended_) {
       const int got = await_signal(signals_, stopped_by);

@@ -11,6 +11,7 @@
 #include <stdexcept>
 #include <vector>
 
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 
 namespace bulwark::fronts {
@@ -148,8 +149,9 @@ void server::run_in_actor(std::function<void(service_actor*)> task) {
 }
 
 application_part front_part(const std::string& name, const std::shared_ptr<front_options>& options,
-                            std::function<connection_factory(const services&)> make_factory) {
-  const auto children = [name, options, make_factory = std::move(make_factory)](const services& node) {
+                            std::function<protocol(const services&)> make_protocol) {
+  const auto children = [name, options, make_protocol = std::move(make_protocol)](const services& node) {
+    if (is_simulated()) return std::vector{simulated_front(name, node, make_protocol(node).answer_simulated)};
     if (options->port == 0 && options->base_port == 0) {
       if (options->host != front_options{}.host ||
           !(options->token_file + options->tls_cert + options->tls_key + options->tls_ca +
@@ -162,7 +164,8 @@ application_part front_part(const std::string& name, const std::shared_ptr<front
     child frontend;
     frontend.spec.id = name + "-front";
     frontend.start = [name, options, node, address = listen_address_of(name, *options, node.node()),
-                      factory = make_factory(node)](caf::actor_system& system, const caf::actor&) {
+                      factory = make_protocol(node).make_connection](caf::actor_system& system,
+                                                                     const caf::actor&) {
       auto listener = std::make_shared<server>(*options, address, node, factory);
       spdlog::info("the {} frontend listens on {}:{}", name, options->host, address.port);
       return caf::actor{system.spawn<front_actor>(std::move(listener))};

@@ -12,6 +12,7 @@
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/parts/front_options.hpp"
 #include "net/server.hpp"
+#include "simulated_front.hpp"
 
 namespace bulwark::fronts {
 
@@ -66,14 +67,7 @@ void server::dispatch(net::connection& client, Handler handler, Callback callbac
   // The connection keeps this server alive.
   run_in_actor([this, requester = client.shared_from_this(), handler = std::move(handler),
                 callback = std::move(callback)](service_actor* actor) {
-    const auto task = [&]() -> later<T> {
-      try {
-        return handler();
-      } catch (...) {
-        return error_of_exception(std::current_exception());
-      }
-    }();
-    task.within(options.answer_limit).start(actor, [this, requester, callback](caf::expected<T> result) {
+    guarded_answer<T>(handler, options).start(actor, [this, requester, callback](caf::expected<T> result) {
       post([requester, callback, result = std::move(result)]() mutable {
         if (requester->is_open()) requester->guarded([&] { callback(std::move(result)); });
       });
@@ -97,10 +91,16 @@ class connection : public net::connection {
   server& frontend_;
 };
 
-/// Returns a part with the child "NAME-front" and options such as `--NAME-port`. `make_factory` is called
+/// Serves the clients of one node.
+struct protocol {
+  connection_factory make_connection;
+  request_handler answer_simulated;
+};
+
+/// Returns a part with the child "NAME-front" and options such as `--NAME-port`. `make_protocol` is called
 /// when the node starts.
 [[nodiscard]] application_part front_part(const std::string& name,
                                           const std::shared_ptr<front_options>& options,
-                                          std::function<connection_factory(const services&)> make_factory);
+                                          std::function<protocol(const services&)> make_protocol);
 
 }  // namespace bulwark::fronts

@@ -86,7 +86,7 @@ class routing_connection final : public net::http_connection {
 
 application_part http_front(std::vector<http_offer> offers, front_options options) {
   const auto shared_options = std::make_shared<front_options>(std::move(options));
-  const auto make_factory = [offers = std::move(offers), shared_options](const services& names) {
+  const auto make_protocol = [offers = std::move(offers), shared_options](const services& names) {
     const auto& settings = *shared_options;
     std::vector<http_route> offered_routes;
     for (const auto& offer : offers)
@@ -95,11 +95,17 @@ application_part http_front(std::vector<http_offer> offers, front_options option
     const auto routes = std::make_shared<const http_routes>(
         std::move(offered_routes), cluster::program_name(), names.own_state(given_answers_state().name),
         settings.idempotency, !settings.token_file.empty());
-    return [routes](const std::shared_ptr<fronts::server>& owner, net::tcp::socket socket) {
+    const auto make_connection = [routes](const std::shared_ptr<fronts::server>& owner,
+                                          net::tcp::socket socket) {
       return std::make_shared<routing_connection>(owner, std::move(socket), routes);
     };
+    const auto answer_simulated = [routes, shared_options](const http_request& request) {
+      return fronts::guarded_answer<http_answer>([&] { return routes->answer(request); }, *shared_options)
+          .otherwise(http_routes::failure);
+    };
+    return fronts::protocol{make_connection, answer_simulated};
   };
-  auto part = fronts::front_part("http", shared_options, make_factory);
+  auto part = fronts::front_part("http", shared_options, make_protocol);
   part.options.push_back(bind_option("http-allowed-hosts", shared_options->allowed_hosts,
                                      "comma-separated DNS names that clients may use if there is no token"));
   part.states = {given_answers_state()};

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <charconv>
-#include <random>
 #include <stdexcept>
 #include <utility>
 
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/parts/http_front.hpp"
 
 namespace bulwark {
@@ -26,10 +26,9 @@ std::int64_t number_in_query(const http_call& call, const std::string& name, std
 }
 
 std::string random_job_id() {
-  std::random_device source;
   std::string id;
   while (id.size() < 32)
-    for (std::uint32_t bits = source(), left = 8; left > 0; --left, bits >>= 4)
+    for (std::uint64_t bits = random_bits(), left = 16; left > 0; --left, bits >>= 4)
       id += "0123456789abcdef"[bits & 15];
   return id;
 }

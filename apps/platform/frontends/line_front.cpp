@@ -189,14 +189,20 @@ class line_connection final : public fronts::connection {
 }  // namespace
 
 application_part line_front(line_handler handler, front_options options) {
-  return fronts::front_part(
-      "lines", std::make_shared<front_options>(std::move(options)),
-      [handler = std::move(handler)](const services& names) {
-        return [bound = std::make_shared<const bound_line_handler>(std::bind_front(handler, names))](
-                   const std::shared_ptr<fronts::server>& owner, net::tcp::socket socket) {
-          return std::make_shared<line_connection>(owner, std::move(socket), bound);
-        };
-      });
+  const auto shared_options = std::make_shared<front_options>(std::move(options));
+  const auto make_protocol = [handler = std::move(handler), shared_options](const services& names) {
+    const auto bound = std::make_shared<const bound_line_handler>(std::bind_front(handler, names));
+    const auto make_connection = [bound](const std::shared_ptr<fronts::server>& owner,
+                                         net::tcp::socket socket) {
+      return std::make_shared<line_connection>(owner, std::move(socket), bound);
+    };
+    const auto answer_simulated = [bound, shared_options](const http_request& request) {
+      return fronts::guarded_answer<std::string>([&] { return (*bound)(request.body); }, *shared_options)
+          .then([](const std::string& line) { return http_answer{.body = line}; });
+    };
+    return fronts::protocol{make_connection, answer_simulated};
+  };
+  return fronts::front_part("lines", shared_options, make_protocol);
 }
 
 }  // namespace bulwark

@@ -2,10 +2,10 @@
 #include "stored_responses.hpp"
 
 #include <chrono>
-#include <random>
 
 #include "bulwark/actors/ask.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/large_state.hpp"
 #include "bulwark/consensus/replicated.hpp"
 #include "bulwark/consensus/status_notes.hpp"
@@ -160,8 +160,7 @@ std::unique_ptr<consensus::state_restorer> stored_responses::begin_restore(const
 }
 
 later<http_answer> answer_once(const caf::actor& state, begin_once request, const later<http_answer>& work) {
-  std::random_device source;
-  request.attempt = std::uint64_t{source()} << 32 | source();
+  request.attempt = random_bits();
   request.now_ms = consensus::time_of_day_ms(state->home_system());
   const auto proceed = [=](const given_answer& known) -> later<http_answer> {
     consensus::set_status("http-capacity", consensus::capacity_warning(

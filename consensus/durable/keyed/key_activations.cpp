@@ -7,6 +7,7 @@
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "lease/lease_holder.hpp"
 #include "log/random_not_zero.hpp"
 
@@ -53,7 +54,8 @@ key_activations::key_activations(service_actor& host, keyed_kind kind, permit_pt
       find_host_{std::move(find_host)},
       versions_{kind_.default_state, kind_.options.accepts_new_default},
       // Tests in virtual time must be deterministic.
-      last_request_number_{has_virtual_time(host.home_system()) ? host.id() << 32 : random_not_zero() / 2} {}
+      last_request_number_{has_virtual_time(host.home_system()) && !is_simulated() ? host.id() << 32
+                                                                                   : random_not_zero() / 2} {}
 
 key_activations::key_activation* key_activations::find(const std::string& key) {
   auto& shard = shards_[shard_of(key)];

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/request_outcome.hpp"
@@ -14,6 +15,7 @@
 #include "key_activations.hpp"
 #include "lease/lease_holder.hpp"
 #include "lease_watchdog.hpp"
+#include "served_shards.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -69,6 +71,14 @@ class key_host final : public lease_holder {
       pending.refuse(caf::make_error(caf::sec::request_receiver_down));
     host_on_ = nullptr;
     lease_holder::on_exit();
+  }
+
+  [[nodiscard]] shard_set served_shards() {
+    shard_set shards;
+    if (!activations_ || !permit_->may_act(clock().now())) return shards;
+    for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+      shards[shard] = owns(shard) && !activations_->is_vacating(shard);
+    return shards;
   }
 
  private:
@@ -275,6 +285,11 @@ class key_host final : public lease_holder {
 };
 
 }  // namespace
+
+shard_set served_shards(const caf::actor& host) {
+  auto* const actor = actor_as<key_host>(host);
+  return actor ? actor->served_shards() : shard_set{};
+}
 
 caf::actor spawn_key_host(caf::actor_system& system, node_context node, keyed_kind kind,
                           host_finder host_on) {

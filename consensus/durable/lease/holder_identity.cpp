@@ -6,31 +6,37 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/core/stable_hash.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "log/random_not_zero.hpp"
 
 namespace bulwark::consensus {
 namespace {
 
-constinit std::mutex holder_ids_mutex;
-constinit std::optional<holder_ids> holder_ids_of_process;
+struct process_holder_ids {
+  std::mutex mutex;
+  std::optional<holder_ids> ids;
+};
 
 }  // namespace
 
 void set_process_lock_identity(std::string_view identity) {
   if (identity.empty()) return;
-  const std::lock_guard guard{holder_ids_mutex};
+  auto& process = process_local<process_holder_ids>();
+  const std::lock_guard guard{process.mutex};
   // The stream mixes the hash, so that similar identities differ in their upper bits.
-  holder_ids_of_process.emplace(random_stream::at(stable_hash_of(identity)), random_not_zero());
+  process.ids.emplace(random_stream::at(stable_hash_of(identity)), random_not_zero());
 }
 
 std::uint64_t next_holder_id() {
-  const std::lock_guard guard{holder_ids_mutex};
-  return holder_ids_of_process ? holder_ids_of_process->next() : random_not_zero();
+  auto& process = process_local<process_holder_ids>();
+  const std::lock_guard guard{process.mutex};
+  return process.ids ? process.ids->next() : random_not_zero();
 }
 
 bool is_holder_of_dead_process(std::uint64_t id) {
-  const std::lock_guard guard{holder_ids_mutex};
-  return holder_ids_of_process && holder_ids_of_process->is_of_dead_process(id);
+  auto& process = process_local<process_holder_ids>();
+  const std::lock_guard guard{process.mutex};
+  return process.ids && process.ids->is_of_dead_process(id);
 }
 
 }  // namespace bulwark::consensus

@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/holder_identity.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
@@ -12,8 +13,16 @@
 
 namespace bulwark::consensus {
 
+namespace {
+
+struct suspect_flag {
+  std::shared_ptr<std::atomic<bool>> is_running = std::make_shared<std::atomic<bool>>();
+};
+
+}  // namespace
+
 std::int64_t time_of_day_ms(caf::actor_system& system) {
-  if (!has_virtual_time(system)) return unix_ms();
+  if (!has_virtual_time(system) || is_simulated()) return unix_ms();
   return std::chrono::floor<std::chrono::milliseconds>(system.clock().now().time_since_epoch()).count();
 }
 
@@ -22,7 +31,6 @@ node_context ties_of(const services& names, const std::string& state) {
   if (!found)
     throw std::invalid_argument{"there is no replicated state \"" + state +
                                 "\"; add the part that provides it to the application's parts"};
-  static const auto runs_suspect = std::make_shared<std::atomic<bool>>();
   const auto find_key_host = [names](const std::string& service) {
     if (!names.own_state(keys::state_name(service))) return caf::actor{};
     return names.local(keyed_ref::host_name(service));
@@ -31,7 +39,7 @@ node_context ties_of(const services& names, const std::string& state) {
           std::move(found),
           [names] { return names.is_draining(); },
           [names] { return names.hold_drain(); },
-          runs_suspect,
+          process_local<suspect_flag>().is_running,
           find_key_host};
 }
 
@@ -51,8 +59,9 @@ lease_holder::lease_holder(caf::actor_config& config, node_context node)
 }
 
 void lease_holder::reset_identity() {
-  // Tests in virtual time must be deterministic.
-  const auto holder_id = has_virtual_time(home_system()) ? home_system().next_actor_id() : next_holder_id();
+  // A deterministic_system has no seeded random source.
+  const bool lacks_seed = has_virtual_time(home_system()) && !is_simulated();
+  const auto holder_id = lacks_seed ? home_system().next_actor_id() : next_holder_id();
   identity_ = {holder_id, node_context_.node, 0};
 }
 

@@ -2,11 +2,11 @@
 #include "snapshot_file_writer.hpp"
 
 #include <cstdio>
-#include <random>
 #include <string>
 #include <system_error>
 #include <utility>
 
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/crc32c.hpp"
 #include "log/log_files.hpp"
 
@@ -18,7 +18,7 @@ constexpr std::uint64_t sync_bytes = 2u << 20;
 /// ".5f3a9c01.tmp": one that is given up may go away only after the next has begun, also in another life.
 std::string unfinished_suffix() {
   char suffix[16];
-  std::snprintf(suffix, sizeof suffix, ".%08x.tmp", std::random_device{}());
+  std::snprintf(suffix, sizeof suffix, ".%08x.tmp", static_cast<unsigned>(random_bits()));
   return suffix;
 }
 

@@ -6,10 +6,8 @@
 
 namespace bulwark {
 
-/// Returns the milliseconds since the Unix epoch, by this machine's clock.
-[[nodiscard]] inline std::int64_t unix_ms() {
-  const auto since = std::chrono::system_clock::now().time_since_epoch();
-  return std::chrono::floor<std::chrono::milliseconds>(since).count();
-}
+/// Returns the milliseconds since the Unix epoch, by this machine's clock. In a test cluster, it is the
+/// node's virtual clock.
+[[nodiscard]] std::int64_t unix_ms();
 
 }  // namespace bulwark
