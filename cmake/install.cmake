@@ -53,13 +53,15 @@ install(TARGETS ${libraries} EXPORT bulwark-targets
 set(package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/bulwark")
 install(EXPORT bulwark-targets NAMESPACE bulwark:: DESTINATION "${package_dir}" COMPONENT development)
 
-set(testkit_archive "${CMAKE_INSTALL_LIBDIR}/libbulwark_testkit.a")
-if(TARGET bulwark_testkit)
-  install(TARGETS bulwark_testkit EXPORT bulwark-testkit-targets
-    ARCHIVE COMPONENT development OPTIONAL
-    FILE_SET HEADERS COMPONENT development)
-  install(EXPORT bulwark-testkit-targets NAMESPACE bulwark:: DESTINATION "${package_dir}" COMPONENT development)
-endif()
+foreach(name IN ITEMS testkit test_cluster)
+  set(${name}_archive "${CMAKE_INSTALL_LIBDIR}/libbulwark_${name}.a")
+  if(TARGET bulwark_${name})
+    install(TARGETS bulwark_${name} EXPORT bulwark-${name}-targets
+      ARCHIVE COMPONENT development OPTIONAL
+      FILE_SET HEADERS COMPONENT development)
+    install(EXPORT bulwark-${name}-targets NAMESPACE bulwark:: DESTINATION "${package_dir}" COMPONENT development)
+  endif()
+endforeach()
 
 install(CODE "
   include(\"${PROJECT_SOURCE_DIR}/cmake/internal_headers.cmake\")
@@ -75,7 +77,7 @@ endif()
 list(PREPEND component_names ${main_names})
 list(JOIN component_names " " component_names)
 configure_package_config_file(cmake/bulwarkConfig.cmake.in "${PROJECT_BINARY_DIR}/bulwarkConfig.cmake"
-  INSTALL_DESTINATION "${package_dir}" PATH_VARS testkit_archive NO_SET_AND_CHECK_MACRO NO_CHECK_REQUIRED_COMPONENTS_MACRO)
+  INSTALL_DESTINATION "${package_dir}" PATH_VARS testkit_archive test_cluster_archive NO_SET_AND_CHECK_MACRO NO_CHECK_REQUIRED_COMPONENTS_MACRO)
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/bulwarkConfigVersion.cmake" COMPATIBILITY AnyNewerVersion)
 install(FILES "${PROJECT_BINARY_DIR}/bulwarkConfig.cmake" "${PROJECT_BINARY_DIR}/bulwarkConfigVersion.cmake" cmake/FindCAF.cmake
   DESTINATION "${package_dir}" COMPONENT development)

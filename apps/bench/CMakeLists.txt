@@ -53,3 +53,7 @@ bulwark_use_jemalloc(bulwark-parts)
 find_package(Boost 1.81 REQUIRED)
 bulwark_program(bulwark-plain-http DEPENDS Boost::headers SOURCES parts/plain_http.cpp)
 bulwark_use_jemalloc(bulwark-plain-http)
+
+if(BULWARK_BUILD_TESTS)
+  bulwark_program(bulwark-test-cluster-bench DEPENDS bulwark::test_cluster SOURCES src/test_cluster_main.cpp PCH <caf/all.hpp>)
+endif()

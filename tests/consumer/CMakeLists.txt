@@ -37,6 +37,9 @@ add_executable(market market/main.cpp)
 target_link_libraries(market PRIVATE market_parts)
 add_executable(market_test market/market_test.cpp)
 target_link_libraries(market_test PRIVATE market_parts bulwark::testkit GTest::gtest_main)
+find_package(bulwark REQUIRED COMPONENTS test_cluster)
+add_executable(market_cluster_test market/cluster_test.cpp)
+target_link_libraries(market_cluster_test PRIVATE market_parts bulwark::test_cluster GTest::gtest_main)
 
 # Every header and name of an earlier release is still available.
 file(STRINGS promised_headers.txt promised REGEX "^[^#]")

@@ -26,6 +26,7 @@ bulwark_library(testkit COLD
     src/cluster_matchers.cpp
     src/router_matchers.cpp
     src/slow_child.cpp
+    src/tree_inspection.cpp
     src/witness.cpp
     src/group_matchers.cpp)
 if(BULWARK_CAF_FOUND STREQUAL "0.17")
@@ -35,3 +36,7 @@ else()
 endif()
 # What looks at a supervisor without asking it is no public thing.
 target_include_directories(bulwark_testkit PRIVATE "${PROJECT_SOURCE_DIR}/supervision")
+
+if(TARGET bulwark_assembly)
+  add_subdirectory(cluster)
+endif()

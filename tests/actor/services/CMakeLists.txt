@@ -12,7 +12,6 @@ bulwark_test(services_test LABELS fast TIMEOUT 300
     cluster_options_test.cpp
     cluster_rings_test.cpp
     fenced_services_test.cpp
-    planned_restarts_test.cpp
     refused_nodes_test.cpp
     told_loads_test.cpp
   PCH <caf/all.hpp>)

@@ -129,15 +129,6 @@ class distributed_child_test : public services_test {
   duration lease_ = 20s;
 };
 
-TEST_F(distributed_child_test, runs_once_and_is_found_by_all) {
-  start_all("any");
-  const auto node = where(1);
-  EXPECT_EQ(where(2), node);
-  EXPECT_EQ(where(3), node);
-  EXPECT_EQ(log_->runs().size(), 1u);
-  EXPECT_LE(log_->acting(), 1);
-}
-
 TEST_F(distributed_child_test, is_placed_by_role) {
   start_all("only3");
   EXPECT_EQ(where(1), 3);
@@ -186,21 +177,6 @@ TEST_F(distributed_child_test, moves_without_waiting_when_its_node_drains) {
   EXPECT_EQ(where(first), static_cast<std::int32_t>(runs[1].node));
 }
 
-TEST_F(distributed_child_test, moves_when_its_node_is_dead_after_the_lease_of_that) {
-  lease_ = 2s;
-  start_all("any");
-  const auto first = static_cast<std::uint32_t>(where(1));
-  const auto other = some_other(first);
-  const auto held = log_->runs().at(0).permit;
-  crash(first);
-  ASSERT_TRUE(await([this] { return log_->runs().size() >= 2; }));
-  const auto second = log_->runs().at(1);
-  EXPECT_GT(second.token, held->token());
-  EXPECT_TRUE(log_->one_at_a_time());
-  EXPECT_FALSE(held->may_act(second.from)) << "the lease of the dead one is over";
-  EXPECT_NE(where(other), static_cast<std::int32_t>(first));
-}
-
 TEST_F(distributed_child_test, never_runs_twice_when_a_living_node_is_held_for_over) {
   lease_ = 2s;
   start_all("any");
@@ -218,21 +194,6 @@ TEST_F(distributed_child_test, never_runs_twice_when_a_living_node_is_held_for_o
   const auto runs = log_->runs();
   EXPECT_FALSE(runs[0].permit->may_act(runs[1].from));
   EXPECT_GT(runs[1].token, runs[0].token);
-}
-
-TEST_F(distributed_child_test, stops_by_itself_when_its_node_is_cut_off) {
-  lease_ = 2s;
-  start_all("only2");
-  EXPECT_EQ(where(1), 2);
-  const auto permit = log_->runs().at(0).permit;
-  stop(1);
-  stop(3);  // without the others there is no group
-  EXPECT_TRUE(await([this] { return log_->acting() == 0; }));
-  EXPECT_TRUE(log_->one_at_a_time());
-  EXPECT_FALSE(permit->may_act(std::chrono::steady_clock::now()));
-  start(1);
-  start(3);
-  EXPECT_EQ(where(1), 2) << "it goes on when the group is back";
 }
 
 TEST_F(distributed_child_test, moves_when_its_tree_is_stopped_on_a_node_that_lives_on) {

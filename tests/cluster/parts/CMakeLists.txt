@@ -29,3 +29,10 @@ bulwark_program(without_store_app DEPENDS bulwark::program_without_store SOURCES
 bulwark_unittest_cases(parts.without_store without_store.py TIMEOUT 600
   ENVIRONMENT APP=$<TARGET_FILE:without_store_app> WITH_STORE=$<TARGET_FILE:deploy_app>)
 bulwark_tests_need(without_store_app)
+
+set(BULWARK_PROGRAMS_AS_TESTS ON)
+bulwark_program(simulated_shop DEPENDS bulwark::test_cluster SOURCES simulated_shop.cpp PCH <caf/all.hpp>)
+target_include_directories(simulated_shop PRIVATE "${PROJECT_SOURCE_DIR}/apps/examples/tutorial")
+bulwark_unittest_cases(parts.same_scenario same_scenario.py TIMEOUT 300 SLOTS 2
+  ENVIRONMENT REAL=$<TARGET_FILE:tutorial_6_front> SIMULATED=$<TARGET_FILE:simulated_shop>)
+bulwark_tests_need(simulated_shop)

@@ -9,28 +9,11 @@
 #include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/core/one_line.hpp"
-#include "trees/supervisor_actor.hpp"
+#include "tree_inspection.hpp"
 
 namespace bulwark::testkit {
 
 namespace {
-
-/// To be looked at as it is, which lets nobody run: between two turns all is at rest. Null: it is no
-/// supervisor, or has ended.
-const supervisor_actor* look_at(const caf::actor& whom) {
-  const auto* found = actor_as<const supervisor_actor>(whom);
-  return found && !found->getf(caf::abstract_actor::is_terminated_flag) ? found : nullptr;
-}
-
-void append_lines(const caf::actor& supervisor, const std::string& base, std::vector<std::string>& lines) {
-  const auto* at = look_at(supervisor);
-  if (!at) return;
-  for (const auto& below : at->describe().children) {
-    const auto path = base.empty() ? below.id : base + '/' + below.id;
-    lines.push_back(one_line(path) + ' ' + below.state);
-    append_lines(at->incarnation_of(below.id), path, lines);
-  }
-}
 
 std::string time_since(instant begin, instant now) {
   char text[32];
@@ -70,21 +53,12 @@ observed_tree::~observed_tree() {
                   << before;
 }
 
-caf::actor observed_tree::find(std::string_view path) {
-  auto at = root_;
-  while (at && !path.empty()) {
-    const auto slash = path.find('/');
-    const auto id = path.substr(0, slash);
-    path = slash == std::string_view::npos ? std::string_view{} : path.substr(slash + 1);
-    const auto* above = look_at(at);
-    at = above ? above->incarnation_of(std::string{id}) : caf::actor{};
-  }
-  return at;
-}
+caf::actor observed_tree::find(std::string_view path) { return detail::find_child(root_, path); }
 
 std::vector<std::string> observed_tree::lines() const {
   std::vector<std::string> result;
-  append_lines(root_, {}, result);
+  for (const auto& [path, state] : detail::child_states(root_))
+    result.push_back(one_line(path) + ' ' + state);
   return result;
 }
 
@@ -99,9 +73,7 @@ std::string observed_tree::report() const {
 void crash(const child_path& victim, std::string_view what) {
   const auto handle = incarnation_of(victim);
   if (!handle) return;
-  auto reason = caf::make_error(caf::sec::runtime_error, std::string{"injected"}, std::string{what});
-  caf::anon_send<caf::message_priority::high>(
-      handle, caf::exit_msg{caf::actor_cast<caf::actor_addr>(handle), std::move(reason)});
+  detail::inject_crash(handle, what);
   victim.tree->drain();
 }
 

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "bulwark/actors/core/time.hpp"
+
+namespace bulwark::testkit {
+
+/// Reports misuse of a test cluster, or an operation that failed. GoogleTest prints it as a failure.
+struct test_cluster_error : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+/// Describes the network between the nodes.
+struct network_quality {
+  /// Each packet takes between half and one and a half times this long.
+  duration delay = std::chrono::microseconds{200};
+  /// The share of packets that are lost, from 0 to 0.9. As with TCP, a lost packet is sent again after 200 ms
+  /// and holds up the packets behind it.
+  double loss = 0;
+};
+
+struct test_cluster_options {
+  /// Determines all scheduling, latencies and random numbers. explore() overrides it.
+  std::uint64_t seed = 1;
+  /// The namespace that contains the types of this release. See test_cluster::upgrade().
+  std::string release{};
+  /// The time of day at which the cluster starts. The default is 2030-01-01 00:00 UTC.
+  std::chrono::system_clock::time_point start_time{std::chrono::seconds{1'893'456'000}};
+  /// A call fails if it takes more virtual time than this.
+  duration call_timeout = std::chrono::seconds{60};
+  /// The test fails if a handler takes more real time than this.
+  duration blocking_timeout = std::chrono::seconds{10};
+  /// The test fails if actors handle more messages than this while no virtual time passes.
+  std::uint64_t turns_per_instant_max = 2'000'000;
+  /// A node takes a snapshot after this many bytes of log. It is small, so that tests cover snapshots.
+  std::size_t snapshot_bytes = 32u << 10;
+};
+
+enum class fault_kind : std::uint8_t {
+  kill,
+  drain,
+  pause,
+  crash_actor,
+  partition,
+  one_way_partition,
+  bad_network,
+  power_cut,
+  lost_disk,
+  clock_skew,
+};
+
+/// Selects the faults of test_cluster::under_faults().
+struct fault_options {
+  std::vector<fault_kind> kinds{};  ///< If this is empty, all kinds occur.
+  std::size_t count_max = 10;
+  std::size_t concurrent_max = 2;
+  /// The longest duration of one fault. The default exceeds the leases of keys, jobs and singletons.
+  duration length_max = std::chrono::seconds{6};
+};
+
+}  // namespace bulwark::testkit
