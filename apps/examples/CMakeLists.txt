@@ -31,6 +31,7 @@ if(BULWARK_BUILD_TESTS)
     SOURCES src/restart_test.cpp
     PCH <caf/all.hpp>)
   bulwark_test(tutorial_3_test DEPENDS bulwark::testkit SOURCES tutorial/3_test.cpp PCH <caf/all.hpp>)
+  bulwark_program(tutorial_8_cluster_test DEPENDS bulwark::test_cluster GTest::gmock_main SOURCES tutorial/8_cluster_test.cpp PCH <caf/all.hpp>)
   set_target_properties(tutorial_3_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 endif()
 
