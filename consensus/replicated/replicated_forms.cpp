@@ -8,6 +8,7 @@
 
 #include "bulwark/actors/core/schema_builder.hpp"
 #include "bulwark/actors/core/schema_changes.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/core/wire.hpp"
 
 namespace bulwark::consensus {
@@ -184,6 +185,14 @@ std::optional<forms_agreement> conclude(const std::vector<forms_answer>& answers
 }
 
 // -- schema_table ------------------------------------------------------------------------------------------
+
+std::shared_ptr<schema_table> table_of_process(const std::shared_ptr<schema_table>& declared) {
+  if (!is_simulated()) return declared;
+  using table_ptr = std::shared_ptr<schema_table>;
+  auto& own = process_local<std::map<table_ptr, table_ptr>>()[declared];
+  if (!own) own = std::make_shared<schema_table>();
+  return own;
+}
 
 void schema_table::show(standing status) {
   {

@@ -36,9 +36,9 @@ template <replicable T>
 [[nodiscard]] replicated_state replicate(std::string name) {
   const auto board = std::make_shared<schema_table>();
   return {.name = name,
-          .machine = [board] { return std::make_unique<replicated_machine<T>>(board); },
+          .machine = [board] { return std::make_unique<replicated_machine<T>>(table_of_process(board)); },
           .front = [name, board](caf::actor_system& system, const caf::actor& replica) -> caf::actor {
-            return system.spawn<detail::front_of<T>>(replica, name, board);
+            return system.spawn<detail::front_of<T>>(replica, name, table_of_process(board));
           }};
 }
 

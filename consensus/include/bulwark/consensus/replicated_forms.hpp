@@ -156,4 +156,8 @@ class schema_table {
 };
 using forms_board = schema_table;  ///< Release 0.2.0 used this name.
 
+/// Returns `declared` in a real process. The nodes of a test cluster share one application, so each gets its
+/// own table.
+[[nodiscard]] std::shared_ptr<schema_table> table_of_process(const std::shared_ptr<schema_table>& declared);
+
 }  // namespace bulwark::consensus
