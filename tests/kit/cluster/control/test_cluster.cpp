@@ -179,7 +179,12 @@ void test_cluster::wait_until_stable() {
 
 // -- faults
 
-void test_cluster::kill(std::uint32_t node) { fault_injector{*state_}.kill(node); }
+void test_cluster::kill(std::uint32_t node) {
+  if (!state_->node(node).is_running()) return;
+  fault_injector{*state_}.kill(node);
+  // As after a real kill, the peers have seen its connections close before the test's next request.
+  advance(std::chrono::milliseconds{5});
+}
 
 void test_cluster::drain(std::uint32_t node) {
   resume(node);

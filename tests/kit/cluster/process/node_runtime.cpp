@@ -7,6 +7,7 @@
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
+#include "runtime/node_scheduler.hpp"
 
 namespace bulwark::testkit::detail {
 
@@ -90,7 +91,19 @@ void node_runtime::run_actor(std::size_t index) {
     last_actor_id_ = actor->id();
     world_.trace(last_actor_id_);
   }
+  const auto older_jobs = std::ssize(jobs_) - 1;
   watchdog_.run(describe_turn_, [this] { scheduler_.run_once(); });
+  // CAF schedules a receiver where its sender runs. Moving it to its own node lets the cluster detect the
+  // misuse.
+  for (auto job = jobs_.begin() + older_jobs; job != jobs_.end();) {
+    const auto* actor = actor_of_job(*job);
+    if (actor && &actor->home_system() != system_.get()) {
+      schedule_turn(actor->home_system(), *job);
+      job = jobs_.erase(job);
+    } else {
+      ++job;
+    }
+  }
   if (system_->detached_actors() > threads_of_caf_)
     throw test_cluster_error{
         process_.name() +
