@@ -105,6 +105,7 @@ bulwark_library(actors
     include/bulwark/actors/service_fence.hpp
     include/bulwark/actors/short_turn.hpp
     include/bulwark/actors/stable_ref.hpp
+    include/bulwark/actors/stored_message.hpp
     include/bulwark/actors/system_actor.hpp
     include/bulwark/actors/tls.hpp
     include/bulwark/actors/unhandled_request.hpp
@@ -118,6 +119,7 @@ bulwark_library(actors
     asking/message_schemas.cpp
     asking/request_context.cpp
     asking/request_outcome.cpp
+    asking/stored_message.cpp
     diagnostics/complaints.cpp
     diagnostics/error_names.cpp
     diagnostics/node_warnings.cpp

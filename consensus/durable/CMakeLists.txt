@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Durable jobs and keyed services, which are clients of replicated<T>.
+# Durable jobs, keyed services, transactions and workflows, which are clients of replicated<T>.
 bulwark_library(durable
+  UNITY_GROUPS "^(transactions|workflows)/"
   DEPENDS bulwark::consensus
   PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix>
   PCH <caf/all.hpp>
@@ -14,8 +15,15 @@ bulwark_library(durable
     include/bulwark/consensus/node_context.hpp
     include/bulwark/consensus/node_in_memory.hpp
     include/bulwark/consensus/node_ties.hpp
+    include/bulwark/consensus/outbox.hpp
     include/bulwark/consensus/replicated_jobs.hpp
     include/bulwark/consensus/replicated_keys.hpp
+    include/bulwark/consensus/transaction.hpp
+    include/bulwark/consensus/transaction_service.hpp
+    include/bulwark/consensus/workflow.hpp
+    include/bulwark/consensus/workflow_client.hpp
+    include/bulwark/consensus/workflow_kind.hpp
+    include/bulwark/consensus/workflow_task.hpp
   SOURCES
     node_in_memory.cpp
     lease/holder_identity.cpp
@@ -30,11 +38,25 @@ bulwark_library(durable
     keyed/ask_once.cpp
     keyed/key_activations.cpp
     keyed/key_deadlocks.cpp
+    keyed/key_duties.cpp
     keyed/key_host.cpp
+    keyed/key_outbox.cpp
     keyed/key_status.cpp
+    keyed/key_transactions.cpp
     keyed/key_turns.cpp
     keyed/keyed_service.cpp
     keyed/lease_watchdog.cpp
+    keyed/outbox.cpp
     keyed/request_lookups.cpp
-    keyed/state_versions.cpp)
+    keyed/state_versions.cpp
+    transactions/transaction.cpp
+    transactions/transaction_attempt.cpp
+    transactions/transaction_service.cpp
+    workflows/fiber.cpp
+    workflows/operation_actor.cpp
+    workflows/workflow.cpp
+    workflows/workflow_client.cpp
+    workflows/workflow_replay.cpp
+    workflows/workflow_run.cpp
+    workflows/workflow_service.cpp)
 target_include_directories(bulwark_durable PRIVATE ..)

@@ -1,17 +1,40 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/supervision/keyed_ref.hpp"
 
-#include <caf/all.hpp>
-
+#include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/supervision/keyed_letter.hpp"
 
 namespace bulwark {
 
-caf::actor keyed_ref::operator[](std::string key) const {
-  return make_relay(host_->home_system(), [host = host_, key = std::move(key)](const letter& message) {
+namespace {
+
+class key_proxy final : public proxy_actor {
+ public:
+  key_proxy(caf::actor_config& config, keyed_target destination)
+      : proxy_actor{config}, target{std::move(destination)} {}
+
+  using proxy_actor::enqueue;
+  void enqueue(caf::mailbox_element_ptr element, actor_host) override {
+    const letter message{std::move(element->sender), element->mid, take_content(*element)};
     // The sender and id are kept, so that a rejection along the way reaches the requester.
-    post_letter(host, {message.sender, message.id, caf::make_message(keyed_letter{key, message})});
-  });
+    post_letter(target.host,
+                {message.sender, message.id, caf::make_message(keyed_letter{target.key, message})});
+  }
+
+  const char* name() const override { return "bulwark.key"; }
+
+  const keyed_target target;
+};
+
+}  // namespace
+
+caf::actor keyed_ref::operator[](std::string key) const {
+  return make_proxy<key_proxy>(host_->home_system(), keyed_target{host_, std::move(key)});
+}
+
+const keyed_target* keyed_target_of(const caf::actor& handle) {
+  const auto* proxy = actor_as<const key_proxy>(handle);
+  return proxy ? &proxy->target : nullptr;
 }
 
 }  // namespace bulwark

@@ -138,7 +138,8 @@ std::string to_string(job_error error) {
 }
 
 job_queue::job_queue(const services& names)
-    : table_{consensus::ties_of(names, jobs::state_name).state}, runner_{names.local(jobs::runner_name)} {}
+    : table_{consensus::ties_of(names, jobs::state_name).state},
+      runner_{names.local(consensus::runner_name_of(jobs::state_name))} {}
 
 later<bool> job_queue::submit_packed(const std::string& id, std::string kind, packed input,
                                      const submit_options& options) const {

@@ -57,8 +57,8 @@ class job_runner final : public lease_holder {
 
   void on_exit() override {
     stop_attempts();
-    missing_worker_watch::clear();
-    publish_job_status({}, 0);
+    missing_workers_.clear();
+    publish_status({});
     idle_pools_.clear();
     lease_holder::on_exit();
   }
@@ -107,6 +107,11 @@ class job_runner final : public lease_holder {
     flush_soon();
   }
 
+  void publish_status(const counts& counted) {
+    if (runs_workflows_) return publish_workflow_run_status(counted);
+    publish_job_status(counted, time_of_day_ms(home_system()));
+  }
+
   void refresh_status() {
     if (clock().now() < next_status_) return;
     next_status_ = clock().now() + job_status_period;
@@ -114,7 +119,7 @@ class job_runner final : public lease_holder {
         .then(
             [this](counts counted, const at_most&) {
               for (const auto& own : idle_pools_) counted.kinds.try_emplace(own.kind);
-              publish_job_status(counted, time_of_day_ms(home_system()));
+              publish_status(counted);
             },
             [](const caf::error&) {});
   }
@@ -250,7 +255,8 @@ class job_runner final : public lease_holder {
   std::vector<worker_pool> idle_pools_;               ///< Each pool contains only its idle workers.
   std::map<std::uint64_t, running_attempt> running_;  ///< The key is the attempt's token.
   std::deque<cancel_check> cancel_checks_;            ///< The earliest check comes first.
-  missing_worker_watch missing_workers_{kinds_with_workers(idle_pools_)};
+  const bool runs_workflows_ = node_context_.runs_workflows;
+  missing_worker_watch missing_workers_{kinds_with_workers(idle_pools_), runs_workflows_};
   instant stop_deadline_{}, next_status_{};
   std::uint64_t suspect_token_ = 0;  ///< The token of the running attempt of a suspect, or 0.
   bool has_suspects_ = false;

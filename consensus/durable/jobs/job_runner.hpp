@@ -11,9 +11,6 @@
 
 namespace bulwark::consensus::jobs {
 
-/// The runner's name in services::local().
-inline constexpr const char* runner_name = "jobs/runner";
-
 /// Notifies the runner that a job may be ready.
 struct job_available {};
 

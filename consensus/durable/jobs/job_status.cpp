@@ -43,6 +43,19 @@ std::string describe_worst_crash(const counts& counted) {
 
 }  // namespace
 
+void publish_workflow_run_status(const counts& counted) {
+  std::string warning;
+  for (const auto& [kind, totals] : counted.kinds) {
+    if (totals.crashes == 0) continue;
+    // The ID of the job is that of the workflow, followed by two numbers.
+    const auto& job = totals.crashed_job;
+    warning =
+        "the workflow \"" + job.substr(0, job.rfind('.', job.rfind('.') - 1)) + "\" of kind " + kind +
+        " is stopped because it kept crashing its nodes; use `workflows retry` or `workflows cancel --force`";
+  }
+  set_status("workflow-crashes", one_line(warning));
+}
+
 void publish_job_status(const counts& counted, std::int64_t now_ms) {
   std::vector<metric_sample> samples;
   for (const auto& [kind, totals] : counted.kinds) add_job_samples(kind, totals, now_ms, samples);

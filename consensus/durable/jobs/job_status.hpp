@@ -9,5 +9,7 @@ namespace bulwark::consensus::jobs {
 
 /// Shows the state of the cluster's jobs in this node's `status`, log and metrics.
 void publish_job_status(const counts& counted, std::int64_t now_ms);
+/// Does the same for the queue whose jobs execute workflows.
+void publish_workflow_run_status(const counts& counted);
 
 }  // namespace bulwark::consensus::jobs

@@ -96,11 +96,12 @@ child jobs_child(const node_context& node, const std::vector<job_kind>& kinds, c
   runner_child.start = [node, pools, storage](caf::actor_system& system, const caf::actor&) {
     return jobs::spawn_job_runner(system, node, pools, storage);
   };
-  return unlimited_supervisor("jobs", std::move(children));
+  return unlimited_supervisor(node.runs_workflows ? "workflows" : "jobs", std::move(children));
 }
 
 child jobs_child(const services& names, const std::vector<job_kind>& kinds, job_storage_options storage) {
-  return jobs_child(ties_of(names, jobs::state_name), kinds, names.local(jobs::runner_name), storage);
+  return jobs_child(ties_of(names, jobs::state_name), kinds, names.local(runner_name_of(jobs::state_name)),
+                    storage);
 }
 
 replicated_state jobs_state() { return replicate<jobs::replicated_job_table>(jobs::state_name); }

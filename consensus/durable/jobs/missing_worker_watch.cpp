@@ -18,7 +18,6 @@ constexpr duration worker_check_period = std::chrono::seconds{5};
 constexpr duration worker_check_timeout = std::chrono::seconds{2};
 constexpr std::int64_t overdue_ms = 2000;
 constexpr std::size_t checked_kinds_max = 64;
-constexpr const char* worker_warning = "job workers";
 
 }  // namespace
 
@@ -63,13 +62,14 @@ void missing_worker_watch::compare(idle_kinds current) {
   }
   previous_ = std::move(current);
   if (names.empty()) return clear();
-  const auto text =
-      "jobs of kind " + names +
-      " are due, but no node has a worker for them; deploy one, or run `jobs cancel --all KIND`";
+  const std::string subject = runs_workflows_ ? "workflows" : "jobs";
+  const std::string command = runs_workflows_ ? "`workflows cancel --force ID`" : "`jobs cancel --all KIND`";
+  const auto text = subject + " of kind " + names +
+                    " are due, but no node has a worker for them; deploy one, or run " + command;
   // The level is `note`, because `problem` would stop the rolling restart that deploys the worker.
-  if (process_warnings().warn({worker_warning, warning_level::note, text})) complain(worker_warning, text);
+  if (process_warnings().warn({warning_key_, warning_level::note, text})) complain(warning_key_, text);
 }
 
-void missing_worker_watch::clear() { process_warnings().clear(worker_warning); }
+void missing_worker_watch::clear() const { process_warnings().clear(warning_key_); }
 
 }  // namespace bulwark::consensus::jobs

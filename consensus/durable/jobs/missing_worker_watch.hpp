@@ -16,12 +16,13 @@ namespace bulwark::consensus::jobs {
 /// two checks. It is a member of the runner, and is used within that actor.
 class missing_worker_watch {
  public:
-  explicit missing_worker_watch(std::set<std::string> own_kinds) : own_kinds_{std::move(own_kinds)} {}
+  missing_worker_watch(std::set<std::string> own_kinds, bool runs_workflows)
+      : own_kinds_{std::move(own_kinds)}, runs_workflows_{runs_workflows} {}
 
   /// Starts a check if one is due.
   void tick(service_actor& runner, const caf::actor& table);
   /// Withdraws the warning.
-  static void clear();
+  void clear() const;
 
  private:
   /// Maps kinds with due jobs, none of which runs, to the number of their attempts that have ended.
@@ -30,6 +31,8 @@ class missing_worker_watch {
   void compare(idle_kinds current);
 
   const std::set<std::string> own_kinds_;
+  const bool runs_workflows_;
+  const char* const warning_key_ = runs_workflows_ ? "workflow workers" : "job workers";
   idle_kinds previous_;
   instant next_check_{};
 };

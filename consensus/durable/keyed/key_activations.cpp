@@ -38,20 +38,22 @@ void pending_request::answer(caf::message reply) const {
   answer_letter(envelope, caf::make_message(std::move(wrapped)));
 }
 
-const once::named_call* pending_request::named_call() const {
-  return envelope.content.match_elements<once::named_call>() ? &envelope.content.get_as<once::named_call>(0)
-                                                             : nullptr;
+const once::named_call* pending_request::named_call() const { return as<once::named_call>(); }
+
+bool pending_request::passes_lock() const {
+  const auto* step = as<key_control::lock_request>();
+  return step && step->step != key_control::lock_step::acquire;
 }
 
 key_activations::key_activations(service_actor& host, keyed_kind kind, permit_ptr permit,
                                  std::shared_ptr<lease_watchdog> watchdog,
-                                 std::function<void(pending_request)> reroute, host_lookup find_host)
+                                 std::function<void(pending_request)> reroute, const node_context& node)
     : host_{host},
       kind_{std::move(kind)},
       permit_{std::move(permit)},
       watchdog_{std::move(watchdog)},
       reroute_{std::move(reroute)},
-      find_host_{std::move(find_host)},
+      node_{node},
       versions_{kind_.default_state, kind_.options.accepts_new_default},
       // Tests in virtual time must be deterministic.
       last_request_number_{has_virtual_time(host.home_system()) && !is_simulated() ? host.id() << 32
@@ -84,37 +86,75 @@ void key_activations::admit(pending_request incoming, std::uint64_t token) {
   if (named && (named->request.empty() || named->request.size() > key_bytes_max))
     return incoming.fail(caf::make_error(caf::sec::invalid_argument,
                                          std::string{"the idempotency key must have 1 to 255 bytes"}));
-  const auto [entry, is_new] = shards_[shard_of(incoming.key)].try_emplace(incoming.key);
+  auto& activation = activate(incoming.key, token);
+  auto& waiting = activation.waiting;
+  if (incoming.is_reminder && std::exchange(activation.expects_reminder, true)) return;
+  const bool passes_lock = incoming.passes_lock();
+  if (!incoming.is_reminder && !passes_lock && waiting.size() >= kind_.options.waiting_for_key_max)
+    return incoming.answer(caf::make_message(caf::make_error(service_error::overloaded)));
+  incoming.number = ++last_request_number_;
+  if (named) incoming.request = requests_.open(incoming.key, scoped_name(incoming.key, named->request));
+  if (const auto* delivered = incoming.as<key_control::delivery>(); delivered && !delivered->sender.empty())
+    incoming.request = requests_.open(incoming.key, receipt_name(incoming.key, delivered->sender));
+  const auto position =
+      passes_lock ? std::ranges::find_if_not(waiting, &pending_request::passes_lock) : waiting.end();
+  waiting.insert(position, std::move(incoming));
+  advance(activation);
+}
+
+key_activations::key_activation& key_activations::activate(const std::string& key, std::uint64_t token) {
+  const auto [entry, is_new] = shards_[shard_of(key)].try_emplace(key);
   auto& activation = entry->second;
   if (is_new) {
     activation.key = &entry->first;
     activation.token = token;
+    activation.saved_serial = last_request_number_;
     unloaded_.push_back(&activation);
   }
-  if (incoming.is_reminder && std::exchange(activation.expects_reminder, true)) return;
-  if (!incoming.is_reminder && activation.waiting.size() >= kind_.options.waiting_for_key_max)
-    return incoming.answer(caf::make_message(caf::make_error(service_error::overloaded)));
-  incoming.number = ++last_request_number_;
-  if (named) incoming.request = requests_.open(incoming.key, named->request);
-  activation.waiting.push_back(std::move(incoming));
-  advance(activation);
+  return activation;
+}
+
+void key_activations::reroute_waiting(key_activation& activation) {
+  if (activation.duties) activation.waiting.splice(activation.waiting.end(), activation.duties->watchers);
+  for (auto& queued : std::exchange(activation.waiting, {})) {
+    if (accepts(queued, shard_of(*activation.key))) {
+      activation.waiting.push_back(std::move(queued));
+      continue;
+    }
+    queued.request.reset();
+    if (queued.is_reminder)
+      activation.expects_reminder = false;
+    else
+      reroute_(std::move(queued));
+  }
+}
+
+bool key_activations::run_waiting(key_activation& activation) {
+  auto& waiting = activation.waiting;
+  while (!activation.turn && !activation.is_stopping) {
+    if (waiting.empty() || (is_blocked(activation) && !waiting.front().passes_lock())) return true;
+    if (!permit_->may_act(host_.clock().now())) {
+      move_to_queue(activation, &stalled_);
+      return false;
+    }
+    const auto& request = waiting.front().request;
+    if ((request && !request->record) || activation.handled_bytes >= unsaved_answer_bytes_max) {
+      move_to_queue(activation, nullptr);
+      return false;
+    }
+    auto next = std::move(waiting.front());
+    waiting.pop_front();
+    begin_turn(activation, std::move(next));
+  }
+  return false;
 }
 
 void key_activations::advance(key_activation& activation) {
   auto& shard = shards_[shard_of(*activation.key)];
   const bool is_releasing = vacating_[shard_of(*activation.key)];
-  if (is_releasing)
-    for (auto& queued : std::exchange(activation.waiting, {})) {
-      if (accepts(queued, shard_of(*activation.key))) {
-        activation.waiting.push_back(std::move(queued));
-        continue;
-      }
-      queued.request.reset();
-      if (queued.is_reminder)
-        activation.expects_reminder = false;
-      else
-        reroute_(std::move(queued));
-    }
+  if (is_releasing) reroute_waiting(activation);
+  if (!activation.kept) return;
+  attend(activation);
   if (activation.is_stuck) {
     for (const auto& queued : std::exchange(activation.waiting, {}))
       queued.answer(caf::make_message(caf::make_error(
@@ -122,16 +162,7 @@ void key_activations::advance(key_activation& activation) {
     activation.expects_reminder = false;
     return;
   }
-  if (!activation.kept || activation.turn || activation.is_stopping) return;
-  while (!activation.waiting.empty()) {
-    if (!permit_->may_act(host_.clock().now())) return move_to_queue(activation, &stalled_);
-    const auto& request = activation.waiting.front().request;
-    if ((request && !request->record) || activation.handled_bytes >= unsaved_answer_bytes_max)
-      return move_to_queue(activation, nullptr);
-    auto next = std::move(activation.waiting.front());
-    activation.waiting.pop_front();
-    if (begin_turn(activation, std::move(next))) return;
-  }
+  if (!run_waiting(activation)) return;
   if (activation.actor) {
     if (is_releasing) {
       stop(activation);
@@ -141,7 +172,8 @@ void key_activations::advance(key_activation& activation) {
     return;
   }
   move_to_queue(activation, nullptr);
-  if (!activation.is_unsaved && !activation.is_saving) shard.erase(shard.find(*activation.key));
+  if (activation.is_unsaved || activation.is_saving || is_needed(activation)) return;
+  shard.erase(shard.find(*activation.key));
 }
 
 void key_activations::reply_when_saved(key_activation& activation, pending_request finished,
@@ -168,6 +200,10 @@ void key_activations::stop(key_activation& activation) {
 void key_activations::take(const key_ended& ended) {
   auto* activation = find(ended.key);
   if (!activation || !activation->actor || activation->actor.id() != ended.actor) return;
+  // An exception is the handler's way to reject a transaction, so there is no point in another attempt.
+  if (activation->turn && activation->turn->passes_lock() && ended.reason == caf::sec::runtime_error)
+    fail_turn(*activation,
+              caf::make_error(caf::sec::invalid_argument, "a handler threw " + error_text(ended.reason)));
   if (activation->turn)
     fail_turn(*activation, unknown_outcome_error("the key's actor exited: " + error_text(ended.reason)));
   if (!std::exchange(activation->is_stopping, false)) --active_actors_;
@@ -179,6 +215,7 @@ void key_activations::take(const key_ended& ended) {
 void key_activations::tick() {
   const auto now = host_.clock().now();
   probe_blocked_requests();
+  attend_due_keys();
   while (!busy_.empty() && now - busy_.front()->since >= kind_.options.turn_limit) {
     fail_turn(*busy_.front(), caf::make_error(service_error::hung));
     stop(*busy_.front());
@@ -211,6 +248,7 @@ void key_activations::fill(exchange& command) {
     auto& activation = *saving_.emplace_back(unsaved_.front());
     activation.is_unsaved = false;
     activation.is_saving = true;
+    activation.saving_serial = last_request_number_;
     command.saves.push_back({*activation.key, *activation.kept});
     bytes += activation.key->size() + activation.kept->size() + std::exchange(activation.handled_bytes, 0);
     if (activation.reminder_saved_by == not_sent_yet) activation.reminder_saved_by = exchanges_sent_;
@@ -220,6 +258,7 @@ void key_activations::fill(exchange& command) {
   for (std::size_t index = 0; index < std::min(unloaded_.size(), loads_max); ++index)
     command.loads.push_back(*unloaded_[index]->key);
   command.retention_ms = whole_ms(kind_.options.request_retention);
+  command.receipt_retention_ms = whole_ms(kind_.options.receipt_retention);
   command.needs_room = are_requests_full_;
   requests_.fill(command);
   versions_.fill(command);
@@ -231,14 +270,16 @@ void key_activations::publish() {
   if (now < next_status_) return;
   next_status_ = now + status_period;
   if (now >= schema_problem_until_) status_.schema_problem.clear();
+  if (now >= outbox_problem_until_ || status_.usage.outbox_messages == 0) status_.outbox_problem.clear();
   status_.keeps_old_default = versions_.keeps_old_default();
-  status_.awaits_version_2 = !is_version_2_ && now >= version_2_expected_by_;
+  status_.awaits_version_2 = !kind_.needs_version_3 && !is_version_2_ && now >= version_2_expected_by_;
   publish_status(kind_, status_);
 }
 
 void key_activations::settle(view& reply) {
   ++exchanges_settled_;
   is_version_2_ = reply.is_version_2;
+  is_version_3_ = reply.is_version_3;
   is_full_ = is_version_2_ ? reply.usage.key_bytes >= kind_.options.bytes_max : reply.is_full;
   are_requests_full_ = reply.usage.request_bytes >= kind_.options.request_bytes_max;
   isolated_key_ = reply.isolated_key;
@@ -248,6 +289,7 @@ void key_activations::settle(view& reply) {
   for (auto& held : std::exchange(answers_, {})) held.request.answer(std::move(held.answer));
   for (auto* activation : std::exchange(saving_, {})) {
     activation->is_saving = false;
+    activation->saved_serial = activation->saving_serial;
     advance(*activation);
   }
   for (auto& kept : reply.loaded) {
@@ -272,6 +314,9 @@ void key_activations::abandon() {
       for (const auto& held : activation.held) held.request.answer(lost);
       for (const auto& queued : activation.waiting)
         queued.refuse(caf::make_error(service_error::not_handled));
+      if (activation.duties)
+        for (const auto& watcher : activation.duties->watchers)
+          watcher.refuse(caf::make_error(service_error::not_handled));
     }
 }
 

@@ -16,6 +16,8 @@
 
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/actors/request_context.hpp"
+#include "bulwark/consensus/core/key_lock.hpp"
+#include "bulwark/consensus/core/outbox_sender.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "key_status.hpp"
@@ -35,6 +37,13 @@ struct turn_report {
   packed state;
   std::vector<alarm> alarms;  ///< The reminders that the actor has changed. A due time of 0 cancels one.
   bool is_erased = false;     ///< The actor called erase() before it made those changes.
+  std::vector<outgoing> outbox{};
+  std::optional<std::pair<std::string, std::int64_t>> label_and_retention{};
+};
+
+/// Makes the host run a function in a turn of its own.
+struct host_task {
+  std::function<void()> run;
 };
 /// Notifies the host that the actor of a key has exited.
 struct key_ended {
@@ -57,6 +66,15 @@ struct pending_request {
   std::uint64_t number = 0;  ///< Identifies the request and its turn, once it has reached the key's host.
   instant next_probe{};
   std::shared_ptr<request_lookups::slot> request{};  ///< This is null without an idempotency key.
+  std::optional<instant> watch_until{};  ///< This is set once a when_finished request has started to wait.
+
+  /// Returns the content if it has this type, and otherwise null.
+  template <class T>
+  [[nodiscard]] const T* as() const {
+    return envelope.content.match_elements<T>() ? &envelope.content.get_as<T>(0) : nullptr;
+  }
+  /// The steps that follow `acquire` overtake the requests that wait for the lock.
+  [[nodiscard]] bool passes_lock() const;
 
   /// Returns null if the request has no idempotency key.
   [[nodiscard]] const once::named_call* named_call() const;
@@ -78,15 +96,18 @@ struct pending_request {
 ///             (4) An activation is removed only when it has no unsaved changes.
 class key_activations {
  public:
-  using host_lookup = std::function<caf::actor(const std::string& service)>;
-
   /// `reroute` receives the queued requests of a shard that is being released.
   key_activations(service_actor& host, keyed_kind kind, permit_ptr permit,
                   std::shared_ptr<lease_watchdog> watchdog, std::function<void(pending_request)> reroute,
-                  host_lookup find_host);
+                  const node_context& node);
 
   /// @pre This host owns the key's shard under `token`, and is not releasing it.
   void admit(pending_request incoming, std::uint64_t token);
+  /// Loads an unfinished key, so that it sends its outbox and resolves its transaction. It has admit()'s
+  /// precondition.
+  void resume(const std::string& key, std::uint64_t token) { activate(key, token); }
+  /// Returns an error if the request needs a feature that some node still lacks.
+  [[nodiscard]] caf::error check_support(const pending_request& request) const;
   void take(turn_report& report);
   void take(const key_ended& ended);
   /// Fails turns that have timed out, and stops idle actors.
@@ -122,6 +143,15 @@ class key_activations {
     caf::message answer;
   };
 
+  /// The state of a key that takes part in transactions, has an outbox, or is watched.
+  struct key_duties {
+    key_lock lock;
+    outbox_sender sender;
+    std::list<pending_request> watchers;
+    instant next_inquiry{};  ///< A prepared key does not ask its arbiter again before this time.
+    instant next_check = instant::max();
+  };
+
   struct key_activation {
     const std::string* key = nullptr;
     std::uint64_t token = 0;
@@ -132,6 +162,9 @@ class key_activations {
     std::vector<held_answer> held;         ///< These replies wait for a save that is not sent yet.
     std::vector<handled_request> handled;  ///< These records are sent with the next save.
     std::size_t handled_bytes = 0;
+    std::unique_ptr<key_duties> duties;
+    /// Outbox entries up to these serial numbers are saved, and are being saved.
+    std::uint64_t saved_serial = 0, saving_serial = 0;
     /// The number of the exchange that saves the outcome of the key's last reminder.
     std::uint64_t reminder_saved_by = 0;
     bool is_unsaved = false;  ///< The activation is in unsaved_.
@@ -146,12 +179,16 @@ class key_activations {
   };
 
   [[nodiscard]] key_activation* find(const std::string& key);
+  key_activation& activate(const std::string& key, std::uint64_t token);
+  void reroute_waiting(key_activation& activation);
+  /// Returns false if the activation now waits for something other than a lock.
+  bool run_waiting(key_activation& activation);
   /// Moves the activation to the end of `queue`, or out of its current queue if `queue` is null.
   void move_to_queue(key_activation& activation, std::list<key_activation*>* queue);
   /// Takes the activation's next step, which may destroy the activation.
   void advance(key_activation& activation);
-  /// Returns false if no handler was started, because the request was answered, failed or dropped.
-  bool begin_turn(key_activation& activation, pending_request next);
+  /// Starts no handler if the request is answered, failed or dropped at once.
+  void begin_turn(key_activation& activation, pending_request next);
   /// Turns `next` into the key's first reminder. Returns false if that may not run now.
   bool prepare_reminder(key_activation& activation, pending_request& next);
   /// Answers a request that needs no handler, such as a repetition. Returns false for others.
@@ -163,6 +200,48 @@ class key_activations {
   /// Throws schema_error, or std::length_error if a limit is exceeded.
   void commit_turn(key_activation& activation, turn_report& report);
   [[nodiscard]] caf::error note_schema_problem(const schema_error& problem);
+
+  /// Throws std::length_error if the key cannot grow to this size.
+  void require_room(const key_activation& activation, std::size_t bytes) const;
+  /// Returns the message for the key's handler. Throws schema_error.
+  [[nodiscard]] caf::message content_for_handler(const pending_request& request) const;
+
+  // key_duties.cpp
+  static key_duties& duties_of(key_activation& activation);
+  /// Does what is due, and schedules the next check.
+  void attend(key_activation& activation);
+  void check_again_at(key_activation& activation, instant time);
+  /// Returns whether the key must stay active although it has no actor.
+  [[nodiscard]] bool is_needed(const key_activation& activation) const;
+  void attend_due_keys();
+  [[nodiscard]] caf::error unsupported_error() const;
+  /// Returns false if the request need not wait.
+  bool begin_watch(key_activation& activation, pending_request& request);
+  /// Returns the earliest deadline of the watchers that remain.
+  instant end_watches(key_activation& activation);
+  [[nodiscard]] caf::expected<caf::actor> key_of(const std::string& service, const std::string& key) const;
+
+  // key_transactions.cpp
+  [[nodiscard]] bool is_blocked(key_activation& activation) const;
+  /// Returns the record from which the next turn starts.
+  [[nodiscard]] static const kept_key& current_record(const key_activation& activation);
+  /// Returns false for a call that the key's handler must answer.
+  bool run_lock_step(key_activation& activation, pending_request& request);
+  void finish_transaction_call(key_activation& activation, turn_report& report);
+  /// Returns when to look again.
+  instant attend_lock(key_activation& activation);
+  void roll_back_actor(key_activation& activation);
+
+  // key_outbox.cpp
+  /// Gives new entries their positions.
+  void number_outbox(const key_activation& activation, kept_key& stored);
+  [[nodiscard]] caf::error check_outbox(const turn_report& report) const;
+  instant attend_outbox(key_activation& activation);
+  [[nodiscard]] later<done> transmit(const std::string& sender, const outgoing& entry) const;
+  void on_transmitted(const std::string& sender, const outgoing& entry, const caf::error& error);
+  /// Returns false if the key's handler must receive the delivery.
+  bool answer_known_delivery(key_activation& activation, pending_request& request);
+  void add_receipt(key_activation& activation, const pending_request& request, caf::message& answer);
 
   void probe_blocked_requests();
   void follow(key_activation& activation, const key_control::deadlock_probe& probe);
@@ -183,7 +262,7 @@ class key_activations {
   const permit_ptr permit_;
   const std::shared_ptr<lease_watchdog> watchdog_;
   const std::function<void(pending_request)> reroute_;
-  const host_lookup find_host_;
+  const node_context& node_;
   state_versions versions_;
   request_lookups requests_;  ///< This must outlive all pending requests.
   std::array<std::unordered_map<std::string, key_activation>, shard_count> shards_;
@@ -203,7 +282,10 @@ class key_activations {
   std::string isolated_key_;
   key_status status_;
   instant next_status_{}, schema_problem_until_{}, version_2_expected_by_{};
+  std::multimap<instant, std::string> duty_checks_;
+  instant outbox_problem_until_{};
   bool is_version_2_ = false;
+  bool is_version_3_ = false;
   bool is_full_ = false;
   bool are_requests_full_ = false;
 };
@@ -217,3 +299,4 @@ class key_activations {
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::turn_over)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::turn_report)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::key_ended)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::host_task)

@@ -59,8 +59,8 @@ void key_activations::probe_blocked_requests() {
 void key_activations::pass_to_caller(const pending_request& request, key_control::deadlock_probe probe) {
   const auto& caller = request.caller;
   if (caller.number == 0 || (request.above && host_.clock().now() >= request.above->deadline)) return;
-  const auto host =
-      caller.service == kind_.name ? caf::actor_cast<caf::actor>(&host_) : find_host_(caller.service);
+  const auto host = caller.service == kind_.name ? caf::actor_cast<caf::actor>(&host_)
+                                                 : node_.find_key_host(caller.service);
   probe.path.push_back(caller);
   if (host) caf::anon_send(keyed_ref{host}[caller.key], std::move(probe));
 }

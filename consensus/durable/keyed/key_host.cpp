@@ -44,7 +44,7 @@ class key_host final : public lease_holder {
       watchdog_ = std::make_shared<lease_watchdog>();
     activations_.emplace(
         *this, std::move(kind), permit_, watchdog_,
-        [this](pending_request pending) { wait_for_view(std::move(pending)); }, node_context_.find_key_host);
+        [this](pending_request pending) { wait_for_view(std::move(pending)); }, node_context_);
   }
 
   const char* name() const override { return "bulwark.key_host"; }
@@ -53,6 +53,10 @@ class key_host final : public lease_holder {
     begin();
     return {[this](turn_report& report) {
               activations_->take(report);
+              flush_soon();
+            },
+            [this](const host_task& task) {
+              task.run();
               flush_soon();
             },
             [this](const key_ended& ended) {
@@ -110,7 +114,8 @@ class key_host final : public lease_holder {
       return pending.refuse(
           caf::make_error(caf::sec::invalid_argument,
                           "the key has " + std::to_string(pending.key.size()) + " bytes; expected 1 to 255"));
-    if (std::cmp_greater(waiting_.use_count(), options_.waiting_max))
+    // The requests that fill the host may be waiting for a transaction, so that must be able to end.
+    if (std::cmp_greater(waiting_.use_count(), options_.waiting_max) && !pending.passes_lock())
       return pending.refuse(caf::make_error(service_error::overloaded));
     pending.above = errand_of(pending.envelope.sender, pending.envelope.id);
     for (const auto* context = pending.above.get(); context && pending.caller.number == 0;
@@ -138,7 +143,13 @@ class key_host final : public lease_holder {
   }
 
   void forward(pending_request pending, std::uint32_t node) {
-    const auto call = ask(host_on_(node), options_.patience + options_.turn_limit + holder_lease,
+    // Such a request must not be forwarded to a node that cannot decode it.
+    if (auto unsupported = activations_->check_support(pending))
+      return pending.refuse(std::move(unsupported));
+    const auto host = host_on_(node);
+    if (!host) unreachable_nodes_.insert(node);
+    if (unreachable_nodes_.contains(node)) return wait_for_view(std::move(pending));
+    const auto call = ask(host, options_.patience + options_.turn_limit + holder_lease,
                           key_call{pending.key, pending.envelope.content, pending.caller});
     const auto position = forwarded_.insert(forwarded_.end(), std::move(pending));
     call.start({this, deadline_of(*position)}, [this, position](caf::expected<key_answer> reply) {
@@ -249,10 +260,12 @@ class key_host final : public lease_holder {
       for (const auto shard : given_up) activations_->reopen(shard);
     activations_->settle(reply);
     for (const auto shard : reply.to_give_up) activations_->vacate(shard);
+    if (reply.is_version_3) resume_new_shards(reply.unfinished_shards);
     for (auto& key : reply.due)
       if (const auto shard = shard_of(key); !activations_->is_vacating(shard))
         activations_->admit({.key = std::move(key), .is_reminder = true}, grants_[shard].token);
     if (reroutes_) {
+      unreachable_nodes_.clear();
       rerouted_ = std::ssize(parked_);
       for (auto& pending : std::exchange(parked_, {})) route(std::move(pending));
     }
@@ -263,6 +276,33 @@ class key_host final : public lease_holder {
     }
   }
 
+  /// An unfinished key stays active on its host, so the table is searched only when a shard arrives.
+  void resume_new_shards(std::uint64_t unfinished_shards) {
+    std::uint64_t new_shards = 0;
+    for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
+      const auto token = owns(shard) && !activations_->is_vacating(shard) ? grants_[shard].token : 0;
+      if (std::exchange(resumed_tokens_[shard], token) != token && token != 0)
+        new_shards |= std::uint64_t{1} << shard;
+    }
+    if ((new_shards & unfinished_shards) != 0) resume_keys({.shards = new_shards});
+  }
+
+  void resume_keys(const key_listing::list_keys& query) {
+    ask(node_context_.state, holder_lease, query)
+        .start(this, [this, query](const caf::expected<key_listing::key_page>& page) {
+          if (!page) return resumed_tokens_.fill(0);  // The next view starts another search.
+          for (const auto& listed : page->keys)
+            if (const auto shard = shard_of(listed.key); owns(shard) && !activations_->is_vacating(shard))
+              activations_->resume(listed.key, grants_[shard].token);
+          if (page->keys.size() == query.count)
+            resume_keys({.shards = query.shards, .after = page->keys.back().key});
+          flush_soon();
+        });
+  }
+
+  std::array<std::uint64_t, shard_count> resumed_tokens_{};
+  /// Requests for these nodes are parked. Later ones are parked behind them, to keep their order.
+  std::set<std::uint32_t> unreachable_nodes_;
   const keyed_options options_;
   host_finder host_on_;
   const permit_ptr permit_ = std::make_shared<run_permit>(0);

@@ -12,7 +12,7 @@ void publish_status(const keyed_kind& service, const key_status& status) {
   const auto& usage = status.usage;
   const auto subject = "the keyed service " + name;
   set_status("key-capacity/" + name, capacity_warning("the keys of " + subject, usage.key_bytes,
-                                                      service.options.bytes_max, "keyed_options::bytes_max"));
+                                                      service.options.bytes_max, service.size_option));
   set_status("request-capacity/" + name,
              capacity_warning("the idempotency keys of " + subject, usage.request_bytes,
                               service.options.request_bytes_max, "keyed_options::request_bytes_max"));
@@ -35,6 +35,7 @@ void publish_status(const keyed_kind& service, const key_status& status) {
   set_status("dead-reminders/" + name, dead_letters);
   set_status("changed-default/" + name, changed_default, warning_level::problem);
   set_status("key-schema/" + name, schema);
+  set_status("outbox/" + name, status.outbox_problem);
   set_status("key-format/" + name, old_release);
 
   const auto gauge = [&](const char* metric, const char* help, std::uint64_t value) {
@@ -45,7 +46,11 @@ void publish_status(const keyed_kind& service, const key_status& status) {
                 gauge("bulwark_keyed_request_bytes",
                       "The size of the service's idempotency keys and their replies.", usage.request_bytes),
                 gauge("bulwark_keyed_dead_reminders", "Reminders that crashed their nodes and no longer run.",
-                      usage.dead_reminders)});
+                      usage.dead_reminders),
+                gauge("bulwark_keyed_prepared_keys", "Keys that wait for the decision of a transaction.",
+                      usage.prepared_keys),
+                gauge("bulwark_keyed_outbox_messages",
+                      "Messages and jobs that are saved but not yet delivered.", usage.outbox_messages)});
 }
 
 }  // namespace bulwark::consensus::keys

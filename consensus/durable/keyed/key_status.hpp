@@ -13,6 +13,7 @@ struct key_status {
   bool keeps_old_default = false;
   std::string schema_problem{};  ///< Why a key has recently failed to load or to change.
   bool awaits_version_2 = false;
+  std::string outbox_problem{};  ///< Why a message keeps failing.
 };
 
 /// Shows the service's conditions in `status`, the log and the metrics.

@@ -10,6 +10,7 @@
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "key_activations.hpp"
@@ -45,10 +46,22 @@ std::uint64_t message_type_of(const once::named_call& call) {
   return stable_hash_of(message_type_names(call.content)) | 1;
 }
 
-void require_size(const char* subject, std::size_t bytes) {
-  if (bytes > kept_bytes_max)
+void require_size(const char* subject, std::size_t bytes, std::size_t limit = kept_bytes_max) {
+  if (bytes > limit)
     throw std::length_error{subject + (" takes " + std::to_string(bytes)) + " bytes; expected at most " +
-                            std::to_string(kept_bytes_max)};
+                            std::to_string(limit)};
+}
+
+/// An ordinary request keeps its changes if its handler returns an error. An empty error means success.
+caf::error error_that_rolls_back(const pending_request& turn, const caf::message& answer) {
+  if (!answer.match_elements<caf::error>()) return {};
+  const auto& error = answer.get_as<caf::error>(0);
+  if (turn.is_reminder || turn.passes_lock()) return error;
+  // A later release may have the handler that is missing now.
+  const bool may_succeed_later =
+      outcome_of(error) != request_outcome::refused || error == caf::sec::unexpected_message;
+  if (turn.as<key_control::delivery>() && may_succeed_later) return error;
+  return {};
 }
 
 }  // namespace
@@ -61,8 +74,11 @@ bool key_activations::prepare_reminder(key_activation& activation, pending_reque
   if (alarms.empty() || alarms.front().due_ms > time_of_day_ms(host_.home_system())) return false;
   const auto& due = alarms.front();
   if (due.name.empty()) {
-    save(activation,
-         {activation.kept->state, {alarms.begin() + 1, alarms.end()}, {}, activation.kept->default_version});
+    save(activation, {activation.kept->state,
+                      {alarms.begin() + 1, alarms.end()},
+                      {},
+                      activation.kept->default_version,
+                      activation.kept->extensions});
     return false;
   }
   if (is_version_2_ && crash_policy::is_suspect(due.crashes)) {
@@ -82,6 +98,13 @@ bool key_activations::answer_directly(key_activation& activation, pending_reques
     next.fail(caf::make_error(service_error::expired));
     return true;
   }
+  if (auto unsupported = check_support(next)) {
+    next.fail(std::move(unsupported));
+    return true;
+  }
+  if (next.as<key_control::lock_request>()) return run_lock_step(activation, next);
+  if (next.as<key_control::delivery>()) return answer_known_delivery(activation, next);
+  if (next.as<key_control::when_finished>()) return begin_watch(activation, next);
   if (next.envelope.content.match_elements<key_control::revive_reminder>()) {
     auto stored = *activation.kept;
     set_alarm(stored.alarms,
@@ -115,7 +138,7 @@ bool key_activations::answer_directly(key_activation& activation, pending_reques
 
 void key_activations::start_actor(key_activation& activation) {
   const auto& key = *activation.key;
-  auto state = versions_.for_actor(*activation.kept);
+  auto state = versions_.for_actor(current_record(activation));
   activation.actor = kind_.spawn(
       host_.home_system(), {key, activation.token, std::move(state), permit_, watchdog_, host_.address()});
   activation.actor->attach_functor(
@@ -126,15 +149,25 @@ void key_activations::start_actor(key_activation& activation) {
   ++active_actors_;
 }
 
-bool key_activations::begin_turn(key_activation& activation, pending_request next) {
-  if (next.is_reminder && !prepare_reminder(activation, next)) return false;
-  if (!next.is_reminder && answer_directly(activation, next)) return false;
+caf::message key_activations::content_for_handler(const pending_request& request) const {
+  if (const auto* named = request.named_call()) return named->content;
+  if (const auto* step = request.as<key_control::lock_request>()) return step->content;
+  if (const auto* watch = request.as<key_control::when_finished>()) return watch->content;
+  if (const auto* delivered = request.as<key_control::delivery>())
+    return load_message(host_.home_system(), {delivered->type, delivered->value});
+  return request.envelope.content;
+}
+
+void key_activations::begin_turn(key_activation& activation, pending_request next) {
+  if (next.is_reminder && !prepare_reminder(activation, next)) return;
+  if (!next.is_reminder && answer_directly(activation, next)) return;
   activation.turn = std::make_unique<pending_request>(std::move(next));
+  caf::message content;
   try {
+    content = content_for_handler(*activation.turn);
     if (!activation.actor) start_actor(activation);
   } catch (const schema_error& problem) {
-    fail_turn(activation, note_schema_problem(problem));
-    return false;
+    return fail_turn(activation, note_schema_problem(problem));
   }
   // The reply goes back to the actor, because only the actor may read its state.
   const auto reply_relay = make_relay(host_.home_system(), [actor = activation.actor](letter reply) {
@@ -148,21 +181,22 @@ bool key_activations::begin_turn(key_activation& activation, pending_request nex
   context->keyed_turn =
       std::make_shared<const key_control::turn_id>(key_control::turn_id{kind_.name, turn.key, turn.number});
   turn.registration = {reply_relay.address(), id, std::move(context)};
-  const auto* named = turn.named_call();
-  post_letter(activation.actor, {caf::actor_cast<caf::strong_actor_ptr>(reply_relay), id,
-                                 named ? named->content : turn.envelope.content});
+  post_letter(activation.actor,
+              {caf::actor_cast<caf::strong_actor_ptr>(reply_relay), id, std::move(content)});
   move_to_queue(activation, &busy_);
-  return true;
 }
 
 void key_activations::take(turn_report& report) {
   auto* activation = find(report.key);
   if (!activation || !activation->turn || activation->is_stopping) return;
-  caf::error failure;  // An empty error means success, also as an answer.
-  if (activation->turn->is_reminder && report.answer.match_elements<caf::error>())
-    failure = report.answer.get_as<caf::error>(0);
+  auto failure = error_that_rolls_back(*activation->turn, report.answer);
+  if (!failure) failure = check_outbox(report);
   try {
-    if (!failure) commit_turn(*activation, report);
+    if (!failure && activation->turn->passes_lock()) {
+      finish_transaction_call(*activation, report);
+    } else if (!failure) {
+      commit_turn(*activation, report);
+    }
   } catch (const schema_error& problem) {
     failure = note_schema_problem(problem);
   } catch (const std::length_error& problem) {
@@ -176,7 +210,7 @@ void key_activations::take(turn_report& report) {
 }
 
 kept_key key_activations::state_after(const key_activation& activation, turn_report& report) const {
-  auto stored = *activation.kept;
+  auto stored = current_record(activation);
   if (activation.turn->is_reminder) stored.alarms.erase(stored.alarms.begin());
   if (report.is_erased)
     std::erase_if(stored.alarms, [](const alarm& pending) { return !pending.name.empty(); });
@@ -187,7 +221,27 @@ kept_key key_activations::state_after(const key_activation& activation, turn_rep
     versions_.store(std::move(report.state), stored);
   }
   for (const auto& changed : report.alarms) set_alarm(stored.alarms, changed);
+  if (report.outbox.empty() && !report.label_and_retention) return stored;
+  stored.change_extension([&](key_extension& extension) {
+    std::ranges::move(report.outbox, std::back_inserter(extension.outbox));
+    if (report.label_and_retention)
+      std::tie(extension.label, extension.retention_ms) = *report.label_and_retention;
+  });
   return stored;
+}
+
+void key_activations::require_room(const key_activation& activation, std::size_t bytes) const {
+  if (bytes <= activation.kept->size()) return;
+  // A delivery frees space at its sender. Without a reserve, two full keys could wait for each other forever.
+  const bool is_delivery = activation.turn->as<key_control::delivery>() != nullptr;
+  const auto limit = kind_.key_bytes_max + (is_delivery ? kept_bytes_max : 0);
+  require_size(activation.kept->extension().outbox.empty() ? "it" : "with its undelivered outbox, it", bytes,
+               limit);
+  if (is_delivery && status_.usage.key_bytes / 2 < kind_.options.bytes_max) return;
+  // A key with a label is a workflow, which must be able to finish so that its space is freed.
+  if (is_full_ && activation.kept->extension().label.empty())
+    throw std::length_error{"the keyed service " + kind_.name + " is full; delete keys, or raise " +
+                            kind_.size_option};
 }
 
 void key_activations::commit_turn(key_activation& activation, turn_report& report) {
@@ -206,12 +260,8 @@ void key_activations::commit_turn(key_activation& activation, turn_report& repor
     remembered = pack_other_answer(system, report.answer);
   }
   if (remembered) require_size("the reply to an idempotent request", remembered->size());
-  if (stored.size() > activation.kept->size()) {
-    require_size("it", stored.size());
-    if (is_full_)
-      throw std::length_error{"the keyed service " + kind_.name +
-                              " is full; delete keys, or raise keyed_options::bytes_max"};
-  }
+  require_room(activation, stored.size());
+  number_outbox(activation, stored);
 
   const auto turn = std::move(activation.turn);
   if (auto& delays = reminder_delays_[shard_of(report.key)]; !delays.empty()) {
@@ -224,6 +274,7 @@ void key_activations::commit_turn(key_activation& activation, turn_report& repor
     turn->request->record = {message_type_of(*named), *std::move(remembered)};
     activation.handled.push_back({report.key, named->request, *turn->request->record});
   }
+  if (turn->as<key_control::delivery>()) add_receipt(activation, *turn, report.answer);
   if (turn->is_reminder || !activation.handled.empty()) save(activation, stored);
   reply_when_saved(activation, std::move(*turn), std::move(report.answer), std::move(stored));
 }
@@ -238,6 +289,11 @@ void key_activations::fail_turn(key_activation& activation, caf::error cause) {
   const auto turn = std::move(activation.turn);
   if (!turn) return;
   if (turn->is_reminder) return retry_reminder(activation, cause);
+  if (turn->passes_lock()) {
+    activation.duties->lock.release();
+    static_cast<void>(activation.duties->lock.take_rollback());  // The actor of a failed turn is gone anyway.
+    return turn->fail(std::move(cause));
+  }
   // The key is not logged, because it is user data and there may be millions of keys.
   complain("keyed " + kind_.name,
            "an actor of the keyed service " + kind_.name + " failed: " + error_sentence(cause));

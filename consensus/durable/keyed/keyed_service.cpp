@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "arbiter_messages.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
@@ -18,11 +19,14 @@ namespace bulwark {
 namespace {
 
 bool declare_key_messages() {
-  // These three carry the application's messages.
+  // These carry the application's messages.
   detail::add_message_schema<consensus::keys::key_call>();
   detail::add_message_schema<consensus::keys::key_answer>();
   detail::add_message_schema<consensus::once::named_call>();
-  return detail::declare_block<consensus::keys::bulwark_messages>("bulwark's keyed services") &&
+  detail::add_message_schema<consensus::key_control::lock_request>();
+  return detail::declare_block<consensus::key_listing::bulwark_messages>("bulwark's key listings") &&
+         detail::declare_block<consensus::arbitration::bulwark_messages>("bulwark's transactions") &&
+         detail::declare_block<consensus::keys::bulwark_messages>("bulwark's keyed services") &&
          detail::declare_block<consensus::key_control::bulwark_messages>("bulwark's key hosts");
 }
 
@@ -41,8 +45,8 @@ std::string keyed_options::validate() const {
   };
   if (!is_in_range(idle) || !is_in_range(turn_limit) || !is_in_range(patience))
     return "idle, turn_limit or patience is out of range; expected above zero, and at most a year";
-  if (!is_in_range(request_retention))
-    return "request_retention is out of range; expected above zero, and at most a year";
+  if (!is_in_range(request_retention) || !is_in_range(receipt_retention))
+    return "request_retention or receipt_retention is out of range; expected above zero, and at most a year";
   if (bytes_max == 0 || request_bytes_max == 0)
     return "bytes_max or request_bytes_max is 0; expected 1 or more";
   if (waiting_max == 0 || waiting_for_key_max == 0)
@@ -65,6 +69,10 @@ void keyed_actor_base::forget_reminder(std::string name) {
   if (!name.empty()) alarms_.push_back({std::move(name), 0});
 }
 
+void keyed_actor_base::set_label(std::string label, duration retention) {
+  label_and_retention_ = {std::move(label), consensus::whole_ms(retention)};
+}
+
 void keyed_actor_base::erase() {
   reset_state();
   alarms_.clear();
@@ -77,7 +85,8 @@ bool keyed_actor_base::takes(caf::mailbox_element& element) {
     if (const auto host = caf::actor_cast<caf::actor>(start_.host))
       caf::anon_send(host, consensus::keys::turn_report{
                                key(), content.get_as<consensus::keys::turn_over>(0).answer, state_to_save(),
-                               std::exchange(alarms_, {}), std::exchange(is_erased_, false)});
+                               std::exchange(alarms_, {}), std::exchange(is_erased_, false),
+                               std::exchange(outbox_, {}), std::exchange(label_and_retention_, {})});
     return true;
   }
   return !is_exit(content) && !may_work();
@@ -120,12 +129,15 @@ application_part keyed_part(const std::string& name, std::function<keyed_kind(co
   std::set<std::string> aliases{options.former_names.begin(), options.former_names.end()};
   aliases.insert(name);
   aliases.erase(stable_name);
-  const auto prepare = [local_name, aliases](const services& names) {
+  const auto prepare = [stable_name, local_name, aliases](const services& names) {
     const auto host = names.local(local_name);
+    bulwark::detail::name_key_host(host, stable_name);
     for (const auto& alias : aliases) {
       if (names.own_state(keys::state_name(alias)))
         throw std::invalid_argument{"two keyed services use the name \"" + alias + "\"; expected one"};
-      bind(names.local(keyed_ref::host_name(alias)), host);
+      const auto alias_ref = names.local(keyed_ref::host_name(alias));
+      bind(alias_ref, host);
+      bulwark::detail::name_key_host(alias_ref, stable_name);
     }
   };
   const auto children = [name, stable_name, local_name, kind = std::move(kind)](const services& names) {
@@ -133,8 +145,10 @@ application_part keyed_part(const std::string& name, std::function<keyed_kind(co
     // A stable reference would buffer messages for a lost node, so they could not go to the key's next host.
     const auto host_on = [names, name_on](std::uint32_t node) -> caf::expected<caf::actor> {
       const auto host_name = name_on(node);
-      return names.is_served(host_name) ? names.whereis(host_name)
-                                        : caf::make_error(service_error::not_handled);
+      if (!names.is_served(host_name)) return caf::make_error(service_error::not_handled);
+      auto reference = names.whereis(host_name);
+      if (reference && ref_stats(*reference).state == ref_state::bound) return reference;
+      return caf::make_error(service_error::not_handled);
     };
     auto host = key_host_child(ties_of(names, keys::state_name(stable_name)), kind(names), host_on);
     host.ref = names.local(local_name);

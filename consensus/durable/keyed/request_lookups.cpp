@@ -19,9 +19,7 @@ constexpr const char* other_answer_form = "!";
 
 }  // namespace
 
-std::shared_ptr<request_lookups::slot> request_lookups::open(const std::string& key,
-                                                             const std::string& request) {
-  auto id = scoped_name(key, request);
+std::shared_ptr<request_lookups::slot> request_lookups::open(const std::string& key, std::string id) {
   if (const auto found = open_.find(id); found != open_.end()) return found->second.lock();
   const auto close = [this](const slot* released) {
     open_.erase(released->id);

@@ -25,8 +25,9 @@ class request_lookups {
     std::optional<request_record> record{};  ///< Holds nothing until the table has replied.
   };
 
+  /// `id` is a scoped_name() or a receipt_name().
   /// The slot must be released before the key's shard is given up, and before this object is destroyed.
-  [[nodiscard]] std::shared_ptr<slot> open(const std::string& key, const std::string& request);
+  [[nodiscard]] std::shared_ptr<slot> open(const std::string& key, std::string id);
 
   [[nodiscard]] bool needs_exchange() const { return !unanswered_.empty(); }
   void fill(exchange& command);

@@ -35,12 +35,16 @@ node_context ties_of(const services& names, const std::string& state) {
     if (!names.own_state(keys::state_name(service))) return caf::actor{};
     return names.local(keyed_ref::host_name(service));
   };
+  const auto find_job_queue = [names](const std::string& queue) {
+    return std::pair{names.own_state(queue), names.local(runner_name_of(queue))};
+  };
   return {names.node(),
           std::move(found),
           [names] { return names.is_draining(); },
           [names] { return names.hold_drain(); },
           process_local<suspect_flag>().is_running,
-          find_key_host};
+          find_key_host,
+          find_job_queue};
 }
 
 child unlimited_supervisor(std::string name, std::vector<child> children) {

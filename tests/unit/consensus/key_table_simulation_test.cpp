@@ -71,7 +71,7 @@ struct table_model {
     if (command.default_state.size() > 0 && std::ranges::count(defaults, command.default_state) == 0)
       defaults.push_back(command.default_state);
     schemas.insert(command.schemas.begin(), command.schemas.end());
-    for (auto [key, request, record] : command.handled) {
+    for (auto [key, request, record, is_receipt] : command.handled) {
       record.expires_ms = std::max(command.now_ms, median_clock(0)) + command.retention_ms;
       if (owners[shard_of(key)].host == command.host.id) requests[scoped_name(key, request)] = record;
     }

@@ -33,6 +33,7 @@ std::size_t kept_key::size() const noexcept {
   auto bytes = state.size();
   for (const auto& pending : alarms) bytes += 64 + pending.name.size();
   for (const auto& reply : answers) bytes += 96 + reply.request.size() + reply.answer.size();
+  for (const auto& extra : extensions) bytes += extra.size();
   return bytes;
 }
 
@@ -69,12 +70,14 @@ key_table::index::schedule& key_table::index::schedule_of(const std::string& key
 
 void key_table::index::add(const std::string& key, const kept_key& stored) {
   bytes += weight_of(key, stored);
+  for (const auto& extension : stored.extensions) add_extension(key, extension);
   if (!stored.alarms.empty())
     schedule_of(key, stored.alarms.front()).emplace(stored.alarms.front().due_ms, key);
 }
 
 void key_table::index::remove(const std::string& key, const kept_key& stored) {
   bytes -= weight_of(key, stored);
+  for (const auto& extension : stored.extensions) remove_extension(key, extension);
   if (!stored.alarms.empty())
     schedule_of(key, stored.alarms.front()).erase({stored.alarms.front().due_ms, key});
 }
@@ -103,6 +106,7 @@ view key_table::apply(const exchange& command) {
     bytes += reply.loaded.emplace_back(load(*key)).size();
   for (const auto& [id, host] : kept.roll.holders) reply.hosts.push_back(host);
   if (command.retention_ms > 0) complete_view(command, reply);
+  if (command.receipt_retention_ms > 0) describe_extensions(reply);
   return reply;
 }
 
@@ -111,7 +115,8 @@ void key_table::complete_view(const exchange& command, view& reply) const {
   const auto now_ms = std::min(command.now_ms, common_time(command.now_ms));
   std::size_t bytes = 0;
   for (auto id = command.lookups.begin(); id != command.lookups.end() && bytes < batch_bytes_max; ++id) {
-    const auto* found = kept.requests.find(*id, now_ms);
+    const auto* found =
+        id->starts_with('\0') ? kept.receipts.find(*id, kept.uptime_ms) : kept.requests.find(*id, now_ms);
     bytes += reply.requests.emplace_back(found ? *found : request_record{}).size();
   }
   if (command.known_schemas != kept.schemas.by_fingerprint.size())
@@ -157,8 +162,8 @@ std::int64_t key_table::common_time(std::int64_t own_ms) const {
 void key_table::remember_requests(const exchange& command) {
   const auto common_ms = common_time(command.now_ms);
   const auto expires_ms = std::max(command.now_ms, common_ms) + command.retention_ms;
-  for (const auto& [key, request, record] : command.handled)
-    if (owns(command.host.id, key))
+  for (const auto& [key, request, record, is_receipt] : command.handled)
+    if (!is_receipt && owns(command.host.id, key))
       kept.requests.put(scoped_name(key, request), {record.message_type, record.answer, expires_ms});
   // Sweeping is faster than inserting, so that only a fraction of the entries have expired.
   const auto steps = (command.needs_room ? hurried_sweep_steps : sweep_steps) + 4 * command.handled.size();
@@ -172,6 +177,11 @@ void key_table::execute(const exchange& command) {
   if (command.retention_ms > 0) {
     register_host(command);
     remember_requests(command);
+  }
+  if (command.receipt_retention_ms > 0) {
+    advance_uptime(command);
+    remember_receipts(command);
+    delete_expired_keys(hurried_sweep_steps / 8 + command.saves.size());
   }
   for (const auto& update : command.saves)
     if (is_owned(shard_of(update.key))) store(update);
@@ -201,7 +211,8 @@ void key_table::store(const save& update) {
     return;
   }
   entry->second = update.what;
-  usage.add(update.key, update.what);
+  for (auto& extension : entry->second.extensions) set_expiry(extension);
+  usage.add(update.key, entry->second);
 }
 
 void key_table::free(shard& released) {

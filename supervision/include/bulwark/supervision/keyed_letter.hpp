@@ -14,6 +14,15 @@ struct keyed_letter {
   letter what;
 };
 
+/// Describes a handle that keyed_ref has created.
+struct keyed_target {
+  caf::actor host;
+  std::string key;
+};
+
+/// Returns null for any other handle. The result is valid as long as the handle is held.
+[[nodiscard]] const keyed_target* keyed_target_of(const caf::actor& handle);
+
 }  // namespace bulwark
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::keyed_letter)

@@ -12,6 +12,7 @@
 #include "bulwark/actors/packed.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "bulwark/consensus/core/key_table.hpp"
+#include "bulwark/consensus/outbox.hpp"
 #include "bulwark/supervision/distributed_child.hpp"
 
 namespace bulwark {
@@ -58,6 +59,23 @@ class keyed_actor_base : public service_actor {
   /// leaves no marker, so the key follows the defaults of later releases.
   void erase();
 
+  /// Sends a message to another key if and only if the current message's changes are saved. The receiver
+  /// handles it exactly once, after this key's earlier messages to it. Its answer is discarded.
+  template <class Message>
+  void send_when_saved(const caf::actor& receiver, const Message& message) {
+    add_to_outbox(detail::outgoing_message(receiver, detail::message_for_outbox(message)));
+  }
+  /// Submits a job if and only if the current message's changes are saved. The job cannot be recurring.
+  template <class Job>
+  void submit_when_saved(const std::string& id, const Job& job, const submit_options& options = {}) {
+    add_to_outbox(detail::outgoing_job(home_system(), id, detail::job_kind_name<Job>(), pack(job), options));
+  }
+
+  /// These three are for bulwark's own keyed services; see key_extension.
+  void add_to_outbox(consensus::keys::outgoing entry) { outbox_.push_back(std::move(entry)); }
+  void set_alarm(consensus::keys::alarm changed) { alarms_.push_back(std::move(changed)); }
+  void set_label(std::string label, duration retention);
+
   const char* name() const override { return "bulwark.keyed"; }
 
   using service_actor::resume;
@@ -79,6 +97,8 @@ class keyed_actor_base : public service_actor {
   key_start start_;
   /// The reminders that were changed since the last reply. A due time of 0 cancels a reminder.
   std::vector<consensus::keys::alarm> alarms_;
+  std::vector<consensus::keys::outgoing> outbox_;
+  std::optional<std::pair<std::string, std::int64_t>> label_and_retention_;
   bool is_erased_ = false;    ///< erase() was called since the last reply.
   bool lacks_lease_ = false;  ///< The current call of resume() began without the lease.
 };

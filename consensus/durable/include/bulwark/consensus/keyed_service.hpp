@@ -45,6 +45,9 @@ struct keyed_options {
   std::vector<std::string> former_names{};
   /// Allows a new default state although some keys may change with it. See docs/versions.md.
   bool accepts_new_default = false;
+  /// How long a key remembers the last message from an outbox. Time during which the service is down does not
+  /// count.
+  duration receipt_retention = std::chrono::hours{1};
 
   /// Returns an empty string if the options are valid, and otherwise describes the problem.
   [[nodiscard]] std::string validate() const;
@@ -58,6 +61,10 @@ struct keyed_kind {
   keyed_options options;
   std::function<caf::actor(caf::actor_system&, key_start)> spawn;
   packed (*default_state)() = [] { return packed{}; };
+  std::size_t key_bytes_max = keys::kept_bytes_max;
+  const char* size_option = "keyed_options::bytes_max";  ///< Errors and warnings name this option.
+  bool needs_version_3 = false;   ///< Requests fail until all nodes have the service and support outboxes.
+  bool waits_for_outbox = false;  ///< A key handles no message until its outbox is empty.
 };
 
 /// Finds the host of the same service on another node.

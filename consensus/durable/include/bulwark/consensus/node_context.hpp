@@ -32,8 +32,16 @@ struct node_context {
   std::function<caf::actor(const std::string& service)> find_key_host = [](const std::string&) {
     return caf::actor{};
   };
+  /// Finds the table and this node's runner of the job queue with this state name. The table is null if there
+  /// is none.
+  std::function<std::pair<caf::actor, caf::actor>(const std::string& state)> find_job_queue =
+      [](const std::string&) { return std::pair<caf::actor, caf::actor>{}; };
+  bool runs_workflows = false;  ///< This selects the warnings of a job runner.
 };
 using node_ties = node_context;  ///< Release 0.2.0 used this name.
+
+/// Returns the name in services::local() of the runner of the job queue with this state name.
+[[nodiscard]] inline std::string runner_name_of(const std::string& state) { return state + "/runner"; }
 
 /// Returns the context for the replicated state named `state`. Throws std::invalid_argument if the node has
 /// no such state.

@@ -12,10 +12,18 @@
 #include "bulwark/consensus/node_context.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 
+namespace bulwark::consensus::key_listing {
+BULWARK_FIELDS(listed_key)
+}  // namespace bulwark::consensus::key_listing
+
+BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::key_listing, 173, list_keys, key_page)
+
 namespace bulwark::consensus::keys {
 
 BULWARK_FIELDS(alarm)
 BULWARK_FIELDS(given_answer)
+BULWARK_FIELDS(prepared_change)
+BULWARK_FIELDS(key_extension)
 BULWARK_FIELDS(kept_key)
 BULWARK_FIELDS(save)
 BULWARK_FIELDS(grant)
@@ -33,7 +41,7 @@ BULWARK_FIELDS(records)
 /// Adapts key_table for use as a replicated state.
 struct replicated_table : key_table {
   using commands = message_list<exchange, delete_dead_reminder>;
-  using queries = message_list<count, list_dead_reminders>;
+  using queries = message_list<count, list_dead_reminders, key_listing::list_keys>;
   static constexpr std::string_view baseline_forms =
       "((((848)88[(s((ss)[(s8)][(s(ss))]))][s][4][(848)]11)(18[(848)][((ss)[(s8)][(s(ss))])][s][4][(84"
       "8)]1))(()([(448)]8))(([((848)[<s((ss)[(s8)][(s(ss))])>])]([<8(848)>])[8]8)))";

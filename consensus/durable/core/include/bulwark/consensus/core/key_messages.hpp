@@ -11,6 +11,7 @@
 
 #include "bulwark/actors/core/packed_value.hpp"
 #include "bulwark/consensus/core/expiring_table.hpp"
+#include "bulwark/consensus/core/key_extension.hpp"
 #include "bulwark/consensus/core/lease_table.hpp"
 #include "bulwark/consensus/core/schema_store.hpp"
 
@@ -25,15 +26,6 @@ inline constexpr std::size_t kept_bytes_max = 256u << 10;
 
 /// Returns the key's shard, from its folded FNV-1a hash. This mapping must never change.
 [[nodiscard]] std::uint32_t shard_of(std::string_view key) noexcept;
-
-/// A stored reminder.
-struct alarm {
-  std::string name{};
-  std::int64_t due_ms = 0;   ///< The due time in milliseconds since 1970.
-  std::uint8_t crashes = 0;  ///< See crash_policy.hpp.
-
-  friend bool operator==(const alarm&, const alarm&) = default;
-};
 
 /// Stores the reply to an idempotent request while some member runs a release without `records::requests`.
 struct given_answer {
@@ -51,6 +43,15 @@ struct kept_key {
   /// If the state has returned to its default, this is the 1-based position of that default in
   /// `records::defaults`.
   std::uint32_t default_version = 0;
+  std::vector<key_extension> extensions{};  ///< There is at most one, and it is never empty.
+
+  [[nodiscard]] const key_extension& extension() const;
+  template <class Change>
+  void change_extension(Change change) {
+    extensions.resize(1);
+    change(extensions.front());
+    if (extensions.front() == key_extension{}) extensions.clear();
+  }
 
   [[nodiscard]] std::size_t size() const noexcept;
   friend bool operator==(const kept_key&, const kept_key&) = default;
@@ -71,12 +72,17 @@ struct grant {
 /// Combines a key with the name of one of its requests or reminders.
 [[nodiscard]] std::string scoped_name(std::string_view key, std::string_view name);
 
+/// Returns the ID of the receipt that a key stores for the messages of one sender. No scoped_name() equals
+/// it.
+[[nodiscard]] std::string receipt_name(std::string_view key, std::string_view sender);
+
 /// The outcome of a request with an idempotency key.
 struct request_record {
   /// A hash of the type's name. In a reply, 0 means that there is no record.
   std::uint64_t message_type = 0;
   packed answer{};
   std::int64_t expires_ms = 0;
+  outbox_position delivered{};  ///< In a receipt, this is the sender's last message that was applied.
 
   [[nodiscard]] std::size_t size() const noexcept { return answer.size(); }
   friend bool operator==(const request_record&, const request_record&) = default;
@@ -86,6 +92,7 @@ struct handled_request {
   std::string key{};
   std::string request{};
   request_record record{};
+  bool is_receipt = false;  ///< `request` is then the sender.
 };
 
 /// A reminder that no longer runs, because it crashed its process.
@@ -102,6 +109,8 @@ struct table_usage {
   std::uint64_t request_bytes = 0;
   std::uint64_t dead_reminders = 0;
   dead_reminder first_dead_reminder{};
+  std::uint64_t prepared_keys = 0;
+  std::uint64_t outbox_messages = 0;
 };
 
 /// The reply to a host's exchange.
@@ -126,6 +135,10 @@ struct view {
   bool has_suspects = false;   ///< A reminder is due that must run in isolation.
   std::string isolated_key{};  ///< The key whose suspect may run now.
   table_usage usage{};
+
+  // Version 3
+  bool is_version_3 = false;
+  std::uint64_t unfinished_shards = 0;  ///< A bit is set for each shard that has unfinished keys.
 };
 
 /// Renews a host's lease, saves and loads keys and releases shards, all in one command.
@@ -152,6 +165,9 @@ struct exchange {
   packed default_state{};  ///< The host's default state. It is empty once the table has it.
   std::uint32_t known_defaults = 0;
   bool may_isolate = false;  ///< No other part of the host's process runs a suspect.
+
+  // Version 3
+  std::int64_t receipt_retention_ms = 0;  ///< It is above 0 in version 3.
 };
 
 struct dead_reminder_page {
@@ -223,6 +239,14 @@ struct records {
   schema_store schemas{};
   default_history defaults{};
   std::map<std::string, dead_reminder> dead_reminders{};  ///< The map key is a scoped_name().
+
+  // Version 3
+  /// Counts only the time during which hosts were running. Receipts and keys expire by this clock, so an
+  /// outage or the restore of an old backup cannot make a key forget a message that its sender still has to
+  /// repeat.
+  std::int64_t uptime_ms = 0;
+  std::int64_t last_clock_ms = 0;
+  expiring_table<request_record> receipts{};  ///< The map key is a receipt_name().
 };
 
 }  // namespace bulwark::consensus::keys

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/consensus/core/key_listing.hpp"
 #include "bulwark/consensus/core/key_messages.hpp"
 
 namespace bulwark::consensus::keys {
@@ -36,6 +37,7 @@ class key_table {
   bool apply(const delete_dead_reminder& command);
   [[nodiscard]] shares answer(const count&) const;
   [[nodiscard]] dead_reminder_page answer(const list_dead_reminders& query) const;
+  [[nodiscard]] key_listing::key_page answer(const key_listing::list_keys& query) const;
 
   /// The persistent state. Callers may set it only before the first command or query.
   records kept;
@@ -47,9 +49,16 @@ class key_table {
     /// These hold the first reminder of each key, with one schedule per shard.
     std::vector<schedule> alarms{shard_count}, suspects{shard_count};
     std::size_t bytes = 0;
+    schedule expiries{};
+    std::vector<std::set<std::string>> unfinished{shard_count};
+    std::map<std::string, std::set<std::string>> by_label{};
+    std::uint64_t prepared_keys = 0;
+    std::uint64_t outbox_messages = 0;
 
     void add(const std::string& key, const kept_key& stored);
     void remove(const std::string& key, const kept_key& stored);
+    void add_extension(const std::string& key, const key_extension& extension);
+    void remove_extension(const std::string& key, const key_extension& extension);
     schedule& schedule_of(const std::string& key, const alarm& first);
   };
 
@@ -69,6 +78,13 @@ class key_table {
   [[nodiscard]] std::int64_t common_time(std::int64_t own_ms) const;
   void choose_suspect(const exchange& command);
   void blame_reminders(std::uint64_t lost_host, std::int64_t now_ms);
+
+  // Version 3
+  void advance_uptime(const exchange& command);
+  void remember_receipts(const exchange& command);
+  void set_expiry(key_extension& extension) const;
+  void delete_expired_keys(std::size_t count_max);
+  void describe_extensions(view& reply) const;
 
   void free_all_of(std::uint64_t host);
   void free(shard& released);

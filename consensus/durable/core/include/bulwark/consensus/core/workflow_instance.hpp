@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "bulwark/consensus/core/workflow_record.hpp"
+
+namespace bulwark::consensus::workflows {
+
+/// Must be saved together with the record.
+struct instance_effects {
+  using message = std::variant<start_workflow, control_workflow, entry_result>;
+
+  std::optional<claim_run> run{};                           ///< A job to submit.
+  std::vector<std::pair<std::string, message>> messages{};  ///< These go to other workflows, by their IDs.
+  std::int64_t wake_ms = 0;                                 ///< When to call settle() again, or 0.
+};
+
+/// Decides how one message changes a workflow. Call at most one of the other functions, and then settle().
+///
+/// A workflow is `running` exactly while a job exists for it. Only the latest attempt of that job may extend
+/// the journal. As soon as all pending entries wait for a time, a signal or a child, the attempt loses the
+/// workflow.
+class workflow_instance {
+ public:
+  workflow_instance(const std::string& id, workflow_record& record, std::int64_t now_ms)
+      : id_{id}, record_{record}, now_ms_{now_ms} {}
+
+  /// `nonce` must be random.
+  bool start(const start_workflow& request, std::uint64_t nonce);
+  void claim(const claim_run& request);
+  void update(const update_run& request);
+  /// Takes the result of a child or a transaction.
+  void receive(const entry_result& result);
+  /// Returns false if there is no room for it.
+  [[nodiscard]] bool signal(const send_signal& request);
+  bool control(control_action action);
+
+  [[nodiscard]] instance_effects settle();
+
+ private:
+  void append(const new_entry& request, std::size_t branches);
+  void begin(journal_entry& entry);
+  void act(const update_run& request);
+  void fail(const update_run& request);
+  void begin_next_compensation();
+  void pause(const std::string& reason);
+  void finish(workflow_state state);
+  void cancel_children();
+  bool retry();
+  void release(workflow_state state);
+  void settle_entry(journal_entry& entry);
+
+  const std::string& id_;
+  workflow_record& record_;
+  const std::int64_t now_ms_;
+  instance_effects effects_;
+};
+
+}  // namespace bulwark::consensus::workflows

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/core/key_lock.hpp"
+
+namespace bulwark::consensus::keys {
+
+namespace {
+
+bool is_prepared_by(const attempt_id& attempt, const kept_key& stored) {
+  const auto& prepared = stored.extension().prepared;
+  return !prepared.empty() && prepared.front().attempt == attempt;
+}
+
+}  // namespace
+
+bool key_lock::blocks(const kept_key& stored) const {
+  return is_held() || !stored.extension().prepared.empty();
+}
+
+bool key_lock::is_held_by(const attempt_id& attempt) const {
+  // A hold that has ended is never granted again, so the attempt has had the key without interruption.
+  return hold_ && hold_->attempt == attempt;
+}
+
+void key_lock::acquire(const attempt_id& attempt, instant deadline, const kept_key& stored) {
+  hold_ = hold{attempt, {stored.state, stored.alarms, {}, stored.default_version}};
+  deadline_ = deadline;
+}
+
+void key_lock::record_call(kept_key after) {
+  if (after != hold_->working_copy) hold_->has_changed = true;
+  hold_->working_copy = std::move(after);
+  ++hold_->calls;
+}
+
+bool key_lock::prepare(const attempt_id& attempt, std::uint32_t calls, kept_key& stored) {
+  if (!is_held_by(attempt) || hold_->calls != calls) return false;
+  if (hold_->has_changed) {
+    const auto& changed = hold_->working_copy;
+    stored.change_extension([&](key_extension& extension) {
+      extension.prepared = {
+          {attempt, changed.state, changed.alarms, changed.default_version, changed.extension().outbox}};
+    });
+  }
+  hold_.reset();
+  return true;
+}
+
+void key_lock::commit(const attempt_id& attempt, kept_key& stored) {
+  if (!is_prepared_by(attempt, stored)) return;
+  stored.change_extension([&](key_extension& extension) {
+    auto& change = extension.prepared.front();
+    stored.state = std::move(change.state);
+    stored.alarms = std::move(change.alarms);
+    stored.default_version = change.default_version;
+    extension.outbox.insert(extension.outbox.end(), change.outbox.begin(), change.outbox.end());
+    extension.prepared.clear();
+  });
+}
+
+void key_lock::abort(const attempt_id& attempt, kept_key& stored) {
+  if (is_held_by(attempt)) release();
+  if (!is_prepared_by(attempt, stored)) return;
+  stored.change_extension([](key_extension& extension) { extension.prepared.clear(); });
+  has_rolled_back_ = true;
+}
+
+void key_lock::release() {
+  if (hold_ && hold_->has_changed) has_rolled_back_ = true;
+  hold_.reset();
+}
+
+}  // namespace bulwark::consensus::keys

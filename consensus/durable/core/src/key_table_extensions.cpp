@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Indexes and expires what version 3 has added to the key table.
+#include <algorithm>
+
+#include "bulwark/consensus/core/key_table.hpp"
+
+namespace bulwark::consensus::keys {
+
+namespace {
+
+/// Hosts renew their leases twice in this time, so a larger step is an outage or a jump of the clocks.
+constexpr std::int64_t uptime_step_max_ms = 1000;
+constexpr std::size_t receipt_sweep_steps = 64;
+
+key_listing::listed_key describe_key(const std::string& key, const key_extension& extension) {
+  key_listing::listed_key listed{.key = key, .outbox_messages = extension.outbox.size()};
+  if (!extension.prepared.empty()) listed.transaction = extension.prepared.front().attempt.name;
+  if (!extension.outbox.empty())
+    listed.first_receiver = extension.outbox.front().service + '/' + extension.outbox.front().key;
+  return listed;
+}
+
+}  // namespace
+
+std::size_t key_extension::size() const noexcept {
+  auto bytes = 192 + label.size();
+  for (const auto& entry : outbox) bytes += entry.size();
+  for (const auto& change : prepared) {
+    bytes += 192 + change.attempt.name.size() + change.state.size();
+    for (const auto& reminder : change.alarms) bytes += 64 + reminder.name.size();
+    for (const auto& entry : change.outbox) bytes += entry.size();
+  }
+  return bytes;
+}
+
+const key_extension& kept_key::extension() const {
+  static const key_extension none;
+  return extensions.empty() ? none : extensions.front();
+}
+
+std::string receipt_name(std::string_view key, std::string_view sender) {
+  return '\0' + scoped_name(key, sender);
+}
+
+void key_table::index::add_extension(const std::string& key, const key_extension& extension) {
+  prepared_keys += extension.prepared.size();
+  outbox_messages += extension.outbox.size();
+  if (extension.is_unfinished()) unfinished[shard_of(key)].insert(key);
+  if (extension.expires_ms != 0) expiries.emplace(extension.expires_ms, key);
+  if (!extension.label.empty()) by_label[extension.label].insert(key);
+}
+
+void key_table::index::remove_extension(const std::string& key, const key_extension& extension) {
+  prepared_keys -= extension.prepared.size();
+  outbox_messages -= extension.outbox.size();
+  unfinished[shard_of(key)].erase(key);
+  if (extension.expires_ms != 0) expiries.erase({extension.expires_ms, key});
+  if (const auto labelled = by_label.find(extension.label); labelled != by_label.end()) {
+    labelled->second.erase(key);
+    if (labelled->second.empty()) by_label.erase(labelled);
+  }
+}
+
+void key_table::advance_uptime(const exchange& command) {
+  const auto now_ms = common_time(command.now_ms);
+  kept.uptime_ms += std::clamp<std::int64_t>(now_ms - kept.last_clock_ms, 0, uptime_step_max_ms);
+  kept.last_clock_ms = now_ms;
+}
+
+void key_table::remember_receipts(const exchange& command) {
+  for (const auto& [key, sender, record, is_receipt] : command.handled) {
+    if (!is_receipt || !owns(command.host.id, key)) continue;
+    kept.receipts.put(receipt_name(key, sender), {.expires_ms = kept.uptime_ms + command.receipt_retention_ms,
+                                                  .delivered = record.delivered});
+  }
+  kept.receipts.sweep(kept.uptime_ms, receipt_sweep_steps + 4 * command.handled.size());
+}
+
+void key_table::set_expiry(key_extension& extension) const {
+  const bool expires = extension.retention_ms > 0 && !extension.is_unfinished();
+  extension.expires_ms = expires ? kept.uptime_ms + extension.retention_ms : 0;
+}
+
+void key_table::delete_expired_keys(std::size_t count_max) {
+  const auto& expiries = indexed().expiries;
+  for (; count_max > 0 && !expiries.empty() && expiries.begin()->first <= kept.uptime_ms; --count_max)
+    store({expiries.begin()->second, {}});
+}
+
+void key_table::describe_extensions(view& reply) const {
+  const auto& current = indexed();
+  reply.is_version_3 = true;
+  reply.usage.request_bytes += kept.receipts.bytes;
+  reply.usage.prepared_keys = current.prepared_keys;
+  reply.usage.outbox_messages = current.outbox_messages;
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    if (!current.unfinished[shard].empty()) reply.unfinished_shards |= std::uint64_t{1} << shard;
+}
+
+key_listing::key_page key_table::answer(const key_listing::list_keys& query) const {
+  const auto& current = indexed();
+  const auto count_max = std::min(query.count, key_listing::page_size_max);
+  key_listing::key_page page;
+  const auto add_keys = [&](const std::set<std::string>& keys, const std::string& after) {
+    for (auto key = keys.upper_bound(after); key != keys.end() && page.keys.size() < count_max; ++key)
+      page.keys.push_back(describe_key(*key, kept.shards[shard_of(*key)].keys.at(*key).extension()));
+  };
+  for (const auto& [label, keys] : current.by_label) {
+    page.label_counts[label] = keys.size();
+    if (label == query.label) add_keys(keys, query.after);
+  }
+  if (!query.label.empty()) return page;
+  const auto first_shard = query.after.empty() ? 0 : shard_of(query.after);
+  for (auto shard = first_shard; shard < shard_count; ++shard)
+    if (query.shards >> shard & 1)
+      add_keys(current.unfinished[shard], shard == first_shard ? query.after : "");
+  return page;
+}
+
+}  // namespace bulwark::consensus::keys

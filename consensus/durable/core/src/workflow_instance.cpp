@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/core/workflow_instance.hpp"
+
+#include <algorithm>
+
+namespace bulwark::consensus::workflows {
+
+namespace {
+
+constexpr std::int64_t first_mismatch_delay_ms = 5000;
+constexpr std::uint32_t mismatch_doublings_max = 6;
+/// Above this size, the entries of finished compensations are dropped. Only operators would read them.
+constexpr std::size_t compensation_history_bytes_max = 64u << 10;
+constexpr const char* cancellation_text = "the workflow was cancelled";
+
+}  // namespace
+
+bool workflow_instance::start(const start_workflow& request, std::uint64_t nonce) {
+  if (record_.state != workflow_state::none) return false;
+  record_ = {.kind = request.kind,
+             .state = workflow_state::waiting,
+             .nonce = nonce,
+             .input = request.input,
+             .started_ms = now_ms_,
+             .parent = request.parent};
+  return true;
+}
+
+// -- runs
+
+void workflow_instance::claim(const claim_run& request) {
+  if (record_.state != workflow_state::running || request.nonce != record_.nonce ||
+      request.run != record_.run)
+    return;
+  if (request.token <= record_.token) return;
+  if (record_.token != 0) record_.is_taken_over = true;
+  record_.token = request.token;
+  record_.sequence = 0;
+}
+
+void workflow_instance::update(const update_run& request) {
+  if (request.token != record_.token || request.sequence <= record_.sequence) return;
+  record_.sequence = request.sequence;
+  record_.is_taken_over = false;
+  if (request.action != run_action::pause_on_mismatch) record_.mismatches = 0;
+  for (const auto& result : request.results) apply_result(record_, result, now_ms_);
+  for (const auto& entry : request.entries) append(entry, request.entries.size());
+  act(request);
+}
+
+void workflow_instance::append(const new_entry& request, std::size_t branches) {
+  auto& entry = record_.journal.emplace_back(journal_entry{.kind = request.kind,
+                                                           .name = request.name,
+                                                           .branches = static_cast<std::uint32_t>(branches),
+                                                           .value = request.input});
+  if (record_.is_cancelling()) {
+    entry.state = entry_state::cancelled;
+    return;
+  }
+  if (request.after_ms >= 0) entry.due_ms = std::max(now_ms_ + request.after_ms, request.at_ms);
+  begin(entry);
+}
+
+void workflow_instance::begin(journal_entry& entry) {
+  entry.number = ++record_.last_number;
+  if (entry.kind == entry_kind::change) entry.state = entry_state::succeeded;
+  if (entry.kind == entry_kind::child)
+    effects_.messages.emplace_back(
+        unique_name(entry.name, record_.nonce, entry.number),
+        start_workflow{entry.name, entry.value, {id_, record_.nonce, entry.number}});
+}
+
+void workflow_instance::act(const update_run& request) {
+  switch (request.action) {
+    case run_action::proceed: return;
+    case run_action::release: return release(workflow_state::waiting);
+    case run_action::complete: record_.result = request.value; return finish(workflow_state::completed);
+    case run_action::fail: return fail(request);
+    case run_action::restart:
+      if (record_.is_cancelled) return fail(request);
+      record_.input = request.value;
+      record_.journal.clear();
+      return release(workflow_state::waiting);
+    case run_action::finish_compensation: record_.compensations.pop_back(); return begin_next_compensation();
+    case run_action::pause_compensation: return pause("a compensation has failed: " + request.problem);
+    case run_action::pause_on_mismatch:
+      // Another node, or this one after the next deploy, may have the right code.
+      record_.resume_ms =
+          now_ms_ + (first_mismatch_delay_ms << std::min(record_.mismatches++, mismatch_doublings_max));
+      return pause(request.problem);
+  }
+}
+
+void workflow_instance::release(workflow_state state) {
+  record_.state = state;
+  record_.token = 0;
+}
+
+void workflow_instance::pause(const std::string& reason) {
+  record_.pause_reason = shortened(reason);
+  release(workflow_state::paused);
+}
+
+// -- the end
+
+void workflow_instance::fail(const update_run& request) {
+  record_.problem = record_.is_cancelled ? cancellation_text : shortened(request.problem);
+  record_.compensations = request.compensations;
+  record_.forward_end = static_cast<std::uint32_t>(record_.journal.size());
+  begin_next_compensation();
+}
+
+void workflow_instance::begin_next_compensation() {
+  if (!record_.is_compensating())
+    return finish(record_.is_cancelled ? workflow_state::cancelled : workflow_state::failed);
+  if (record_.journal_bytes() > compensation_history_bytes_max) record_.journal.resize(record_.forward_end);
+  record_.compensation_start = static_cast<std::uint32_t>(record_.journal.size());
+}
+
+void workflow_instance::finish(workflow_state state) {
+  release(state);
+  record_.compensations.clear();
+  record_.signals.clear();
+  record_.pause_reason.clear();
+  record_.resume_ms = 0;
+  const auto& parent = record_.parent;
+  if (parent.id.empty()) return;
+  const auto outcome = state == workflow_state::completed ? entry_state::succeeded : entry_state::failed;
+  effects_.messages.emplace_back(
+      parent.id, entry_result{parent.nonce, parent.entry, outcome, record_.result, record_.problem});
+}
+
+// -- messages from outside
+
+void workflow_instance::receive(const entry_result& result) { apply_result(record_, result, now_ms_); }
+
+bool workflow_instance::signal(const send_signal& request) {
+  const auto weight = [](const send_signal& waiting) {
+    return 32 + waiting.name.size() + waiting.value.size();
+  };
+  auto bytes = weight(request);
+  for (const auto& waiting : record_.signals) bytes += weight(waiting);
+  const bool is_awaited = std::ranges::any_of(record_.journal, [&](const journal_entry& entry) {
+    return entry.is_pending() && entry.kind == entry_kind::signal && entry.name == request.name;
+  });
+  if (bytes > signal_bytes_max && !is_awaited) return false;
+  record_.signals.push_back(request);
+  return true;
+}
+
+bool workflow_instance::control(control_action action) {
+  if (record_.state == workflow_state::none) return false;
+  if (action == control_action::retry) return retry();
+  if (record_.is_finished()) return false;
+  if (action == control_action::cancel && (record_.is_cancelled || record_.is_compensating())) return false;
+  record_.is_cancelled = true;
+  cancel_children();
+  if (action == control_action::force_cancel) {
+    record_.problem = "the workflow was cancelled without compensation";
+    finish(workflow_state::cancelled);
+  }
+  return true;
+}
+
+void workflow_instance::cancel_children() {
+  for (const auto& entry : record_.journal)
+    if (entry.kind == entry_kind::child && entry.is_pending())
+      effects_.messages.emplace_back(unique_name(entry.name, record_.nonce, entry.number),
+                                     control_workflow{control_action::cancel});
+}
+
+bool workflow_instance::retry() {
+  auto& journal = record_.journal;
+  if (record_.state == workflow_state::completed || record_.state == workflow_state::running) return false;
+  bool has_changed = record_.state != workflow_state::waiting;
+  if (record_.is_finished()) {
+    // The parent has already acted on the failure.
+    if (!record_.parent.id.empty()) return false;
+    journal.clear();
+    record_.problem.clear();
+    record_.is_cancelled = false;
+  }
+  const bool has_failed_compensation = record_.state == workflow_state::paused && record_.resume_ms == 0;
+  if (has_failed_compensation && journal.size() > record_.compensation_start) {
+    for (auto entry = journal.end() - journal.back().branches; entry != journal.end(); ++entry) {
+      if (entry->state != entry_state::failed) continue;
+      entry->state = entry_state::pending;
+      entry->failures = 0;
+      // A step keeps its idempotency key. A transaction or a child would only repeat its failure under the
+      // old name.
+      if (entry->kind != entry_kind::step) begin(*entry);
+    }
+  }
+  for (auto& entry : journal)
+    if (entry.needs_worker() && std::exchange(entry.due_ms, 0) != 0) has_changed = true;
+  release(workflow_state::waiting);
+  return has_changed;
+}
+
+// -- time and wake-ups
+
+void workflow_instance::settle_entry(journal_entry& entry) {
+  auto& signals = record_.signals;
+  const auto arrived = std::ranges::find(signals, entry.name, &send_signal::name);
+  // Other entries may be having an effect right now, and the compensation depends on their outcome.
+  const bool is_idle = entry.kind == entry_kind::sleep || entry.kind == entry_kind::signal ||
+                       (entry.kind == entry_kind::step && entry.due_ms != 0);
+  if (record_.is_cancelling() && is_idle) {
+    entry.state = entry_state::cancelled;
+  } else if (entry.kind == entry_kind::signal && arrived != signals.end()) {
+    entry.state = entry_state::succeeded;
+    entry.value = std::move(arrived->value);
+    signals.erase(arrived);
+  } else if (entry.due_ms == 0 || entry.due_ms > now_ms_) {
+    return;
+  } else if (entry.kind == entry_kind::sleep) {
+    entry.state = entry_state::succeeded;
+  } else if (entry.kind == entry_kind::signal) {
+    entry.state = entry_state::timed_out;
+  }
+  entry.due_ms = 0;
+}
+
+instance_effects workflow_instance::settle() {
+  if (record_.state == workflow_state::none || record_.is_finished()) return std::move(effects_);
+  if (record_.resume_ms != 0 && record_.resume_ms <= now_ms_) record_.state = workflow_state::waiting;
+  if (record_.state != workflow_state::paused) {
+    record_.resume_ms = 0;
+    record_.pause_reason.clear();
+  }
+  auto& wake_ms = effects_.wake_ms;
+  wake_ms = record_.resume_ms;
+  for (auto& entry : record_.journal) {
+    if (entry.is_pending()) settle_entry(entry);
+    if (entry.due_ms != 0 && (wake_ms == 0 || entry.due_ms < wake_ms)) wake_ms = entry.due_ms;
+  }
+  const bool has_work = std::ranges::none_of(record_.journal, &journal_entry::is_pending) ||
+                        std::ranges::any_of(record_.journal, &journal_entry::is_runnable);
+  if (record_.state == workflow_state::running && !has_work) release(workflow_state::waiting);
+  if (record_.state == workflow_state::waiting && has_work) {
+    record_.state = workflow_state::running;
+    effects_.run = claim_run{id_, record_.nonce, ++record_.run};
+  }
+  return std::move(effects_);
+}
+
+}  // namespace bulwark::consensus::workflows

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <tuple>
+
+#include "bulwark/consensus/workflow_task.hpp"
+
+namespace bulwark {
+
+namespace detail {
+class workflow_replay;
+}
+
+/// Gives a workflow function its durable operations. See docs/workflows.md.
+///
+/// After a wait or a crash, the function runs again from its start, and completed operations return their
+/// results from the journal. It must therefore be deterministic, and have no effects outside these
+/// operations. Do not call them from a step, a destructor or a `noexcept` function.
+class workflow {
+ public:
+  explicit workflow(detail::workflow_replay& replay) : replay_{replay} {}
+  workflow(const workflow&) = delete;
+  workflow& operator=(const workflow&) = delete;
+
+  [[nodiscard]] const std::string& id() const;
+  [[nodiscard]] const services& names() const;
+  [[nodiscard]] keyed_ref keyed(const std::string& service) const { return names().keyed(service); }
+
+  /// Runs `function()` until it succeeds, and journals its result. It may block, or return a `later`. If its
+  /// node dies before the result is saved, it runs again with the same idempotency_key().
+  template <class Function>
+  auto step(const std::string& name, Function function, const step_options& options = {}) {
+    return run(step_task(name, std::move(function), options));
+  }
+  /// Returns a key that is the same in all attempts of a step, and different for every other step. Call it
+  /// directly in the step's function.
+  [[nodiscard]] std::string idempotency_key() const;
+
+  /// Sends a message to a keyed actor, where it takes effect exactly once, and returns the answer.
+  template <class Message>
+  answer_to<Message> call(const caf::actor& key, const Message& message,
+                          const transaction_options& options = {}) {
+    return run(call_task(key, message, options));
+  }
+  /// Runs a transaction that takes effect exactly once. `name` only labels it in the journal.
+  template <class Body>
+  auto transact(const std::string& name, const std::vector<caf::actor>& keys, Body body,
+                const transaction_options& options = {}) {
+    return run(transaction_task(name, keys, std::move(body), options));
+  }
+  /// Runs another workflow, and returns its result.
+  template <class Input>
+  answer_to<Input> child(const Input& input) {
+    return run(child_task(input));
+  }
+
+  /// Runs up to 64 tasks concurrently, and waits for all of them. Then it returns their results, or throws
+  /// the failure of the first task that has one.
+  template <class... Results>
+  std::tuple<Results...> parallel(const workflow_task<Results>&... tasks) {
+    const auto entries = execute({tasks.operation...});
+    auto next = entries.begin();
+    return {read<Results>((next++)->value)...};
+  }
+  template <class Result>
+  std::vector<Result> parallel(const std::vector<workflow_task<Result>>& tasks) {
+    std::vector<detail::workflow_operation> operations;
+    operations.reserve(tasks.size());
+    for (const auto& task : tasks) operations.push_back(task.operation);
+    std::vector<Result> results;
+    for (const auto& entry : execute(std::move(operations))) results.push_back(read<Result>(entry.value));
+    return results;
+  }
+
+  void sleep(duration length);
+  void sleep_until(std::chrono::system_clock::time_point time);
+  /// Returns the time of day, and the same value in every replay.
+  [[nodiscard]] std::chrono::system_clock::time_point now();
+
+  /// Takes the oldest signal of this type, even if it arrived earlier. Returns nothing after the timeout.
+  template <class Signal>
+  std::optional<Signal> wait_for(duration timeout) {
+    const auto value = await_signal(detail::job_kind_name<Signal>(), timeout);
+    if (!value) return std::nullopt;
+    return read<Signal>(*value);
+  }
+  template <class Signal>
+  Signal wait_for() {
+    return wait_for<Signal>(duration::max()).value();
+  }
+
+  /// Registers a compensation. If the workflow fails or is cancelled, they run in reverse order. Each sees
+  /// the local variables as they were when it was registered, and may use this object's operations.
+  void on_failure(const std::function<void()>& compensation);
+
+  /// Returns false if this instance had already passed this point before the call was added to the code.
+  bool has_change(const std::string& name);
+
+  /// Returns whether the journal is long enough that an endless loop should call restart_with().
+  [[nodiscard]] bool should_restart() const;
+  /// Starts the function again with an empty journal. Waiting signals are kept, and compensations are
+  /// dropped.
+  template <class Input>
+  [[noreturn]] void restart_with(const Input& input) {
+    restart(detail::job_kind_name<Input>(), pack(input));
+  }
+
+  /// Decodes a stored value, and pauses the workflow if it has another type. This is for workflow_for().
+  template <class T>
+  T read(const packed& value) {
+    try {
+      return detail::unpack_result<T>(without_schema(value));
+    } catch (const schema_error& problem) {
+      pause(problem.what());
+    }
+  }
+
+ private:
+  template <class Result>
+  Result run(workflow_task<Result> task) {
+    return read<Result>(execute_one(std::move(task.operation)).value);
+  }
+
+  std::vector<consensus::workflows::journal_entry> execute(
+      std::vector<detail::workflow_operation> operations);
+  consensus::workflows::journal_entry execute_one(detail::workflow_operation operation);
+  std::optional<packed> await_signal(const std::string& name, duration timeout);
+  [[noreturn]] void restart(const std::string& kind, packed input);
+  [[noreturn]] void pause(const std::string& reason);
+
+  detail::workflow_replay& replay_;
+};
+
+}  // namespace bulwark

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/transaction.hpp"
+
+#include <limits>
+
+#include "bulwark/actors/core/random.hpp"
+#include "bulwark/actors/simulated_process.hpp"
+#include "bulwark/consensus/transaction_service.hpp"
+#include "transaction_attempt.hpp"
+
+namespace bulwark {
+
+namespace {
+
+/// Repeats the attempts of one transaction. Unlike later::retry(), it lets a rejection supersede an unknown
+/// outcome, because the rejection is the arbiter's decision for all attempts.
+struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
+  void begin_attempt() {
+    attempt_began = context.self->clock().now();
+    std::shared_ptr<detail::transaction_attempt> attempt;
+    try {
+      attempt = std::make_shared<detail::transaction_attempt>(plan);
+    } catch (const std::invalid_argument& problem) {
+      return callback(caf::make_error(caf::sec::invalid_argument, std::string{problem.what()}));
+    }
+    attempt->start(context, [self = shared_from_this()](caf::expected<packed> result) {
+      self->end_attempt(std::move(result));
+    });
+  }
+
+  void end_attempt(caf::expected<packed> result) {
+    auto& counters = process_local<consensus::transaction_counters>();
+    if (result || outcome_of(result.error()) == request_outcome::refused) {
+      auto& counter = result ? counters.committed : counters.rejected;
+      ++counter;
+      return callback(std::move(result));
+    }
+    // If this attempt has committed, no other may begin after the arbiter could have forgotten the name.
+    if (outcome_of(result.error()) == request_outcome::unknown)
+      context.deadline = std::min(context.deadline, attempt_began + detail::name_retention_min / 2);
+    error = detail::graver_of(std::move(error), result.error());
+    const auto delay = delays.next(random_stream{random_bits()}.next01());
+    if (const auto remaining = detail::time_for_step(context, duration::max());
+        !remaining || *remaining <= delay) {
+      ++counters.timed_out;
+      return callback(error);
+    }
+    ++counters.retries;
+    detail::wait_then(context.self, delay, [self = shared_from_this()] { self->begin_attempt(); });
+  }
+
+  std::shared_ptr<const detail::transaction_plan> plan;
+  asking context;
+  instant attempt_began{};
+  later<packed>::taker callback;
+  backoff delays{
+      {.initial = std::chrono::milliseconds{5}, .max = std::chrono::milliseconds{500}, .jitter = 0.5}};
+  caf::error error;
+};
+
+}  // namespace
+
+later<packed> detail::run_transaction(transaction_plan plan) {
+  const auto shared_plan = std::make_shared<const transaction_plan>(std::move(plan));
+  const auto launch = [shared_plan](const asking& context, later<packed>::taker callback) {
+    const auto loop = std::make_shared<attempt_loop>();
+    loop->plan = shared_plan;
+    loop->context = context;
+    loop->callback = std::move(callback);
+    loop->begin_attempt();
+  };
+  return later<packed>{launch}.within(shared_plan->options.timeout);
+}
+
+caf::expected<caf::message> transaction::begin_call(const caf::actor& key, caf::message content) const {
+  return attempt_->begin_call(key, std::move(content));
+}
+
+void transaction::end_call(const caf::error& error) const { attempt_->end_call(error); }
+
+void transaction::add_to_outbox(
+    const std::function<consensus::keys::outgoing(caf::actor_system&)>& make_entry) const {
+  attempt_->add_to_outbox(make_entry);
+}
+
+}  // namespace bulwark

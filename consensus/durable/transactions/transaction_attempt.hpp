@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <map>
+#include <memory>
+
+#include "bulwark/consensus/transaction.hpp"
+#include "keyed/arbiter_messages.hpp"
+
+namespace bulwark::detail {
+
+inline constexpr duration attempt_timeout_max = std::chrono::seconds{10};
+inline constexpr duration name_retention_min = std::chrono::seconds{20};
+
+/// Runs one attempt of a transaction in the caller's actor: open, acquire, run the body, prepare, decide. The
+/// arbiter then tells the keys to commit. The attempt may stop at any point without blocking anyone for long.
+class transaction_attempt : public std::enable_shared_from_this<transaction_attempt> {
+ public:
+  /// Throws std::invalid_argument.
+  explicit transaction_attempt(std::shared_ptr<const transaction_plan> plan);
+
+  /// The outcome of the callback's error is `refused` if it is final, `unknown` if this attempt may have
+  /// committed, and otherwise `not_done`.
+  void start(const asking& context, later<packed>::taker callback);
+
+  // These three implement the class transaction.
+  [[nodiscard]] caf::expected<caf::message> begin_call(const caf::actor& key, caf::message content);
+  void end_call(const caf::error& error);
+  void add_to_outbox(const std::function<consensus::keys::outgoing(caf::actor_system&)>& make_entry);
+
+ private:
+  using decision = consensus::arbitration::decision;
+
+  struct participant {
+    caf::actor handle;
+    std::uint32_t calls = 0;
+    bool may_be_locked = false;
+  };
+  /// All transactions acquire their keys in the order of this map, so they cannot deadlock.
+  using participant_map = std::map<key_address, participant>;
+
+  void acquire(participant_map::iterator next);
+  void run_body();
+  void finish_body(caf::expected<packed> result);
+  [[nodiscard]] caf::error check_result(const packed& answer) const;
+  void prepare(packed answer);
+  void propose(const caf::expected<packed>& outcome);
+  void accept(const decision& decided);
+  /// Ends an attempt that has certainly not committed.
+  void abort(const caf::error& cause);
+  void release_keys();
+  void finish(caf::expected<packed> result);
+  void fail_body(const std::string& reason);
+
+  const std::shared_ptr<const transaction_plan> plan_;
+  participant_map participants_;
+  std::uint64_t keys_hash_ = 0;
+  caf::actor arbiter_;
+  consensus::keys::attempt_id id_;
+  asking context_;          ///< This has the deadline of the whole transaction.
+  asking attempt_context_;  ///< This has the deadline of the attempt.
+  later<packed>::taker callback_;
+  std::vector<consensus::keys::outgoing> outbox_;
+  std::size_t calls_in_flight_ = 0;
+  caf::error first_error_;
+  bool is_in_body_ = false;
+};
+
+}  // namespace bulwark::detail

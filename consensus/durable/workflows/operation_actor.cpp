@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "operation_actor.hpp"
+
+#include "bulwark/actors/core/random.hpp"
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/relay.hpp"
+#include "lease/lease_holder.hpp"
+
+namespace bulwark::consensus::workflows {
+
+namespace {
+
+constexpr backoff_options transaction_delays{.initial = std::chrono::milliseconds{500},
+                                             .max = std::chrono::seconds{30}};
+
+thread_local const operation_attempt* running_attempt = nullptr;
+
+entry_result final_result(const operation_attempt& attempt, const caf::expected<packed>& outcome) {
+  if (outcome) return {attempt.nonce, attempt.entry.number, entry_state::succeeded, with_schema(*outcome)};
+  return {attempt.nonce,
+          attempt.entry.number,
+          entry_state::failed,
+          {},
+          shortened(error_sentence(outcome.error()))};
+}
+
+later<entry_result> run_step(const operation_attempt& attempt) {
+  try {
+    return attempt.operation->step()
+        .then([attempt](const packed& value) { return final_result(attempt, value); })
+        .otherwise([attempt](const caf::error& cause) { return attempt.failure(error_sentence(cause)); });
+  } catch (const workflow_failed& refusal) {
+    return entry_result{
+        attempt.nonce, attempt.entry.number, entry_state::failed, {}, shortened(refusal.what())};
+  } catch (...) {
+    return attempt.failure(bulwark::detail::current_exception_text());
+  }
+}
+
+later<entry_result> run_named_transaction(caf::actor_system& system, const operation_attempt& attempt) {
+  const auto& operation = *attempt.operation;
+  // The arbiter forgets the name after a while, but only once the outcome has reached the journal.
+  const auto announce = [&system, attempt](const caf::expected<packed>& outcome) {
+    return message_to_workflow(system, attempt.replay->id, caf::make_message(final_result(attempt, outcome)));
+  };
+  auto body = operation.body;
+  // Only a decision can end a transaction that keeps failing. An earlier commit takes precedence over it.
+  if (attempt.is_cancelling && attempt.entry.failures > 0)
+    body = [](const transaction&) {
+      return caf::make_error(caf::sec::invalid_argument, std::string{"it was cancelled"});
+    };
+  return bulwark::detail::run_transaction({attempt.replay->names, attempt.idempotency_key(), operation.keys,
+                                           body, operation.transaction, value_limit(attempt.entry.branches),
+                                           announce})
+      .then([attempt](const packed& value) { return final_result(attempt, value); })
+      .otherwise([attempt](const caf::error& cause) {
+        if (outcome_of(cause) == request_outcome::refused) return final_result(attempt, cause);
+        return attempt.failure(error_sentence(cause));
+      });
+}
+
+class operation_actor final : public service_actor {
+ public:
+  using service_actor::service_actor;
+
+  const char* name() const override { return "a step of a workflow"; }
+
+  caf::behavior make_behavior() override {
+    return handlers(this, [this](const operation_attempt& attempt) -> later<entry_result> {
+      if (clock().now() > attempt.start_by) return caf::make_error(service_error::fenced);
+      // Callbacks that are still pending must not run once the workflow has moved on.
+      return run(attempt).then([this](entry_result result) {
+        quit();
+        return result;
+      });
+    });
+  }
+
+ private:
+  later<entry_result> run(const operation_attempt& attempt) {
+    if (attempt.entry.kind != entry_kind::step) return run_named_transaction(home_system(), attempt);
+    // Steps may block, so blocking is not logged.
+    const auto discard = make_relay(home_system(), [](const letter&) {});
+    handler_watch().report_to(discard.address());
+    running_attempt = &attempt;
+    auto future = run_step(attempt);
+    running_attempt = nullptr;
+    return future;
+  }
+};
+
+}  // namespace
+
+entry_result operation_attempt::failure(const std::string& problem) const {
+  // A transaction is retried until it is decided, because an earlier attempt may have committed.
+  const bool is_step = entry.kind == entry_kind::step;
+  const bool is_last = is_step && entry.failures + 1 >= operation->options.attempts;
+  backoff delays{is_step ? operation->options.delays : transaction_delays};
+  random_stream random{nonce + entry.number};
+  duration delay{};
+  for (auto count = std::min(entry.failures, 1000u) + 1; count > 0; --count)
+    delay = delays.next(random.next01());
+  return {nonce, entry.number,       is_last ? entry_state::failed : entry_state::pending,
+          {},    shortened(problem), whole_ms(delay)};
+}
+
+caf::actor spawn_operation_actor(caf::actor_system& system) { return system.spawn<operation_actor>(); }
+
+const operation_attempt* current_operation_attempt() { return running_attempt; }
+
+}  // namespace bulwark::consensus::workflows

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <memory>
+
+#include "workflow_messages.hpp"
+#include "workflow_replay.hpp"
+
+namespace bulwark::consensus::workflows {
+
+/// One attempt of a step or a transaction.
+struct operation_attempt {
+  using answer = entry_result;
+
+  /// This keeps the workflow's stack alive, to which the operation refers, even after a timeout.
+  std::shared_ptr<const bulwark::detail::workflow_replay> replay{};
+  const bulwark::detail::workflow_operation* operation = nullptr;
+  journal_entry entry{};
+  std::uint64_t nonce = 0;
+  instant start_by{};  ///< After this time, another run may have the workflow, so the attempt fails with
+                       ///< `fenced`.
+  bool is_cancelling = false;
+
+  [[nodiscard]] std::string idempotency_key() const { return unique_name(replay->id, nonce, entry.number); }
+  /// Returns the result of a failure that another attempt may overcome.
+  [[nodiscard]] entry_result failure(const std::string& problem) const;
+};
+
+/// Spawns an actor that answers one operation_attempt and exits. Operations may block or throw, and run in
+/// parallel.
+[[nodiscard]] caf::actor spawn_operation_actor(caf::actor_system& system);
+
+/// Returns the attempt whose step function this thread is running, or null.
+[[nodiscard]] const operation_attempt* current_operation_attempt();
+
+}  // namespace bulwark::consensus::workflows
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::workflows::operation_attempt)

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/workflow_client.hpp"
+
+#include "bulwark/actors/simulated_process.hpp"
+#include "bulwark/actors/stored_message.hpp"
+#include "bulwark/consensus/ask_once.hpp"
+#include "lease/lease_holder.hpp"
+#include "workflow_messages.hpp"
+
+namespace bulwark {
+
+namespace {
+
+namespace workflows = consensus::workflows;
+
+constexpr duration workflow_request_timeout = std::chrono::seconds{10};
+
+caf::error invalid_workflow(const std::string& problem) {
+  return caf::make_error(caf::sec::invalid_argument, problem);
+}
+
+keyed_ref find_instances(const services& names) {
+  if (!names.own_state(workflows::run_queue))
+    throw std::invalid_argument{"the application has no workflows; add durable_workflows() to its parts"};
+  return names.keyed(workflows::instance_service);
+}
+
+template <class T>
+later<T> with_retries(const later<T>& request, duration timeout = workflow_request_timeout) {
+  return request.retry({.tries = 100, .is_repeatable = true}).within(timeout);
+}
+
+/// Without an idempotency key from the caller, only the retries of this function are deduplicated.
+template <class Message>
+auto ask_workflow_once(const caf::actor& instance, const Message& message,
+                       const std::string& idempotency_key = {}) {
+  return later<done>{done{}}.then([=] {
+    const auto key = idempotency_key.empty() ? std::to_string(random_bits()) : idempotency_key;
+    return with_retries(ask_once(instance, workflow_request_timeout, key, message));
+  });
+}
+
+std::string check_start(const std::string& id, const workflows::start_workflow& request) {
+  if (id.empty() || id.size() > workflows::name_bytes_max)
+    return "the workflow ID has " + std::to_string(id.size()) + " bytes; expected 1 to 200";
+  return workflows::check_size("the workflow's input", request.input);
+}
+
+/// The host of the workflow answers as soon as it finishes, and otherwise after a few seconds.
+void watch_workflow(const caf::actor& instance, const asking& context, instant end,
+                    const later<workflow_record>::taker& callback) {
+  const auto wait = std::clamp<duration>(end - context.self->clock().now(), {}, std::chrono::seconds{5});
+  const consensus::key_control::when_finished request{consensus::whole_ms(wait),
+                                                      caf::make_message(workflows::read_workflow{})};
+  with_retries(ask<workflow_record>(instance, duration::max(), request), wait + workflow_request_timeout)
+      .start(context, [=](caf::expected<workflow_record> record) {
+        if (!record || record->is_finished() || context.self->clock().now() >= end)
+          return callback(std::move(record));
+        watch_workflow(instance, context, end, callback);
+      });
+}
+
+}  // namespace
+
+std::string to_string(workflow_error error) {
+  switch (error) {
+    case workflow_error::none: return "none";
+    case workflow_error::no_such_workflow: return "no_such_workflow";
+    case workflow_error::failed: return "failed";
+    case workflow_error::cancelled: return "cancelled";
+  }
+  return "unknown";
+}
+
+workflow_client::workflow_client(const services& names)
+    : instances_{find_instances(names)}, run_table_{names.own_state(workflows::run_queue)} {}
+
+later<bool> workflow_client::start_packed(const std::string& id, const std::string& kind,
+                                          const packed& input) const {
+  const workflows::start_workflow request{kind, with_schema(input)};
+  if (const auto problem = check_start(id, request); !problem.empty()) return invalid_workflow(problem);
+  return with_retries(ask(instances_[id], workflow_request_timeout, request));
+}
+
+void workflow_client::start_packed_when_saved(keyed_actor_base* self, const std::string& id,
+                                              const std::string& kind, const packed& input) const {
+  const workflows::start_workflow request{kind, with_schema(input)};
+  if (const auto problem = check_start(id, request); !problem.empty()) throw std::invalid_argument{problem};
+  self->send_when_saved(instances_[id], request);
+}
+
+later<done> workflow_client::signal_packed(const std::string& id, const std::string& name,
+                                           const packed& value, const std::string& idempotency_key) const {
+  const workflows::send_signal request{name, with_schema(value)};
+  if (const auto problem = workflows::check_size("the signal", request.value); !problem.empty())
+    return invalid_workflow(problem);
+  return ask_workflow_once(instances_[id], request, idempotency_key);
+}
+
+later<workflow_record> workflow_client::status(const std::string& id, duration wait) const {
+  const auto watch = [instance = instances_[id], wait](const asking& context,
+                                                       const later<workflow_record>::taker& callback) {
+    const auto now = context.self->clock().now();
+    watch_workflow(instance, context, now + std::min(wait, instant::max() - now), callback);
+  };
+  return later<workflow_record>{watch, false};
+}
+
+later<packed> workflow_client::packed_result(const std::string& id, const std::string& kind,
+                                             duration timeout) const {
+  return status(id, timeout).then([id, kind](const workflow_record& record) -> caf::expected<packed> {
+    if (!detail::is_job_of_kind(record.kind, kind))
+      return invalid_workflow('"' + id + "\" is a workflow of the kind " + record.kind);
+    if (record.state == workflow_state::completed) return without_schema(record.result);
+    if (record.state == workflow_state::failed)
+      return caf::make_error(workflow_error::failed, record.problem);
+    if (record.state == workflow_state::cancelled)
+      return caf::make_error(workflow_error::cancelled, record.problem);
+    auto text = std::string{"the workflow is still "} + to_string(record.state);
+    if (!record.pause_reason.empty()) text += ": " + record.pause_reason;
+    return caf::make_error(caf::sec::request_timeout, text);
+  });
+}
+
+later<bool> workflow_client::cancel(const std::string& id) const {
+  return ask_workflow_once(instances_[id], workflows::control_workflow{workflows::control_action::cancel});
+}
+
+later<bool> workflow_client::force_cancel(const std::string& id) const {
+  return control_with_run(id, workflows::control_action::force_cancel);
+}
+
+later<bool> workflow_client::retry(const std::string& id) const {
+  return control_with_run(id, workflows::control_action::retry);
+}
+
+later<bool> workflow_client::control_with_run(const std::string& id, workflows::control_action action) const {
+  return status(id).then([*this, id, action](const workflow_record& before) {
+    using namespace consensus::jobs;
+    const job_queue runs{run_table_};
+    const auto job_id = workflows::unique_name(id, before.nonce, before.run);
+    // This affects only a run that is dead-lettered, so a healthy step is not started a second time.
+    if (action == workflows::control_action::retry && before.state == workflow_state::running)
+      return runs.steer(order::retry, job_id).then([](std::uint64_t count) { return count > 0; });
+    auto change = ask_workflow_once(instances_[id], workflows::control_workflow{action});
+    if (action == workflows::control_action::retry) return change;
+    // The job would stay forever if it is dead-lettered or has no worker.
+    return change.then([=](bool has_changed) {
+      return runs.steer(order::cancel, job_id).then([has_changed](std::uint64_t) { return has_changed; });
+    });
+  });
+}
+
+}  // namespace bulwark
+
+BULWARK_DEFINE_BLOCK(bulwark_workflow_errors)

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <memory>
+
+#include "bulwark/consensus/workflow_kind.hpp"
+#include "fiber.hpp"
+
+namespace bulwark::detail {
+
+inline constexpr duration step_timeout_max = std::chrono::hours{12};
+
+/// Returns the text of the exception that is being handled.
+[[nodiscard]] std::string current_exception_text();
+
+/// Runs a workflow function against its journal, and says what the function wants next. It performs no
+/// operation itself.
+///
+/// To run a compensation, it replays the function up to that call of on_failure(), so that the variables
+/// which the compensation has captured exist.
+class workflow_replay {
+ public:
+  using journal_entry = consensus::workflows::journal_entry;
+  using run_action = consensus::workflows::run_action;
+
+  workflow_replay(services node_services, std::shared_ptr<const workflow_kind> kind, std::string workflow_id);
+  /// Unwinds the function's stack with an exception. Nothing that the function does from then on has any
+  /// effect.
+  ~workflow_replay();
+  workflow_replay(const workflow_replay&) = delete;
+  workflow_replay& operator=(const workflow_replay&) = delete;
+
+  /// Runs the function until it must wait for entries or has ended. New entries, or the end, are added to
+  /// `request`.
+  /// @pre !has_ended(), and the entries of the previous request are in the journal.
+  void resume(const consensus::workflows::workflow_record& record, consensus::workflows::update_run& request);
+  [[nodiscard]] bool has_ended() const { return has_ended_; }
+  /// Returns the operation of a pending entry. It is valid until the next call of resume().
+  [[nodiscard]] const workflow_operation& operation_at(std::size_t position) const {
+    return operations_.at(position - position_);
+  }
+
+  // The following functions implement the class workflow.
+
+  std::vector<journal_entry> execute(std::vector<workflow_operation> operations);
+  void on_failure(const std::function<void()>& compensation);
+  [[nodiscard]] bool has_change(const std::string& name);
+  [[nodiscard]] bool should_restart() const;
+  [[noreturn]] void restart(const std::string& kind, packed input);
+  [[noreturn]] void pause_on_mismatch(const std::string& reason);
+
+  const services names;
+  const std::string id;
+
+ private:
+  void run_function() noexcept;
+  /// Throws if the function may not perform an operation now.
+  void require_active();
+  void suspend();
+  /// Returns whether the function is being replayed up to a compensation.
+  [[nodiscard]] bool is_seeking() const { return record_->is_compensating() && !is_in_compensation_; }
+  [[nodiscard]] std::size_t journal_end() const;
+  void request_entries();
+  void verify_entries();
+  /// Reports the end of the function or the compensation, or a mismatch if the journal goes on.
+  void report_end(run_action action, std::string problem = {}, packed value = {});
+  void report_failure(std::string problem);
+  /// Suspends the function for good.
+  [[noreturn]] void stop();
+
+  const std::shared_ptr<const workflow_kind> kind_;
+  const consensus::workflows::workflow_record* record_ = nullptr;
+  consensus::workflows::update_run* request_ = nullptr;
+  packed input_;
+  std::size_t position_ = 0;
+  std::size_t replayed_bytes_ = 0;
+  std::vector<workflow_operation> operations_;  ///< The function is waiting for these.
+  std::vector<std::uint32_t> compensations_;
+  bool is_in_compensation_ = false;
+  bool has_ended_ = false;
+  bool is_unwinding_ = false;
+  int swallowed_exceptions_ = 0;
+  fiber fiber_{[this] { run_function(); }};
+};
+
+}  // namespace bulwark::detail

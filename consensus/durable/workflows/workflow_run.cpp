@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "workflow_run.hpp"
+
+#include <map>
+
+#include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "operation_actor.hpp"
+
+namespace bulwark::consensus::workflows {
+
+namespace {
+
+/// A run may start operations for this long after it has sent a request that confirmed its claim. A run that
+/// takes over waits a little longer, so it journals no step that its predecessor could still start.
+constexpr duration start_permit = std::chrono::seconds{2};
+constexpr duration takeover_delay = start_permit + start_permit / 10;
+/// After this time, a run gives its worker to other workflows.
+constexpr duration time_slice = std::chrono::seconds{10};
+constexpr duration save_timeout = std::chrono::seconds{30};
+
+class workflow_run : public std::enable_shared_from_this<workflow_run> {
+ public:
+  workflow_run(services names, std::shared_ptr<const workflow_kind> kind, claim_run claim, asking context,
+               later<packed>::taker callback)
+      : names_{std::move(names)},
+        kind_{std::move(kind)},
+        claim_{std::move(claim)},
+        context_{std::move(context)},
+        callback_{std::move(callback)} {}
+  workflow_run(const workflow_run&) = delete;
+  workflow_run& operator=(const workflow_run&) = delete;
+  ~workflow_run() { stop_operations(); }
+
+  void begin() {
+    exchange(claim_, [this] {
+      slice_end_ = now() + time_slice;
+      if (!record_.is_taken_over) return advance();
+      bulwark::detail::wait_then(context_.self, takeover_delay,
+                                 [self = shared_from_this()] { self->save(); });
+    });
+  }
+
+ private:
+  [[nodiscard]] instant now() const { return context_.self->clock().now(); }
+
+  /// Calls `proceed` if this run still has the workflow afterwards.
+  template <class Request, class Proceed>
+  void exchange(const Request& request, Proceed proceed) {
+    is_saving_ = true;
+    ask(instance_, save_timeout, request)
+        .retry({.tries = 100, .is_repeatable = true})
+        .within(save_timeout)
+        .start(context_, [this, self = shared_from_this(), proceed,
+                          sent = now()](caf::expected<workflow_record> record) {
+          is_saving_ = false;
+          if (!record) return finish(std::move(record.error()));
+          if (record->token != claim_.token) return finish(packed{});
+          record_ = std::move(*record);
+          for (const auto& result : unsaved_.results) apply_result(record_, result, 0);
+          permit_end_ = sent + start_permit;
+          proceed();
+        });
+  }
+
+  void save() {
+    unsaved_.token = claim_.token;
+    unsaved_.sequence = record_.sequence + 1;
+    if (unsaved_.action >= run_action::pause_compensation)
+      complain("paused " + record_.kind, "the workflow \"" + claim_.id + "\" is paused: " + unsaved_.problem);
+    exchange(std::exchange(unsaved_, {}), [this] { advance(); });
+  }
+
+  /// The function sees a result before it is saved, but the next operation waits for that.
+  void advance() {
+    if (is_saving_) return;
+    if (operations_.empty() && !may_be_running_) {
+      if (!replay_ || replay_->has_ended())
+        replay_ = std::make_shared<bulwark::detail::workflow_replay>(names_, kind_, claim_.id);
+      replay_->resume(record_, unsaved_);
+    }
+    const bool must_release =
+        may_be_running_ || names_.is_draining() || (operations_.empty() && now() >= slice_end_);
+    if (must_release && operations_.empty() && unsaved_.action == run_action::proceed)
+      unsaved_.action = run_action::release;
+    if (!unsaved_.results.empty() || !unsaved_.entries.empty() || unsaved_.action != run_action::proceed)
+      return save();
+    if (must_release) return;
+    if (now() >= permit_end_) return save();
+    for (std::size_t position = 0; position < record_.journal.size(); ++position)
+      if (const auto& entry = record_.journal[position];
+          entry.is_runnable() && !operations_.contains(entry.number))
+        start_operation({replay_, &replay_->operation_at(position), entry, record_.nonce, permit_end_,
+                         record_.is_cancelling()});
+    watch_backoffs();
+  }
+
+  /// The workflow's key ends a backoff, but starts no new run while this one is busy with other branches.
+  void watch_backoffs() {
+    const auto is_backing_off = [](const journal_entry& entry) { return entry.due_ms != 0; };
+    if (std::ranges::none_of(record_.journal, is_backing_off) || std::exchange(is_watching_, true)) return;
+    bulwark::detail::wait_then(context_.self, std::chrono::seconds{1}, [this, self = shared_from_this()] {
+      is_watching_ = false;
+      if (callback_ && !is_saving_) save();
+    });
+  }
+
+  void start_operation(const operation_attempt& attempt) {
+    const auto actor = spawn_operation_actor(context_.self->home_system());
+    operations_.emplace(attempt.entry.number, actor);
+    // It has no context, so that it cannot fail before this function has returned.
+    ask(actor, attempt.operation->options.timeout, attempt)
+        .start(context_.self, [this, self = shared_from_this(), attempt](caf::expected<entry_result> result) {
+          if (!callback_) return;
+          const auto finished = operations_.extract(attempt.entry.number).mapped();
+          if (!result) kill_now(finished);
+          if (!result && result.error() != service_error::fenced) {
+            may_be_running_ = true;
+            result = attempt.failure(error_sentence(result.error()));
+          }
+          if (result) record(attempt.entry, std::move(*result));
+          advance();
+        });
+  }
+
+  void record(const journal_entry& entry, entry_result result) {
+    if (auto problem = check_size("its result", result.value, value_limit(entry.branches)); !problem.empty())
+      result = {result.nonce, result.number, entry_state::failed, {}, std::move(problem)};
+    if (result.state == entry_state::pending)
+      complain("step of " + record_.kind, '"' + entry.name + "\" of the workflow \"" + claim_.id +
+                                              "\" failed and will be retried: " + result.problem);
+    apply_result(record_, result, 0);
+    unsaved_.results.push_back(std::move(result));
+  }
+
+  void stop_operations() {
+    for (const auto& [number, actor] : std::exchange(operations_, {})) kill_now(actor);
+  }
+
+  void finish(caf::expected<packed> result) {
+    stop_operations();
+    replay_.reset();
+    std::exchange(callback_, nullptr)(std::move(result));
+  }
+
+  const services names_;
+  const std::shared_ptr<const workflow_kind> kind_;
+  const claim_run claim_;
+  const asking context_;
+  later<packed>::taker callback_;
+  const caf::actor instance_ = names_.keyed(instance_service)[claim_.id];
+  workflow_record record_;  ///< It includes the unsaved results.
+  update_run unsaved_;
+  std::shared_ptr<bulwark::detail::workflow_replay> replay_;
+  std::map<std::uint64_t, caf::actor> operations_;  ///< The key is the number of the entry.
+  instant permit_end_{};
+  instant slice_end_{};
+  bool is_saving_ = false;
+  bool is_watching_ = false;
+  /// An operation has timed out and may still use the function's stack, so only another run can continue.
+  bool may_be_running_ = false;
+};
+
+}  // namespace
+
+later<packed> run_workflow(const services& names, const std::shared_ptr<const workflow_kind>& kind,
+                           const claim_run& claim) {
+  return later<packed>{[=](const asking& context, later<packed>::taker callback) {
+    std::make_shared<workflow_run>(names, kind, claim, context, std::move(callback))->begin();
+  }};
+}
+
+}  // namespace bulwark::consensus::workflows

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Stores each workflow in a keyed actor, and executes it in jobs.
+#include <limits>
+
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/consensus/core/workflow_instance.hpp"
+#include "bulwark/consensus/keyed_service.hpp"
+#include "bulwark/consensus/replicated_jobs.hpp"
+#include "bulwark/consensus/replicated_keys.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
+#include "bulwark/consensus/workflow_client.hpp"
+#include "bulwark/consensus/workflow_kind.hpp"
+#include "keyed/arbiter_messages.hpp"
+#include "log/random_not_zero.hpp"
+#include "workflow_messages.hpp"
+#include "workflow_run.hpp"
+
+namespace bulwark::consensus {
+
+namespace workflows {
+namespace {
+
+using instance_actor = keyed_actor<workflow_record>;
+
+/// This holds a full journal, the input, the result, the signals and the messages that start children.
+constexpr std::size_t instance_bytes_max = 768u << 10;
+constexpr const char* wake_reminder = "wake";
+
+void add_workflow_messages(caf::actor_system_config& config) {
+  add_messages<bulwark_messages>(config);
+  add_messages<caf::id_block::bulwark_workflow_errors>(config);
+  describe_errors(
+      config, category_of<workflow_error>, [](std::uint8_t code) { return to_string(workflow_error{code}); },
+      [](std::uint8_t) { return std::string{}; });
+}
+
+template <class... Messages>
+bool declare_with_schemas() {
+  (bulwark::detail::add_message_schema<Messages>(), ...);
+  return bulwark::detail::note_block(
+      {"bulwark's workflows", bulwark_messages::begin, bulwark_messages::end, &add_workflow_messages});
+}
+
+[[maybe_unused]] const bool knows_workflow_messages =
+    declare_with_schemas<send_signal, workflow_record, start_workflow, control_workflow, entry_result,
+                         claim_run, update_run>();
+
+/// Applies the decisions of a workflow_instance to its key.
+class instance_keeper {
+ public:
+  instance_keeper(instance_actor* self, duration retention) : self_{self}, retention_{retention} {}
+
+  void change(const std::function<void(workflow_instance&)>& decide) const {
+    auto& record = self_->kept();
+    workflow_instance instance{self_->key(), record, time_of_day_ms(self_->home_system())};
+    decide(instance);
+    const auto effects = instance.settle();
+    if (record.state == workflow_state::none) return;
+    if (effects.run)
+      self_->add_to_outbox({keys::outgoing_kind::job, run_queue,
+                            unique_name(self_->key(), record.nonce, record.run), record.kind,
+                            with_schema(pack(*effects.run))});
+    for (const auto& [receiver, message] : effects.messages) {
+      const auto content = std::visit([](const auto& value) { return caf::make_message(value); }, message);
+      self_->add_to_outbox(message_to_workflow(self_->home_system(), receiver, content));
+    }
+    self_->set_alarm({wake_reminder, effects.wake_ms});
+    self_->set_label(to_string(record.state), record.is_finished() ? retention_ : duration::zero());
+  }
+
+  [[nodiscard]] caf::error check_exists() const {
+    if (self_->kept().state != workflow_state::none) return {};
+    return caf::make_error(workflow_error::no_such_workflow, "there is no workflow \"" + self_->key() + '"');
+  }
+
+  [[nodiscard]] caf::expected<bool> start(const start_workflow& request) const {
+    if (const auto& kind = self_->kept().kind;
+        !kind.empty() && !bulwark::detail::is_job_of_kind(kind, request.kind))
+      return caf::make_error(caf::sec::invalid_argument,
+                             '"' + self_->key() + "\" is the ID of a workflow of the kind " + kind);
+    bool is_new = false;
+    change([&](workflow_instance& instance) { is_new = instance.start(request, random_not_zero()); });
+    return is_new;
+  }
+
+  later<done> signal(const send_signal& request) const {
+    if (auto error = check_exists()) return error;
+    if (self_->kept().is_finished())
+      return caf::make_error(caf::sec::invalid_argument,
+                             "the workflow \"" + self_->key() + "\" has already finished");
+    bool is_stored = false;
+    change([&](workflow_instance& instance) { is_stored = instance.signal(request); });
+    if (is_stored) return done{};
+    return caf::make_error(service_error::overloaded,
+                           std::string{"64 KiB of signals are already waiting for this workflow"});
+  }
+
+ private:
+  instance_actor* self_;
+  duration retention_;
+};
+
+caf::behavior keep_instance(instance_actor* self, duration retention) {
+  const instance_keeper keeper{self, retention};
+  return handlers(
+      self, [=](const start_workflow& request) { return keeper.start(request); },
+      [=](const send_signal& request) { return keeper.signal(request); },
+      [=](const claim_run& request) {
+        keeper.change([&](workflow_instance& instance) { instance.claim(request); });
+        return self->kept();
+      },
+      [=](const update_run& request) {
+        keeper.change([&](workflow_instance& instance) { instance.update(request); });
+        return self->kept();
+      },
+      [=](const entry_result& result) {
+        keeper.change([&](workflow_instance& instance) { instance.receive(result); });
+      },
+      [=](const control_workflow& request) -> caf::expected<bool> {
+        if (auto error = keeper.check_exists()) return error;
+        bool has_changed = false;
+        keeper.change([&](workflow_instance& instance) { has_changed = instance.control(request.action); });
+        return has_changed;
+      },
+      [=](read_workflow) -> caf::expected<workflow_record> {
+        if (auto error = keeper.check_exists()) return error;
+        return self->kept();
+      },
+      [=](const reminder&) { keeper.change([](workflow_instance&) {}); });
+}
+
+child workers_child(const services& names, const std::vector<workflow_kind>& kinds) {
+  if (!names.own_state(keys::state_name(arbitration::arbiter_service)))
+    throw std::invalid_argument{"workflows need transactions; add transactions() to the application's parts"};
+  std::vector<job_kind> workers;
+  for (const auto& kind : kinds) {
+    const job_options options{
+        .workers = kind.options.workers,
+        .tries = std::numeric_limits<std::uint32_t>::max(),
+        .delays = {.initial = std::chrono::milliseconds{100}, .max = std::chrono::seconds{10}},
+        .time_limit = 2 * bulwark::detail::step_timeout_max,
+        .keep = duration::zero()};
+    const auto work = [names, shared = std::make_shared<const workflow_kind>(kind)](
+                          const packed& input, const job_attempt& attempt) {
+      auto claim = unpack<claim_run>(input, unknown_fields::ignore);
+      claim.token = attempt.token;
+      return run_workflow(names, shared, claim);
+    };
+    workers.push_back({kind.types.input.name, options, work});
+  }
+  auto context = ties_of(names, run_queue);
+  context.runs_workflows = true;
+  return jobs_child(context, workers, names.local(runner_name_of(run_queue)));
+}
+
+}  // namespace
+
+keys::outgoing message_to_workflow(caf::actor_system& system, const std::string& id,
+                                   const caf::message& content) {
+  auto [type, value] = store_message(system, content);
+  const auto kind = content.match_elements<entry_result>() ? keys::outgoing_kind::idempotent_message
+                                                           : keys::outgoing_kind::message;
+  return {kind, instance_service, id, std::move(type), std::move(value)};
+}
+
+}  // namespace workflows
+
+application_part workflow_service(const std::vector<workflow_kind>& kinds,
+                                  const workflow_storage_options& options) {
+  using namespace workflows;
+  if (options.retention < std::chrono::seconds{10})
+    throw std::invalid_argument{"the retention of workflows is too short; expected at least 10 seconds"};
+  // These actors run no code of the application, so they have no effects that could outlast a lease.
+  const keyed_options settings{
+      .idle = std::chrono::seconds{2},
+      .kills_process = false,
+      .bytes_max = options.bytes_max,
+      .request_retention = std::min<duration>(options.retention, std::chrono::hours{24})};
+  auto instances = keyed_kind_of(instance_service, settings, keep_instance, options.retention);
+  instances.needs_version_3 = true;
+  instances.key_bytes_max = instance_bytes_max;
+  instances.size_option = "workflow_storage_options::bytes_max";
+  auto part = keyed_part(instance_service, [instances](const services&) { return instances; });
+  part.states.push_back(replicate<jobs::replicated_job_table>(run_queue));
+  part.children = [hosts = part.children, kinds](const services& names) {
+    auto children = hosts(names);
+    children.push_back(workers_child(names, kinds));
+    return children;
+  };
+  return part;
+}
+
+}  // namespace bulwark::consensus
