@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The framework that every application links. cmake/layer_check.cmake defines which folder may use which.
 find_package(Boost 1.81 REQUIRED)  # Asio and Beast, headers only
+find_package(BulwarkCctz REQUIRED)
 find_package(CAF REQUIRED COMPONENTS core io)
 find_package(CLI11 2.1 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
@@ -12,6 +13,7 @@ find_package(tomlplusplus REQUIRED)
 add_library(bulwark_platform_internals INTERFACE)
 target_include_directories(bulwark_platform_internals INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(bulwark_platform_internals INTERFACE bulwark_posix Boost::headers CLI11::CLI11 nlohmann_json::nlohmann_json)
+target_include_directories(bulwark_platform_internals SYSTEM INTERFACE "${BULWARK_CCTZ_HEADERS}")
 set(internals $<BUILD_INTERFACE:bulwark_platform_internals>)
 
 bulwark_library(os COLD
@@ -155,9 +157,12 @@ bulwark_library(cluster COLD
     cli/resume_command.cpp
     cli/retire_command.cpp
     cli/rolling_restart_command.cpp
+    cli/schedules_command.cpp
     cli/services_command.cpp
     cli/snapshot_command.cpp
     cli/states_command.cpp
+    cli/transactions_command.cpp
+    cli/workflows_command.cpp
     cli/status_command.cpp
     cli/top_command.cpp
     cli/tree_command.cpp
@@ -168,7 +173,7 @@ bulwark_library(cluster COLD
     cli/voters_command.cpp)
 # The exceptions parse their own command lines, and the program adds them to `application::commands`.
 include(declare_commands)
-bulwark_declare_commands(bulwark_cluster EXCEPT jobs part reminders states)
+bulwark_declare_commands(bulwark_cluster EXCEPT jobs part reminders schedules states transactions workflows)
 bulwark_library(command_line DEPENDS bulwark::cluster)
 
 # The components of a node. apps/bulwark assembles them.
@@ -222,9 +227,12 @@ bulwark_library(platform COLD
     dashboard/page_tokens.cpp
     dashboard/status_collector.cpp)
 
+# Programs without schedules, transactions or workflows link none of their code.
 bulwark_library(parts
+  UNITY_GROUPS "schedules/|transaction_|workflow_"
   DEPENDS bulwark::durable
   PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::platform OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
+    ${BULWARK_CCTZ_LIBRARY}
   PCH <caf/all.hpp>
   HEADERS
     frontends/include/bulwark/parts/front_options.hpp
@@ -232,7 +240,11 @@ bulwark_library(parts
     frontends/include/bulwark/parts/http_routes.hpp
     frontends/include/bulwark/parts/line_front.hpp
     parts/include/bulwark/parts/durable_jobs.hpp
+    parts/include/bulwark/parts/durable_workflows.hpp
+    parts/include/bulwark/parts/schedule_options.hpp
+    parts/include/bulwark/parts/schedules.hpp
     parts/include/bulwark/parts/service.hpp
+    parts/include/bulwark/parts/transactions.hpp
   SOURCES
     frontends/front_server.cpp
     frontends/http_front.cpp
@@ -244,9 +256,16 @@ bulwark_library(parts
     frontends/simulated_front.cpp
     frontends/stored_responses.cpp
     frontends/unknown_fields.cpp
+    parts/admin_service.cpp
     parts/job_admin.cpp
     parts/part_operations.cpp
-    parts/reminder_admin.cpp)
+    parts/reminder_admin.cpp
+    parts/schedules/cron.cpp
+    parts/schedules/schedule_plan.cpp
+    parts/schedules/schedules.cpp
+    parts/transaction_admin.cpp
+    parts/workflow_admin.cpp
+    parts/workflow_routes.cpp)
 
 set(web_folder "${CMAKE_CURRENT_SOURCE_DIR}/dashboard/web/src")
 set(embedded "${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp")

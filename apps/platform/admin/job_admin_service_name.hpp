@@ -5,7 +5,10 @@ namespace bulwark {
 
 /// The service that answers the command `jobs` and the dashboard. Its JSON is not a public interface.
 inline constexpr const char* job_admin_service_name = "job-desk";
-/// The service that answers the command `reminders`.
+/// These services answer the commands `reminders`, `schedules`, `transactions` and `workflows`.
 inline constexpr const char* reminder_admin_name = "reminder-admin";
+inline constexpr const char* schedule_admin_name = "schedule-admin";
+inline constexpr const char* transaction_admin_name = "transaction-admin";
+inline constexpr const char* workflow_admin_name = "workflow-admin";
 
 }  // namespace bulwark

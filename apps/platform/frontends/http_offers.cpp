@@ -6,12 +6,10 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/parts/http_front.hpp"
+#include "query_numbers.hpp"
 
 namespace bulwark {
 
-namespace {
-
-/// Throws json_mismatch.
 std::int64_t number_in_query(const http_call& call, const std::string& name, std::int64_t minimum,
                              std::int64_t maximum) {
   const auto found = call.query.find(name);
@@ -24,6 +22,8 @@ std::int64_t number_in_query(const http_call& call, const std::string& name, std
   throw json_mismatch{
       name, "expected a whole number, " + std::to_string(minimum) + " to " + std::to_string(maximum)};
 }
+
+namespace {
 
 std::string random_job_id() {
   std::string id;

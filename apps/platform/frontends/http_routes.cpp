@@ -11,6 +11,7 @@
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/consensus/job_queue.hpp"
+#include "bulwark/consensus/workflow_client.hpp"
 #include "json_text.hpp"
 #include "stored_responses.hpp"
 
@@ -139,7 +140,7 @@ unsigned http_status_of(const caf::error& error) {
   const auto outcome = outcome_of(error);
   if (outcome == request_outcome::not_done) return 503;
   if (outcome == request_outcome::unknown) return 504;
-  if (error == job_error::no_such_job) return 404;
+  if (error == job_error::no_such_job || error == workflow_error::no_such_workflow) return 404;
   return error == caf::sec::invalid_argument ? 400 : 422;
 }
 

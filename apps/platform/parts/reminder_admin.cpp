@@ -6,19 +6,15 @@
 #include <utility>
 
 #include "admin/job_admin_service_name.hpp"
-#include "bulwark/actors/error_names.hpp"
-#include "bulwark/actors/handlers.hpp"
+#include "admin_service.hpp"
+#include "bulwark/actors/ask.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/jobs_command.hpp"
-#include "bulwark/parts/service.hpp"
-#include "frontends/json_text.hpp"
 
 namespace bulwark {
 namespace {
 
 namespace keys = consensus::keys;
-
-constexpr duration reminder_admin_timeout = std::chrono::seconds{8};
 
 struct reminder_request {
   std::string action{};
@@ -32,9 +28,8 @@ later<json_value> list_reminders(const services& names, const std::vector<std::s
   std::vector<later<keys::dead_reminder_page>> queries;
   queries.reserve(keyed_services.size());
   for (const auto& name : keyed_services)
-    queries.push_back(
-        ask(names.own_state(keys::state_name(name)), reminder_admin_timeout, keys::list_dead_reminders{})
-            .reads_only());
+    queries.push_back(ask(names.own_state(keys::state_name(name)), admin_timeout, keys::list_dead_reminders{})
+                          .reads_only());
   return when_all(std::move(queries))
       .then([keyed_services](const std::vector<keys::dead_reminder_page>& pages) {
         json_value::list rows;
@@ -59,42 +54,19 @@ later<json_value> change_reminder(const services& names, const reminder_request&
       return caf::make_error(
           caf::sec::invalid_argument,
           "the key \"" + request.key + "\" has no dead-lettered reminder \"" + request.name + '"');
-    auto erase = ask(table, reminder_admin_timeout, keys::delete_dead_reminder{request.key, request.name});
+    auto erase = ask(table, admin_timeout, keys::delete_dead_reminder{request.key, request.name});
     if (request.action == "delete") return erase;
     // In this order, an interruption loses no reminder.
-    return ask(names.keyed(request.service)[request.key], reminder_admin_timeout,
+    return ask(names.keyed(request.service)[request.key], admin_timeout,
                consensus::key_control::revive_reminder{request.name})
         .then([erase] { return erase; });
   };
-  return ask(table, reminder_admin_timeout, keys::list_dead_reminders{request.key, request.name})
+  return ask(table, admin_timeout, keys::list_dead_reminders{request.key, request.name})
       .reads_only()
       .then(change)
       .then([](bool) {
         return json_value{json_value::object{{"changed", as_json(1)}}};
       });
-}
-
-caf::behavior administer_reminders(service_actor* self, const std::vector<std::string>& keyed_services,
-                                   const services& names) {
-  const auto dispatch = [=](const std::string& text) -> later<json_value> {
-    try {
-      const auto request = from_json<reminder_request>(read_json(text));
-      if (request.action == "list") return list_reminders(names, keyed_services);
-      if (request.action == "retry" || request.action == "delete") return change_reminder(names, request);
-      throw json_mismatch{"action", "expected list, retry or delete"};
-    } catch (const json_mismatch& problem) {
-      return caf::make_error(caf::sec::invalid_argument, std::string{problem.what()});
-    }
-  };
-  const auto describe = [](const caf::error& cause) {
-    return json_value{json_value::object{{"error", {error_sentence(cause)}}}};
-  };
-  return handlers(self, [=](const std::string& text) {
-    return dispatch(text)
-        .within(reminder_admin_timeout)
-        .otherwise(describe)
-        .then([](const json_value& reply) { return json_text_of(reply); });
-  });
 }
 
 }  // namespace
@@ -105,10 +77,15 @@ application_part reminder_admin(const std::vector<consensus::replicated_state>& 
   for (const auto& state : states)
     if (state.name.starts_with(prefix)) keyed_services.push_back(state.name.substr(prefix.size()));
   if (keyed_services.empty()) return {};
-  auto part = service(reminder_admin_name, administer_reminders, keyed_services);
-  part.commands = {
-      {"reminders", "List, retry or delete reminders that crashed their nodes", run_reminders_command}};
-  return part;
+  const auto answer = [keyed_services](const services& names, const json_value& body) {
+    const auto request = from_json<reminder_request>(body);
+    if (request.action == "list") return list_reminders(names, keyed_services);
+    if (request.action == "retry" || request.action == "delete") return change_reminder(names, request);
+    throw json_mismatch{"action", "expected list, retry or delete"};
+  };
+  return with_admin(
+      {}, {reminder_admin_name, answer},
+      {"reminders", "List, retry or delete reminders that crashed their nodes", run_reminders_command});
 }
 
 }  // namespace bulwark

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "bulwark/parts/http_routes.hpp"
+
+namespace bulwark {
+
+/// Returns a parameter of the query, or 0 if it is absent. Throws json_mismatch.
+[[nodiscard]] std::int64_t number_in_query(const http_call& call, const std::string& name,
+                                           std::int64_t minimum, std::int64_t maximum);
+
+}  // namespace bulwark

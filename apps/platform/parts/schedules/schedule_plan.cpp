@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "schedule_plan.hpp"
+
+#include <algorithm>
+
+namespace bulwark::scheduling {
+
+bool adopt_definition(schedule_record& record, const cron& times, std::int64_t now) {
+  if (record.expression == times.expression && record.time_zone == times.time_zone) return false;
+  const bool stays_due =
+      record.next != 0 && record.next <= now && times.next_after(record.next - 1) == record.next;
+  if (!stays_due) record.next = times.next_after(std::max(now, record.last));
+  record.expression = times.expression;
+  record.time_zone = times.time_zone;
+  return true;
+}
+
+schedule_decision decide_schedule(schedule_record& record, const cron& times, const schedule_options& options,
+                                  std::int64_t now, bool is_busy) {
+  // The limit keeps a turn short after a long outage.
+  for (int left = 10'000; left > 0 && record.next <= now; --left) {
+    const auto due = record.next;
+    const auto following = times.next_after(due);
+    const bool is_missed = std::chrono::seconds{now - due} > options.grace;
+    const bool is_dropped = is_missed && (options.missed == missed_runs::skip ||
+                                          (options.missed == missed_runs::run_latest && following <= now));
+    const bool overlaps = is_busy && options.overlap != overlapping_runs::allow;
+    if (!is_dropped && !overlaps) {
+      record.next = following;
+      record.last = due;
+      record.last_fired_at = now;
+      ++record.fired;
+      return {due, following};
+    }
+    // A run that started late was not in the way of the times that had already passed, so those wait for it.
+    if (!is_dropped && (options.overlap == overlapping_runs::wait || due <= record.last_fired_at))
+      return {.wake = now + 1};
+    record.next = following;
+    ++record.skipped;
+  }
+  return {.wake = record.next};
+}
+
+}  // namespace bulwark::scheduling

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "bulwark/parts/schedule_options.hpp"
+#include "cron.hpp"
+
+namespace bulwark::scheduling {
+
+/// It is stored, so fields may only be appended. Times are seconds since 1970.
+struct schedule_record {
+  std::string expression{};
+  std::string time_zone{};
+  std::int64_t next = 0;  ///< The earliest time that has been neither fired nor skipped.
+  std::int64_t last = 0;  ///< The latest time that has been fired.
+  std::int64_t last_fired_at = 0;
+  bool last_is_workflow = false;
+  std::uint64_t fired = 0;
+  std::uint64_t skipped = 0;
+  bool is_undeclared = false;  ///< Its host does not declare it, and no other node has mentioned it since.
+};
+
+struct schedule_decision {
+  std::optional<std::int64_t> fire{};
+  std::int64_t wake = 0;  ///< When to decide again.
+};
+
+/// Takes a new or changed definition, which has no times before `now`. A time that is due stays due if the
+/// new definition has it, too. Returns whether anything has changed.
+bool adopt_definition(schedule_record& record, const cron& times, std::int64_t now);
+
+/// Fires at most one time. `is_busy` says whether the previous run is unfinished.
+[[nodiscard]] schedule_decision decide_schedule(schedule_record& record, const cron& times,
+                                                const schedule_options& options, std::int64_t now,
+                                                bool is_busy);
+
+}  // namespace bulwark::scheduling
