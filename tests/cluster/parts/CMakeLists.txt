@@ -36,3 +36,8 @@ target_include_directories(simulated_shop PRIVATE "${PROJECT_SOURCE_DIR}/apps/ex
 bulwark_unittest_cases(parts.same_scenario same_scenario.py TIMEOUT 300 SLOTS 2
   ENVIRONMENT REAL=$<TARGET_FILE:tutorial_6_front> SIMULATED=$<TARGET_FILE:simulated_shop>)
 bulwark_tests_need(simulated_shop)
+
+bulwark_program(bank_nodes DEPENDS bulwark::program SOURCES bank_nodes.cpp PCH <caf/all.hpp>)
+target_include_directories(bank_nodes PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
+bulwark_unittest_cases(parts.bank bank.py TIMEOUT 900 ENVIRONMENT BANK=$<TARGET_FILE:bank_nodes>)
+bulwark_tests_need(bank_nodes)

@@ -67,10 +67,10 @@ def say(port, lines, seconds=15):
 class Launched(contextlib.AbstractContextManager):
     """Starts a cluster with `up`, and passes the extra options to its nodes."""
 
-    def __init__(self, program, count, *extra, http=True):
+    def __init__(self, program, count, *extra, http=True, lines=True):
         self.program, self.base = program, free_base()
         self.folder = tempfile.TemporaryDirectory(prefix="bulwark-parts-")
-        ports = ["--lines-base-port", self.base + LINES] + (["--http-base-port", self.base + HTTP] if http else [])
+        ports = (["--lines-base-port", self.base + LINES] if lines else []) + (["--http-base-port", self.base + HTTP] if http else [])
         self.up = ["--nodes", count, "--base-port", self.base, "--detach", "--", *ports, *extra]
 
     def __enter__(self):

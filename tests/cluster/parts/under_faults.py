@@ -72,10 +72,10 @@ def clients(work, count):
             thread.join()
 
 
-def ask_job_admin(nodes, **question):
+def ask_admin(nodes, service, **question):
     with socket.socket(socket.AF_UNIX) as connection, connection.makefile() as replies:
         connection.connect(f"{nodes.folder.name}/1/control.sock")
-        connection.sendall(json.dumps({"do": "ask", "service": "job-desk", "text": json.dumps(question)}).encode() + b"\n")
+        connection.sendall(json.dumps({"do": "ask", "service": service, "text": json.dumps(question)}).encode() + b"\n")
         return json.loads(json.loads(replies.readline())["answer"])
 
 
@@ -111,13 +111,13 @@ class Jobs(unittest.TestCase):
             self.assertEqual(max(new.values()), 1, "one was new twice")
             listed, after = set(), ""
             while True:
-                page = ask_job_admin(nodes, what="list", states=["done"], after=after, count=1000)
+                page = ask_admin(nodes, "job-desk", what="list", states=["done"], after=after, count=1000)
                 listed.update(job["id"] for job in page["jobs"])
                 if not (after := page["next"]):
                     break
             self.assertEqual(listed, {f"j{number}" for number in range(JOBS)})
             for number in (0, 7, 13, 10_013, JOBS - 1):
-                self.assertEqual(ask_job_admin(nodes, what="show", whom=f"j{number}")["job"]["result"], 2 * number)
+                self.assertEqual(ask_admin(nodes, "job-desk", what="show", whom=f"j{number}")["job"]["result"], 2 * number)
 
 
 class Keys(unittest.TestCase):

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Gives the bank of tests/support a line protocol, for bank.py.
+#include <fstream>
+#include <sstream>
+
+#include "bank_app.hpp"
+
+using namespace bank;
+
+namespace {
+
+std::string effects_path;
+int release = 1;
+
+std::string text_of_number(int number) { return std::to_string(number); }
+
+std::string text_of_numbers(const std::vector<int>& numbers) {
+  std::string text;
+  for (const int number : numbers) text += std::to_string(number) + ' ';
+  return text;
+}
+
+/// A line is `VERB KEYS NUMBER AMOUNT`.
+later<std::string> handle_line(const services& names, const std::string& line) {
+  std::string verb, keys;
+  int number = 0, amount = 0;
+  std::istringstream{line} >> verb >> keys >> number >> amount;
+  if (verb == "transfer")
+    return transfer(names, number, {keys.at(0)}, {keys.at(1)}, amount).then(text_of_number);
+  if (verb == "audit") return audit(names, keys).then(text_of_number);
+  if (verb == "append")
+    return append_and_read(names, number, keys, static_cast<std::size_t>(amount)).then(text_of_numbers);
+  if (verb == "start") return workflow_client{names}.start(keys, order{number}).then(text_of_number);
+  return ask(account_of(names, keys), 10s, look{}).then([](const account& state) {
+    return std::to_string(state.balance) + ' ' + text_of_numbers(state.log);
+  });
+}
+
+void record_effect(int number, const std::string& step, std::uint64_t payment) {
+  std::ofstream{effects_path, std::ios::app} << number << ' ' << step << ' ' << payment << '\n';
+}
+
+/// The order 0 only waits for a signal.
+int run_order(workflow& flow, const order& placed) {
+  if (placed.number == 0) return flow.wait_for<approval>(24h).value().value;
+  return process_order(flow, placed, record_effect, release);
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  auto app = bank_application();
+  app.parts.push_back(durable_workflows({workflow_for<order, approval>(run_order)}));
+  app.parts.push_back(line_front(handle_line));
+  app.options = {bind_option("effects", effects_path, "File that receives each execution of a step"),
+                 bind_option("release", release, "Version of the workflow")};
+  return run_program(argc, argv, app);
+}
