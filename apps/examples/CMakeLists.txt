@@ -13,6 +13,9 @@ bulwark_program(example_cluster_service DEPENDS bulwark::consensus SOURCES src/c
 bulwark_program(example_shop DEPENDS bulwark::program SOURCES src/shop.cpp PCH <caf/all.hpp>)
 # tests/cluster/parts runs it.
 bulwark_program(example_jobs DEPENDS bulwark::program SOURCES src/jobs.cpp PCH <caf/all.hpp>)
+# tests/docs runs these two.
+bulwark_program(example_bank DEPENDS bulwark::program SOURCES src/bank.cpp PCH <caf/all.hpp>)
+bulwark_program(example_checkout DEPENDS bulwark::program SOURCES src/checkout.cpp PCH <caf/all.hpp>)
 
 if(BULWARK_BUILD_TESTS)
   add_test(NAME examples.cluster_service COMMAND example_cluster_service)
