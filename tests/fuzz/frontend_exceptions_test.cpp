@@ -21,7 +21,7 @@ class throwing_connection final : public fronts::connection {
   void start() override {
     stream_.async_read_some(boost::asio::buffer(&order_, 1), [this, self = shared_from_this()](auto, auto) {
       if (order_ == 'r') throw std::length_error{"while reading"};
-      work<std::string>([] { return std::string{}; }, [this](const auto&) { answer(); });
+      work<std::string>([] { return later<std::string>{""}; }, [this](const auto&) { answer(); });
     });
   }
 
@@ -38,9 +38,10 @@ class throwing_connection final : public fronts::connection {
 application_part throwing_frontend(front_options options) {
   return fronts::front_part("throwing", std::make_shared<front_options>(std::move(options)),
                             [](const services&) {
-                              return [](auto listener, auto socket) {
+                              const auto connect = [](auto listener, auto socket) {
                                 return std::make_shared<throwing_connection>(listener, std::move(socket));
                               };
+                              return fronts::protocol{connect, {}};
                             });
 }
 

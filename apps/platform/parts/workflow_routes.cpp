@@ -63,7 +63,7 @@ std::vector<http_route> detail::workflow_routes(const services& names, const wor
       {"GET", path, {}, status_schema, {"wait_ms"}, false, show}};
   for (const auto& signal : types.signals) {
     const auto send = [client, kind, signal](const http_call& call) {
-      const auto delivery =
+      auto delivery =
           client.signal_packed(call.key, signal.name, signal.read(call.body), call.idempotency_key);
       return find_of_kind(client, kind, call.key, {})
           .then([delivery](const workflow_record&) { return delivery; })

@@ -36,6 +36,11 @@ std::string actor_label(const caf::actor& handle) {
   return actor ? actor->name() + (' ' + std::to_string(actor->id())) : "an actor";
 }
 
+void keep_forever(std::shared_ptr<void> object) {
+  static auto& abandoned = *new std::vector<std::shared_ptr<void>>;
+  abandoned.push_back(std::move(object));
+}
+
 }  // namespace
 
 node_runtime::node_runtime(virtual_process& process, simulation& world, blocking_watchdog& watchdog,
@@ -54,9 +59,8 @@ node_runtime::~node_runtime() {
   kill_all_actors();
   if (system_->registry().running() == 0) return;
   // CAF would wait forever for an actor that has its own thread. The test has already failed because of it.
-  static auto& abandoned = *new std::vector<std::shared_ptr<void>>;
-  abandoned.emplace_back(std::move(system_));
-  abandoned.emplace_back(std::move(config_));
+  keep_forever(std::move(system_));
+  keep_forever(std::move(config_));
 }
 
 void node_runtime::update_clock() {

@@ -14,7 +14,7 @@ namespace bulwark::detail {
 struct key_address {
   std::string service;  ///< This is the service's stable name.
   std::string key;
-  friend auto operator<=>(const key_address&, const key_address&) = default;
+  friend auto operator<=>(const key_address&, const key_address&) = default;  // NOLINT(*-use-nullptr)
 };
 
 /// Records which keyed service a host reference belongs to.

@@ -80,7 +80,7 @@ auto transaction_task(const std::string& name, const std::vector<caf::actor>& ke
        .keys = keys,
        .body = detail::erase_body(std::move(body)),
        .transaction = options}};
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function frees it
 
 template <class Message>
 workflow_task<answer_to<Message>> call_task(const caf::actor& key, const Message& message,

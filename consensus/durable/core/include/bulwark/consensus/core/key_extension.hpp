@@ -31,7 +31,7 @@ struct attempt_id {
 struct outbox_position {
   std::uint64_t token = 0;   ///< The sender's fencing token.
   std::uint64_t serial = 0;  ///< A counter of the sender's host.
-  friend auto operator<=>(const outbox_position&, const outbox_position&) = default;
+  friend auto operator<=>(const outbox_position&, const outbox_position&) = default;  // NOLINT(*-use-nullptr)
 };
 
 enum class outgoing_kind : std::uint8_t {
