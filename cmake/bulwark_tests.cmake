@@ -36,9 +36,10 @@ endfunction()
 #
 # A GoogleTest program whose cases ctest lists one by one. The label "fast" puts it into the sanitizer runs as well, and into the
 # target fast_tests. GoogleTest is precompiled; PCH adds to that. ON_DISK is for tests of storage: their temporary files stay on
-# a real disk when tests/run keeps those of the others in memory, and only one of them runs at a time.
+# a real disk when tests/run keeps those of the others in memory, and only one of them runs at a time. The cases that match one
+# of the patterns in SLOW_CASES get no labels, which keeps them out of the sanitizer runs.
 function(bulwark_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "ON_DISK" "TIMEOUT;SLOTS" "DEPENDS;SOURCES;LABELS;PCH")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "ON_DISK" "TIMEOUT;SLOTS" "DEPENDS;SOURCES;LABELS;PCH;SLOW_CASES")
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "bulwark_test(${name}): unexpected ${arg_UNPARSED_ARGUMENTS}")
   endif()
@@ -67,7 +68,14 @@ function(bulwark_test name)
   if(arg_ON_DISK)
     list(APPEND properties RESOURCE_LOCK disk ENVIRONMENT_MODIFICATION "TMPDIR=set:${BULWARK_TEST_DISK}")
   endif()
-  gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60
+  set(filter "")
+  if(arg_SLOW_CASES)
+    list(JOIN arg_SLOW_CASES ":" slow_cases)
+    set(filter TEST_FILTER "-${slow_cases}")
+    bulwark_test_properties(slow_properties "${arg_TIMEOUT}" "${arg_SLOTS}" "")
+    gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60 TEST_FILTER "${slow_cases}" PROPERTIES ${slow_properties})
+  endif()
+  gtest_discover_tests(${name} TEST_PREFIX "${name}." DISCOVERY_TIMEOUT 60 ${filter}
     PROPERTIES ${properties}
       ENVIRONMENT "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/leaks_of_caf.txt:print_suppressions=0")
 endfunction()

@@ -109,8 +109,12 @@ void detail::add_message_codec(std::string_view type, const message_codec& codec
 std::uint64_t message_schemas_fingerprint() {
   std::string summary;
   const std::shared_lock guard{codecs().mutex};
-  for (const auto& [type, codec] : codecs().by_type)
+  for (const auto& [type, codec] : codecs().by_type) {
+    // Simulated nodes share the library, and their trace must not depend on which parts of it the linker
+    // kept.
+    if (is_simulated() && type.starts_with("bulwark::")) continue;
     summary += portable_type_name(type) + ' ' + std::to_string(codec.schema()->fingerprint());
+  }
   return stable_hash_of(summary) | 1;
 }
 

@@ -227,7 +227,6 @@ bulwark_library(platform COLD
     dashboard/page_tokens.cpp
     dashboard/status_collector.cpp)
 
-# Programs without schedules, transactions or workflows link none of their code.
 bulwark_library(parts
   UNITY_GROUPS "schedules/|transaction_|workflow_"
   DEPENDS bulwark::durable

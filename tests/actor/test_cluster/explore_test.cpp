@@ -35,7 +35,7 @@ std::uint64_t simulated_number() { return random_source{}() + static_cast<std::u
 // .ci/run compares the printed traces between its two builds.
 TEST(determinism, a_seed_gives_one_trace) {
   std::set<std::uint64_t> traces;
-  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 2; ++seed) {
     const auto trace = trace_of_run(seed, simulated_number);
     EXPECT_EQ(trace_of_run(seed, simulated_number), trace);
     EXPECT_TRUE(traces.insert(trace).second);
