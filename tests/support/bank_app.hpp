@@ -56,7 +56,7 @@ inline caf::actor account_of(const services& names, const std::string& key) {
 inline caf::behavior banking(keyed_actor<account>* self, const services& names) {
   return handlers(
       self,
-      [self](const change& request) -> caf::expected<int> {
+      [self](const change& request) -> later<int> {
         // It changes the state first, so that a rejection has something to roll back.
         self->kept().balance += request.cents;
         if (self->kept().balance >= 0 || request.allows_overdraft) return self->kept().balance;

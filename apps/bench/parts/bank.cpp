@@ -37,7 +37,7 @@ namespace {
 using balance = later<std::int64_t>;
 
 caf::behavior banking(keyed_actor<account>* self) {
-  return handlers(self, [self](const change& request) -> caf::expected<std::int64_t> {
+  return handlers(self, [self](const change& request) -> later<std::int64_t> {
     if (request.needs_funds && self->kept().cents + request.cents < 0)
       return caf::make_error(caf::sec::invalid_argument, "insufficient funds");
     return self->kept().cents += request.cents;

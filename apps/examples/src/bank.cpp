@@ -39,7 +39,7 @@ constexpr std::int64_t deposit_max = 1LL << 32;
 caf::behavior banking(keyed_actor<wallet>* self, const services& names) {
   return handlers(
       self,
-      [self](const change& request) -> caf::expected<std::int64_t> {
+      [self](const change& request) -> later<std::int64_t> {
         if (request.cents < -self->kept().cents)
           return caf::make_error(caf::sec::invalid_argument, "the wallet would be overdrawn");
         if (request.cents > deposit_max)

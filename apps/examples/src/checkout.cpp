@@ -35,7 +35,7 @@ using namespace std::chrono_literals;
 caf::behavior stocking(keyed_actor<shelf>* self) {
   return handlers(
       self,
-      [self](const reserve& request) -> caf::expected<shelf> {
+      [self](const reserve& request) -> later<shelf> {
         if (request.pieces > self->kept().pieces)
           return caf::make_error(caf::sec::invalid_argument, "out of stock");
         self->kept().pieces -= request.pieces;

@@ -28,7 +28,7 @@ caf::behavior arbitrate(keyed_actor<decision>* self, duration retention) {
         self->set_label({}, retention);
         return self->kept();
       },
-      [core](const arbitration::resolve& request) -> caf::expected<bool> {
+      [core](const arbitration::resolve& request) -> later<bool> {
         const auto verdict = core->resolve(request.attempt);
         if (verdict == arbitration::resolution::ask_again) return caf::make_error(service_error::fenced);
         return verdict == arbitration::resolution::committed;

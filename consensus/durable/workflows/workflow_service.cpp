@@ -74,7 +74,7 @@ class instance_keeper {
     return caf::make_error(workflow_error::no_such_workflow, "there is no workflow \"" + self_->key() + '"');
   }
 
-  [[nodiscard]] caf::expected<bool> start(const start_workflow& request) const {
+  later<bool> start(const start_workflow& request) const {
     if (const auto& kind = self_->kept().kind;
         !kind.empty() && !bulwark::detail::is_job_of_kind(kind, request.kind))
       return caf::make_error(caf::sec::invalid_argument,
@@ -117,13 +117,13 @@ caf::behavior keep_instance(instance_actor* self, duration retention) {
       [=](const entry_result& result) {
         keeper.change([&](workflow_instance& instance) { instance.receive(result); });
       },
-      [=](const control_workflow& request) -> caf::expected<bool> {
+      [=](const control_workflow& request) -> later<bool> {
         if (auto error = keeper.check_exists()) return error;
         bool has_changed = false;
         keeper.change([&](workflow_instance& instance) { has_changed = instance.control(request.action); });
         return has_changed;
       },
-      [=](read_workflow) -> caf::expected<workflow_record> {
+      [=](read_workflow) -> later<workflow_record> {
         if (auto error = keeper.check_exists()) return error;
         return self->kept();
       },
