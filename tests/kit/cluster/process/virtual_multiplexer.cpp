@@ -82,10 +82,6 @@ void virtual_multiplexer::stop_broker() {
   broker->context(this);
   broker->quit();
   broker->finalize();
-#if CAF_MAJOR_VERSION == 0
-  // CAF leaves a broker's mailbox open, where its own heartbeat tick would keep it alive.
-  if (!broker->mailbox().closed()) broker->mailbox().close();
-#endif
   run();
 }
 
