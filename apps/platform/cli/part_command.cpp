@@ -44,6 +44,12 @@ nlohmann::ordered_json ask_part(const cluster::common_options& common, const std
   return reply;
 }
 
+void print_reply(const cluster::common_options& common, const nlohmann::ordered_json& reply,
+                 const std::function<void()>& print_tables) {
+  if (!common.json) return print_tables();
+  std::cout << reply.dump(-1, ' ', true) << '\n';
+}
+
 std::string text_of_cell(const nlohmann::ordered_json& value) {
   if (value.is_string()) return value.get<std::string>();
   return value.is_null() ? "-" : value.dump();

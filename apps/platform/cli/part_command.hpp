@@ -22,6 +22,10 @@ int run_part_command(CLI::App& app, int argc, char** argv, cluster::common_optio
                                               const std::string& service,
                                               const nlohmann::ordered_json& request);
 
+/// Prints the reply as JSON if the user has asked for that, and otherwise calls `print_tables`.
+void print_reply(const cluster::common_options& common, const nlohmann::ordered_json& reply,
+                 const std::function<void()>& print_tables);
+
 /// Formats a JSON value for a table. Null becomes "-".
 [[nodiscard]] std::string text_of_cell(const nlohmann::ordered_json& value);
 /// Prints a JSON array of objects as a table with one column for each of `fields`.

@@ -27,12 +27,10 @@ int run_reminders_command(int argc, char** argv) {
   return run_part_command(app, argc, argv, common, [&] {
     const auto reply = ask_part(common, reminder_admin_name,
                                 {{"action", action}, {"service", service}, {"key", key}, {"name", name}});
-    if (common.json)
-      std::cout << reply.dump(-1, ' ', true) << '\n';
-    else if (action == "list")
-      print_rows(reply.at("reminders"), {"service", "key", "name", "since_ms"});
-    else
+    print_reply(common, reply, [&] {
+      if (action == "list") return print_rows(reply.at("reminders"), {"service", "key", "name", "since_ms"});
       std::cout << reply.at("changed") << " changed\n";
+    });
   });
 }
 

@@ -15,11 +15,9 @@ int run_schedules_command(int argc, char** argv) {
   cluster::common_options common;
   return run_part_command(app, argc, argv, common, [&] {
     const auto reply = ask_part(common, schedule_admin_name, {});
-    if (common.json) {
-      std::cout << reply.dump(-1, ' ', true) << '\n';
-    } else {
+    print_reply(common, reply, [&] {
       print_rows(reply.at("schedules"), {"name", "cron", "time_zone", "next", "fired", "skipped", "last_id"});
-    }
+    });
   });
 }
 

@@ -17,15 +17,13 @@ int run_transactions_command(int argc, char** argv) {
   cluster::common_options common;
   return run_part_command(app, argc, argv, common, [&] {
     const auto reply = ask_part(common, transaction_admin_name, {});
-    if (common.json) {
-      std::cout << reply.dump(-1, ' ', true) << '\n';
-      return;
-    }
-    std::cout << "Keys in doubt: " << reply.at("in_doubt").size() << '\n';
-    if (!reply.at("in_doubt").empty()) print_rows(reply.at("in_doubt"), {"transaction", "service", "key"});
-    std::cout << "Keys with undelivered messages: " << reply.at("outboxes").size() << '\n';
-    if (!reply.at("outboxes").empty())
-      print_rows(reply.at("outboxes"), {"service", "key", "messages", "next_receiver"});
+    print_reply(common, reply, [&] {
+      std::cout << "Keys in doubt: " << reply.at("in_doubt").size() << '\n';
+      if (!reply.at("in_doubt").empty()) print_rows(reply.at("in_doubt"), {"transaction", "service", "key"});
+      std::cout << "Keys with undelivered messages: " << reply.at("outboxes").size() << '\n';
+      if (!reply.at("outboxes").empty())
+        print_rows(reply.at("outboxes"), {"service", "key", "messages", "next_receiver"});
+    });
   });
 }
 

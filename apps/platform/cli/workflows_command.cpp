@@ -73,11 +73,7 @@ int run_workflows_command(int argc, char** argv) {
                                  {"signal", signal},
                                  {"value", value},
                                  {"is_forced", is_forced}});
-    if (common.json) {
-      std::cout << reply.dump(-1, ' ', true) << '\n';
-    } else {
-      print_workflow_reply(action, reply);
-    }
+    print_reply(common, reply, [&] { print_workflow_reply(action, reply); });
   });
 }
 

@@ -45,10 +45,14 @@ caf::behavior serve_admin(service_actor* self, const admin_service& admin, const
 
 }  // namespace
 
+child admin_child(const admin_service& admin, const services& names) {
+  return service(admin.name, serve_admin, admin).children(names).front();
+}
+
 application_part with_admin(application_part part, const admin_service& admin, program_command command) {
   part.children = [own_children = part.children, admin](const services& names) {
     auto children = own_children ? own_children(names) : std::vector<child>{};
-    children.push_back(service(admin.name, serve_admin, admin).children(names).front());
+    children.push_back(admin_child(admin, names));
     return children;
   };
   part.commands.push_back(std::move(command));

@@ -22,6 +22,9 @@ struct admin_service {
   std::function<later<std::vector<metric_sample>>(const services&)> collect_metrics{};
 };
 
+/// Returns this node's instance of the service.
+[[nodiscard]] child admin_child(const admin_service& admin, const services& names);
+
 /// Adds the service and its command to a component.
 [[nodiscard]] application_part with_admin(application_part part, const admin_service& admin,
                                           program_command command);

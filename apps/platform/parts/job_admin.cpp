@@ -4,12 +4,10 @@
 #include <utility>
 
 #include "admin/job_admin_service_name.hpp"
-#include "bulwark/actors/error_names.hpp"
+#include "admin_service.hpp"
 #include "bulwark/consensus/job_queue.hpp"
 #include "bulwark/jobs_command.hpp"
 #include "bulwark/parts/durable_jobs.hpp"
-#include "bulwark/parts/service.hpp"
-#include "frontends/json_text.hpp"
 
 namespace bulwark {
 
@@ -140,32 +138,18 @@ later<json_fields> handle_job_request(const job_queue& queue, const known_kinds&
   return invalid_job_request("\"" + request.what + "\" is not understood");
 }
 
-caf::behavior administer_jobs(service_actor* self, const known_kinds& kinds, const services& names) {
-  return handlers(self, [kinds, queue = job_queue{names}](const std::string& text) {
-    const auto result = [&]() -> later<json_fields> {
-      try {
-        return handle_job_request(queue, kinds, from_json<job_admin_request>(read_json(text)));
-      } catch (const json_mismatch& problem) {
-        return invalid_job_request(problem.what());
-      }
-    }();
-    return result
-        .within(std::chrono::seconds{8})  // The command waits a little longer.
-        .otherwise([](const caf::error& cause) {
-          return json_fields{{"error", {error_sentence(cause)}}};
-        })
-        .then([](json_fields response) { return json_text_of({std::move(response)}); });
-  });
-}
-
 }  // namespace
 
 application_part durable_jobs(std::function<std::vector<job_kind>(const services&)> make_kinds,
                               job_storage_options storage) {
   const auto children = [make_kinds = std::move(make_kinds), storage](const services& names) {
     const auto kinds = std::make_shared<const std::vector<job_kind>>(make_kinds(names));
+    const auto answer = [kinds](const services& node, const json_value& request) {
+      return handle_job_request(job_queue{node}, kinds, from_json<job_admin_request>(request))
+          .then([](json_fields response) { return json_value{std::move(response)}; });
+    };
     std::vector actors{consensus::jobs_child(names, *kinds, storage),
-                       service(job_admin_service_name, administer_jobs, kinds).children(names).front()};
+                       admin_child({job_admin_service_name, answer}, names)};
     // Only the id in the tree differs. Other releases address the service by its published name.
     actors.back().spec.id = "job-admin";
     return actors;
