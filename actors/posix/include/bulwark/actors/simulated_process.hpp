@@ -61,7 +61,7 @@ template <class T>
 
 [[nodiscard]] inline std::uint64_t random_bits() {
   if (is_simulated()) return simulated_process::current->next_random();
-  std::random_device source;
+  thread_local std::random_device source;  // Creating one is slow in a virtual machine.
   const std::uint64_t high = source();
   return high << 32 | source();
 }
