@@ -13,6 +13,7 @@
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
+#include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/group_member.hpp"
@@ -278,7 +279,15 @@ node_branches::node_branches(caf::actor_system& system, node_branches_options op
 }
 
 /// Here, as an actor may be the last to let go of the rest.
-node_branches::~node_branches() { impl_->base.close_listener(); }
+node_branches::~node_branches() {
+  impl_->base.close_listener();
+  // A supervisor that was killed has not closed these references. Their buffered messages would keep the
+  // senders alive, which hold the references in turn.
+  for (const auto& reference :
+       {impl_->replica, impl_->heartbeats, impl_->membership, impl_->speaker, impl_->names->envoy()})
+    close(reference, caf::exit_reason::normal);
+  for (const auto& [peer, link] : impl_->base.links()) close(link, caf::exit_reason::normal);
+}
 
 std::uint16_t node_branches::listen(const std::string& host, std::uint16_t port) {
   const auto chosen = impl_->base.listen({host, port});

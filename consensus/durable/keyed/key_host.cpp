@@ -8,6 +8,7 @@
 
 #include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
@@ -27,6 +28,9 @@ constexpr duration view_pause = std::chrono::milliseconds{10};
 constexpr duration view_pause_per_request = std::chrono::microseconds{10};
 /// After this time, all other hosts have learned that this host owns no shard.
 constexpr duration propagation_time = 2 * holder_renewal;
+
+/// A host that has not reached its table after this time tells its callers why that may be.
+constexpr duration first_view_timeout = std::chrono::seconds{5};
 
 caf::message unwrap(key_answer answer) {
   if (answer.schema.empty() || !answer.content.match_elements<once::kept_answer>())
@@ -187,11 +191,24 @@ class key_host final : public lease_holder {
                "this node's lease on its keys has expired while a handler is still running; the process will "
                "be killed unless the handler returns immediately (see keyed_options::kills_process)");
     activations_->tick();
+    if (version_ == 0 && now >= started_at_ + first_view_timeout) refuse_unsupported_requests();
     parked_.remove_if([now](const pending_request& pending) {
       if (now > pending.start_by) pending.refuse(caf::make_error(service_error::expired));
       return now > pending.start_by;
     });
     if (drained_at_ && now >= *drained_at_) drain_hold_.reset();
+  }
+
+  /// The table of a new service does not answer before the other nodes have that service, too.
+  void refuse_unsupported_requests() {
+    parked_.remove_if([this](const pending_request& pending) {
+      const auto unsupported = activations_->check_support(pending);
+      if (unsupported)
+        pending.refuse(caf::make_error(
+            service_error::not_handled,
+            "either this node has not reached a majority yet, or " + error_sentence(unsupported)));
+      return bool{unsupported};
+    });
   }
 
   void on_stop() override {
@@ -303,6 +320,7 @@ class key_host final : public lease_holder {
   std::array<std::uint64_t, shard_count> resumed_tokens_{};
   /// Requests for these nodes are parked. Later ones are parked behind them, to keep their order.
   std::set<std::uint32_t> unreachable_nodes_;
+  const instant started_at_ = clock().now();
   const keyed_options options_;
   host_finder host_on_;
   const permit_ptr permit_ = std::make_shared<run_permit>(0);

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 bulwark_test(transactions_test LABELS fast TIMEOUT 1800
   SLOW_CASES *_faults* *_kills* *deploys_add* *a_slow_branch* *missing_handler* *expire* *stay_off*
-    *a_handler_may_wait  # This one is not slow. With its schedule, a link and its supervisor leak when the cluster is destroyed.
   DEPENDS bulwark::test_cluster bulwark_platform_internals
   SOURCES cron_test.cpp schedules_test.cpp transaction_faults_test.cpp transactions_test.cpp workflow_faults_test.cpp workflows_test.cpp
   PCH <caf/all.hpp>)

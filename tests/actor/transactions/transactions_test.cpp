@@ -187,7 +187,7 @@ TEST(transaction_setup, they_stay_off_until_every_node_has_them) {
   cluster.upgrade(1, bank_application());
   cluster.wait_until_stable();
   EXPECT_THAT(error_of(cluster, transfer(cluster.node(1).services(), 1, "a", "b", 1)),
-              HasSubstr("not_done: "));
+              testing::ContainsRegex("not_done: .*until every node"));
   cluster.rolling_upgrade(bank_application());
   EXPECT_EQ(cluster.node(1).await(transfer(cluster.node(1).services(), 1, "a", "b", 1)), 99);
 }
