@@ -85,16 +85,40 @@ json dashboard_url(const json& status, const std::string& host) try {
   return nullptr;
 }
 
+/// Returns the address at which the other nodes reach the node, or null if it is not known.
+json peer_address_json(std::uint32_t node, const peer_list& peers, const std::string& host,
+                       const json& status) try {
+  if (const auto known = peers.addresses.find(node); known != peers.addresses.end())
+    return to_string(known->second);
+  auto address = cluster::parse_address(field<std::string>(status, "listen").value_or(""));
+  if (is_wildcard(address.host)) address.host = host;
+  return to_string(address);
+} catch (const std::invalid_argument&) {
+  return nullptr;
+}
+
+/// Returns the seconds since any peer last heard from the node, or null if no peer knows.
+json seconds_down(const cluster::cluster_view& view, const std::string& id) {
+  std::vector<double> silences_ms;
+  for (const auto& observer : view.nodes)
+    for (const auto& peer : observer.peers)
+      if (peer.id == id && peer.silent_ms) silences_ms.push_back(*peer.silent_ms);
+  if (silences_ms.empty()) return nullptr;
+  return std::ranges::min(silences_ms) / 1000;
+}
+
 json node_entry_json(const cluster::cluster_view& view, const cluster::node_view& node,
-                     const std::string& host, json report) {
+                     const std::string& host, const peer_list& peers, json report) {
   auto out = report.is_object() ? std::move(report) : json::object();
   const auto status = std::move(out["status"]);
   out.erase("status");
   out["id"] = node.id;
   out["state"] = node.state == "up" && !node.answered ? "silent" : node.state;
   out["peers"] = json::array();
+  out["address"] = peer_address_json(cluster::number_of(node.id), peers, host, status);
+  if (node.state == "out of reach") out["down_s"] = seconds_down(view, node.id);
   if (!node.answered) return out;
-  for (const auto* name : {"role", "chosen", "applied", "uptime_s", "connections"})
+  for (const auto* name : {"role", "chosen", "applied", "uptime_s", "connections", "version"})
     out[name] = field_or_null(status, name);
   out["door"] = dashboard_url(status, host);
   for (const auto& peer : node.peers)
@@ -109,7 +133,8 @@ json node_entry_json(const cluster::cluster_view& view, const cluster::node_view
 
 }  // namespace
 
-json cluster_report_json(const control_options& local, const node_hosts& hosts, json reports) {
+json cluster_report_json(const control_options& local, const node_hosts& hosts, const peer_list& peers,
+                         json reports) {
   const auto& facts = *local.facts;
   const auto group = local.board->latest();
   const auto directory = directory_for_commands(local);
@@ -123,8 +148,8 @@ json cluster_report_json(const control_options& local, const node_hosts& hosts, 
   const auto health = judge(view);
   auto nodes = json::array(), names = json::array();
   for (const auto& node : view.nodes) {
-    nodes.push_back(
-        node_entry_json(view, node, hosts.at(cluster::number_of(node.id)), std::move(reports[node.id])));
+    nodes.push_back(node_entry_json(view, node, hosts.at(cluster::number_of(node.id)), peers,
+                                    std::move(reports[node.id])));
     reports.erase(node.id);
   }
   if (group)

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "bulwark/actors/peer_directory.hpp"
 #include "node/control.hpp"
 
 /// Combines the reports of all nodes. `reports` maps node names to their reports. A report is null if its
@@ -16,7 +17,7 @@ using node_hosts = std::map<std::uint32_t, std::string>;
 
 /// Builds the response to /look on the node `local`. Other fields of `reports` are passed through.
 [[nodiscard]] nlohmann::json cluster_report_json(const control_options& local, const node_hosts& hosts,
-                                                 nlohmann::json reports);
+                                                 const peer_list& peers, nlohmann::json reports);
 
 /// Returns the node that executes an operation that names `node`, for the routes that depend on the cluster's
 /// status. Throws cluster::failure if the operation is unsafe or impossible.

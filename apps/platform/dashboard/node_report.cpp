@@ -2,6 +2,7 @@
 #include "node_report.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "admin/json_fields.hpp"
 #include "bulwark/actors/stable_ref.hpp"
@@ -52,6 +53,14 @@ json routers_with_workers(const services& names) {
   return list;
 }
 
+/// Describes the file system of the log. Returns null if it cannot be read.
+json log_disk_json(const std::filesystem::path& data) {
+  std::error_code error;
+  const auto space = std::filesystem::space(data / "log", error);
+  if (error) return nullptr;
+  return {{"free_bytes", space.available}, {"size_bytes", space.capacity}};
+}
+
 }  // namespace
 
 json node_report_json(const control_options& node, const json& request) {
@@ -62,6 +71,7 @@ json node_report_json(const control_options& node, const json& request) {
   const auto now = std::chrono::steady_clock::now();
   return {{"life", incarnation},
           {"is_restart", node.facts->is_restart},
+          {"disk", log_disk_json(node.directory)},
           {"events", events_after(*node.events, field<std::uint64_t>(seen, "events").value_or(0),
                                   field<std::uint64_t>(request, "events_max").value_or(0), now)},
           {"samples", node.primary->samples_after(field<std::uint64_t>(seen, "samples").value_or(0), now)},

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "admin/json_fields.hpp"
+#include "application_queries.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/error_names.hpp"
@@ -90,22 +91,41 @@ bool accepts_tokens_from(const monitor_options& options, const web_request& requ
   return options.is_insecure || is_loopback(request.peer);
 }
 
-web_answer answer_change(const monitor_options& options, const web_request& request, const json& body) {
+/// Returns the user of the request's token, or nothing if the request has no acceptable token.
+std::optional<std::string> authenticated_user(const monitor_options& options, const web_request& request) {
+  constexpr std::string_view bearer = "Bearer ";
+  if (!accepts_tokens_from(options, request) || !request.authorization.starts_with(bearer))
+    return std::nullopt;
+  return holder_of_page_token(options.data, request.authorization.substr(bearer.size()));
+}
+
+web_answer reject_page_token(const monitor_options& options, const web_request& request) {
   if (!accepts_tokens_from(options, request))
     return json_answer(403,
                        failure("tokens are accepted only from the node's own machine; use an SSH tunnel"));
-  constexpr std::string_view bearer = "Bearer ";
-  const auto user = request.authorization.starts_with(bearer)
-                        ? holder_of_page_token(options.data, request.authorization.substr(bearer.size()))
-                        : std::nullopt;
-  if (!user) {
-    complain("page " + request.peer, "page: refused " + request.peer + ": invalid token");
-    return json_answer(401,
-                       failure(cluster::in_own_words("the token is not valid on this node, or has expired; "
-                                                     "`bulwark page --operate` prints a new one")));
-  }
+  complain("page " + request.peer, "page: refused " + request.peer + ": invalid token");
+  return json_answer(401,
+                     failure(cluster::in_own_words("the token is not valid on this node, or has expired; "
+                                                   "`bulwark page --operate` prints a new one")));
+}
+
+/// A caller whose token has expired still gets the fields that need no token.
+web_answer answer_query(const monitor_options& options, const web_request& request, json body) {
+  const auto* query = find_application_query(body);
+  if (!query) return json_answer(400, failure(R"(expected the name of a query in "query", such as "jobs")"));
+  const bool is_operator = authenticated_user(options, request).has_value();
+  if (query->needs_token && !is_operator) return reject_page_token(options, request);
+  body["do"] = "query";
+  body["is_operator"] = is_operator;
+  const auto response = ask_status_collector(options, std::move(body));
+  return json_answer(response.value("ok", false) ? 200 : 409, response);
+}
+
+web_answer answer_change(const monitor_options& options, const web_request& request, const json& body) {
+  const auto user = authenticated_user(options, request);
+  if (!user) return reject_page_token(options, request);
   json operation{{"do", ""}};
-  for (const auto* name : {"do", "node", "actor", "job"})
+  for (const auto* name : {"do", "node", "actor", "job", "workflow"})
     if (const auto text = cluster::field<std::string>(body, name)) operation[name] = *text;
   spdlog::info("page: {} at {} asks for {}", one_line(*user), request.peer,
                one_line(cluster::compact(operation).substr(0, 600)));
@@ -119,6 +139,7 @@ web_answer answer_call(const monitor_options& options, const web_request& reques
   auto body = read_shallow(request.body);
   if (!body.is_object()) return json_answer(400, failure("expected a JSON object"));
   if (request.path == "/change") return answer_change(options, request, body);
+  if (request.path == "/query") return answer_query(options, request, std::move(body));
   body["do"] = "look";
   auto response = ask_status_collector(options, std::move(body));
   response["takes_tokens"] = accepts_tokens_from(options, request);
@@ -142,8 +163,8 @@ web_answer route_for_page(const monitor_options& options, const web_request& req
             "--monitor-allowed-hosts\n"};
   if (request.method == "GET" || request.method == "HEAD") return answer_with_file(options, request);
   if ((request.method != "POST" && request.method != "OPTIONS") ||
-      (request.path != "/look" && request.path != "/change"))
-    return {400, "expected GET, or POST for /look or /change\n"};
+      (request.path != "/look" && request.path != "/query" && request.path != "/change"))
+    return {400, "expected GET, or POST for /look, /query or /change\n"};
   if (!has_allowed_origin(options, request))
     return {403, "this origin is not allowed; open the dashboard on a node of this cluster\n"};
   auto answer = answer_call(options, request);

@@ -7,6 +7,7 @@
 
 #include "admin/json_fields.hpp"
 #include "admin/node_file.hpp"
+#include "application_queries.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/peer_directory.hpp"
@@ -40,6 +41,7 @@ using nlohmann::json;
 using json_callback = std::function<void(json)>;
 
 constexpr duration dashboard_operation_timeout = std::chrono::seconds{12};
+constexpr duration node_query_timeout = std::chrono::seconds{2};
 constexpr std::size_t events_per_report = 1000;
 
 /// Hands out one callback for each field of an object, and delivers the object once all have been called.
@@ -88,8 +90,11 @@ class status_collector final : public service_actor {
               const json_callback respond = [promise](json response) mutable {
                 promise.deliver(json_parcel{std::move(response)});
               };
-              if (field<std::string>(parcel.what, "do") == "look") {
+              const auto verb = field<std::string>(parcel.what, "do");
+              if (verb == "look") {
                 report_cluster(parcel.what, respond);
+              } else if (verb == "query") {
+                query_application(parcel.what, respond);
               } else {
                 route_operation(parcel.what, respond);
               }
@@ -115,15 +120,18 @@ class status_collector final : public service_actor {
 
   void report_cluster(const json& query, const json_callback& respond) {
     const auto hosts = hosts_by_node();
-    json_collection collection{json::object(), [this, hosts, respond](json reports) {
-                                 respond(cluster_report_json(options_.node, hosts, std::move(reports)));
-                               }};
+    json_collection collection{
+        json::object(), [this, hosts, respond](json reports) {
+          respond(cluster_report_json(options_.node, hosts, *options_.peers->latest(), std::move(reports)));
+        }};
     request_node_reports(hosts, query, collection);
     if (field<bool>(query, "jobs").value_or(false))
-      ask_job_admin({{"what", "counts"}}, options_.timeout, collection.callback_for("job_counts"));
+      ask_admin(job_admin_service_name, {{"what", "counts"}}, options_.timeout,
+                collection.callback_for("job_counts"));
     if (const auto after = field<std::string>(query, "jobs_after"))
-      ask_job_admin({{"what", "list"}, {"states", {"put_aside"}}, {"after", *after}, {"count", 20}},
-                    options_.timeout, collection.callback_for("jobs_put_aside"));
+      ask_admin(job_admin_service_name,
+                {{"what", "list"}, {"states", {"put_aside"}}, {"after", *after}, {"count", 20}},
+                options_.timeout, collection.callback_for("jobs_put_aside"));
     collection.close();
   }
 
@@ -139,6 +147,18 @@ class status_collector final : public service_actor {
           if (query.contains(detail)) node_query[detail] = query.at(detail);
       ask_node(number, node_query, options_.timeout, collection.callback_for(id));
     }
+  }
+
+  /// The monitoring port has checked the token, and has set the field "is_operator".
+  void query_application(const json& arguments, const json_callback& respond) {
+    const auto* query = find_application_query(arguments);
+    if (!query || query->service) return serve_query(arguments, respond);
+    json_collection collection{json::object(), [respond](json responses) {
+                                 respond({{"ok", true}, {"nodes", std::move(responses)}});
+                               }};
+    for (const auto& [number, host] : hosts_by_node())
+      ask_node(number, arguments, node_query_timeout, collection.callback_for(cluster::name_of_node(number)));
+    collection.close();
   }
 
   void route_operation(const json& query, const json_callback& respond) {
@@ -187,10 +207,22 @@ class status_collector final : public service_actor {
     ask_control(query, dashboard_operation_timeout, respond, transport::dashboard);
   }
 
+  void serve_query(const json& arguments, const json_callback& respond) {
+    const auto* query = find_application_query(arguments);
+    if (!query) return respond(failure("this node does not support the requested query"));
+    const bool is_operator = field<bool>(arguments, "is_operator").value_or(false);
+    const auto on_response = [query, is_operator, respond](const json& response) {
+      respond(query->present(response, is_operator));
+    };
+    if (!query->service) return ask_control(query->make_request(arguments), node_query_timeout, on_response);
+    ask_admin(query->service, query->make_request(arguments), dashboard_operation_timeout, on_response);
+  }
+
   void serve(const json& query, const json_callback& respond) {
     if (const auto* operation = find_operation(query);
         operation && operation->route != dashboard_route::this_node)
       return execute(*operation, query, respond);
+    if (field<std::string>(query, "do") == "query") return serve_query(query, respond);
     if (field<std::string>(query, "do") != "glance")
       return respond(failure("this node does not support the requested operation"));
     // This timeout is shorter than the caller's, so that one stuck actor does not hide the rest of the
@@ -212,9 +244,9 @@ class status_collector final : public service_actor {
               [respond](const caf::error& error) { respond(failure(error_sentence(error))); });
   }
 
-  void ask_job_admin(const json& query, duration timeout, const json_callback& respond) {
-    ask_control(wrap_job_admin_request(query), timeout,
-                [respond](const json& response) { respond(unwrap_job_admin_response(response)); });
+  void ask_admin(const char* service, const json& query, duration timeout, const json_callback& respond) {
+    ask_control(wrap_admin_request(service, query), timeout,
+                [respond](const json& response) { respond(unwrap_admin_response(response)); });
   }
 
   /// Responds with null if there is no such child.

@@ -9,13 +9,13 @@
 
 namespace bulwark::node {
 
-/// Wraps a request for the job admin service in the operation `ask`, which every release understands.
-[[nodiscard]] inline nlohmann::json wrap_job_admin_request(const nlohmann::json& request) {
-  return {{"do", "ask"}, {"service", job_admin_service_name}, {"text", cluster::compact(request)}};
+/// Wraps a request for an admin service in the operation `ask`, which every release understands.
+[[nodiscard]] inline nlohmann::json wrap_admin_request(const char* service, const nlohmann::json& request) {
+  return {{"do", "ask"}, {"service", service}, {"text", cluster::compact(request)}};
 }
 
 /// Returns the service's response, or the error of `ask` if the service has not responded.
-[[nodiscard]] inline nlohmann::json unwrap_job_admin_response(const nlohmann::json& response) {
+[[nodiscard]] inline nlohmann::json unwrap_admin_response(const nlohmann::json& response) {
   const auto text = cluster::field<std::string>(response, "answer");
   return text ? cluster::parse_object(*text) : response;
 }

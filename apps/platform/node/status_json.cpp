@@ -160,6 +160,9 @@ json brief_json(const peer_entry& peer) {
   out["id"] = "n" + std::to_string(peer.peer);
   out["state"] = peer.state;
   out["rtt_ms"] = peer.rtt_us < 0 ? json() : json(static_cast<double>(peer.rtt_us) / 1000);
+  // The dashboard shows for how long a node has been down.
+  if (peer.state != "up" && peer.state != "connected" && peer.silent_us >= 0)
+    out["silent_ms"] = static_cast<double>(peer.silent_us) / 1000;
   add_vitals(out, peer, true);
   out["anomaly"] = std::round(peer.anomaly * 10) / 10;
   out["anomaly_of"] = peer.anomaly_of;

@@ -11,24 +11,49 @@ namespace bulwark::node {
 
 namespace {
 
-void handle_retry_job(control_actor& self, operation_call& call) {
-  const auto on_response = [reply = call.reply](const nlohmann::json& wrapped) {
-    const auto response = unwrap_job_admin_response(wrapped);
+/// Fails with `unchanged_error` if the admin service has found nothing to change.
+void request_admin_change(control_actor& self, nlohmann::json request, const reply_function& reply,
+                          const char* unchanged_error) {
+  const auto on_response = [reply, unchanged_error](const nlohmann::json& wrapped) {
+    const auto response = unwrap_admin_response(wrapped);
     if (response.contains("error")) return reply(failure(cluster::refusal_in(response)));
     if (cluster::field<std::uint64_t>(response, "changed") > 0) return reply({{"ok", true}});
-    reply(failure("there is no such job that is waiting or dead-lettered"));
+    reply(failure(unchanged_error));
   };
-  const auto job_id = cluster::field<std::string>(call.request, "job").value_or("");
-  operation_call retry{wrap_job_admin_request({{"what", "retry"}, {"whom", job_id}}), on_response};
-  self.dispatch(retry);
+  operation_call change{std::move(request), on_response};
+  self.dispatch(change);
+}
+
+actor_handler job_change_handler(const char* action, const char* unchanged_error) {
+  return [=](control_actor& self, operation_call& call) {
+    const auto id = cluster::field<std::string>(call.request, "job").value_or("");
+    request_admin_change(self, wrap_admin_request(job_admin_service_name, {{"what", action}, {"whom", id}}),
+                         call.reply, unchanged_error);
+  };
+}
+
+actor_handler workflow_change_handler(const char* action, const char* unchanged_error) {
+  return [=](control_actor& self, operation_call& call) {
+    const auto id = cluster::field<std::string>(call.request, "workflow").value_or("");
+    request_admin_change(self, wrap_admin_request(workflow_admin_name, {{"action", action}, {"id", id}}),
+                         call.reply, unchanged_error);
+  };
 }
 
 }  // namespace
 
 std::vector<admin_operation> part_operations() {
+  const auto row = [](const char* name, actor_handler handler) {
+    return admin_operation{name, enrolment::right::operate, transport::dashboard, std::move(handler),
+                           dashboard_route::this_node};
+  };
   return {
-      {"retry_job", enrolment::right::operate, transport::dashboard, handle_retry_job,
-       dashboard_route::this_node},
+      row("retry_job", job_change_handler("retry", "there is no such job that is waiting or dead-lettered")),
+      row("cancel_job", job_change_handler("cancel", "there is no such job")),
+      row("retry_workflow",
+          workflow_change_handler("retry", "there is no such workflow that can be retried")),
+      row("cancel_workflow",
+          workflow_change_handler("cancel", "there is no such workflow that can be cancelled")),
   };
 }
 
