@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Mocks a cluster of 100 nodes, with 10 000 actors on the selected node and 1000 events a second.
+// Mocks a cluster of 100 nodes, with 10 000 actors on the selected node and 1000 events a second. Like older releases, it lacks /query.
 import {once} from 'node:events';
 import {readFileSync} from 'node:fs';
 import http from 'node:http';
@@ -28,6 +28,7 @@ function nodeAt(index, query, ms) {
 export async function crowd() {
   const began = Date.now() - 600000;
   const server = http.createServer(async (request, response) => {
+    if (request.url === '/query') return response.writeHead(400).end('expected GET, or POST for /look or /change');
     if (request.url !== '/look') {
       const name = request.url === '/' ? 'index.html' : request.url.split('/').pop();
       return response.setHeader('Content-Type', types[name.split('.').pop()]).end(readFileSync(new URL(`../../apps/platform/dashboard/web/src/${name}`, import.meta.url)));

@@ -3,9 +3,13 @@
 // Method: the model is fed hand-written cluster reports.
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
+import {setImmediate as settle} from 'node:timers/promises';
 import {attentionOf} from '../../apps/platform/dashboard/web/src/attention.js';
-import {JobList} from '../../apps/platform/dashboard/web/src/job_list.js';
 import {Model, quantile} from '../../apps/platform/dashboard/web/src/model.js';
+import {Queries} from '../../apps/platform/dashboard/web/src/queries.js';
+import {RequestRates} from '../../apps/platform/dashboard/web/src/request_rates.js';
+import {tabsOf} from '../../apps/platform/dashboard/web/src/service_names.js';
+import {nestedSpans} from '../../apps/platform/dashboard/web/src/waterfall.js';
 
 /** Returns a function that advances time, reports events of n1, and returns what needs attention. */
 function watcher(model = new Model()) {
@@ -43,13 +47,61 @@ test('a handler that blocks is told of after a second, until it goes on', () => 
   assert.deepEqual([after(0, ['blocked']), after(1500, []), after(1, ['unblocked'])], ['', 'note: n1/app/till blocks its thread', '']);
 });
 
-test('jobs that were put aside are found behind many others, and not looked for again', () => {
-  const jobs = new JobList(), counts = put_aside => ({job_counts: {kinds: [{put_aside, retries: 0}]}});
-  const afters = [counts(0), counts(1), {jobs_put_aside: {jobs: [], next: 'm'}}, {jobs_put_aside: {error: 'no leader'}},
-                  {jobs_put_aside: {jobs: [{id: 'p'}], next: 'z'}}, counts(1)].map(report => { jobs.update(report); return jobs.search?.after; });
-  assert.deepEqual([afters, jobs.deadLettered], [[undefined, '', 'm', 'm', undefined, undefined], [{id: 'p'}]]);
-  jobs.update(counts(0));
-  assert.deepEqual(jobs.deadLettered, []);
+test('a query is polled only while a view uses it and the dashboard is not paused', async t => {
+  let now = 1e9, sent = 0;
+  t.mock.method(Date, 'now', () => now);
+  const queries = new Queries(async () => ({data: ++sent}), () => {});
+  for (const [ms, isOpen, isPaused, expected] of [[0, true, true, 1], [400, true, false, 1], [2000, true, true, 1], [0, true, false, 2], [9000, false, false, 2]]) {
+    now += ms;
+    if (isOpen) queries.use('traces');
+    queries.refresh(isPaused);
+    await settle();
+    assert.equal(sent, expected);
+  }
+});
+
+test('a response from before a change does not replace a newer one', async () => {
+  const responders = [], queries = new Queries(() => new Promise(resolve => responders.push(resolve)), () => {});
+  for (let round = 0; round < 2; ++round) {
+    queries.invalidate();
+    queries.use('job');
+    queries.refresh(false);
+  }
+  responders[1]({data: 'new'});
+  responders[0]({data: 'old'});
+  await settle();
+  assert.equal(queries.use('job').data, 'new');
+});
+
+test('jobs are found after pages without a match', async () => {
+  const pages = {'': {rows: [], next: 'm'}, m: {rows: [{id: 'p'}], next: 'z'}};
+  const queries = new Queries(async ({after}) => ({data: pages[after]}), () => {});
+  queries.use('jobs', {after: ''});
+  queries.refresh(false);
+  await settle();
+  assert.deepEqual(queries.use('jobs', {after: ''}).data, pages.m);
+});
+
+test('request rates add up the nodes, and survive restarts, silent nodes and older releases', () => {
+  const rates = new RequestRates(), node = ok => ({requests: [{kind: 'http', name: 'GET /', ok, refused: 0, failed: 0, bounds: [1], counts: [ok, 0]}]});
+  for (const [seconds, n1, n2, expected] of [[0, 100, 50, [null, 150, 0]], [10, 120, 60, [3, 180, 30]], [20, 140, 5, [2, 145, 40]], [75, 140, 60, [1, 200, 55]]]) {
+    rates.update({nodes: {n1: node(n1), n2: node(n2), n3: null, n4: {error: 'not supported'}}}, 1000 * seconds);
+    const {perSecond, total, recent} = rates.summaries('http').get('GET /');
+    assert.deepEqual([perSecond, total.ok, recent.counts[0]], expected);
+  }
+});
+
+test('spans follow their parents despite clock skew, missing parents and cycles', () => {
+  const spans = [['early', 'root'], ['root', ''], ['orphan', 'lost'], ['late', 'root'], ['leaf', 'early'], ['x', 'y'], ['y', 'x']]
+    .map(([id, parent], start_us) => ({id, parent, start_us}));
+  assert.equal(nestedSpans(spans).map(({span, depth}) => span.id + depth).join(' '), 'root0 early1 leaf2 late1 orphan0 x0 y1');
+});
+
+test('only the parts of the program get a tab', () => {
+  const tabs = (...names) => tabsOf({names: names.map(name => ({name, owner: 'n1'}))}).join(' ');
+  assert.equal(tabs(), '');
+  assert.equal(tabs('keyed/bulwark.workflows/1', 'workflow-admin/1', 'key-admin/1'), 'services traces workflows');
+  assert.equal(tabs('keyed/cart/1', 'key-admin/1', 'job-desk/1'), 'services traces jobs keys');
 });
 
 test('quantiles lie within their buckets', () => {

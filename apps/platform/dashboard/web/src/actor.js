@@ -2,7 +2,7 @@
 // Shows the details of one actor: its state, mailbox, child spec and recent exits.
 import {h} from './dom.js';
 import {nameOf} from './model.js';
-import {changeButton, hint, panel, statusIcon} from './widgets.js';
+import {changeButton, factList, hint, panel, statusIcon} from './widgets.js';
 import {strategies, toneOfActor} from './tree.js';
 import {counted, exact, reasonOf, duration, timeOfDay} from './format.js';
 
@@ -49,7 +49,7 @@ export function actorView(model, view, controls) {
     text: 'The actor exits as if it had crashed, and its work in progress fails. Its supervisor decides whether to restart it.'});
   return panel('actor', actor?.id ?? 'Actor', h('div.tools', {}, kill, h('button', {onclick: close}, 'Close')),
     hint(h('code', {}, name)),
-    actor ? h('dl', {}, [...stateRows(actor), ...spec ? specRows(spec) : []].filter(([, value]) => value).map(([term, value]) => [h('dt', {}, term), h('dd', {}, value)]))
+    actor ? factList([...stateRows(actor), ...spec ? specRows(spec) : []])
       : hint('This actor is not currently in the tree.'),
     h('h3', {}, 'Recent exits'),
     exits.length > 0 ? h('ul.plain', {}, exits.map(exit => h('li', {key: exit.number}, h('time', {}, timeOfDay(exit.at)), ' ', reasonOf(exit).slice(0, 2000))))

@@ -37,16 +37,23 @@ export function attentionOf(model, report) {
   if (crashed.length <= stormActors) notices.push(...crashed.map(crashNotice));
   else notices.push({level: 'problem', text: `Many actors are crashing on ${listed([...new Set(crashed.map(history => history.address.node))].sort(byName))}`,
                      advice: 'Look for a common cause, such as a database outage. The exit reasons are listed under Events.'});
-  for (const counts of model.jobs.kinds)
+  for (const counts of model.jobKinds)
     if (counts.put_aside > 0)
-      notices.push({level: 'note', text: `${counted(counts.put_aside, 'job')} of the kind ${counts.kind} failed on every attempt`, advice: 'Fix the cause, then retry. The errors are listed under Jobs.'});
+      notices.push({level: 'note', jobKind: counts.kind, text: `${counted(counts.put_aside, 'job')} of the kind ${counts.kind} failed on every attempt`, advice: 'Fix the cause, then retry.'});
   return notices.sort((a, b) => Number(a.level === 'note') - Number(b.level === 'note'));
+}
+
+/** Opens the subject of a notice. @param {Attention} notice @param {Controls} controls */
+function showButton({actor, jobKind}, controls) {
+  if (actor) return h('button', {'aria-label': `Show ${nameOf(actor)}`, onclick: () => controls.show(actor)}, 'Show');
+  const onclick = () => controls.browse('jobs', {filters: {kind: jobKind, state: 'put_aside'}, cursors: [], selected: ''});
+  return jobKind && h('button', {'aria-label': `Show the dead-lettered jobs of the kind ${jobKind}`, onclick}, 'Show');
 }
 
 /** Formats the commands between backticks. Use it only for text that the program wrote. @param {string} advice @param {ClusterReport | null} report */
 const withCommands = (advice, report) => advice.split('`').map((part, index) => index % 2 ? h('code', {}, part.replace(/^bulwark /, `${report?.program ?? 'bulwark'} `)) : part);
 
-/** @param {ClusterReport | null} report @param {Attention[]} notices @param {boolean} isDisconnected @returns {['good' | 'warn' | 'bad' | 'off', string]} */
+/** @param {ClusterReport | null} report @param {Attention[]} notices @param {boolean} isDisconnected @returns {[Tone, string]} */
 function verdictOf(report, notices, isDisconnected) {
   if (isDisconnected) return ['bad', 'No node answers'];
   if (!report) return ['off', 'Loading…'];
@@ -74,6 +81,6 @@ export function attentionView(model, report, isDisconnected, controls) {
     notices.length > 0 && h('ul', {}, notices.slice(0, linesMax).map(notice => h('li', {key: notice.actor ? nameOf(notice.actor) + notice.level : notice.text},
       statusIcon(notice.level === 'problem' ? problemTone : 'off'),
       h('p', {}, h('strong', {}, notice.text.slice(0, 300).replace(/[^.!?]$/, '$&.')), ' ', h('span', {}, withCommands(notice.advice, report))),
-      notice.actor && h('button', {'aria-label': `Show ${nameOf(notice.actor)}`, onclick: () => notice.actor && controls.show(notice.actor)}, 'Show'))),
+      showButton(notice, controls))),
     notices.length > linesMax && h('li.more', {}, `and ${notices.length - linesMax} more`)));
 }

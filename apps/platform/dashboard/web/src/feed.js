@@ -3,6 +3,8 @@
 
 /** If a node has not responded after the hedge delay, its request stays open and the next node is asked as well. */
 const hedgeDelayMs = 340, responseTimeoutMs = 8000;
+/** The timeouts of the node are shorter than this. */
+const queryTimeoutMs = 15000;
 
 export const pause = (/** @type {number} */ ms) => new Promise(resolve => setTimeout(resolve, ms));
 
@@ -12,6 +14,8 @@ export class Feed {
   /** @type {string | null} */ #cluster = null;
   /** @type {string | null} */ #preferredOrigin = null;
   #rotation = 0;
+  /** Queries go to the node of the latest report, which has said whether it accepts tokens. */
+  #reportingOrigin = location.origin;
 
   /** Returns null if no node answers. @param {ReportQuery} query @returns {Promise<ClusterReport | null>} */
   async poll(query) {
@@ -19,12 +23,26 @@ export class Feed {
     const start = this.#rotation++ % (others.length || 1), fallbacks = [...others.slice(start), ...others.slice(0, start)];
     const found = await this.#firstResponse([this.origin, ...fallbacks.slice(0, 4)], query);
     if (!found) return null;
+    this.#reportingOrigin = found.origin;
     this.origin = this.#preferredOrigin ?? found.origin;
     this.#preferredOrigin = null;
     if (found.report.verdict === 'no_quorum' && fallbacks.length > 0) this.#compare(fallbacks[0], query, found.report.votes);
     this.#cluster = found.report.cluster;
     this.#origins = new Map(found.report.nodes.map(node => [node.id, node.door ?? this.#origins.get(node.id) ?? location.origin]));
     return found.report;
+  }
+
+  /** @param {QueryRequest} request @param {string} token It may be empty. @param {AbortSignal} signal @returns {Promise<QueryResult<unknown>>} */
+  async query(request, token, signal) {
+    try {
+      const response = await fetch(`${this.#reportingOrigin}/query`, {
+        method: 'POST', body: JSON.stringify(request), headers: token ? {Authorization: `Bearer ${token}`} : {},
+        signal: AbortSignal.any([signal, AbortSignal.timeout(queryTimeoutMs)])});
+      const data = await response.json();
+      return response.ok ? {data} : {error: data.error};
+    } catch {
+      return {error: 'the node has not answered, or runs an older release'};
+    }
   }
 
   /** Sends an action without retrying it. Returns the error, or '' on success. @param {Action} action @param {string} token */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Assembles the dashboard and keeps it up to date.
 import {actorView} from './actor.js';
+import {applicationView} from './application.js';
 import {attentionView} from './attention.js';
 import {chartsView} from './charts.js';
 import {h, show} from './dom.js';
@@ -9,7 +10,8 @@ import {Feed, pause} from './feed.js';
 import {linksView} from './links.js';
 import {pollIntervalMs, Model} from './model.js';
 import {nodesView} from './nodes.js';
-import {jobsView, routersView, servicesView} from './services.js';
+import {Queries} from './queries.js';
+import {routersView} from './routers.js';
 import {treeView} from './tree.js';
 
 const model = new Model(), feed = new Feed(), page = /** @type {HTMLElement} */ (document.getElementById('page'));
@@ -18,7 +20,13 @@ let isDisconnected = false, token = '';
 
 /** @type {ViewState} */
 const view = {node: '', actor: null, filter: '', shown: new Map(), withRoutine: false, isPaused: false, isDark: prefersDark.matches,
-                mayChange: false, confirmation: null, outcome: ''};
+              withSystemActors: false, tab: 'services', tabStates: {}, mayChange: false, confirmation: null, outcome: ''};
+
+// The token is sent only to a node that accepts it, so that polling does not carry it across a network in vain.
+const queries = new Queries((request, signal) => feed.query(request, view.mayChange ? token : '', signal), (request, result) => {
+  if (request.query === 'requests') model.requests.update(result.data ?? {nodes: {}}, Date.now());
+  draw();
+});
 
 /** @type {Controls} */
 const controls = {
@@ -31,10 +39,17 @@ const controls = {
     controls.choose({node, actor: path, filter: ''});
     document.getElementById('actor-title')?.focus();
   },
+  browse(tab, change) {
+    controls.choose({tab, tabStates: {...view.tabStates, [tab]: {...view.tabStates[tab], ...change}}});
+    if (change.selected) document.getElementById('details-title')?.focus();
+  },
   async execute(action) {
     const title = view.confirmation?.title.replace(/\?$/, '');
     controls.choose({confirmation: null, outcome: `${title}: in progress`});
     const problem = await feed.change(action, token), outcome = `${title}: ${problem || 'done'}`;
+    queries.invalidate();
+    // A cancelled job is deleted, so it has no details to show.
+    if (!problem && action.do === 'cancel_job' && view.tabStates.jobs) view.tabStates.jobs.selected = '';
     controls.choose({outcome});
     await pause(4000);
     if (!problem && view.outcome === outcome) controls.choose({outcome: ''});
@@ -67,7 +82,8 @@ function dialog() {
   const confirmation = view.confirmation, cancel = () => controls.choose({confirmation: null});
   return h('dialog', {'aria-labelledby': 'question', 'aria-describedby': 'consequence', onclose: cancel}, confirmation && [
     h('h2', {id: 'question'}, confirmation.title), h('p', {id: 'consequence'}, confirmation.text, ' The node logs who requested this action.'),
-    h('div.tools', {}, h('button', {onclick: cancel}, 'Cancel'), h('button.sure', {onclick: () => controls.execute(confirmation.action)}, confirmation.confirmLabel))]);
+    h('div.tools', {}, h('button', {onclick: cancel}, confirmation.dismissLabel ?? 'Cancel'),
+      h('button.sure', {onclick: () => controls.execute(confirmation.action)}, confirmation.confirmLabel))]);
 }
 
 function draw() {
@@ -78,27 +94,30 @@ function draw() {
   show(page, [
     header(report),
     h('main', {}, attentionView(model, report, isDisconnected, controls), report && [
+      applicationView({model, queries, report, view, controls}),
       nodesView(report, view, controls),
       h('div.inside', {key: 'inside'}, treeView(model, report, view, controls), h('div.beside', {}, actorView(model, view, controls) ?? linksView(report), eventsView(model, view, controls))),
       chartsView(model, report),
-      h('div.around', {key: 'around'}, servicesView(report), routersView(report, view), jobsView(model, view, controls))]),
+      routersView(report, view)]),
     h('aside.outcome', {'aria-label': 'Outcome'}, h('p', {role: 'status', id: 'outcome'}, view.outcome),
       view.outcome && h('button', {onclick: () => controls.choose({outcome: ''})}, 'Dismiss')),
     dialog()]);
   if (view.confirmation && !page.querySelector('dialog')?.open) page.querySelector('dialog')?.showModal();
   document.title = `${page.querySelector('#attention h2')?.textContent} · ${report?.cluster ?? 'bulwark'}`;
+  queries.refresh(view.isPaused || document.hidden);
 }
 
 async function pollOnce() {
   const query = model.query(view, Date.now()), report = await feed.poll(query);
   if (view.isPaused) return;
   isDisconnected = !report;
+  if (report && report.by !== model.report?.by) queries.invalidate();
   if (report) model.update(query, report, Date.now());
   if (report && !report.nodes.some(node => node.id === view.node)) view.node = report.by;
   draw();
 }
 
-addEventListener('hashchange', () => { loadToken(); draw(); });
+addEventListener('hashchange', () => { loadToken(); queries.invalidate(); draw(); });
 prefersDark.addEventListener('change', () => controls.choose({isDark: prefersDark.matches}));
 loadToken();
 draw();

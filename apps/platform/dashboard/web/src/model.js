@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Holds the latest cluster report and the history of the last few minutes. The model does no I/O, and its memory is bounded.
-import {JobList} from './job_list.js';
+import {RequestRates} from './request_rates.js';
+import {tabsOf} from './service_names.js';
 
 export const pollIntervalMs = 400, binMs = 3000, binsKept = 100;
 const eventsKept = 200, actorsRemembered = 2000, exitsPerActor = 5;
@@ -24,7 +25,9 @@ export class Model {
   /** Maps nodes to the time of their last restart. @type {Map<string, number>} */ nodeRestarts = new Map();
   /** @type {{node: string, root: Actor, at: number, size: number} | null} */ tree = null;
   /** @type {{address: ActorAddress, spec: Spec | null} | null} */ spec = null;
-  jobs = new JobList();
+  /** @type {JobKind[]} */ jobKinds = [];
+  /** A tab stays when its part is briefly unregistered, as in a restart. @type {Set<Tab>} */ tabs = new Set();
+  requests = new RequestRates();
   #jobsAskedAt = 0;
   #eventCount = 0;
   /** @type {string | null} */ #lastLeader = null;
@@ -39,7 +42,7 @@ export class Model {
     if (jobs) this.#jobsAskedAt = now;
     const needsSpec = !!view.actor && (!this.spec?.spec || nameOf(this.spec.address) !== nameOf({node: view.node, path: view.actor}));
     return {seen: structuredClone(this.seen), node: view.node, tree: now - (tree?.at ?? 0) >= treeIntervalMs, routers: true,
-            actor: needsSpec && view.actor || undefined, jobs, jobs_after: this.jobs.search?.after};
+            actor: needsSpec && view.actor || undefined, jobs};
   }
 
   /** @param {ReportQuery} query @param {ClusterReport} report @param {number} now */
@@ -49,7 +52,8 @@ export class Model {
     if (report.leader && leader && report.leader !== leader) newEvents.push({kind: 'leads', path: '', ago_ms: 0, node: report.leader, at: now, number: 0});
     this.#lastLeader = report.leader ?? leader;
     for (const event of newEvents.sort((a, b) => a.at - b.at)) this.#record(event);
-    this.jobs.update(report);
+    this.jobKinds = report.job_counts?.kinds ?? this.jobKinds;
+    for (const tab of tabsOf(report, this.tree?.root)) this.tabs.add(tab);
     this.report = report;
     this.updatedAt = now;
     this.#prune(now);

@@ -2,7 +2,7 @@
 // Shows a card for each node.
 import {h} from './dom.js';
 import {bar, changeButton, statusIcon} from './widgets.js';
-import {counted, exact, duration} from './format.js';
+import {byteSize, counted, exact, duration} from './format.js';
 
 const cardsMax = 10, slotsInBar = 1000;
 
@@ -16,15 +16,24 @@ export function toneOf(node) {
   }
 }
 
+/** @param {NodeReport} node */
+function absenceText(node) {
+  if (node.state === 'removed') return 'not expected back';
+  return node.down_s ? `down for ${duration(1000 * node.down_s)}` : 'not responding';
+}
+
 /** @param {NodeReport} node @param {number} highestChosen The highest slot that any node knows to be chosen. */
 function facts(node, highestChosen) {
-  if (node.uptime_s === undefined) return h('span.facts', {}, node.state === 'removed' ? 'not expected back' : 'not responding');
+  const identity = h('span.facts', {}, [node.address, node.version && `v${node.version}`].filter(Boolean).join(' · '));
+  if (node.uptime_s === undefined) return [identity, h('span.log', {}, absenceText(node))];
   const behind = highestChosen - (node.applied ?? 0);
   return [
+    identity,
     h('span.log', {}, h('span', {}, `log at ${exact(node.applied ?? 0)}`), behind > 100 && h('span', {}, `${exact(behind)} behind`)),
     bar(1 - behind / slotsInBar),
     h('span.facts', {}, `up ${duration(1000 * node.uptime_s)} · ${counted(node.connections ?? 0, 'client')}`),
-    node.cpu !== undefined && h('span.facts', {}, `${Math.round(100 * node.cpu)} % CPU · ${exact(node.memory_mib ?? 0)} MiB`)];
+    node.cpu !== undefined && h('span.facts', {}, `${Math.round(100 * node.cpu)} % CPU · ${exact(node.memory_mib ?? 0)} MiB`),
+    node.disk && h('span.facts', {}, `disk: ${byteSize(node.disk.free_bytes)} of ${byteSize(node.disk.size_bytes)} free`)];
 }
 
 /** @param {ClusterReport} report @param {ViewState} view @param {Controls} controls */

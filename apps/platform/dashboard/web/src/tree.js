@@ -3,6 +3,7 @@
 import {h} from './dom.js';
 import {nameOf} from './model.js';
 import {nodeButtons} from './nodes.js';
+import {isInternal} from './service_names.js';
 import {hint, panel, statusIcon} from './widgets.js';
 import {counted, exact, duration} from './format.js';
 
@@ -23,6 +24,14 @@ export function toneOfActor(actor) {
 }
 
 const childPath = (/** @type {string} */ path, /** @type {Actor} */ child) => path ? `${path}/${child.id}` : child.id;
+
+const hasApplication = (/** @type {Actor} */ root) => !!root.children?.some(child => child.id === 'app');
+
+/** @param {string} parentPath @param {Actor} child */
+function isSystemBranch(parentPath, child) {
+  if (parentPath === '') return child.id !== 'app';
+  return ['app', 'app/children'].includes(parentPath) && isInternal(child.id);
+}
 
 /** The arrow keys move through the actors in document order. @param {KeyboardEvent} event */
 function moveFocus(event) {
@@ -46,11 +55,19 @@ function boxes(model, root, view, controls) {
   };
   /** @type {(actor: Actor, path: string) => boolean} */
   const matches = (actor, path) => path.toLowerCase().includes(filter) || !!actor.children?.some(child => matches(child, childPath(path, child)));
+  /** @type {(actor: Actor, path: string) => boolean} */
+  const isOfInterest = (actor, path) => path === view.actor || toneOfActor(actor) !== 'good' || !!recentExits(path) ||
+    !!actor.children?.some(child => isOfInterest(child, childPath(path, child)));
+  const isSystemCollapsed = hasApplication(root) && !view.withSystemActors;
+  const isListed = (/** @type {string} */ parentPath, /** @type {Actor} */ child) => {
+    if (filter) return matches(child, childPath(parentPath, child));
+    return !isSystemCollapsed || !isSystemBranch(parentPath, child) || isOfInterest(child, childPath(parentPath, child));
+  };
   const item = (/** @type {() => void} */ action) => ({role: 'treeitem', tabindex: -1, onclick: action});
 
   /** If not all children fit, selected and unhealthy children have priority. @param {Actor} actor @param {string} path */
   function children(actor, path) {
-    const matching = (actor.children ?? []).filter(child => !filter || matches(child, childPath(path, child)));
+    const matching = (actor.children ?? []).filter(child => isListed(path, child));
     const extra = view.shown.get(path) ?? 0, limit = Math.max(0, Math.min((matching.length > childrenAtOnce ? childrenOfMany : childrenAtOnce) + extra, budget));
     const rank = (/** @type {Actor} */ child) => {
       if (`${view.actor}/`.startsWith(`${childPath(path, child)}/`)) return 0;
@@ -88,7 +105,9 @@ export function treeView(model, report, view, controls) {
   const tree = model.tree?.node === view.node ? model.tree : null, answers = !!report.nodes.find(note => note.id === view.node)?.life;
   const search = h('input', {type: 'search', placeholder: 'Find an actor', 'aria-label': 'Find an actor', value: view.filter,
                              oninput: (/** @type {Event} */ event) => controls.choose({filter: /** @type {HTMLInputElement} */ (event.target).value})});
-  return panel('tree', `Supervision tree of ${view.node}`, h('div.tools', {}, nodeButtons(report, view, controls), search),
+  const systemToggle = tree && hasApplication(tree.root) && h('label.toggle', {},
+    h('input', {type: 'checkbox', checked: view.withSystemActors, onchange: () => controls.choose({withSystemActors: !view.withSystemActors})}), 'System actors');
+  return panel('tree', `Supervision tree of ${view.node}`, h('div.tools', {}, systemToggle, nodeButtons(report, view, controls), search),
     !answers ? hint(`${view.node} is not responding. Select another node above.`)
       : [hint('Each box is a supervisor, which restarts the actors in it when they crash. ', view.mayChange ? 'Select an actor to inspect or kill it.' : ['Select an actor for details; ', h('code', {}, `${report.program} page --operate${report.command_suffix ?? ''}`), ' lets you kill it from here.']),
          tree && boxes(model, tree.root, view, controls)]);

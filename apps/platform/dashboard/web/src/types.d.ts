@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Declares the responses of /look (docs/protocol.md#dashboard-api) and the dashboard's own state.
 
-interface Attention { level: 'problem' | 'note'; text: string; advice: string; actor?: ActorAddress }
+type Tone = 'good' | 'warn' | 'bad' | 'off';
+interface Attention { level: 'problem' | 'note'; text: string; advice: string; actor?: ActorAddress; jobKind?: string }
 interface ActorAddress { node: string; path: string }
 interface Sample { number: number; ago_ms: number; ms: number; commands: number; waits: number[] }
 interface ActionResult { error?: string }
@@ -27,17 +28,17 @@ interface Router {
   workers: { name: string; load: number; done: number; failed: number; state: string }[];
 }
 
-/** A node that does not respond has only `id`, `state` and an empty list of peers. */
+/** A node that does not respond has only `id`, `state`, `address`, `down_s` and an empty list of peers. */
 interface NodeReport {
   id: string; state: string; peers: { id: string; state: string; rtt_ms: number }[];
   life?: string; is_restart?: boolean; role?: string | null; chosen?: number | null; applied?: number | null; uptime_s?: number;
   connections?: number; door?: string | null; cpu?: number; memory_mib?: number;
+  address?: string | null; version?: string | null; disk?: { free_bytes: number; size_bytes: number } | null; down_s?: number | null;
   events?: { last: number; skipped: number; list: TreeEvent[] }; samples?: Sample[]; routers?: Router[];
   tree?: { tree?: Actor }; spec?: Spec | null;
 }
 
 interface JobKind { kind: string; paused: boolean; waiting: number; ready: number; running: number; put_aside: number; done: number; retries: number }
-interface Job { id: string; kind: string; tries: number; problem: string }
 
 interface ClusterReport {
   cluster: string; by: string; program: string; command_suffix?: string; has_commands?: boolean; is_supervised?: boolean; verdict: string; leader: string | null; votes: number; voters: number; quorum: number;
@@ -46,8 +47,11 @@ interface ClusterReport {
 }
 
 interface Cursor { life: string; events: number; samples: number }
-interface ReportQuery { seen: Record<string, Cursor>; node: string; tree: boolean; routers: true; actor?: string; jobs: boolean; jobs_after?: string }
-interface Action { do: 'kill' | 'drain' | 'move_leader' | 'retry_job'; node?: string; actor?: string; job?: string }
+interface ReportQuery { seen: Record<string, Cursor>; node: string; tree: boolean; routers: true; actor?: string; jobs: boolean }
+interface Action {
+  do: 'kill' | 'drain' | 'move_leader' | 'retry_job' | 'cancel_job' | 'retry_workflow' | 'cancel_workflow';
+  node?: string; actor?: string; job?: string; workflow?: string;
+}
 
 /** Times use the browser's clock, in milliseconds since 1970. */
 interface TimedEvent extends TreeEvent { number: number; node: string; at: number }
@@ -58,17 +62,21 @@ interface ExitHistory { address: ActorAddress; count: number; latest: TimedEvent
 
 /** Holds the user's selections and settings. */
 interface ViewState {
-  node: string; actor: string | null; filter: string; shown: Map<string, number>; withRoutine: boolean;
+  node: string; actor: string | null; filter: string; shown: Map<string, number>; withRoutine: boolean; withSystemActors: boolean;
+  tab: Tab; tabStates: Partial<Record<Tab, Partial<TabState>>>;
   isPaused: boolean; isDark: boolean; mayChange: boolean;
-  confirmation: { action: Action; title: string; text: string; confirmLabel: string } | null; outcome: string;
+  confirmation: { action: Action; title: string; text: string; confirmLabel: string; dismissLabel?: string } | null; outcome: string;
 }
 
 /** Views call these functions to handle user input. */
 interface Controls {
   choose(change: Partial<ViewState>): void;
   show(address: ActorAddress): void;
+  browse(tab: Tab, change: Partial<TabState>): void;
   execute(action: Action): void;
 }
 
 interface VNode { tag: string; attributes: Record<string, unknown>; children: (VNode | string)[] }
+/** The first cell identifies the row, by its text or its `key`. */
+type TableRow = [string | VNode, ...Content[]];
 type Content = VNode | string | number | false | null | undefined | Content[];
