@@ -108,6 +108,12 @@ bulwark_library(actors
     include/bulwark/actors/stored_message.hpp
     include/bulwark/actors/system_actor.hpp
     include/bulwark/actors/tls.hpp
+    include/bulwark/actors/byte_string.hpp
+    include/bulwark/actors/refuse.hpp
+    include/bulwark/actors/request_meter.hpp
+    include/bulwark/actors/span_store.hpp
+    include/bulwark/actors/trace_scope.hpp
+    include/bulwark/actors/tracing.hpp
     include/bulwark/actors/unhandled_request.hpp
     include/bulwark/actors/unix_time.hpp
     include/bulwark/actors/watched_handler.hpp
@@ -120,10 +126,16 @@ bulwark_library(actors
     asking/request_context.cpp
     asking/request_outcome.cpp
     asking/stored_message.cpp
+    asking/byte_string.cpp
+    asking/open_request.cpp
+    asking/refuse.cpp
     diagnostics/complaints.cpp
     diagnostics/error_names.cpp
     diagnostics/node_warnings.cpp
     diagnostics/part_metrics.cpp
+    diagnostics/request_meter.cpp
+    diagnostics/span_store.cpp
+    diagnostics/tracing.cpp
     diagnostics/spdlog.cpp
     links/connector.cpp
     links/door.cpp

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/actors/json_value.hpp"
 
+#include <algorithm>
+#include <charconv>
 #include <cmath>
 
 namespace bulwark {
@@ -36,13 +38,112 @@ double detail::number_in(const json_value& json, double max) {
 
 void detail::no_json_for(std::string_view type) {
   throw std::invalid_argument{std::string{type} +
-                              " has no JSON representation; use numbers, strings, lists, maps with string "
-                              "keys, and structs that BULWARK_MESSAGES or BULWARK_FIELDS names"};
+                              " has no JSON representation; declare it with BULWARK_FIELDS, or specialize "
+                              "json_converter (see docs/types.md)"};
 }
 
 json_value detail::schema_with(const char* type, json_value::object keywords) {
   keywords.insert(keywords.begin(), {"type", {std::string{type}}});
   return {std::move(keywords)};
+}
+
+const json_value* detail::find_member(const json_value& object, std::string_view name) {
+  if (const auto* members = std::get_if<json_value::object>(&object.is))
+    for (const auto& member : *members)
+      if (member.name == name) return &member.value;
+  return nullptr;
+}
+
+json_value detail::scalar_from_text(const std::string& text) {
+  const auto parse_into = [&](auto& number) {
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    return error == std::errc{} && end == text.data() + text.size();
+  };
+  if (text == "true" || text == "false") return {text == "true"};
+  if (std::uint64_t number = 0; parse_into(number)) return {number};
+  if (std::int64_t number = 0; parse_into(number)) return {number};
+  if (double number = 0; parse_into(number) && std::isfinite(number)) return {number};
+  return {text};
+}
+
+std::string detail::key_text_of(const json_value& key) {
+  if (const auto* number = std::get_if<std::int64_t>(&key.is)) return std::to_string(*number);
+  if (const auto* number = std::get_if<std::uint64_t>(&key.is)) return std::to_string(*number);
+  if (const auto* truth = std::get_if<bool>(&key.is)) return *truth ? "true" : "false";
+  return expect_json<std::string>(key, "a string or an integer as the key of a map");
+}
+
+json_value detail::enum_as_json(const enum_table& table, std::int64_t value) {
+  const auto found = std::ranges::find(table, value, &enum_entry::value);
+  if (found == table.end()) return {value};
+  return {std::string{found->name}};
+}
+
+std::int64_t detail::enum_from_json(const enum_table& table, const json_value& json) {
+  const auto* text = std::get_if<std::string>(&json.is);
+  std::string known;
+  for (const auto& [name, value] : table) {
+    if (text && *text == name) return value;
+    known.append(known.empty() ? "" : ", ").append(name);
+  }
+  throw json_mismatch{"expected one of: " + known};
+}
+
+json_value detail::enum_schema(const enum_table& table) {
+  json_value::list names;
+  for (const auto& entry : table) names.push_back({std::string{entry.name}});
+  return schema_with("string", {{"enum", {std::move(names)}}});
+}
+
+detail::precise_time detail::time_from_json(const json_value& json, double earliest, double latest) {
+  constexpr const char* expected = "an RFC 3339 time such as 2030-01-31T12:00:00Z";
+  const auto time = parse_rfc3339(expect_json<std::string>(json, expected));
+  if (!time) throw json_mismatch{std::string{"expected "} + expected};
+  const auto seconds = static_cast<double>(time->seconds.time_since_epoch().count());
+  if (seconds < earliest || seconds + 1 > latest)
+    throw json_mismatch{"the time is outside the range of its field"};
+  return *time;
+}
+
+json_value detail::nullable_schema(json_value schema) {
+  return {json_value::object{{"anyOf", {json_value::list{std::move(schema), schema_with("null")}}}}};
+}
+
+json_value detail::tagged_json(std::string_view name, json_value value) {
+  json_value::object members{{"type", {std::string{name}}}};
+  members.push_back({"value", std::move(value)});
+  return {std::move(members)};
+}
+
+std::pair<std::size_t, const json_value*> detail::untag_json(const json_value& json,
+                                                             std::span<const std::string_view> names) {
+  for (const auto& member : expect_json<json_value::object>(json, R"(an object with "type" and "value")"))
+    if (member.name != "type" && member.name != "value")
+      throw json_mismatch{member.name, "there is no such field; expected type, value"};
+  enum_table tags;
+  for (const auto name : names) tags.push_back({name, std::ssize(tags)});
+  const auto* tag = find_member(json, "type");
+  try {
+    return {enum_from_json(tags, tag ? *tag : json), find_member(json, "value")};
+  } catch (json_mismatch& problem) {
+    problem.within("type");
+    throw;
+  }
+}
+
+json_value detail::tagged_schema(const json_value::object& alternatives) {
+  json_value::list schemas;
+  for (const auto& [name, schema] : alternatives) {
+    if (std::ranges::count(alternatives, name, &json_member::name) > 1)
+      throw std::invalid_argument{"two alternatives of a variant are called \"" + name +
+                                  "\" in JSON; wrap them in structs with different names"};
+    const json_value::object properties{{"type", schema_with("string", {{"const", {name}}})},
+                                        {"value", schema}};
+    schemas.push_back(schema_with("object", {{"properties", {properties}},
+                                             {"required", as_json(std::vector<std::string>{"type"})},
+                                             {"additionalProperties", {false}}}));
+  }
+  return {json_value::object{{"oneOf", {std::move(schemas)}}}};
 }
 
 }  // namespace bulwark

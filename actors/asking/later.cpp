@@ -80,16 +80,6 @@ caf::expected<duration> detail::time_for_step(const asking& context, duration ti
   return std::max<duration>(timeout, std::chrono::microseconds{1});
 }
 
-request_context_registration detail::note_next_request(const asking& context, duration timeout) {
-  // The context must be registered before the request is sent. CAF's ids are sequential, so the next id is
-  // predictable.
-  const auto last = context.self->new_request_id(caf::message_priority::normal);
-  const auto self = context.self->address();
-  return {self, caf::message_id{last.integer_value() + 1},
-          std::make_shared<const request_context>(
-              request_context{context.self->clock().now() + timeout, self, context.above})};
-}
-
 asking detail::for_present_request(service_actor* self) {
   const auto& request = *self->current_mailbox_element();
   auto parent = errand_of(request.sender, request.mid);

@@ -72,7 +72,7 @@ caf::message decode_value(caf::actor_system& system, const caf::message& content
   detail::form_reader in{value.bytes, &system, resolve_schemas};
   auto decoded = found->second.read(in, written ? &written->root() : nullptr);
   if (decoded.empty() || !in.is_over())
-    throw schema_error{"a " + value.type + " of another release cannot be decoded"};
+    throw schema_error{"a " + value.type + " of another release cannot be decoded: " + in.problem()};
   return decoded;
 }
 

@@ -28,6 +28,10 @@ bulwark_library(actors_core
     include/bulwark/actors/core/schema_builder.hpp
     include/bulwark/actors/core/schema_changes.hpp
     include/bulwark/actors/core/stable_hash.hpp
+    include/bulwark/actors/core/enum_table.hpp
+    include/bulwark/actors/core/rfc3339.hpp
+    include/bulwark/actors/core/sum_types.hpp
+    include/bulwark/actors/core/trace_context.hpp
     include/bulwark/actors/core/thread_budget.hpp
     include/bulwark/actors/core/time.hpp
     include/bulwark/actors/core/vain_attempts.hpp
@@ -38,6 +42,9 @@ bulwark_library(actors_core
     src/backoff.cpp
     src/choosers.cpp
     src/event.cpp
+    src/enum_table.cpp
+    src/rfc3339.cpp
+    src/trace_context.cpp
     src/exit_status.cpp
     src/mail_policy.cpp
     src/one_line.cpp

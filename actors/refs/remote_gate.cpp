@@ -20,6 +20,7 @@
 #include "runtime/elements.hpp"
 #include "runtime/message_types.hpp"
 #include "schema_conversion.hpp"
+#include "trace_header.hpp"
 
 namespace bulwark {
 
@@ -50,6 +51,7 @@ class remote_gate final : public proxy_actor {
   /// `deadline`: of a request. `keeps`: a copy, to be handed over if it is refused.
   void pass(caf::mailbox_element_ptr element, instant deadline, bool keeps, actor_host host) {
     const auto named = fenced_ && element->mid.is_request() ? named_by_router(*element) : std::nullopt;
+    const auto context = errand_of(element->sender, element->mid);
     caf::actor to;
     caf::error problem;
     {
@@ -60,7 +62,7 @@ class remote_gate final : public proxy_actor {
       else if (element->mid.is_request() && waiting_.size() >= options_.in_flight_max)
         problem = service_error::overloaded;
       else if (element->mid.is_request())
-        remember(element, deadline, keeps, named);
+        remember(element, deadline, keeps, named, context);
     }
     if (problem) return refuse(*element, std::move(problem));
     if (options_.attaches_schemas && !is_exit(std::as_const(*element).content())) {
@@ -72,6 +74,9 @@ class remote_gate final : public proxy_actor {
         return refuse(*element, reject_message(cause));
       }
     }
+    if (options_.attaches_traces && context && context->trace)
+      element = with_content(*element,
+                             caf::message::concat(caf::make_message(context->trace), take_content(*element)));
     to->enqueue(std::move(element), host);
   }
 
@@ -117,8 +122,7 @@ class remote_gate final : public proxy_actor {
   /// Makes it a request of the gate's own. Always of the normal priority: CAF loses the answer to an urgent
   /// request that goes to another node.
   void remember(caf::mailbox_element_ptr& element, instant deadline, bool keeps,
-                const std::optional<delivery_id>& named) {
-    const auto its_errand = errand_of(element->sender, element->mid);
+                const std::optional<delivery_id>& named, const request_context_ptr& its_errand) {
     open_request one{{std::move(element->sender), element->mid, take_stages(*element)}, deadline};
     if (keeps || named) {
       auto content = take_content(*element);

@@ -8,6 +8,8 @@
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/limited_id.hpp"
 #include "bulwark/actors/request_context.hpp"
+#include "bulwark/actors/simulated_process.hpp"
+#include "bulwark/actors/tracing.hpp"
 #include "runtime/elements.hpp"
 #include "runtime/message_types.hpp"
 #include "runtime/stand_in.hpp"
@@ -48,7 +50,7 @@ class reply_route final : public stand_in {
 }  // namespace
 
 void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name,
-                  bool attaches_schemas) {
+                  bool attaches_schemas, const request_tracing::trace_context& trace) {
   if (!request.mid.is_request() || !request.sender) return;
   const auto timeout = limited_id::limit_in(request.mid.integer_value());
   if (!name && !timeout && request.sender->node() == system.node()) return;
@@ -56,9 +58,12 @@ void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std:
   auto& route = proxy_behind<reply_route>(proxy);
   route.attaches_schemas = attaches_schemas;
   route.follow_original();
-  if (timeout) {
-    const request_context remote_context{system.clock().now() + *timeout,
-                                         caf::actor_cast<caf::actor_addr>(route.original())};
+  if (timeout || trace) {
+    request_context remote_context{.asker = caf::actor_cast<caf::actor_addr>(route.original()),
+                                   .trace = trace};
+    if (timeout) remote_context.deadline = system.clock().now() + *timeout;
+    if (trace) remote_context.sent_at = steady_now();
+    if (trace && !request_tracing::has_begun) request_tracing::has_begun = true;
     route.registration = {proxy.address(), request.mid,
                           std::make_shared<const request_context>(remote_context)};
   }

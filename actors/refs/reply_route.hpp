@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "bulwark/actors/core/delivery_log.hpp"
+#include "bulwark/actors/core/trace_context.hpp"
 
 namespace bulwark {
 
@@ -16,7 +17,7 @@ namespace bulwark {
 /// `name` is the delivery id that a router gave the request. A gate forwards requests under its own ids,
 /// which would not reveal a redelivery.
 void watch_answer(caf::actor_system& system, caf::mailbox_element& request, std::optional<delivery_id> name,
-                  bool attaches_schemas = false);
+                  bool attaches_schemas = false, const request_tracing::trace_context& trace = {});
 
 /// Returns the delivery id that was passed to watch_answer(), given the request's new sender.
 [[nodiscard]] std::optional<delivery_id> name_of_delivery(const caf::strong_actor_ptr& sender);

@@ -13,6 +13,7 @@
 #include "reply_route.hpp"
 #include "runtime/elements.hpp"
 #include "schema_conversion.hpp"
+#include "trace_header.hpp"
 
 namespace bulwark {
 
@@ -26,6 +27,13 @@ std::optional<delivery_id> take_name(caf::mailbox_element_ptr& element) {
   element = with_content(*element, without_first(content));
   const auto& name = content.get_as<delivery_name>(0);
   return delivery_id{name.router, name.number};
+}
+
+request_tracing::trace_context take_trace(caf::mailbox_element_ptr& element) {
+  if (!begins_with<request_tracing::trace_context>(std::as_const(*element).content())) return {};
+  const auto content = take_content(*element);
+  element = with_content(*element, without_first(content));
+  return content.get_as<request_tracing::trace_context>(0);
 }
 
 class service_fence final : public proxy_actor {
@@ -50,6 +58,7 @@ class service_fence final : public proxy_actor {
     }
     // In its own name, so that it is not taken for an error that the service passes on from somebody else.
     if (!to) return refuse(*element, std::move(refusal), caf::strong_actor_ptr{ctrl()});
+    const auto trace = take_trace(element);
     const bool has_schemas = begins_with<schemas_attached>(std::as_const(*element).content());
     if (has_schemas) {
       try {
@@ -60,7 +69,7 @@ class service_fence final : public proxy_actor {
       }
     }
     auto name = take_name(element);
-    watch_answer(home_system(), *element, std::move(name), has_schemas);
+    watch_answer(home_system(), *element, std::move(name), has_schemas, trace);
     to->enqueue(std::move(element), host);
   }
 

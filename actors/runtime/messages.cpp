@@ -7,7 +7,9 @@
 #include "asking/encoded_value.hpp"
 #include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/refuse.hpp"
 #include "bulwark/actors/router_messages.hpp"
+#include "refs/trace_header.hpp"
 
 namespace bulwark {
 
@@ -55,7 +57,13 @@ void add_actors_messages(caf::actor_system_config& config) {
   add_messages<caf::id_block::bulwark_actors>(config);
   add_messages<caf::id_block::bulwark_routing>(config);
   add_messages<caf::id_block::bulwark_schemas>(config);
+  add_messages<caf::id_block::bulwark_tracing>(config);
+  add_messages<caf::id_block::bulwark_http_errors>(config);
   add_declared_messages(config);
+  describe_errors(
+      config, category_of<detail::http_error>,
+      [](std::uint8_t code) { return to_string(detail::http_error{code}); },
+      [](std::uint8_t) { return std::string{}; });
   describe_errors(config, category_of<service_error>, service_name, service_meaning);
   name_errors(category_of<caf::pec>,
               [](std::uint8_t code) { return caf::to_string(static_cast<caf::pec>(code)); });
@@ -66,3 +74,5 @@ void add_actors_messages(caf::actor_system_config& config) {
 BULWARK_DEFINE_BLOCK(bulwark_actors)
 BULWARK_DEFINE_BLOCK(bulwark_routing)
 BULWARK_DEFINE_BLOCK(bulwark_schemas)
+BULWARK_DEFINE_BLOCK(bulwark_tracing)
+BULWARK_DEFINE_BLOCK(bulwark_http_errors)

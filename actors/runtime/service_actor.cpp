@@ -18,6 +18,7 @@
 #include "quiet_logger.hpp"
 #include "routing/tallied_message.hpp"
 #include "routing/worker_slot.hpp"
+#include "traced_turn.hpp"
 #include "worker_pool.hpp"
 
 namespace bulwark {
@@ -108,6 +109,9 @@ std::int64_t service_actor::depth() const noexcept {
   } handled{depth_, progress_, handler_watch_, counts};
   handler_watch_.enter(element, is_timed_);
   count_down::step(progress_);
+  const bool may_be_traced =
+      element.mid.is_request() && request_tracing::has_begun && !getf(is_system_actor_flag);
+  const traced_turn traced{*this, may_be_traced ? errand_of(element.sender, element.mid) : nullptr};
   try {
     const auto result = takes(element)              ? caf::invoke_message_result::consumed
                         : element.mid.is_response() ? hear(element)

@@ -11,7 +11,9 @@ namespace {
 class key_proxy final : public proxy_actor {
  public:
   key_proxy(caf::actor_config& config, keyed_target destination)
-      : proxy_actor{config}, target{std::move(destination)} {}
+      : proxy_actor{config}, target{std::move(destination)} {
+    if (const auto* host = actor_as<const proxy_actor>(target.host)) meter = host->meter.load();
+  }
 
   using proxy_actor::enqueue;
   void enqueue(caf::mailbox_element_ptr element, actor_host) override {

@@ -11,7 +11,7 @@
 
 namespace bulwark {
 
-/// Maps node-local names to stable references. This class is thread-safe.
+/// Maps node-local names to stable references and attachments. This class is thread-safe.
 class local_refs {
  public:
   [[nodiscard]] caf::actor find_or_make(caf::actor_system& system, const std::string& name) {
@@ -28,6 +28,13 @@ class local_refs {
     return found == refs_.end() ? caf::actor{} : found->second;
   }
 
+  [[nodiscard]] std::shared_ptr<void> find_or_attach(const std::string& name, std::shared_ptr<void> initial) {
+    const std::lock_guard guard{mutex_};
+    auto& attached = attachments_[name];
+    if (!attached) attached = std::move(initial);
+    return attached;
+  }
+
   void clear() {
     std::map<std::string, caf::actor> removed;  // The references are destroyed outside the lock.
     const std::lock_guard guard{mutex_};
@@ -37,6 +44,7 @@ class local_refs {
  private:
   mutable std::mutex mutex_;
   std::map<std::string, caf::actor> refs_;
+  std::map<std::string, std::shared_ptr<void>> attachments_;
 };
 
 }  // namespace bulwark

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "services_messages.hpp"
 #include "services_state.hpp"
@@ -82,12 +83,32 @@ keyed_ref services::keyed(const std::string& name) const {
 }
 
 caf::expected<caf::actor> services::whereis(const std::string& name) const {
-  return state_->reference(name, true);
+  auto found = state_->reference(name, true);
+  // Key hosts and topic brokers find each other by name, but are not services of the application.
+  if (found && !name.starts_with(keyed_ref::host_name({})) && !name.starts_with("bulwark."))
+    meter_as_service(*found, name);
+  return found;
 }
 
 bool services::is_served(const std::string& name) const {
   const auto group = state_->options().group.latest();
   return group && group->names().whereis(name);
+}
+
+std::map<std::string, std::uint64_t> services::instances(const std::string& service) const {
+  std::map<std::string, std::uint64_t> found;
+  const auto group = state_->options().group.latest();
+  if (!group) return found;
+  const auto prefix = service + '/';
+  const auto& names = group->names().all();
+  for (auto entry = names.lower_bound(prefix); entry != names.end() && entry->first.starts_with(prefix);
+       ++entry)
+    found.emplace(entry->first, entry->second.token);
+  return found;
+}
+
+std::shared_ptr<void> services::attachment(const std::string& name, std::shared_ptr<void> initial) const {
+  return state_->locals().find_or_attach(name, std::move(initial));
 }
 
 std::uint32_t services::node() const { return state_->options().self; }
@@ -104,7 +125,9 @@ router_options patient_router() {
 }
 
 caf::expected<caf::actor> services::router(const std::string& service, router_options options) const {
-  return state_->router(service, std::move(options));
+  auto found = state_->router(service, std::move(options));
+  if (found) meter_as_service(*found, service);
+  return found;
 }
 
 std::map<std::string, caf::actor> services::routers() const { return state_->all_routers(); }

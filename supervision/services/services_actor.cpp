@@ -232,6 +232,7 @@ class services_actor final : public system_actor {
       one.number = state_->next_gate_number();
       auto options = state_->options().gate;
       options.attaches_schemas = answered_has_other_schemas_;
+      options.attaches_traces = answered_accepts_traces_;
       one.gate = make_remote_gate(system(), answered_, options, asking_again(effect.name, one.number));
       one.remote = answered_.address();
       one.owner = answered_owner_;
@@ -312,7 +313,7 @@ class services_actor final : public system_actor {
     if (!fence) return;
     follow_end_of(fence);
     send(peer, wire::service_at{state_->options().self, life_.incarnation, question.name, question.start,
-                                fence, message_schemas_fingerprint()});
+                                fence, message_schemas_fingerprint(), true});
   }
 
   void take(const wire::service_at& found) {
@@ -320,6 +321,7 @@ class services_actor final : public system_actor {
     // An actor of a third node would be of no use once that node, or the one in between, is lost.
     if (!peer || !found.service || found.service.node() != peer.node()) return;
     answered_ = found.service;
+    answered_accepts_traces_ = found.accepts_traces;
     answered_has_other_schemas_ = found.schemas != 0 && found.schemas != message_schemas_fingerprint();
     answered_owner_ = {found.node, found.incarnation};
     seek(finding::answered{found.name, answered_owner_, found.start});
@@ -374,6 +376,7 @@ class services_actor final : public system_actor {
   caf::actor answered_;                 ///< while such an answer is handled
   node_life answered_owner_;            ///< likewise
   bool answered_has_other_schemas_ = false;
+  bool answered_accepts_traces_ = false;
 };
 
 }  // namespace

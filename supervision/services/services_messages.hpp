@@ -27,6 +27,7 @@ struct service_at {
   caf::actor service;
   std::uint64_t schemas =
       0;  ///< Its message_schemas_fingerprint(), or 0 if its release cannot attach schemas.
+  bool accepts_traces = false;
 };
 
 /// "How loaded are those of your services that have these names?" At most 256 at once.
@@ -61,7 +62,8 @@ struct use_at {
 
 BULWARK_OBJECT(service_wanted, BULWARK_FIELD(from), BULWARK_FIELD(name), BULWARK_FIELD(start))
 BULWARK_OBJECT(service_at, BULWARK_FIELD(node), BULWARK_FIELD(incarnation), BULWARK_FIELD(name),
-               BULWARK_FIELD(start), BULWARK_FIELD(service), BULWARK_FIELD(schemas))
+               BULWARK_FIELD(start), BULWARK_FIELD(service), BULWARK_FIELD(schemas),
+               BULWARK_FIELD(accepts_traces))
 BULWARK_OBJECT(loads_wanted, BULWARK_FIELD(from), BULWARK_FIELD(names))
 BULWARK_OBJECT(service_load, BULWARK_FIELD(name), BULWARK_FIELD(start), BULWARK_FIELD(load))
 BULWARK_OBJECT(loads_at, BULWARK_FIELD(node), BULWARK_FIELD(incarnation), BULWARK_FIELD(loads))

@@ -143,6 +143,7 @@ using pair_of_parts = std::pair<const form_part*, const form_part*>;
 
 /// `seen` holds the pairs that were already visited, because a type may be recursive.
 bool covers(const form_part& newer, const form_part& older, std::set<pair_of_parts>& seen) {
+  if (replaces_opaque(newer, older)) return true;
   if (newer.kind != older.kind || newer.count != older.count) return false;
   const bool may_grow = newer.kind == '(';
   if (newer.parts.size() < older.parts.size()) return false;
@@ -178,6 +179,12 @@ void append_truncated(const form_part& form, const field_counts& keep, std::stri
 }
 
 }  // namespace
+
+bool replaces_opaque(const form_part& part, const form_part& older) {
+  if (older.kind != 'x') return false;
+  if (part.type.empty()) return part.kind == '[' || part.text.starts_with("([");
+  return part.type == "optional" || part.type == variant_label;
+}
 
 bool covers(const form_part& newer, const form_part& older) {
   std::set<pair_of_parts> seen;

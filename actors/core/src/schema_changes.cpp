@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/core/enum_table.hpp"
 #include "bulwark/actors/core/plain_bytes.hpp"
 
 // NOLINTBEGIN(misc-no-recursion): parse() and pass_over() limit the depth of schemas and values
@@ -14,9 +15,30 @@
 namespace bulwark {
 namespace {
 
+/// Removes the annotation of an enum or a time point from a label.
+std::string_view base_type(const form_part& part) {
+  return part.kind == '(' ? part.type : part.type.substr(0, part.type.find(':'));
+}
+
+/// Finds an enumerator that has another value, or whose value has none of its names, in the other release.
+std::string find_changed_enumerator(const form_part& other, const form_part& own) {
+  const auto theirs = detail::enum_table_in(other.type), ours = detail::enum_table_in(own.type);
+  std::set<std::int64_t> agreed_values;
+  for (const auto& [name, value] : ours) {
+    const auto same = std::ranges::find(theirs, name, &detail::enum_entry::name);
+    if (same == theirs.end()) continue;
+    if (same->value != value) return std::string{name};
+    agreed_values.insert(value);
+  }
+  for (const auto& [name, value] : ours)
+    if (!agreed_values.contains(value) && std::ranges::count(theirs, value, &detail::enum_entry::value) > 0)
+      return std::string{name};
+  return {};
+}
+
 std::string describe_type(const form_part& part) {
   if (part.type.empty()) return "the layout " + std::string{part.text};
-  std::string text{part.type};
+  std::string text{base_type(part)};
   if (part.kind == '{') text += " of " + std::to_string(part.count);
   if (part.kind == '<') text += " of " + std::to_string(part.parts.size());
   return text;
@@ -25,9 +47,12 @@ std::string describe_type(const form_part& part) {
 class schema_comparison {
  public:
   std::string compare(const form_part& other, const form_part& own, const std::string& place) {
+    if (replaces_opaque(own, other)) return {};
     if (!have_same_type(other, own))
       return place + " is " + describe_type(own) + " in this program, but " + describe_type(other) +
              " in another release";
+    if (const auto name = find_changed_enumerator(other, own); !name.empty())
+      return "the enumerator " + name + " of " + place + " has another value or name in another release";
     if (!visited_.emplace(&other, &own).second) return {};
     for (std::size_t index = 0; index < std::min(other.parts.size(), own.parts.size()); ++index) {
       const auto &theirs = *other.parts[index], &ours = *own.parts[index];
@@ -51,7 +76,7 @@ class schema_comparison {
     if (other.kind != own.kind || other.count != own.count) return false;
     if (own.kind == '(') return true;  // Structs may be renamed.
     return other.parts.size() == own.parts.size() &&
-           (other.type.empty() || own.type.empty() || other.type == own.type);
+           (other.type.empty() || own.type.empty() || base_type(other) == base_type(own));
   }
 
   /// The commands of a replicated state have no field names, so only their type names show a new order.
@@ -70,19 +95,6 @@ const form_part& child_schema(const form_part& part, std::size_t index) {
   return *part.parts[is_repeated(part) ? 0 : index];
 }
 
-/// Cuts a complete value into its fields or elements.
-std::vector<std::string_view> split_value(const form_part& part, std::string_view bytes) {
-  std::size_t count = part.parts.size();
-  if (part.kind == '{') count = part.count;
-  if (part.kind == '[') plain_bytes::take_length(bytes, count);
-  std::vector<std::string_view> children;
-  for (std::size_t index = 0; index < count; ++index) {
-    children.push_back(bytes.substr(0, pass_over(child_schema(part, index), bytes).bytes));
-    bytes.remove_prefix(children.back().size());
-  }
-  return children;
-}
-
 bool have_same_layout(const form_part& newer, const form_part& older) {
   return newer.text == older.text && newer.text.find('^') == std::string_view::npos;
 }
@@ -93,9 +105,17 @@ void project(const form_part& newer, std::string_view bytes, const form_part& ol
     result.bytes += bytes;
     return;
   }
+  if (newer.kind != older.kind) {
+    result.lost_field = result.problem =
+        "an optional or a variant that an earlier release encodes differently";
+    return;
+  }
   const auto children = split_value(newer, bytes);
   if (newer.kind == '[') plain_bytes::put_length(result.bytes, children.size());
   for (std::size_t index = 0; index < children.size(); ++index) {
+    if (newer.type == variant_label && index >= older.parts.size() &&
+        !is_default_value(*newer.parts[index], children[index]))
+      result.problem = unknown_alternative_problem(newer, index);
     if (is_repeated(newer) || index < older.parts.size())
       project(child_schema(newer, index), children[index], child_schema(older, index), result);
     else if (result.lost_field.empty() && !is_default_value(*newer.parts[index], children[index]))
@@ -117,6 +137,7 @@ std::vector<original_value> match_elements(const form_part& newer, std::string_v
   const auto &new_element = *newer.parts.front(), &old_element = *older.parts.front();
   const auto originals = split_value(newer, original);
   std::vector<original_value> matches(changed.size());
+  if (older.type == "optional" && changed.size() == 1 && originals.size() == 1) return {originals.front()};
   if (older.type == "map" && have_same_layout(*new_element.parts.front(), *old_element.parts.front())) {
     std::map<std::string_view, original_value> by_key;
     for (const auto entry : originals) by_key[split_value(new_element, entry).front()] = entry;
@@ -166,6 +187,23 @@ bool is_complete_value(const form_part& schema, std::string_view bytes) {
 }
 
 }  // namespace
+
+std::vector<std::string_view> split_value(const form_part& part, std::string_view bytes) {
+  std::size_t count = part.parts.size();
+  if (part.kind == '{') count = part.count;
+  if (part.kind == '[') plain_bytes::take_length(bytes, count);
+  std::vector<std::string_view> children;
+  for (std::size_t index = 0; index < count; ++index) {
+    children.push_back(bytes.substr(0, pass_over(child_schema(part, index), bytes).bytes));
+    bytes.remove_prefix(children.back().size());
+  }
+  return children;
+}
+
+std::string unknown_alternative_problem(const form_part& variant, std::size_t index) {
+  return "a variant holds the alternative \"" + std::string{variant.parts[index]->field} +
+         "\", which only a newer release knows";
+}
 
 std::string field_label(const form_part& object, std::size_t index) {
   const std::string type{object.type.empty() ? "a struct" : object.type};

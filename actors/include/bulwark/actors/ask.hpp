@@ -44,6 +44,16 @@ using answer_awaited =
 /// Returns a context for requests on behalf of the sender of the actor's current message.
 [[nodiscard]] asking for_present_request(service_actor* self);
 
+/// Tracks a request from just before it is sent until it ends.
+class open_request {
+ public:
+  virtual ~open_request() = default;
+  /// Records the span and the metrics of the request, and returns the trace in which its sender continues.
+  virtual request_tracing::trace_context finish(const caf::error& error) = 0;
+};
+[[nodiscard]] std::unique_ptr<open_request> begin_request(const asking& context, const caf::actor& receiver,
+                                                          duration timeout);
+
 template <class Answer>
 later<Answer> ask_with(caf::expected<caf::actor> receiver, duration timeout, const caf::message& request) {
   if (!receiver) return std::move(receiver.error());
@@ -51,17 +61,18 @@ later<Answer> ask_with(caf::expected<caf::actor> receiver, duration timeout, con
   return later<Answer>{[target = *receiver, timeout, request](const asking& context, taker callback) {
     auto remaining = time_for_step(context, timeout);
     if (!remaining) return callback(std::move(remaining.error()));
-    const auto pending = std::make_shared<std::pair<taker, request_context_registration>>(
-        std::move(callback), note_next_request(context, *remaining));
-    const auto fail = [pending](caf::error& error) {
-      if (error == caf::sec::request_timeout) pending->second.give_up();
-      pending->first(std::move(error));
+    const auto pending = std::make_shared<std::pair<taker, std::unique_ptr<open_request>>>(
+        std::move(callback), begin_request(context, target, *remaining));
+    const auto finish = [pending](caf::expected<Answer> result) {
+      const request_tracing::scope traced{pending->second->finish(result ? caf::error{} : result.error())};
+      pending->first(std::move(result));
     };
+    const auto fail = [finish](caf::error& error) { finish(std::move(error)); };
     auto response = context.self->request(target, *remaining, request);
     if constexpr (std::is_same_v<Answer, done>)
-      response.then([pending] { pending->first(done{}); }, fail);
+      response.then([finish] { finish(done{}); }, fail);
     else
-      response.then([pending](Answer& value) { pending->first(std::move(value)); }, fail);
+      response.then([finish](Answer& value) { finish(std::move(value)); }, fail);
   }};
 }
 

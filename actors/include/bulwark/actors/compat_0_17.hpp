@@ -22,6 +22,7 @@
 #include <utility>
 #include <vector>
 
+#include "bulwark/actors/core/sum_types.hpp"
 #include "bulwark/actors/object_being_read.hpp"
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types
@@ -268,6 +269,49 @@ bool take_by_caf(caf::actor_system* system, std::string_view& in, T& value) {
 }  // namespace detail
 
 }  // namespace bulwark
+
+namespace bulwark::detail {
+template <class Inspector>
+concept inspector_of_caf =
+    std::is_base_of_v<caf::serializer, Inspector> || std::is_base_of_v<caf::deserializer, Inspector> ||
+    std::is_same_v<Inspector, caf::detail::stringification_inspector>;
+}
+
+// These are less specialized than an application's own `inspect` for the same types, which therefore still
+// applies.
+namespace caf {
+
+template <::bulwark::detail::inspector_of_caf Inspector, class T>
+requires ::bulwark::detail::is_optional<T>
+typename Inspector::result_type inspect(Inspector& f, T& x) {
+  bool has_value = x.has_value();
+  if constexpr (Inspector::writes_state) {
+    if (auto problem = f(has_value)) return problem;
+    x.reset();
+    return has_value ? f(x.emplace()) : error{};
+  } else {
+    return has_value ? f(has_value, *x) : f(has_value);
+  }
+}
+
+template <::bulwark::detail::inspector_of_caf Inspector, class T>
+requires ::bulwark::detail::is_variant<T>
+typename Inspector::result_type inspect(Inspector& f, T& x) {
+  auto index = static_cast<std::uint16_t>(x.index());
+  if constexpr (Inspector::writes_state) {
+    if (auto problem = f(index)) return problem;
+    if (!::bulwark::detail::select_alternative(x, index)) return sec::unknown_type;
+    return std::visit([&](auto& alternative) { return f(alternative); }, x);
+  } else {
+    return std::visit([&](auto& alternative) { return f(index, alternative); }, x);
+  }
+}
+
+namespace detail {
+using caf::inspect;  // The inspector that prints messages is in this namespace.
+}
+
+}  // namespace caf
 
 // CAF instantiates four classes with dozens of virtual functions for each type that is sent. The library
 // compiles them once for the types that nearly every source sends. `linkage` is `extern` or empty.

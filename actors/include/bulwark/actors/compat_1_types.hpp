@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "bulwark/actors/core/name_of_type.hpp"
+#include "bulwark/actors/core/sum_types.hpp"
 
 namespace bulwark::detail {
 
@@ -61,6 +62,11 @@ concept has_local_id = may_have_local_id<T> && requires {
 };
 
 template <class T>
+concept has_fixed_id = requires {
+  std::integral_constant<caf::type_id_t, caf::type_id<T>::value>{};
+};
+
+template <class T>
 concept enum_without_inspect = std::is_enum_v<T> && !requires(caf::binary_serializer & f, T& x) {
   inspect(f, x);
 };
@@ -89,6 +95,19 @@ struct inspector_access<T> : inspector_access_base<T> {
   static bool apply(Inspector& f, T& x) {
     using number = std::underlying_type_t<T>;
     return f.apply([&x] { return static_cast<number>(x); }, [&x](number read) { x = static_cast<T>(read); });
+  }
+};
+
+/// CAF's own support for variants needs a type id for each alternative.
+template <class... Types>
+requires(!(bulwark::detail::has_fixed_id<Types> && ...)) struct inspector_access<std::variant<Types...>>
+    : inspector_access_base<std::variant<Types...>> {
+  template <class Inspector>
+  static bool apply(Inspector& f, std::variant<Types...>& x) {
+    auto index = static_cast<std::uint16_t>(x.index());
+    if (!f.begin_tuple(2) || !f.apply(index)) return false;
+    if (Inspector::is_loading && !bulwark::detail::select_alternative(x, index)) return false;
+    return std::visit([&](auto& alternative) { return f.apply(alternative); }, x) && f.end_tuple();
   }
 };
 

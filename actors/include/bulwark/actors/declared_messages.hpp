@@ -145,12 +145,22 @@ bool declare_block(std::string_view name) {
   return note_block({name, Block::begin, Block::end, &add_messages<Block>});
 }
 
+template <class Field>
+consteval bool is_writable();
+
+template <class... Types>
+consteval bool has_writable_alternatives(std::variant<Types...>*) {
+  return ((std::is_same_v<Types, std::monostate> || is_writable<Types>()) && ...);
+}
+
 /// CAF's own types and types with an `inspect` are assumed to be serializable.
 template <class Field>
 consteval bool is_writable() {
   using type = std::remove_const_t<Field>;
   constexpr char kind = kind_of<form_teller, type>();
-  if constexpr (kind == '[')
+  if constexpr (is_variant<type>)
+    return has_writable_alternatives(static_cast<type*>(nullptr));
+  else if constexpr (kind == '[')
     return is_writable<typename type::value_type>();
   else if constexpr (kind == '{')
     return is_writable<std::remove_cvref_t<decltype(std::declval<type&>()[0])>>();
@@ -168,7 +178,7 @@ struct check_field {
   static constexpr bool value = is_writable<Field>();
   static_assert(value,
                 "a field of this type cannot be read and written: name a struct in BULWARK_MESSAGES or "
-                "BULWARK_FIELDS; pointers, std::optional and std::variant are not supported");
+                "BULWARK_FIELDS; pointers are not supported");
 };
 
 template <class Inspector, class T>

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -11,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "bulwark/actors/core/rfc3339.hpp"
 #include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/later.hpp"
 
@@ -50,7 +52,22 @@ class json_mismatch : public std::exception {
   std::string text_;
 };
 
+/// Specialize this to give a type a JSON representation of its own; see docs/types.md. It needs three static
+/// functions: `json_value write(const T&)`, `T read(const json_value&)`, which throws json_mismatch, and
+/// `json_value schema()`.
+template <class T>
+struct json_converter;
+
 namespace detail {
+
+template <class T>
+concept has_json_converter = requires {
+  sizeof(json_converter<T>);
+};
+
+template <class T>
+concept number_map = unique_map<T> &&
+    (std::is_integral_v<typename T::key_type> || std::is_enum_v<typename T::key_type>);
 
 template <class T>
 concept text_map = std::is_same_v<typename T::key_type, std::string> && requires {
@@ -77,16 +94,74 @@ double number_in(const json_value& json, double max);
 [[noreturn]] void no_json_for(std::string_view type);
 [[nodiscard]] json_value schema_with(const char* type, json_value::object keywords = {});
 
+/// Returns null if the value is not an object, or has no such member.
+[[nodiscard]] const json_value* find_member(const json_value& object, std::string_view name);
+
+/// Converts text to a number or a bool if it looks like one, and otherwise to a string.
+[[nodiscard]] json_value scalar_from_text(const std::string& text);
+/// Formats an integer, a bool or a string as the key of an object.
+[[nodiscard]] std::string key_text_of(const json_value& key);
+
+/// A value that has no name stays a number.
+[[nodiscard]] json_value enum_as_json(const enum_table& table, std::int64_t value);
+[[nodiscard]] std::int64_t enum_from_json(const enum_table& table, const json_value& json);
+[[nodiscard]] json_value enum_schema(const enum_table& table);
+
+/// The limits are in seconds since 1970.
+[[nodiscard]] precise_time time_from_json(const json_value& json, double earliest, double latest);
+
+[[nodiscard]] json_value nullable_schema(json_value schema);
+
+/// Returns `{"type": name, "value": value}`.
+[[nodiscard]] json_value tagged_json(std::string_view name, json_value value);
+/// Returns the position of the tag in `names`, and the value, which is null if it is left out.
+[[nodiscard]] std::pair<std::size_t, const json_value*> untag_json(const json_value& json,
+                                                                   std::span<const std::string_view> names);
+/// Throws std::invalid_argument if two alternatives have the same name.
+[[nodiscard]] json_value tagged_schema(const json_value::object& alternatives);
+
+template <class T>
+[[nodiscard]] json_value time_as_json(T time) {
+  using std::chrono::floor;
+  constexpr std::chrono::duration<double> beyond_any_year{1e12};
+  if (time.time_since_epoch() > beyond_any_year) return {format_rfc3339({std::chrono::sys_seconds::max()})};
+  if (time.time_since_epoch() < -beyond_any_year) return {format_rfc3339({std::chrono::sys_seconds::min()})};
+  // Rounding towards zero cannot overflow.
+  const auto whole = std::chrono::time_point_cast<std::chrono::seconds>(time);
+  const auto rest = floor<std::chrono::nanoseconds>(time - whole);
+  const auto borrowed = floor<std::chrono::seconds>(rest);
+  return {format_rfc3339({whole + borrowed, rest - borrowed})};
+}
+
 }  // namespace detail
 
 // NOLINTBEGIN(misc-no-recursion): as deep as the value
 
-/// Enums and durations become numbers, and maps with string keys become objects. Throws std::invalid_argument
+/// docs/types.md lists the representation of each type. Throws std::invalid_argument
 /// for a type that has no JSON representation.
 template <class T>
 [[nodiscard]] json_value as_json(const T& value) {
-  if constexpr (std::is_same_v<T, done>) {
+  if constexpr (detail::has_json_converter<T>) {
+    return json_converter<T>::write(value);
+  } else if constexpr (std::is_same_v<T, done> || std::is_same_v<T, std::monostate>) {
     return {};
+  } else if constexpr (detail::is_optional<T>) {
+    if (!value) return {};
+    return as_json(*value);
+  } else if constexpr (detail::is_variant<T>) {
+    const auto tag = []<class Alternative>(const Alternative& held) {
+      return detail::tagged_json(detail::alternative_name<Alternative>(), as_json(held));
+    };
+    return std::visit(tag, value);
+  } else if constexpr (detail::named_enum<T>) {
+    return detail::enum_as_json(detail::enum_table_of<T>(), static_cast<std::int64_t>(value));
+  } else if constexpr (detail::time_of_day<T>) {
+    return detail::time_as_json(value);
+  } else if constexpr (detail::number_map<T>) {
+    json_value::object members;
+    for (const auto& [key, element] : value)
+      members.push_back({detail::key_text_of(as_json(key)), as_json(element)});
+    return {std::move(members)};
   } else if constexpr (std::is_same_v<T, bool> || std::is_same_v<T, std::string>) {
     return {value};
   } else if constexpr (std::is_enum_v<T>) {
@@ -129,6 +204,25 @@ T from_json_within(std::string_view field, const json_value& json) try {
   throw;
 }
 
+template <class... Types>
+void read_variant(const json_value& json, std::variant<Types...>& result) {
+  const auto [index, value] = untag_json(json, std::array{alternative_name<Types>()...});
+  select_alternative(result, index);
+  const auto read = [source = value]<class Alternative>(Alternative& held) {
+    held = from_json_within<Alternative>("value", *source);
+  };
+  if (value) std::visit(read, result);
+}
+
+template <class T>
+T read_time(const json_value& json) {
+  using real_seconds = std::chrono::duration<double>;
+  const auto time = time_from_json(json, real_seconds{T::duration::min()}.count(),
+                                   real_seconds{T::duration::max()}.count());
+  return std::chrono::floor<typename T::duration>(time.seconds) +
+         std::chrono::floor<typename T::duration>(time.fraction);
+}
+
 template <class T>
 void take_member(const json_member& member, T& object) {
   std::size_t index = 0;
@@ -151,7 +245,30 @@ void take_member(const json_member& member, T& object) {
 /// Fields that are left out keep their defaults. Throws json_mismatch, also for a field that T does not have.
 template <class T>
 T from_json(const json_value& json) {
-  if constexpr (std::is_same_v<T, bool>) {
+  if constexpr (detail::has_json_converter<T>) {
+    return json_converter<T>::read(json);
+  } else if constexpr (std::is_same_v<T, std::monostate>) {
+    return detail::expect_json<T>(json, "null");
+  } else if constexpr (detail::is_optional<T>) {
+    if (std::holds_alternative<std::monostate>(json.is)) return std::nullopt;
+    return from_json<typename T::value_type>(json);
+  } else if constexpr (detail::is_variant<T>) {
+    T result{};
+    detail::read_variant(json, result);
+    return result;
+  } else if constexpr (detail::named_enum<T>) {
+    return static_cast<T>(detail::enum_from_json(detail::enum_table_of<T>(), json));
+  } else if constexpr (detail::time_of_day<T>) {
+    return detail::read_time<T>(json);
+  } else if constexpr (detail::number_map<T>) {
+    T result;
+    for (const auto& [name, element] : detail::expect_json<json_value::object>(json, "an object")) {
+      const auto key = detail::from_json_within<typename T::key_type>(name, detail::scalar_from_text(name));
+      if (!result.emplace(key, detail::from_json_within<typename T::mapped_type>(name, element)).second)
+        throw json_mismatch{name, "this key occurs twice"};
+    }
+    return result;
+  } else if constexpr (std::is_same_v<T, bool>) {
     return detail::expect_json<bool>(json, "true or false");
   } else if constexpr (std::is_same_v<T, std::string>) {
     return detail::expect_json<std::string>(json, "a string");
@@ -191,8 +308,24 @@ T from_json(const json_value& json) {
 template <class T>
 [[nodiscard]] json_value json_schema(int depth = 6) {
   if (depth < 0) return {json_value::object{}};
-  if constexpr (std::is_same_v<T, done>) {
+  if constexpr (detail::has_json_converter<T>) {
+    return json_converter<T>::schema();
+  } else if constexpr (std::is_same_v<T, done> || std::is_same_v<T, std::monostate>) {
     return detail::schema_with("null");
+  } else if constexpr (detail::is_optional<T>) {
+    return detail::nullable_schema(json_schema<typename T::value_type>(depth));
+  } else if constexpr (detail::is_variant<T>) {
+    json_value::object alternatives;
+    detail::for_each_alternative<T>([&](auto index) {
+      using alternative = std::variant_alternative_t<index, T>;
+      alternatives.push_back(
+          {std::string{detail::alternative_name<alternative>()}, json_schema<alternative>(depth - 1)});
+    });
+    return detail::tagged_schema(alternatives);
+  } else if constexpr (detail::named_enum<T>) {
+    return detail::enum_schema(detail::enum_table_of<T>());
+  } else if constexpr (detail::time_of_day<T>) {
+    return detail::schema_with("string", {{"format", {std::string{"date-time"}}}});
   } else if constexpr (std::is_same_v<T, bool> || std::is_same_v<T, std::string>) {
     return detail::schema_with(std::is_same_v<T, bool> ? "boolean" : "string");
   } else if constexpr (std::is_enum_v<T>) {
@@ -213,7 +346,7 @@ template <class T>
        ...);
     });
     return detail::schema_with("object", {{"properties", {members}}, {"additionalProperties", {false}}});
-  } else if constexpr (detail::text_map<T>) {
+  } else if constexpr (detail::text_map<T> || detail::number_map<T>) {
     return detail::schema_with("object",
                                {{"additionalProperties", json_schema<typename T::mapped_type>(depth - 1)}});
   } else if constexpr (detail::clearable_list<T>) {

@@ -16,6 +16,7 @@
 #include "bulwark/actors/request_context.hpp"
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/actors/service_actor.hpp"
+#include "bulwark/actors/trace_scope.hpp"
 
 namespace bulwark {
 
@@ -28,6 +29,10 @@ struct asking {
   instant deadline = instant::max();
   /// The parent request, or null. Once it expires or is abandoned, no further requests are sent.
   request_context_ptr above{};
+  request_tracing::trace_context trace = request_tracing::current();
+  /// If this is set, it turns an exception from a callback of then() or otherwise() into the error of the
+  /// task. It is called in a catch block.
+  caf::error (*on_exception)() = nullptr;
 };
 
 struct retry_options {
@@ -87,6 +92,18 @@ auto go_on_with(Function& function, T&& value) {
     static_assert(sizeof(T) == 0, "the function given to then() does not accept the type of the answer");
 }
 
+/// Calls a function that returns the next task of a chain, in the chain's trace.
+template <class Function>
+auto next_task(const asking& context, Function function) -> decltype(function()) {
+  const request_tracing::scope traced{context.trace};
+  try {
+    return function();
+  } catch (...) {
+    if (!context.on_exception) throw;
+    return context.on_exception();
+  }
+}
+
 /// Converts a `not_done` error to `partly_done`. It applies when an earlier step may have changed something.
 [[nodiscard]] caf::error after_a_change(caf::error error);
 
@@ -132,8 +149,9 @@ class [[nodiscard]] later {
       first.start(context, [context, next, callback = std::move(callback),
                             changed = first.may_change_](caf::expected<T> outcome) mutable {
         if (!outcome) return callback(std::move(outcome.error()));
-        detail::go_on_with(next, std::move(*outcome))
-            .start(context, result::wrap_after_change(changed, std::move(callback)));
+        detail::next_task(context, [&] {
+          return detail::go_on_with(next, std::move(*outcome));
+        }).start(context, result::wrap_after_change(changed, std::move(callback)));
       });
     };
     return result{std::move(combined)};
@@ -146,7 +164,9 @@ class [[nodiscard]] later {
                             changed = first.may_change_](caf::expected<T> outcome) mutable {
         if (outcome) return callback(std::move(outcome));
         const bool is_in_doubt = changed && outcome_of(outcome.error()) == request_outcome::unknown;
-        fallback(outcome.error()).start(context, wrap_after_change(is_in_doubt, std::move(callback)));
+        detail::next_task(context, [&] {
+          return fallback(outcome.error());
+        }).start(context, wrap_after_change(is_in_doubt, std::move(callback)));
       });
     }};
   }

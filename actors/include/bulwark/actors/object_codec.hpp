@@ -20,6 +20,7 @@
 #include "bulwark/actors/core/object_form.hpp"
 #include "bulwark/actors/core/plain_bytes.hpp"
 #include "bulwark/actors/core/schema_changes.hpp"
+#include "bulwark/actors/core/sum_types.hpp"
 
 /// Defines the stored encoding of an application's types, which is the same for every version of CAF. Types
 /// are described by their `inspect`. A form records how many fields each object had, so that different
@@ -69,6 +70,11 @@ concept list_of_values = requires(T& container) {
   container.begin() != container.end();
 };
 
+/// An optional is encoded as a list of at most one element. A variant is encoded as a struct with an optional
+/// for each alternative, so alternatives can be appended like fields.
+template <class Inspector, class T>
+concept sum_type = (is_optional<T> || is_variant<T>)&&!told_by_inspect<Inspector, T>;
+
 /// Returns the kind of form_part that a T is written as.
 template <class Inspector, class T>
 consteval char kind_of() {
@@ -79,6 +85,7 @@ consteval char kind_of() {
   if constexpr (std::is_same_v<T, std::u32string>) return 'q';
   if constexpr (std::is_same_v<T, std::vector<bool>>) return 'b';
   if constexpr (time_span<T>::value) return time_span<T>::kind;
+  if constexpr (sum_type<Inspector, T>) return is_optional<T> ? '[' : '(';
   if constexpr (is_of_caf<T>() || is_written_by_itself<T>) return 'x';
   if constexpr (told_by_inspect<Inspector, T>) return '(';
   if constexpr (fixed_parts<T>::value) return '<';
@@ -111,11 +118,20 @@ class form_follower : public field_visitor<Self, Loads> {
   template <class T>
   bool follow(T& value, const form_part* form) {
     constexpr char kind = kind_of<Self, T>();
+    if constexpr (sum_type<Self, T>) {
+      // Earlier releases left these types to CAF.
+      if (form && form->kind == 'x') return self().by_caf(value);
+    }
     if (form && form->kind != kind) return false;
     [[maybe_unused]] const auto part = [form](std::size_t index) {
       return form ? form->parts[index] : nullptr;
     };
-    if constexpr (kind == '(') {
+    if constexpr (sum_type<Self, T> && is_optional<T>) {
+      return self().optional(value, part(0));
+    } else if constexpr (sum_type<Self, T>) {
+      const auto is_list = [](const form_part* alternative) { return alternative->kind == '['; };
+      return (!form || std::ranges::all_of(form->parts, is_list)) && self().variant(value, form);
+    } else if constexpr (kind == '(') {
       const auto* outer = std::exchange(object_, form);
       const auto outer_next = std::exchange(next_, 0);
       ++depth_;
@@ -139,6 +155,19 @@ class form_follower : public field_visitor<Self, Loads> {
     } else {
       return self().plain(value);
     }
+  }
+
+ protected:
+  template <class Variant>
+  bool follow_alternative(Variant& value, const form_part* form) {
+    const auto* alternative_form = form ? form->parts[value.index()]->parts.front() : nullptr;
+    const auto visit = [&]<class Alternative>(Alternative& alternative) {
+      if constexpr (std::is_same_v<Alternative, std::monostate>)
+        return true;
+      else
+        return follow(alternative, alternative_form);
+    };
+    return std::visit(visit, value);
   }
 
  private:
@@ -174,6 +203,26 @@ class form_writer : public form_follower<form_writer, false> {
     if (!plain_bytes::put_length(out_, container.size())) return false;
     for (auto& element : container)
       if (!follow(unlocked(element), element_form)) return false;
+    return true;
+  }
+
+  template <class T>
+  bool optional(T& value, const form_part* element_form) {
+    return plain_bytes::put(out_, value.has_value()) && (!value || follow(*value, element_form));
+  }
+
+  /// An alternative that the form lacks is lost like a field, and the variant returns to its default.
+  template <class T>
+  bool variant(T& value, const form_part* form) {
+    const auto count = form ? form->parts.size() : std::variant_size_v<T>;
+    if (count == 0 || value.valueless_by_exception()) return false;
+    if (value.index() >= count) {
+      T fallback{};
+      return variant(fallback, form);
+    }
+    out_.append(value.index(), '\0') += '\1';
+    if (!follow_alternative(value, form)) return false;
+    out_.append(count - value.index() - 1, '\0');
     return true;
   }
 
@@ -218,6 +267,32 @@ class form_reader : public form_follower<form_reader, true> {
     return true;
   }
 
+  template <class T>
+  bool optional(T& value, const form_part* element_form) {
+    std::size_t size = 0;
+    if (!plain_bytes::take_length(in_, size) || size > 1) return false;
+    value.reset();
+    return size == 0 || follow(value.emplace(), element_form);
+  }
+
+  template <class T>
+  bool variant(T& value, const form_part* form) {
+    const auto count = form ? form->parts.size() : std::variant_size_v<T>;
+    std::size_t present = 0;
+    for (std::size_t index = 0; index < count; ++index) {
+      std::size_t size = 0;
+      if (!plain_bytes::take_length(in_, size)) return false;
+      if (size == 0) continue;
+      present += size;
+      if (!select_alternative(value, index)) {
+        if (form) problem_ = unknown_alternative_problem(*form, index);
+        return false;
+      }
+      if (!follow_alternative(value, form)) return false;
+    }
+    return present == 1;
+  }
+
   /// Skips the fields from `index` on, which this program does not know.
   bool pass_rest(const form_part& object, std::size_t index) {
     for (; index < object.parts.size(); ++index) {
@@ -237,12 +312,17 @@ class form_reader : public form_follower<form_reader, true> {
   /// Returns whether a skipped field had a non-default value.
   [[nodiscard]] bool loses() const { return !lost_field_.empty(); }
   [[nodiscard]] const std::string& lost_field() const { return lost_field_; }
+  /// Says why reading has failed.
+  [[nodiscard]] std::string problem() const {
+    return problem_.empty() ? "its bytes do not match its schema" : problem_;
+  }
 
  private:
   std::string_view in_;
   caf::actor_system* system_;
   message_converter convert_;
   std::string lost_field_;
+  std::string problem_;
 };
 
 }  // namespace detail

@@ -49,7 +49,7 @@ template <class T>
                          ": " + cause};
     };
     if (!in.follow(result, value.form == own.text() ? nullptr : &written->root()) || !in.is_over())
-      refuse("its bytes do not match its schema");
+      refuse(in.problem());
     if (in.loses() && policy == unknown_fields::refuse) refuse("a newer release has set " + in.lost_field());
   }
   return result;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <atomic>
 #include <caf/actor_system.hpp>
 #include <caf/make_actor.hpp>
 #include <utility>
@@ -11,6 +12,10 @@
 
 namespace bulwark {
 
+namespace request_tracing {
+struct request_meter;
+}
+
 /// An actor without a mailbox or thread that represents other actors, such as a stable reference or a router.
 /// Subclasses override enqueue(), which runs in the sender's thread. A proxy can be monitored like any actor.
 class proxy_actor : public detail::actor_without_mailbox {
@@ -20,6 +25,9 @@ class proxy_actor : public detail::actor_without_mailbox {
     let_go();
     cleanup(std::move(reason), nullptr);
   }
+
+  /// ask() counts and traces the requests to this proxy under the name of this meter, unless it is null.
+  std::atomic<request_tracing::request_meter*> meter{nullptr};
 
  protected:
   explicit proxy_actor(caf::actor_config& config) : actor_without_mailbox{config} {}
@@ -36,6 +44,9 @@ template <class Proxy, class... Arguments>
   return caf::make_actor<Proxy, caf::actor>(system.next_actor_id(), system.node(), &system, config,
                                             std::forward<Arguments>(arguments)...);
 }
+
+/// Gives a proxy the meter of the service with this name, unless it has one.
+void meter_as_service(const caf::actor& handle, const std::string& name);
 
 /// @pre the handle was made by make_proxy<Proxy>()
 template <class Proxy>

@@ -17,6 +17,7 @@ struct remote_gate_options {
   duration answer_limit = std::chrono::seconds{60};
   /// The remote actor is a fence in a release with other message schemas. See message_schemas.hpp.
   bool attaches_schemas = false;
+  bool attaches_traces = false;  ///< The remote actor is a fence that accepts trace contexts.
 };
 
 struct unhandled_request;  // bulwark/actors/unhandled_request.hpp

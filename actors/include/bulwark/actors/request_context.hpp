@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/actors/core/trace_context.hpp"
 
 namespace bulwark {
 
@@ -20,6 +21,9 @@ struct request_context {
   /// Identifies the handler of a keyed actor that waits for the answer, to detect deadlocks. Only hosts of
   /// keys know its type.
   std::shared_ptr<const void> keyed_turn{};
+  request_tracing::trace_context trace{};
+  /// The receiver records its waiting and handling time from this moment on, unless it is zero.
+  instant sent_at{};
 
   /// Returns whether the sender of this request or of a parent request has exited. It is thread-safe.
   [[nodiscard]] bool is_abandoned() const;

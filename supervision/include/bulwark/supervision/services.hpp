@@ -151,6 +151,14 @@ class services {
   /// Whether somebody has the name, as far as this node has heard.
   [[nodiscard]] bool is_served(const std::string& name) const;
 
+  /// Returns the names such as "pricer/1" that are served as far as this node has heard, with their fencing
+  /// tokens.
+  [[nodiscard]] std::map<std::string, std::uint64_t> instances(const std::string& service) const;
+
+  /// Returns the object that a component keeps on this node under a name. If there is none, `initial` becomes
+  /// that object.
+  std::shared_ptr<void> attachment(const std::string& name, std::shared_ptr<void> initial = {}) const;
+
   /// whereis() with a typed interface, `caf::typed_actor<...>`. Nobody checks that the service has it.
   template <class Handle>
   [[nodiscard]] caf::expected<Handle> whereis_typed(const std::string& name) const {

@@ -39,6 +39,13 @@ struct form_part {
   std::optional<std::string_view> default_bytes{};
 };
 
+/// The type label of a struct that stands for a std::variant.
+inline constexpr std::string_view variant_label = "std::variant";
+
+/// Returns whether `part` may be an optional or a variant that an earlier release has stored as the opaque
+/// value `older`.
+[[nodiscard]] bool replaces_opaque(const form_part& part, const form_part& older);
+
 /// The first character of a schema: a form with a label for each of its parts. See docs/protocol.md.
 inline constexpr char schema_mark = '#';
 

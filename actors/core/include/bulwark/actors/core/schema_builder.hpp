@@ -26,6 +26,8 @@ class schema_builder {
   void name_fields(std::string_view (*name_of)(std::size_t index));
   /// Does the same with the arguments of BULWARK_OBJECT.
   void name_fields(std::string_view macro_arguments);
+  /// Names one more field of the current struct. The name must outlive the builder.
+  void name_next_field(std::string_view name) { open_.back().names.push_back(name); }
   /// Gives fields their original names back. `renames` looks like "new=old, other=older".
   void undo_renames(std::string_view renames);
 

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "bulwark/actors/core/object_form.hpp"
 
@@ -23,12 +24,19 @@ struct schema_error : std::runtime_error {
 /// Returns "type.field" for one of the parts of a struct.
 [[nodiscard]] std::string field_label(const form_part& object, std::size_t index);
 
+/// Returns the error message for an alternative of a variant that this program lacks.
+[[nodiscard]] std::string unknown_alternative_problem(const form_part& variant, std::size_t index);
+
+/// Cuts a complete value into its fields or elements.
+[[nodiscard]] std::vector<std::string_view> split_value(const form_part& part, std::string_view bytes);
+
 /// Returns whether `bytes` are the default value of a field. If that is not recorded, zeros count as such.
 [[nodiscard]] bool is_default_value(const form_part& field, std::string_view bytes);
 
 struct projected_value {
   std::string bytes{};
   std::string lost_field{};  ///< A dropped field that did not have its default value, if there was any.
+  std::string problem{};     ///< If this is not empty, it says why the older program cannot read the bytes.
 };
 
 /// Drops the fields that `older` lacks. Returns nothing unless `newer` covers `older` and describes `bytes`
