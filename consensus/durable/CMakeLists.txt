@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Durable jobs, keyed services, transactions and workflows, which are clients of replicated<T>.
 bulwark_library(durable
-  UNITY_GROUPS "^(transactions|workflows)/"
+  UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/"
   DEPENDS bulwark::consensus
   PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix>
   PCH <caf/all.hpp>
@@ -18,6 +18,8 @@ bulwark_library(durable
     include/bulwark/consensus/outbox.hpp
     include/bulwark/consensus/replicated_jobs.hpp
     include/bulwark/consensus/replicated_keys.hpp
+    include/bulwark/consensus/key_scan.hpp
+    include/bulwark/consensus/topic.hpp
     include/bulwark/consensus/transaction.hpp
     include/bulwark/consensus/transaction_service.hpp
     include/bulwark/consensus/workflow.hpp
@@ -49,6 +51,10 @@ bulwark_library(durable
     keyed/outbox.cpp
     keyed/request_lookups.cpp
     keyed/state_versions.cpp
+    keyed/key_scan.cpp
+    topics/subscriber_table.cpp
+    topics/topic.cpp
+    topics/topic_broker.cpp
     transactions/transaction.cpp
     transactions/transaction_attempt.cpp
     transactions/transaction_service.cpp

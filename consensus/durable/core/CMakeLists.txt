@@ -18,6 +18,10 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/outbox_sender.hpp
     include/bulwark/consensus/core/roll_call.hpp
     include/bulwark/consensus/core/schema_store.hpp
+    include/bulwark/consensus/core/key_scan_messages.hpp
+    include/bulwark/consensus/core/topic_messages.hpp
+    include/bulwark/consensus/core/topic_receiver.hpp
+    include/bulwark/consensus/core/topic_sender.hpp
     include/bulwark/consensus/core/transaction_arbiter.hpp
     include/bulwark/consensus/core/workflow_instance.hpp
     include/bulwark/consensus/core/workflow_record.hpp
@@ -30,6 +34,9 @@ target_sources(bulwark_consensus_core
     src/key_table_reminders.cpp
     src/lease_table.cpp
     src/outbox_sender.cpp
+    src/key_table_scan.cpp
+    src/topic_receiver.cpp
+    src/topic_sender.cpp
     src/transaction_arbiter.cpp
     src/workflow_instance.cpp
     src/workflow_record.cpp)

@@ -156,6 +156,7 @@ later<bool> job_queue::submit_packed(const std::string& id, std::string kind, pa
     command.update = update_for(options);
     add_schema_of(command.input, command.schemas);
     command.now_ms = now_ms;
+    if (command.every_ms == 0) command.trace = request_tracing::current().traceparent();
     command.due_ms = first_due_ms(options, now_ms);
     return submit_to(table_, command, command.due_ms <= now_ms ? runner_ : nullptr);
   });

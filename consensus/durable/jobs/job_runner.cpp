@@ -10,6 +10,8 @@
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/request_meter.hpp"
+#include "bulwark/actors/tracing.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/replicated_error.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
@@ -31,6 +33,7 @@ constexpr duration stop_grace = 500ms;
 constexpr duration cancel_check_period = 1s;
 constexpr duration job_status_period = 1s;
 constexpr int cancel_checks_per_tick = 16;
+constexpr std::uint32_t failures_kept = 10;
 
 std::set<std::string> kinds_with_workers(const std::vector<worker_pool>& pools) {
   std::set<std::string> kinds;
@@ -66,6 +69,7 @@ class job_runner final : public lease_holder {
  private:
   struct running_attempt {
     std::string job_id;
+    request_tracing::span span;
     std::stop_source stop{};
   };
   struct cancel_check {
@@ -174,6 +178,7 @@ class job_runner final : public lease_holder {
     command.leaves = may_leave && reports_.empty();
     command.awaits_exit = !running_.empty() && node_context_.is_draining();
     command.bytes_max = storage_.bytes_max;
+    command.failures_max = failures_kept;
     command.may_isolate = has_suspects_ && suspect_token_ == 0 && begin_isolation();
     is_fetching_ = true;
     exchange(std::move(command), [this](handout& reply) {
@@ -191,6 +196,28 @@ class job_runner final : public lease_holder {
     });
   }
 
+  request_tracing::span begin_span(const job& assigned) {
+    const auto submitter = request_tracing::parse_traceparent(assigned.trace);
+    const request_tracing::span attempt{submitter, request_tracing::span_kind::consumer};
+    const std::chrono::milliseconds delay{time_of_day_ms(home_system()) - assigned.due_ms};
+    if (submitter && delay > delay.zero())
+      request_tracing::record_phase(submitter, attempt.start() - delay, attempt.start(), "wait",
+                                    "for a free worker");
+    return attempt;
+  }
+
+  void end_span(const job_attempt& attempt, const worker_pool& pool, const attempt_result& result) const {
+    const auto& span = running_.at(attempt.token).span;
+    const auto length = span.elapsed();
+    request_tracing::request_meter::of("job", pool.kind)
+        .observe(length, result.how == attempt_outcome::failed_for_good,
+                 result.how == attempt_outcome::failed);
+    span.end(length, result.how != attempt_outcome::succeeded, [&] {
+      return request_tracing::span_text{(runs_workflows_ ? "workflow " : "job ") + pool.kind,
+                                        "attempt " + std::to_string(attempt.number), result.problem};
+    });
+  }
+
   void start_attempt(job assigned) {
     auto& pool = *std::ranges::find_if(idle_pools_, [&](const worker_pool& candidate) {
       return candidate.kind == assigned.kind || std::ranges::count(candidate.former_kinds, assigned.kind) > 0;
@@ -203,10 +230,12 @@ class job_runner final : public lease_holder {
     }
     const auto worker = std::move(pool.workers.back());
     pool.workers.pop_back();
-    const auto& running = running_.emplace(assigned.token, running_attempt{assigned.id}).first->second;
+    const auto& running =
+        running_.emplace(assigned.token, running_attempt{assigned.id, begin_span(assigned)}).first->second;
     cancel_checks_.push_back({clock().now() + cancel_check_period, assigned.token});
     const job_attempt attempt{std::move(assigned.id), assigned.tries, assigned.token,
                               running.stop.get_token()};
+    const request_tracing::scope traced{running.span.context()};
     ask<attempt_result>(worker, pool.options.time_limit + worker_slack,
                         attempt_request{std::move(assigned.input), attempt})
         .start(this, [this, &pool, worker, attempt](caf::expected<attempt_result> result) {
@@ -231,6 +260,7 @@ class job_runner final : public lease_holder {
   }
 
   void finish_attempt(const job_attempt& attempt, const worker_pool& pool, attempt_result result) {
+    end_span(attempt, pool, result);
     auto stop = running_.extract(attempt.token).mapped().stop;
     if (attempt.token == suspect_token_) suspect_token_ = 0;
     flush_soon();

@@ -17,11 +17,20 @@ struct open_attempt {
   std::uint64_t number = 0;
 };
 
+/// A proposal travels without a schema, so its entries keep their first layout. The arbiter adds the trace.
+struct proposed_entry {
+  keys::outgoing entry{};
+};
+BULWARK_OBJECT(proposed_entry, BULWARK_FIELD(entry.kind), BULWARK_FIELD(entry.service),
+               BULWARK_FIELD(entry.key), BULWARK_FIELD(entry.type), BULWARK_FIELD(entry.value),
+               BULWARK_FIELD(entry.due_ms), BULWARK_FIELD(entry.priority), BULWARK_FIELD(entry.attempt),
+               BULWARK_FIELD(entry.position))
+
 /// The answer is the decision, which may be that of another attempt, or none if this attempt is closed.
 struct propose {
   using answer = decision;
   decision proposal{};
-  std::vector<keys::outgoing> outbox{};
+  std::vector<proposed_entry> outbox{};
 };
 
 /// The answer says whether the attempt has committed.

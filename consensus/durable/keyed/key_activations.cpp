@@ -30,6 +30,7 @@ caf::error unknown_outcome_error(const std::string& cause) {
 }  // namespace
 
 void pending_request::answer(caf::message reply) const {
+  timeline.finish();
   if (!is_forwarded) return answer_letter(envelope, std::move(reply));
   key_answer wrapped{std::move(reply)};
   if (wrapped.content.match_elements<once::kept_answer>())
@@ -93,6 +94,7 @@ void key_activations::admit(pending_request incoming, std::uint64_t token) {
   if (!incoming.is_reminder && !passes_lock && waiting.size() >= kind_.options.waiting_for_key_max)
     return incoming.answer(caf::make_message(caf::make_error(service_error::overloaded)));
   incoming.number = ++last_request_number_;
+  incoming.timeline.enter("wait", reason_to_wait(activation));
   if (named) incoming.request = requests_.open(incoming.key, scoped_name(incoming.key, named->request));
   if (const auto* delivered = incoming.as<key_control::delivery>(); delivered && !delivered->sender.empty())
     incoming.request = requests_.open(incoming.key, receipt_name(incoming.key, delivered->sender));
@@ -100,6 +102,13 @@ void key_activations::admit(pending_request incoming, std::uint64_t token) {
       passes_lock ? std::ranges::find_if_not(waiting, &pending_request::passes_lock) : waiting.end();
   waiting.insert(position, std::move(incoming));
   advance(activation);
+}
+
+const char* key_activations::reason_to_wait(key_activation& activation) const {
+  if (!activation.kept) return "for the key's state to load";
+  if (is_blocked(activation)) return "for a transaction that holds the key";
+  if (activation.turn || !activation.waiting.empty()) return "for the key's earlier requests";
+  return "for the node's lease, or for the lookup of an idempotency key";
 }
 
 key_activations::key_activation& key_activations::activate(const std::string& key, std::uint64_t token) {
@@ -181,6 +190,7 @@ void key_activations::reply_when_saved(key_activation& activation, pending_reque
   const bool is_safe =
       !activation.is_unsaved && !activation.is_saving && permit_->may_act(host_.clock().now());
   if (is_safe && stored == *activation.kept) return finished.answer(std::move(answer));
+  finished.timeline.enter("save", "on a majority of the nodes");
   activation.held.push_back({std::move(finished), std::move(answer)});
   save(activation, std::move(stored));
 }

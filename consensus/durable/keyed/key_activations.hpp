@@ -22,6 +22,7 @@
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "key_status.hpp"
 #include "request_lookups.hpp"
+#include "request_timeline.hpp"
 #include "state_versions.hpp"
 
 namespace bulwark::consensus::keys {
@@ -67,6 +68,7 @@ struct pending_request {
   instant next_probe{};
   std::shared_ptr<request_lookups::slot> request{};  ///< This is null without an idempotency key.
   std::optional<instant> watch_until{};  ///< This is set once a when_finished request has started to wait.
+  request_timeline timeline{};
 
   /// Returns the content if it has this type, and otherwise null.
   template <class T>
@@ -81,7 +83,10 @@ struct pending_request {
   void fail(caf::error cause) const { answer(caf::make_message(std::move(cause))); }
   void answer(caf::message reply) const;
   /// Replies with an unwrapped error, so that a host that forwarded the request can try another node.
-  void refuse(caf::error cause) const { answer_letter(envelope, caf::make_message(std::move(cause))); }
+  void refuse(caf::error cause) const {
+    timeline.finish();
+    answer_letter(envelope, caf::make_message(std::move(cause)));
+  }
 };
 
 /// Manages the active keys of a node: their actors, queued messages and unsaved changes.
@@ -180,6 +185,7 @@ class key_activations {
 
   [[nodiscard]] key_activation* find(const std::string& key);
   key_activation& activate(const std::string& key, std::uint64_t token);
+  [[nodiscard]] const char* reason_to_wait(key_activation& activation) const;
   void reroute_waiting(key_activation& activation);
   /// Returns false if the activation now waits for something other than a lock.
   bool run_waiting(key_activation& activation);
@@ -193,6 +199,8 @@ class key_activations {
   bool prepare_reminder(key_activation& activation, pending_request& next);
   /// Answers a request that needs no handler, such as a repetition. Returns false for others.
   bool answer_directly(key_activation& activation, pending_request& next);
+  /// Does what keyed_actor::erase() does, even if this program cannot read the state.
+  void erase_key(key_activation& activation, pending_request request);
   /// Throws schema_error.
   void start_actor(key_activation& activation);
   /// Returns what the key stores after this turn. Throws schema_error.

@@ -128,6 +128,7 @@ class key_host final : public lease_holder {
         pending.caller = *static_cast<const key_control::turn_id*>(context->keyed_turn.get());
     pending.start_by = std::min(clock().now() + options_.patience, deadline_of(pending));
     pending.quota = waiting_;
+    if (pending.above) pending.timeline.trace = pending.above->trace;
     route(std::move(pending));
   }
 
@@ -140,6 +141,12 @@ class key_host final : public lease_holder {
       activations_->admit(std::move(pending), owner.token);
       if (activations_->needs_exchange()) flush_soon();
     } else if (pending.is_forwarded || owner.host == 0 || owner.node == node_context_.node) {
+      if (owner.host != 0 && !owns(shard) && !pending.is_forwarded) {
+        pending.timeline.enter("wait", "has restarted, and its previous lease on the key has not ended yet",
+                               owner.node);
+      } else {
+        pending.timeline.enter("wait", "for the key to be assigned to a node");
+      }
       wait_for_view(std::move(pending));
     } else {
       forward(std::move(pending), owner.node);
@@ -152,11 +159,16 @@ class key_host final : public lease_holder {
       return pending.refuse(std::move(unsupported));
     const auto host = host_on_(node);
     if (!host) unreachable_nodes_.insert(node);
-    if (unreachable_nodes_.contains(node)) return wait_for_view(std::move(pending));
+    if (unreachable_nodes_.contains(node)) {
+      pending.timeline.enter("wait", "is unreachable, and its lease on the key has not expired yet", node);
+      return wait_for_view(std::move(pending));
+    }
+    pending.timeline.enter("forward", "has the key", node);
     const auto call = ask(host, options_.patience + options_.turn_limit + holder_lease,
                           key_call{pending.key, pending.envelope.content, pending.caller});
     const auto position = forwarded_.insert(forwarded_.end(), std::move(pending));
-    call.start({this, deadline_of(*position)}, [this, position](caf::expected<key_answer> reply) {
+    const asking context{this, deadline_of(*position), {}, position->timeline.trace};
+    call.start(context, [this, position](caf::expected<key_answer> reply) {
       auto returned = std::move(*position);
       forwarded_.erase(position);
       if (reply)

@@ -9,6 +9,7 @@
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/job_queue.hpp"
 #include "key_activations.hpp"
+#include "topics/topic_broker.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -18,6 +19,10 @@ constexpr duration delivery_timeout = std::chrono::seconds{30};
 /// Fewer failures than this are normal while a node is being replaced.
 constexpr std::uint32_t failures_before_warning = 8;
 constexpr duration outbox_problem_shown = std::chrono::minutes{1};
+
+bool have_same_receiver(const outgoing& first, const outgoing& second) {
+  return first.service == second.service && first.key == second.key;
+}
 
 later<done> submit_from_outbox(const job_queue& queue, const outgoing& entry) {
   submit_options options{.priority = entry.priority};
@@ -36,6 +41,9 @@ caf::error key_activations::check_outbox(const turn_report& report) const {
       return caf::make_error(
           caf::sec::invalid_argument,
           std::string{"a job cannot be submitted; add durable_jobs() to the application's parts"});
+  if (!node_.topic_broker &&
+      std::ranges::count(report.outbox, outgoing_kind::publication, &outgoing::kind) > 0)
+    return caf::make_error(caf::sec::invalid_argument, std::string{topics::missing_part_problem});
   return {};
 }
 
@@ -49,15 +57,26 @@ instant key_activations::attend_outbox(key_activation& activation) {
   const auto& outbox = activation.kept->extension().outbox;
   if (outbox.empty() || vacating_[shard_of(*activation.key)]) return instant::max();
   auto& sender = duties_of(activation).sender;
-  for (const auto& entry :
-       sender.take_due(outbox, {activation.token, activation.saved_serial}, host_.clock().now())) {
-    transmit(*activation.key, entry)
-        .start(&host_, [this, key = *activation.key, entry](const caf::expected<done>& result) {
-          const auto error = result ? caf::error{} : result.error();
-          // The result may be known at once, but the activation must not change while it is being attended
-          // to.
-          host_.send(&host_, host_task{[=, this] { on_transmitted(key, entry, error); }});
-        });
+  const outbox_position saved{activation.token, activation.saved_serial};
+  for (auto& entry : sender.take_due(outbox, saved, host_.clock().now())) {
+    const request_tracing::scope traced{request_tracing::parse_traceparent(entry.trace)};
+    // All saved messages for a topic go together, and the last stands for them.
+    std::vector<topics::publication> batch;
+    for (const auto& queued : outbox) {
+      if (entry.kind != outgoing_kind::publication || queued.position > saved) break;
+      if (!have_same_receiver(queued, entry)) continue;
+      batch.push_back(
+          {queued.key, queued.type, queued.value, scoped_name(kind_.name, *activation.key), queued.position});
+      entry.position = queued.position;
+    }
+    const auto transmission = batch.empty() ? transmit(*activation.key, entry)
+                                            : topics::publish(node_.topic_broker, std::move(batch));
+    transmission.start(&host_, [this, key = *activation.key, entry](const caf::expected<done>& result) {
+      const auto error = result ? caf::error{} : result.error();
+      // The result may be known at once, but the activation must not change while it is being attended
+      // to.
+      host_.send(&host_, host_task{[=, this] { on_transmitted(key, entry, error); }});
+    });
   }
   return sender.next_retry();
 }
@@ -89,7 +108,11 @@ void key_activations::on_transmitted(const std::string& sender, const outgoing& 
   if (!error) {
     duties_of(*activation).sender.on_confirmed(entry);
     auto stored = *activation->kept;
-    stored.change_extension([&](key_extension& extension) { std::erase(extension.outbox, entry); });
+    stored.change_extension([&](key_extension& extension) {
+      std::erase_if(extension.outbox, [&](const outgoing& queued) {
+        return have_same_receiver(queued, entry) && queued.position <= entry.position;
+      });
+    });
     save(*activation, std::move(stored));
   } else if (duties_of(*activation).sender.on_failed(entry, now) >= failures_before_warning) {
     status_.outbox_problem =

@@ -105,6 +105,10 @@ bool key_activations::answer_directly(key_activation& activation, pending_reques
   if (next.as<key_control::lock_request>()) return run_lock_step(activation, next);
   if (next.as<key_control::delivery>()) return answer_known_delivery(activation, next);
   if (next.as<key_control::when_finished>()) return begin_watch(activation, next);
+  if (next.as<key_scan::erase_key>()) {
+    erase_key(activation, std::move(next));
+    return true;
+  }
   if (next.envelope.content.match_elements<key_control::revive_reminder>()) {
     auto stored = *activation.kept;
     set_alarm(stored.alarms,
@@ -134,6 +138,16 @@ bool key_activations::answer_directly(key_activation& activation, pending_reques
                                         message_type_names(named->content)));
   reply_when_saved(activation, std::move(next), std::move(answer), *activation.kept);
   return true;
+}
+
+void key_activations::erase_key(key_activation& activation, pending_request request) {
+  auto stored = *activation.kept;
+  std::erase_if(stored.alarms, [](const alarm& pending) { return !pending.name.empty(); });
+  stored.state = versions_.keeps_old_default() ? kind_.default_state() : packed{};
+  stored.default_version = 0;
+  auto has_changed = caf::make_message(stored != *activation.kept);
+  if (activation.actor) stop(activation);
+  reply_when_saved(activation, std::move(request), std::move(has_changed), std::move(stored));
 }
 
 void key_activations::start_actor(key_activation& activation) {
@@ -178,6 +192,8 @@ void key_activations::begin_turn(key_activation& activation, pending_request nex
   auto context =
       std::make_shared<request_context>(request_context{instant::max(), host_.address(), turn.above});
   if (turn.above) context->deadline = turn.above->deadline;
+  context->trace = turn.timeline.trace;
+  turn.timeline.enter("handle");
   context->keyed_turn =
       std::make_shared<const key_control::turn_id>(key_control::turn_id{kind_.name, turn.key, turn.number});
   turn.registration = {reply_relay.address(), id, std::move(context)};

@@ -8,11 +8,13 @@
 
 #include "arbiter_messages.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "key_activations.hpp"
 #include "lease/lease_holder.hpp"
 #include "lease_watchdog.hpp"
+#include "topics/topic_broker.hpp"
 
 namespace bulwark {
 
@@ -25,6 +27,7 @@ bool declare_key_messages() {
   detail::add_message_schema<consensus::once::named_call>();
   detail::add_message_schema<consensus::key_control::lock_request>();
   return detail::declare_block<consensus::key_listing::bulwark_messages>("bulwark's key listings") &&
+         detail::declare_block<consensus::key_scan::bulwark_messages>("bulwark's key scans") &&
          detail::declare_block<consensus::arbitration::bulwark_messages>("bulwark's transactions") &&
          detail::declare_block<consensus::keys::bulwark_messages>("bulwark's keyed services") &&
          detail::declare_block<consensus::key_control::bulwark_messages>("bulwark's key hosts");
@@ -67,6 +70,11 @@ void keyed_actor_base::remind(std::string name, duration after) {
 
 void keyed_actor_base::forget_reminder(std::string name) {
   if (!name.empty()) alarms_.push_back({std::move(name), 0});
+}
+
+void keyed_actor_base::add_to_outbox(consensus::keys::outgoing entry) {
+  if (entry.trace.empty()) entry.trace = request_tracing::current().traceparent();
+  outbox_.push_back(std::move(entry));
 }
 
 void keyed_actor_base::set_label(std::string label, duration retention) {
@@ -132,12 +140,14 @@ application_part keyed_part(const std::string& name, std::function<keyed_kind(co
   const auto prepare = [stable_name, local_name, aliases](const services& names) {
     const auto host = names.local(local_name);
     bulwark::detail::name_key_host(host, stable_name);
+    meter_as_service(host, stable_name);
     for (const auto& alias : aliases) {
       if (names.own_state(keys::state_name(alias)))
         throw std::invalid_argument{"two keyed services use the name \"" + alias + "\"; expected one"};
       const auto alias_ref = names.local(keyed_ref::host_name(alias));
       bind(alias_ref, host);
       bulwark::detail::name_key_host(alias_ref, stable_name);
+      meter_as_service(alias_ref, stable_name);
     }
   };
   const auto children = [name, stable_name, local_name, kind = std::move(kind)](const services& names) {
@@ -150,7 +160,9 @@ application_part keyed_part(const std::string& name, std::function<keyed_kind(co
       if (reference && ref_stats(*reference).state == ref_state::bound) return reference;
       return caf::make_error(service_error::not_handled);
     };
-    auto host = key_host_child(ties_of(names, keys::state_name(stable_name)), kind(names), host_on);
+    auto context = ties_of(names, keys::state_name(stable_name));
+    context.topic_broker = topics::broker_of(names);
+    auto host = key_host_child(std::move(context), kind(names), host_on);
     host.ref = names.local(local_name);
     return std::vector{
         unlimited_supervisor("keyed-" + name, {published(names, name_on(names.node()), std::move(host))})};

@@ -11,6 +11,7 @@
 #include "bulwark/consensus/unreplicated.hpp"
 #include "bulwark/supervision/keyed_letter.hpp"
 #include "lease/lease_holder.hpp"
+#include "topics/topic_broker.hpp"
 
 namespace bulwark::detail {
 
@@ -64,6 +65,13 @@ consensus::keys::outgoing outgoing_message(const caf::actor& receiver, const caf
   auto [type, value] = store_message(receiver->home_system(), content);
   return {consensus::keys::outgoing_kind::message, std::move(service), std::move(key), std::move(type),
           std::move(value)};
+}
+
+consensus::keys::outgoing outgoing_publication(caf::actor_system& system, const std::string& topic_name,
+                                               const caf::message& content) {
+  auto message = consensus::topics::make_publication(system, topic_name, content);
+  return {consensus::keys::outgoing_kind::publication, consensus::topics::broker_service, topic_name,
+          std::move(message.type), std::move(message.value)};
 }
 
 consensus::keys::outgoing outgoing_job(caf::actor_system& system, const std::string& id, std::string kind,

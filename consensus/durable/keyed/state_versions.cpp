@@ -51,7 +51,8 @@ bool state_versions::differs_from_default(const packed& other) const {
   const auto schema = schema_of(other);
   if (!schema || !own_) return false;
   if (const auto common = drop_new_fields(own_->root(), default_state_.bytes, schema->root()))
-    return common->bytes != other.bytes;
+    return common->bytes != other.bytes &&
+           (common->problem.empty() || other.form.find('x') == std::string::npos);
   const auto common = drop_new_fields(schema->root(), other.bytes, own_->root());
   return common && common->bytes != default_state_.bytes;
 }
@@ -77,9 +78,10 @@ packed state_versions::for_actor(const kept_key& stored) const {
   if (!own_ || state.schema == default_state_.schema) return state;
   const auto schema = schema_of_state(state);
   require_compatible(schema, *own_);
-  if (auto known = drop_new_fields(schema->root(), state.bytes, own_->root()))
-    return {default_state_.form, std::move(known->bytes), default_state_.schema};
-  return state;
+  auto known = drop_new_fields(schema->root(), state.bytes, own_->root());
+  if (!known) return state;
+  if (!known->problem.empty()) throw schema_error{known->problem};
+  return {default_state_.form, std::move(known->bytes), default_state_.schema};
 }
 
 void state_versions::store(packed reported, kept_key& stored) const {

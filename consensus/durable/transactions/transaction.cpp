@@ -5,6 +5,7 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/simulated_process.hpp"
+#include "bulwark/actors/tracing.hpp"
 #include "bulwark/consensus/transaction_service.hpp"
 #include "transaction_attempt.hpp"
 
@@ -69,7 +70,7 @@ later<packed> detail::run_transaction(transaction_plan plan) {
     loop->callback = std::move(callback);
     loop->begin_attempt();
   };
-  return later<packed>{launch}.within(shared_plan->options.timeout);
+  return request_tracing::in_span("transaction", later<packed>{launch}).within(shared_plan->options.timeout);
 }
 
 caf::expected<caf::message> transaction::begin_call(const caf::actor& key, caf::message content) const {

@@ -91,6 +91,7 @@ void transaction_attempt::acquire(participant_map::iterator next) {
 
 void transaction_attempt::run_body() {
   is_in_body_ = true;
+  const request_tracing::scope traced{context_.trace};
   const auto future = [this]() -> later<packed> {
     try {
       return plan_->body(transaction{shared_from_this()});
@@ -212,7 +213,9 @@ void transaction_attempt::propose(const caf::expected<packed>& outcome) {
         consensus::keys::pack_other_answer(context_.self->home_system(), caf::make_message(outcome.error()));
   }
   if (plan_->announce) outbox_.push_back(plan_->announce(outcome));
-  ask(arbiter_, duration::max(), consensus::arbitration::propose{std::move(proposal), std::move(outbox_)})
+  consensus::arbitration::propose request{std::move(proposal)};
+  for (auto& entry : outbox_) request.outbox.push_back({std::move(entry)});
+  ask(arbiter_, duration::max(), std::move(request))
       .start(context_, [this, self = shared_from_this()](const caf::expected<decision>& decided) {
         // The attempt may have committed, so its keys must stay prepared. They will ask the arbiter.
         if (!decided && outcome_of(decided.error()) == request_outcome::unknown)

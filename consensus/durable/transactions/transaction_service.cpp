@@ -24,7 +24,7 @@ caf::behavior arbitrate(keyed_actor<decision>* self, duration retention) {
       },
       [self, core, retention](const arbitration::propose& request) {
         if (!core->decide(request.proposal)) return self->kept();
-        for (const auto& entry : request.outbox) self->add_to_outbox(entry);
+        for (const auto& [entry] : request.outbox) self->add_to_outbox(entry);
         self->set_label({}, retention);
         return self->kept();
       },

@@ -6,6 +6,7 @@
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/tracing.hpp"
 #include "operation_actor.hpp"
 
 namespace bulwark::consensus::workflows {
@@ -75,6 +76,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   /// The function sees a result before it is saved, but the next operation waits for that.
   void advance() {
     if (is_saving_) return;
+    const request_tracing::scope traced{context_.trace};
     if (operations_.empty() && !may_be_running_) {
       if (!replay_ || replay_->has_ended())
         replay_ = std::make_shared<bulwark::detail::workflow_replay>(names_, kind_, claim_.id);
@@ -109,19 +111,36 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   void start_operation(const operation_attempt& attempt) {
     const auto actor = spawn_operation_actor(context_.self->home_system());
     operations_.emplace(attempt.entry.number, actor);
+    const request_tracing::span span{context_.trace};
+    const request_tracing::scope traced{span.context()};
     // It has no context, so that it cannot fail before this function has returned.
     ask(actor, attempt.operation->options.timeout, attempt)
-        .start(context_.self, [this, self = shared_from_this(), attempt](caf::expected<entry_result> result) {
-          if (!callback_) return;
-          const auto finished = operations_.extract(attempt.entry.number).mapped();
-          if (!result) kill_now(finished);
-          if (!result && result.error() != service_error::fenced) {
-            may_be_running_ = true;
-            result = attempt.failure(error_sentence(result.error()));
-          }
-          if (result) record(attempt.entry, std::move(*result));
-          advance();
-        });
+        .start(context_.self,
+               [this, self = shared_from_this(), attempt, span](caf::expected<entry_result> result) {
+                 if (!callback_) return;
+                 const auto finished = operations_.extract(attempt.entry.number).mapped();
+                 if (!result) kill_now(finished);
+                 if (!result && result.error() != service_error::fenced) {
+                   may_be_running_ = true;
+                   result = attempt.failure(error_sentence(result.error()));
+                 }
+                 if (result) end_span(span, attempt.entry, *result);
+                 if (result) record(attempt.entry, std::move(*result));
+                 advance();
+               });
+  }
+
+  static void end_span(const request_tracing::span& span, const journal_entry& entry,
+                       const entry_result& result) {
+    const bool is_step = entry.kind == entry_kind::step;
+    // A call that was refused has worked as intended. Its name is left out because it contains the key.
+    const bool has_failed =
+        result.state == entry_state::pending || (is_step && result.state == entry_state::failed);
+    span.end(span.elapsed(), has_failed, [&] {
+      return request_tracing::span_text{is_step ? "step " + entry.name : to_string(entry.kind),
+                                        "attempt " + std::to_string(entry.failures + 1),
+                                        has_failed ? result.problem : ""};
+    });
   }
 
   void record(const journal_entry& entry, entry_result result) {

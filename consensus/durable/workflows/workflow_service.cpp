@@ -57,6 +57,7 @@ class instance_keeper {
     decide(instance);
     const auto effects = instance.settle();
     if (record.state == workflow_state::none) return;
+    const request_tracing::scope traced{request_tracing::parse_traceparent(record.trace)};
     if (effects.run)
       self_->add_to_outbox({keys::outgoing_kind::job, run_queue,
                             unique_name(self_->key(), record.nonce, record.run), record.kind,
@@ -80,7 +81,10 @@ class instance_keeper {
       return caf::make_error(caf::sec::invalid_argument,
                              '"' + self_->key() + "\" is the ID of a workflow of the kind " + kind);
     bool is_new = false;
-    change([&](workflow_instance& instance) { is_new = instance.start(request, random_not_zero()); });
+    change([&](workflow_instance& instance) {
+      is_new = instance.start(request, random_not_zero());
+      if (is_new) self_->kept().trace = request_tracing::current().traceparent();
+    });
     return is_new;
   }
 

@@ -17,6 +17,8 @@ constexpr std::int64_t exit_margin_ms = 2000;
 /// This time is after the year 30 000, and the sum of two such times cannot overflow.
 constexpr std::int64_t time_ms_max = 1'000'000'000'000'000;
 
+constexpr std::size_t failure_overhead_bytes = 64;
+
 bool is_time(std::int64_t ms) { return ms >= 0 && ms <= time_ms_max; }
 
 auto queue_key_of(const job& stored) {
@@ -35,7 +37,10 @@ std::int64_t next_run_after(const job& recurring, std::int64_t now_ms) {
 }  // namespace
 
 std::size_t job_table::weight_of(const std::string& id, const job& stored) {
-  return overhead_bytes + id.size() + stored.input.size() + stored.output.size() + stored.problem.size();
+  auto bytes = overhead_bytes + id.size() + stored.input.size() + stored.output.size() +
+               stored.problem.size() + stored.trace.size();
+  for (const auto& failure : stored.failures) bytes += failure_overhead_bytes + failure.problem.size();
+  return bytes;
 }
 
 job job_table::with_id(const entry& stored) {
@@ -125,7 +130,8 @@ submitted job_table::apply(const submit& command) {
               .priority = command.priority,
               .due_ms = command.due_ms,
               .every_ms = command.every_ms,
-              .first_ms = command.due_ms};
+              .first_ms = command.due_ms,
+              .trace = command.trace};
   if (!make_room(weight_of(command.id, created), command.now_ms)) return {admission::full};
   created.number = ++kept.numbers;
   kept.kinds.try_emplace(command.kind);
@@ -182,6 +188,7 @@ void job_table::execute(const exchange& command) {
   const auto& queues = indexed();
   const auto& runner = command.runner;
   if (command.bytes_max > 0) kept.bytes_max = command.bytes_max;
+  if (command.failures_max > 0) kept.failures_max = command.failures_max;
   kept.schemas.add(command.schemas);
   // Runners without jobs are not monitored, so the next runner of their node removes them from the table.
   if (runner.turn == 1)
@@ -226,6 +233,10 @@ void job_table::finish_attempt(job& stored, const report& result, std::int64_t n
     stored.output = result.output;
   } else {
     stored.problem = result.problem.substr(0, problem_bytes_max);
+    stored.failures.push_back({stored.tries, stored.runner.node, now_ms, stored.problem});
+    // The history of failures must not push a full table further over its limit.
+    if (stored.failures.size() > kept.failures_max || indexed().bytes - indexed().done_bytes >= limit())
+      stored.failures.erase(stored.failures.begin());
     const bool is_last = result.how == attempt_outcome::failed_for_good || stored.tries >= stored.tries_max;
     stored.state = is_last ? job_state::put_aside : job_state::waiting;
     if (!is_last) {

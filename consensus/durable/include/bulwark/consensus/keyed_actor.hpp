@@ -71,8 +71,16 @@ class keyed_actor_base : public service_actor {
     add_to_outbox(detail::outgoing_job(home_system(), id, detail::job_kind_name<Job>(), pack(job), options));
   }
 
+  /// Publishes a message if and only if the current message's changes are saved, even if this node then
+  /// fails. See docs/topics.md.
+  template <class Message>
+  void publish_when_saved(const std::string& topic_name, const Message& message) {
+    add_to_outbox(
+        detail::outgoing_publication(home_system(), topic_name, detail::message_for_outbox(message)));
+  }
+
   /// These three are for bulwark's own keyed services; see key_extension.
-  void add_to_outbox(consensus::keys::outgoing entry) { outbox_.push_back(std::move(entry)); }
+  void add_to_outbox(consensus::keys::outgoing entry);
   void set_alarm(consensus::keys::alarm changed) { alarms_.push_back(std::move(changed)); }
   void set_label(std::string label, duration retention);
 

@@ -37,6 +37,7 @@ struct node_context {
   std::function<std::pair<caf::actor, caf::actor>(const std::string& state)> find_job_queue =
       [](const std::string&) { return std::pair<caf::actor, caf::actor>{}; };
   bool runs_workflows = false;  ///< This selects the warnings of a job runner.
+  caf::actor topic_broker{};    ///< This is null if the application has no topics.
 };
 using node_ties = node_context;  ///< Release 0.2.0 used this name.
 

@@ -31,6 +31,10 @@ void name_key_host(const caf::actor& host, const std::string& service);
                                                      std::string kind, packed input,
                                                      const submit_options& options);
 
+[[nodiscard]] consensus::keys::outgoing outgoing_publication(caf::actor_system& system,
+                                                             const std::string& topic_name,
+                                                             const caf::message& content);
+
 template <class Message>
 [[nodiscard]] caf::message message_for_outbox(const Message& message) {
   static_assert(declared<Message> && std::is_class_v<Message>,

@@ -9,6 +9,7 @@
 
 namespace bulwark::consensus::jobs {
 
+BULWARK_FIELDS(failed_attempt)
 BULWARK_FIELDS(job)
 BULWARK_FIELDS(want)
 BULWARK_FIELDS(report)

@@ -18,6 +18,11 @@ BULWARK_FIELDS(listed_key)
 
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::key_listing, 173, list_keys, key_page)
 
+namespace bulwark::consensus::key_scan {
+BULWARK_FIELDS(scanned_key)
+}  // namespace bulwark::consensus::key_scan
+BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::key_scan, 192, scan_query, scan_reply, erase_key)
+
 namespace bulwark::consensus::keys {
 
 BULWARK_FIELDS(alarm)
@@ -41,7 +46,7 @@ BULWARK_FIELDS(records)
 /// Adapts key_table for use as a replicated state.
 struct replicated_table : key_table {
   using commands = message_list<exchange, delete_dead_reminder>;
-  using queries = message_list<count, list_dead_reminders, key_listing::list_keys>;
+  using queries = message_list<count, list_dead_reminders, key_listing::list_keys, key_scan::scan_query>;
   static constexpr std::string_view baseline_forms =
       "((((848)88[(s((ss)[(s8)][(s(ss))]))][s][4][(848)]11)(18[(848)][((ss)[(s8)][(s(ss))])][s][4][(84"
       "8)]1))(()([(448)]8))(([((848)[<s((ss)[(s8)][(s(ss))])>])]([<8(848)>])[8]8)))";

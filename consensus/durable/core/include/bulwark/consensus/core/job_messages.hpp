@@ -15,7 +15,7 @@
 
 /// Defines the records, commands, queries and replies of a job_table. They are stored in logs and snapshots,
 /// so fields and enumerators may only be appended. Times are milliseconds since 1970 by the sender's clock.
-/// The fields of version 2 are dropped until all members know them.
+/// The fields of later versions are dropped until all members know them.
 namespace bulwark::consensus::jobs {
 
 inline constexpr std::size_t id_bytes_max = 255;
@@ -37,6 +37,13 @@ enum class job_state : std::uint8_t {
   return 1u << static_cast<unsigned>(state);
 }
 
+struct failed_attempt {
+  std::uint32_t attempt = 0;
+  std::uint32_t node = 0;
+  std::int64_t ended_ms = 0;
+  std::string problem{};
+};
+
 struct job {
   std::string id{};
   std::string kind{};
@@ -56,6 +63,9 @@ struct job {
 
   // Version 2
   std::uint8_t crashes = 0;  ///< See crash_policy.hpp.
+  // Version 3
+  std::string trace{};  ///< The traceparent of the request that submitted the job, unless the job recurs.
+  std::vector<failed_attempt> failures{};  ///< The last failed attempts, the oldest first.
 };
 
 // -- commands -----------------------------------------------------------------------------------------------
@@ -86,6 +96,8 @@ struct submit {
   // Version 2
   job_update update = job_update::none;
   std::vector<std::string> schemas{};
+  // Version 3
+  std::string trace{};
 };
 
 /// Asks for up to `count` jobs of one kind, for a runner's idle workers.
@@ -139,6 +151,8 @@ struct exchange {
   /// With `leaves`, this means that attempts are still running, so their jobs are requeued only after the
   /// process has exited.
   bool awaits_exit = false;
+  // Version 3
+  std::uint32_t failures_max = 0;  ///< How many failed attempts a job keeps. It is above 0 in version 3.
 };
 
 enum class order : std::uint8_t {
@@ -246,6 +260,8 @@ struct records {
   schema_store schemas{};
   std::set<std::uint64_t> exiting_runners{};
   std::int64_t last_eviction_ms = 0;  ///< The last time that a finished job was deleted early to make room.
+  // Version 3
+  std::uint32_t failures_max = 0;
 };
 
 }  // namespace bulwark::consensus::jobs

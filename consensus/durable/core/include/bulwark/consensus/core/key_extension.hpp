@@ -39,6 +39,7 @@ enum class outgoing_kind : std::uint8_t {
   job,
   commit,
   idempotent_message,  ///< Its receiver needs no receipt.
+  publication,         ///< Its `key` is the name of a topic.
 };
 
 /// An entry of a key's outbox.
@@ -52,6 +53,7 @@ struct outgoing {
   std::int32_t priority = 0;
   attempt_id attempt{};  ///< The attempt that has committed.
   outbox_position position{};
+  std::string trace{};  ///< The traceparent of the request that created the entry. It was added in version 4.
 
   [[nodiscard]] std::size_t size() const noexcept {
     return 256 + service.size() + key.size() + type.size() + value.size() + attempt.name.size();

@@ -12,6 +12,7 @@
 
 #include "bulwark/consensus/core/key_listing.hpp"
 #include "bulwark/consensus/core/key_messages.hpp"
+#include "bulwark/consensus/core/key_scan_messages.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -38,6 +39,7 @@ class key_table {
   [[nodiscard]] shares answer(const count&) const;
   [[nodiscard]] dead_reminder_page answer(const list_dead_reminders& query) const;
   [[nodiscard]] key_listing::key_page answer(const key_listing::list_keys& query) const;
+  [[nodiscard]] key_scan::scan_reply answer(const key_scan::scan_query& query) const;
 
   /// The persistent state. Callers may set it only before the first command or query.
   records kept;

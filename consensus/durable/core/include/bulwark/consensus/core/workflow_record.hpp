@@ -83,6 +83,7 @@ struct workflow_record {
   bool is_taken_over = false;  ///< An earlier attempt may not know yet that it has lost the workflow.
   std::uint32_t mismatches = 0;
   std::int64_t resume_ms = 0;  ///< When a paused workflow tries its journal again, or 0.
+  std::string trace{};         ///< The traceparent of the request that started the workflow.
 
   [[nodiscard]] bool is_finished() const { return state >= workflow_state::completed; }
   [[nodiscard]] bool is_compensating() const { return !compensations.empty(); }

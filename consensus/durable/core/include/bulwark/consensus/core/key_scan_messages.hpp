@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "bulwark/consensus/core/key_extension.hpp"
+
+namespace bulwark::consensus::key_scan {
+
+inline constexpr std::uint32_t page_size_max = 1000;
+
+struct scanned_key {
+  std::string key{};
+  packed state{};
+  std::vector<keys::alarm> reminders{};
+};
+
+struct scan_reply {
+  std::vector<scanned_key> keys{};
+  std::string next{};  ///< If this is not empty, more keys may follow it.
+  std::vector<std::string> schemas{};
+};
+
+/// Lists the keys that have a saved state or a reminder, in byte order. The cursor is a key, so it means the
+/// same to every table, and the replies of several tables can be merged.
+struct scan_query {
+  using answer = scan_reply;
+  std::string prefix{};
+  std::string after{};
+  std::uint32_t count = page_size_max;
+};
+
+/// This is addressed to a key, and its host deletes the key's state and reminders.
+struct erase_key {
+  using answer = bool;  ///< This is false if there was nothing to delete.
+};
+
+}  // namespace bulwark::consensus::key_scan

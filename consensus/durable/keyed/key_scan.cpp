@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/key_scan.hpp"
+
+#include <charconv>
+#include "bulwark/consensus/outbox.hpp"
+#include "bulwark/consensus/replicated_keys.hpp"
+
+namespace bulwark {
+
+namespace {
+
+constexpr duration scan_timeout = std::chrono::seconds{10};
+
+/// A key need not be valid UTF-8, so a cursor is percent-encoded to survive JSON.
+std::string cursor_after(const std::string& key) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string cursor;
+  for (const unsigned char byte : key) {
+    if (byte >= ' ' && byte <= '~' && byte != '%') {
+      cursor += static_cast<char>(byte);
+    } else {
+      cursor += {'%', digits[byte >> 4], digits[byte & 15]};
+    }
+  }
+  return cursor;
+}
+
+std::string key_in_cursor(std::string_view cursor) {
+  std::string key;
+  while (!cursor.empty()) {
+    unsigned char byte = 0;
+    const bool is_escape =
+        cursor.size() >= 3 && cursor.front() == '%' &&
+        std::from_chars(cursor.data() + 1, cursor.data() + 3, byte, 16).ptr == cursor.data() + 3;
+    key += is_escape ? static_cast<char>(byte) : cursor.front();
+    cursor.remove_prefix(is_escape ? 3 : 1);
+  }
+  return key;
+}
+
+/// Also accepts the former names of a service.
+caf::expected<caf::actor> find_key_table(const services& names, const std::string& service) try {
+  const auto stable_name = detail::address_of_key(names.keyed(service)["any key"]).service;
+  return names.own_state(consensus::keys::state_name(stable_name));
+} catch (const std::invalid_argument& problem) {
+  return caf::make_error(caf::sec::invalid_argument, std::string{problem.what()});
+}
+
+}  // namespace
+
+later<consensus::key_scan::scan_reply> detail::scan_packed(const services& names, const std::string& service,
+                                                           const scan_options& options) {
+  using namespace consensus::key_scan;
+  if (options.limit == 0 || options.limit > page_size_max)
+    return caf::make_error(caf::sec::invalid_argument,
+                           "the limit is " + std::to_string(options.limit) + "; expected 1 to 1000");
+  const auto after = key_in_cursor(options.after);
+  if (std::max(options.prefix.size(), after.size()) > consensus::keys::key_bytes_max)
+    return caf::make_error(caf::sec::invalid_argument,
+                           std::string{"the prefix or the cursor is too long; expected at most 255 bytes"});
+  const auto query = [=] {
+    return ask(find_key_table(names, service), scan_timeout, scan_query{options.prefix, after, options.limit})
+        .reads_only()
+        .retry({.tries = 100})
+        .within(scan_timeout);
+  };
+  const auto learn = [](scan_reply reply) {
+    learn_schemas(reply.schemas);
+    reply.next = cursor_after(reply.next);
+    return reply;
+  };
+  return later<done>{done{}}.then(query).then(learn).reads_only();
+}
+
+}  // namespace bulwark
