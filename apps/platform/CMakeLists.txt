@@ -136,6 +136,7 @@ bulwark_library(cluster COLD
     cli/help_text.cpp
     cli/invite_command.cpp
     cli/jobs_command.cpp
+    cli/keys_command.cpp
     cli/kill_command.cpp
     cli/leader_command.cpp
     cli/log_command.cpp
@@ -165,6 +166,7 @@ bulwark_library(cluster COLD
     cli/workflows_command.cpp
     cli/status_command.cpp
     cli/top_command.cpp
+    cli/trace_command.cpp
     cli/tree_command.cpp
     cli/unclaimed_states.cpp
     cli/up_command.cpp
@@ -173,7 +175,7 @@ bulwark_library(cluster COLD
     cli/voters_command.cpp)
 # The exceptions parse their own command lines, and the program adds them to `application::commands`.
 include(declare_commands)
-bulwark_declare_commands(bulwark_cluster EXCEPT jobs part reminders schedules states transactions workflows)
+bulwark_declare_commands(bulwark_cluster EXCEPT jobs keys part reminders schedules states trace transactions workflows)
 bulwark_library(command_line DEPENDS bulwark::cluster)
 
 # The components of a node. apps/bulwark assembles them.
@@ -208,6 +210,7 @@ bulwark_library(platform COLD
     node/option_files.cpp
     node/options.cpp
     node/process_end.cpp
+    node/request_reports.cpp
     node/resource_watch.cpp
     node/status_json.cpp
     enrollment/admin_listener.cpp
@@ -220,6 +223,7 @@ bulwark_library(platform COLD
     enrollment/membership_reconciler.cpp
     enrollment/peer_discovery.cpp
     enrollment/registry_machine.cpp
+    dashboard/application_queries.cpp
     dashboard/cluster_report.cpp
     dashboard/monitor_port.cpp
     dashboard/node_report.cpp
@@ -228,7 +232,7 @@ bulwark_library(platform COLD
     dashboard/status_collector.cpp)
 
 bulwark_library(parts
-  UNITY_GROUPS "schedules/|transaction_|workflow_"
+  UNITY_GROUPS "^parts/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/"
   DEPENDS bulwark::durable
   PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::platform OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
     ${BULWARK_CCTZ_LIBRARY}
@@ -238,6 +242,10 @@ bulwark_library(parts
     frontends/include/bulwark/parts/http_front.hpp
     frontends/include/bulwark/parts/http_routes.hpp
     frontends/include/bulwark/parts/line_front.hpp
+    frontends/include/bulwark/parts/http_client.hpp
+    frontends/include/bulwark/parts/http_headers.hpp
+    frontends/include/bulwark/parts/rest.hpp
+    frontends/include/bulwark/parts/rest_endpoint.hpp
     parts/include/bulwark/parts/durable_jobs.hpp
     parts/include/bulwark/parts/durable_workflows.hpp
     parts/include/bulwark/parts/schedule_options.hpp
@@ -255,13 +263,32 @@ bulwark_library(parts
     frontends/simulated_front.cpp
     frontends/stored_responses.cpp
     frontends/unknown_fields.cpp
+    frontends/cors.cpp
+    frontends/http_headers.cpp
+    frontends/openapi.cpp
+    frontends/url_text.cpp
+    frontends/client/connection_pool.cpp
+    frontends/client/http_client.cpp
+    frontends/client/http_exchange.cpp
+    frontends/client/parsed_url.cpp
+    frontends/rest/endpoint.cpp
+    frontends/rest/events.cpp
+    frontends/rest/field_binding.cpp
+    frontends/rest/static_files.cpp
+    frontends/rest/tokens.cpp
+    frontends/streams/event_stream.cpp
+    frontends/streams/stream_hub.cpp
+    frontends/streams/websocket_stream.cpp
     parts/admin_service.cpp
     parts/job_admin.cpp
+    parts/key_admin.cpp
     parts/part_operations.cpp
     parts/reminder_admin.cpp
     parts/schedules/cron.cpp
     parts/schedules/schedule_plan.cpp
     parts/schedules/schedules.cpp
+    parts/stored_value_json.cpp
+    parts/trace_export.cpp
     parts/transaction_admin.cpp
     parts/workflow_admin.cpp
     parts/workflow_routes.cpp)

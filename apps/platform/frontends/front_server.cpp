@@ -97,7 +97,8 @@ peer_address listen_address_of(const std::string& name, const front_options& opt
   if (options.tls_cert.empty() != options.tls_key.empty() ||
       (options.tls_cert.empty() && !options.tls_ca.empty()))
     throw std::invalid_argument{"TLS requires both --" + name + "-tls-cert and --" + name + "-tls-key"};
-  if (!address.is_loopback() && options.token_file.empty() && options.tls_ca.empty())
+  if (!address.is_loopback() && !(name == "http" && options.authenticate) && options.token_file.empty() &&
+      options.tls_ca.empty())
     throw std::invalid_argument{"--" + name + "-host is " + options.host +
                                 ", which other machines can reach; expected 127.0.0.1, --" + name +
                                 "-token-file or --" + name + "-tls-ca"};

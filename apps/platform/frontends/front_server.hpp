@@ -17,7 +17,7 @@
 namespace bulwark::fronts {
 
 class server;
-
+class stream_hub;
 using connection_factory =
     std::function<std::shared_ptr<net::connection>(const std::shared_ptr<server>&, net::tcp::socket)>;
 
@@ -44,6 +44,7 @@ class server final : public net::server {
 
   const front_options options;
   const std::uint16_t port;
+  std::shared_ptr<stream_hub> streams;  ///< The first subscriber creates the hub.
 
  private:
   std::shared_ptr<net::connection> make_connection(net::tcp::socket socket) override;

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "bulwark/cluster/host_header.hpp"
+#include "url_text.hpp"
 
 namespace bulwark::fronts {
 namespace {
@@ -26,11 +27,8 @@ void rewrite_absolute_target(request_header& header) {
   }
 }
 
-/// Any page that is open in a browser on this machine could send to loopback.
-std::optional<http_answer> refuse_web_page(const request_header& header, const server& listener) {
-  if (header.count(header_field::origin) > 0)
-    return http_routes::refusal(
-        403, "this frontend does not serve web pages, and the request has an Origin header");
+/// A page could reach loopback under its own origin by pointing its DNS name there.
+std::optional<http_answer> refuse_dns_rebinding(const request_header& header, const server& listener) {
   // A page can neither pass TLS under its own name nor set Via.
   if (!listener.options.tls_cert.empty() || header.count(header_field::via) > 0) return std::nullopt;
   const std::string_view host = header[header_field::host];
@@ -39,6 +37,18 @@ std::optional<http_answer> refuse_web_page(const request_header& header, const s
     return std::nullopt;
   return http_routes::refusal(
       403, "this host name is not allowed; use localhost, or list the name in --http-allowed-hosts", "Host");
+}
+
+/// Browsers cannot add headers to an EventSource or a WebSocket.
+void take_token_from_query(request_header& header) {
+  if (header.method() != boost::beast::http::verb::get || header.count(header_field::authorization) > 0)
+    return;
+  if (!wants_websocket(header) &&
+      header[header_field::accept].find("text/event-stream") == std::string_view::npos)
+    return;
+  const auto token = access_token_in(header.target());
+  if (!token.empty() && http_headers{{"Authorization", token}}.validate().empty())
+    header.set(header_field::authorization, "Bearer " + token);
 }
 
 const std::string& current_date() {
@@ -56,11 +66,17 @@ const std::string& current_date() {
 
 }  // namespace
 
-std::optional<http_answer> check_header(request_header& header, const server& listener) {
+bool wants_websocket(const request_header& header) {
+  return iequals(header[header_field::upgrade], "websocket");
+}
+
+std::optional<http_answer> check_header(request_header& header, const server& listener, bool is_preflight) {
+  take_token_from_query(header);
   const auto authorization = header[header_field::authorization];
   constexpr boost::beast::string_view scheme = "Bearer ";
-  if (listener.has_token() && !(iequals(authorization.substr(0, scheme.size()), scheme) &&
-                                listener.is_token(authorization.substr(scheme.size()))))
+  if (listener.has_token() && !is_preflight &&
+      !(iequals(authorization.substr(0, scheme.size()), scheme) &&
+        listener.is_token(authorization.substr(scheme.size()))))
     return http_routes::refusal(401, "expected the header \"Authorization: Bearer TOKEN\"");
   const bool is_http_1_1 = header.version() >= 11;
   if (const auto hosts = header.count(header_field::host); hosts > 1 || (hosts == 0 && is_http_1_1))
@@ -72,18 +88,28 @@ std::optional<http_answer> check_header(request_header& header, const server& li
     return http_routes::refusal(400, "this transfer coding is not supported; expected chunked",
                                 "Transfer-Encoding");
   rewrite_absolute_target(header);
-  return listener.has_token() ? std::nullopt : refuse_web_page(header, listener);
+  return listener.has_token() ? std::nullopt : refuse_dns_rebinding(header, listener);
 }
 
-net::response_header header_of(const http_answer& answer, bool keeps_alive) {
+net::response_header header_of(const http_answer& answer, const http_headers& cors_fields) {
   net::response_header header{answer.status};
-  header.add("Date", current_date());
-  header.add("Content-Type", "application/json");
-  header.add("Content-Length", std::to_string(answer.body.size()));
-  if (answer.status == 401) header.add("WWW-Authenticate", "Bearer");
-  if (answer.status == 405) header.add("Allow", answer.allowed_methods);
-  if (answer.status == 503) header.add("Retry-After", "1");
-  header.add("Connection", keeps_alive ? "keep-alive" : "close");
+  const auto add_default = [&](std::string_view name, std::string_view value) {
+    if (answer.headers.value_of(name).empty()) header.add(name, value);
+  };
+  add_default("Date", current_date());
+  if (answer.status != 204) add_default("Content-Type", "application/json");
+  if (answer.status == 401) add_default("WWW-Authenticate", "Bearer");
+  if (answer.status == 405 && http_headers{{"Allow", answer.allowed_methods}}.validate().empty())
+    add_default("Allow", answer.allowed_methods);
+  if (answer.status == 503) add_default("Retry-After", "1");
+  if (answer.trace) add_default("X-Trace-Id", answer.trace.trace_id());
+  for (const auto& [name, value] : answer.headers) header.add(name, value);
+  for (const auto& [name, value] : cors_fields) header.add(name, value);
+  if (!cors_fields.value_of("Access-Control-Allow-Origin").empty()) {
+    std::string exposed = "X-Trace-Id, Retry-After";
+    for (const auto& [name, value] : answer.headers) exposed.append(", ").append(name);
+    header.add("Access-Control-Expose-Headers", exposed);
+  }
   return header;
 }
 

@@ -82,6 +82,13 @@ caf::actor detail::offered(const caf::expected<caf::actor>& found, const std::st
   return *found;
 }
 
+caf::actor detail::offered_router(const services& names, const std::string& name) {
+  auto routing = patient_router();
+  routing.policy.kind = routing_kind::least_loaded;
+  routing.remote_weight = 0.25;  // A round trip to another node costs more than most handlers.
+  return offered(names.router(name, routing), name);
+}
+
 std::vector<http_route> detail::job_routes(const job_queue& queue, const job_in_json& kind) {
   const auto object_schema_of = [](json_value::object fields) {
     return schema_with("object", {{"properties", {std::move(fields)}}});

@@ -50,7 +50,7 @@ given_answer to_stored_answer(std::uint64_t attempt, const http_answer& answer) 
       answer.body.size() <= stored_responses::body_bytes_max
           ? answer
           : unknown_outcome_answer("this key was answered before, with more than can be remembered");
-  return {attempt, stored.status, stored.body};
+  return {.attempt = attempt, .status = stored.status, .body = stored.body, .headers = stored.headers};
 }
 
 given_answer begin_in_version_1(stored_responses& state, const begin_once& request) {
@@ -134,7 +134,7 @@ bool stored_responses::apply(const end_once& command) {
       by_id.erase(command.id);
     else
       by_id.put(command.id, {entry->attempt, command.with.status, command.with.body, entry->place,
-                             entry->route, entry->expires_ms});
+                             entry->route, entry->expires_ms, key_verdict::none, 0, command.with.headers});
     return true;
   }
   const auto known = by_key.find(command.key);
@@ -172,7 +172,8 @@ later<http_answer> answer_once(const caf::actor& state, begin_once request, cons
     if (known.verdict == key_verdict::no_room)
       return http_routes::failure(caf::make_error(
           service_error::overloaded, std::string{"the HTTP frontend has no room for more idempotency keys"}));
-    if (known.status != 0) return http_answer{known.status, known.body};
+    if (known.status != 0)
+      return http_answer{known.status, known.body, {}, {known.headers.begin(), known.headers.end()}};
     if (known.attempt == request.attempt)
       return run_and_store(state, request, known.verdict != key_verdict::run_again, work);
     const bool is_version_1 = known.expires_ms == 0;

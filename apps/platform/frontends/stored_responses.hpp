@@ -32,8 +32,14 @@ struct given_answer {
   std::int64_t expires_ms = 0;
   key_verdict verdict = key_verdict::none;
   std::uint64_t table_bytes = 0;  ///< This field is set only in a reply.
+  // Version 3
+  std::vector<std::pair<std::string, std::string>> headers{};
 
-  [[nodiscard]] std::size_t size() const noexcept { return body.size(); }
+  [[nodiscard]] std::size_t size() const noexcept {
+    auto bytes = body.size();
+    for (const auto& [name, value] : headers) bytes += 64 + name.size() + value.size();
+    return bytes;
+  }
 };
 
 /// Claims a key for an attempt. The reply is the key's entry, which names another attempt if that came first.

@@ -4,41 +4,62 @@
 #include <utility>
 
 #include "bulwark/parts/http_routes.hpp"
+#include "unknown_fields.hpp"
 
 namespace bulwark {
 namespace {
 
-const json_value* find_json_member(const json_value& object, std::string_view name) {
-  if (const auto* members = std::get_if<json_value::object>(&object.is))
-    for (const auto& member : *members)
-      if (member.name == name) return &member.value;
-  return nullptr;
-}
+using detail::find_member;
 
-// NOLINTNEXTLINE(misc-no-recursion): The recursion is only as deep as the schema.
-void drop_unknown_fields(json_value& value, const json_value* schema) {
-  if (!schema) return;
-  if (auto* elements = std::get_if<json_value::list>(&value.is))
-    for (auto& element : *elements) drop_unknown_fields(element, find_json_member(*schema, "items"));
-  auto* members = std::get_if<json_value::object>(&value.is);
-  if (!members) return;
-  if (const auto* fields = find_json_member(*schema, "properties")) {
-    std::erase_if(*members,
-                  [&](const json_member& member) { return !find_json_member(*fields, member.name); });
-    for (auto& member : *members) drop_unknown_fields(member.value, find_json_member(*fields, member.name));
-  } else {
-    for (auto& entry : *members)
-      drop_unknown_fields(entry.value, find_json_member(*schema, "additionalProperties"));
+/// Returns the schema of what an optional or a variant holds, or `schema` itself for other types.
+const json_value* schema_of_content(const json_value& value, const json_value& schema) {
+  const auto* choices = find_member(schema, "anyOf");
+  const bool is_variant = choices == nullptr;
+  if (is_variant) choices = find_member(schema, "oneOf");
+  if (!choices || !std::holds_alternative<json_value::list>(choices->is)) return &schema;
+  const auto text_at = [](const json_value* object, std::initializer_list<const char*> path) {
+    for (const auto* name : path)
+      if (object) object = find_member(*object, name);
+    return object ? std::get_if<std::string>(&object->is) : nullptr;
+  };
+  const auto* tag = text_at(&value, {"type"});
+  for (const auto& choice : std::get<json_value::list>(choices->is)) {
+    if (!is_variant) return schema_of_content(value, choice);
+    const auto* name = text_at(&choice, {"properties", "type", "const"});
+    if (tag && name && *tag == *name) return &choice;
   }
+  return &schema;
 }
 
 }  // namespace
 
+// NOLINTNEXTLINE(misc-no-recursion): The recursion is only as deep as the schema.
+void drop_unknown_fields(json_value& value, const json_value* schema) {
+  if (!schema) return;
+  schema = schema_of_content(value, *schema);
+  if (auto* elements = std::get_if<json_value::list>(&value.is))
+    for (auto& element : *elements) drop_unknown_fields(element, find_member(*schema, "items"));
+  auto* members = std::get_if<json_value::object>(&value.is);
+  if (!members) return;
+  if (const auto* fields = find_member(*schema, "properties")) {
+    std::erase_if(*members, [&](const json_member& member) { return !find_member(*fields, member.name); });
+    for (auto& member : *members) drop_unknown_fields(member.value, find_member(*fields, member.name));
+  } else {
+    for (auto& entry : *members)
+      drop_unknown_fields(entry.value, find_member(*schema, "additionalProperties"));
+  }
+}
+
 http_route ignoring_unknown_fields(http_route route) {
-  route.call = [strict = std::move(route.call), schema = route.request_schema](http_call call) {
-    drop_unknown_fields(call.body, &schema);
-    return strict(call);
+  const auto make_lenient = [&](auto& handler) {
+    if (!handler) return;
+    handler = [strict = std::move(handler), schema = route.request_schema](http_call call) {
+      drop_unknown_fields(call.body, &schema);
+      return strict(call);
+    };
   };
+  make_lenient(route.call);
+  make_lenient(route.respond);
   return route;
 }
 

@@ -19,6 +19,7 @@ struct client_stream::session {
   }
 
   ssl::stream<tcp::socket&> stream;
+  bool was_truncated = false;
 };
 
 void client_stream::begin_tls(SSL_CTX& context, completion_handler handler) {
@@ -26,19 +27,42 @@ void client_stream::begin_tls(SSL_CTX& context, completion_handler handler) {
   tls_->stream.async_handshake(ssl::stream_base::server, std::move(handler));
 }
 
+void client_stream::connect_tls(SSL_CTX& context, const std::string& host, completion_handler handler) {
+  tls_ = std::make_shared<session>(socket, context);
+  auto* const handle = tls_->stream.native_handle();
+  const bool is_address = ::X509_VERIFY_PARAM_set1_ip_asc(::SSL_get0_param(handle), host.c_str()) == 1;
+  auto name = host;
+  if (!is_address &&
+      (::SSL_set1_host(handle, host.c_str()) != 1 ||
+       ::SSL_ctrl(handle, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data()) != 1))
+    return handler(boost::asio::error::invalid_argument);
+  tls_->stream.async_handshake(ssl::stream_base::client, std::move(handler));
+}
+
+std::string client_stream::certificate_problem() const {
+  const auto result = ::SSL_get_verify_result(tls_->stream.native_handle());
+  return result == X509_V_OK ? "" : ::X509_verify_cert_error_string(result);
+}
+
+bool client_stream::was_truncated() const { return tls_ && tls_->was_truncated; }
+
 void client_stream::end_tls(completion_handler handler) { tls_->stream.async_shutdown(std::move(handler)); }
 
 /// Many clients close without a TLS close notification. That is safe to treat as a normal end of input,
 /// because requests have their own framing.
 void client_stream::read_tls(boost::asio::mutable_buffer destination, transfer_handler handler) {
-  tls_->stream.async_read_some(
-      destination, [handler = std::move(handler)](boost::system::error_code error, std::size_t bytes) {
-        handler(error == ssl::error::stream_truncated ? boost::asio::error::eof : error, bytes);
-      });
+  tls_->stream.async_read_some(destination, [tls = tls_, handler = std::move(handler)](
+                                                boost::system::error_code error, std::size_t bytes) {
+    tls->was_truncated = error == ssl::error::stream_truncated;
+    handler(error == ssl::error::stream_truncated ? boost::asio::error::eof : error, bytes);
+  });
 }
 
 void client_stream::write_tls(boost::asio::const_buffer source, transfer_handler handler) {
-  tls_->stream.async_write_some(source, std::move(handler));
+  tls_->stream.async_write_some(
+      source, [tls = tls_, handler = std::move(handler)](boost::system::error_code error, std::size_t bytes) {
+        handler(error, bytes);
+      });
 }
 
 }  // namespace bulwark::net

@@ -28,6 +28,7 @@ void connection::open() {
 void connection::close() {
   error_code ignored;
   stream_.socket.close(ignored);
+  on_close();
   set_buffered_bytes(0);
   server_->connections_.erase(shared_from_this());
 }

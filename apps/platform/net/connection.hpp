@@ -31,6 +31,9 @@ class connection : public std::enable_shared_from_this<connection> {
   /// The server calls this repeatedly while it drains.
   virtual void on_drain(bool is_grace_over) = 0;
 
+  /// The server calls this repeatedly while `deadline` is in the past.
+  virtual void on_deadline() { close(); }
+
   /// Runs the action. An exception is logged, and closes only this connection.
   template <class Action>
   void guarded(Action action) {
@@ -41,6 +44,8 @@ class connection : public std::enable_shared_from_this<connection> {
 
  protected:
   virtual void start() = 0;
+  /// This runs in each call of close().
+  virtual void on_close() {}
 
   /// Shuts down the output, and discards input until the client closes. An immediate close could reset the
   /// connection before the client has read its responses.

@@ -13,6 +13,7 @@ namespace {
 
 /// Larger buffers are released between requests.
 constexpr std::size_t idle_buffer_bytes_max = 4096;
+constexpr std::size_t body_bytes_per_second_min = 4096;
 
 }  // namespace
 
@@ -33,15 +34,21 @@ http_connection::http_connection(std::shared_ptr<server> owner, tcp::socket sock
 
 template <class Callback>
 void http_connection::write(Callback on_written) {
-  boost::asio::async_write(stream_, boost::asio::buffer(output_),
+  std::array<boost::asio::const_buffer, 2> buffers{boost::asio::buffer(output_)};
+  if (shared_output_) buffers[1] = boost::asio::buffer(*shared_output_);
+  boost::asio::async_write(stream_, buffers,
                            [this, self = shared_from_this(), on_written](error_code error, std::size_t) {
                              if (error) return close();
+                             shared_output_.reset();
                              on_written();
                            });
 }
 
 void http_connection::start() {
   restart_idle_timeout();
+  idle_deadline_ = deadline;
+  request_began_ = {};
+  has_timed_out_ = false;
   parser_.emplace();
   parser_->header_limit(settings_.header_bytes_max);
   parser_->body_limit(settings_.body_bytes_max);
@@ -69,10 +76,25 @@ void http_connection::await_request() {
                           });
 }
 
+void http_connection::on_deadline() {
+  const bool is_reading =
+      parser_ && request_began_ != instant{} && deadline < idle_deadline_ && !is_closing();
+  if (!is_reading || std::exchange(has_timed_out_, true)) return close();
+  // The pending read still refers to the parser, so its handler must send the response.
+  error_code ignored;
+  stream_.socket.cancel(ignored);
+}
+
 void http_connection::read() {
+  if (settings_.read_timeout > duration::zero()) {
+    if (request_began_ == instant{}) request_began_ = std::chrono::steady_clock::now();
+    const std::chrono::seconds extension{parser_->get().body().size() / body_bytes_per_second_min};
+    deadline = std::min(idle_deadline_, request_began_ + settings_.read_timeout + extension);
+  }
   http::async_read_some(stream_, input_, *parser_,
                         [this, self = shared_from_this()](error_code error, std::size_t) {
                           if (is_closing()) return;
+                          if (has_timed_out_) return on_bad_request(boost::asio::error::timed_out);
                           if (error) return fail(error);
                           if (parser_->is_header_done() && !has_header_) return accept_header();
                           continue_parsing();
@@ -109,6 +131,12 @@ void http_connection::continue_parsing() {
 void http_connection::fail(error_code error) {
   if (error == http::error::end_of_stream || !parser_->got_some()) return close();
   on_bad_request(error);
+}
+
+void http_connection::respond_shared(response_header header, const std::shared_ptr<const std::string>& body,
+                                     bool keeps_alive) {
+  if (!is_head_) shared_output_ = body;
+  respond(std::move(header), {}, keeps_alive);
 }
 
 void http_connection::respond(response_header header, std::string_view body, bool keeps_alive) {

@@ -22,6 +22,9 @@ struct http_settings {
   std::size_t body_bytes_max = 0;
   std::size_t unparsed_bytes_max = 0;  ///< Bounds chunk headers and trailers, for which Beast has no limit.
   bool sends_continue = false;         ///< Enables the interim response to "Expect: 100-continue".
+  /// Limits the time from the first byte of a request, which its body extends. With zero, only the idle
+  /// timeout applies.
+  duration read_timeout{};
 };
 
 /// Formats the status line and the header fields of a response.
@@ -42,7 +45,8 @@ class http_connection : public connection {
  public:
   http_connection(std::shared_ptr<server> owner, tcp::socket socket, const http_settings& settings);
 
-  void on_drain(bool is_grace_over) final;
+  void on_drain(bool is_grace_over) override;
+  void on_deadline() override;
 
  protected:
   using parsed_request = http::request<http::string_body>;
@@ -51,7 +55,7 @@ class http_connection : public connection {
   virtual bool on_header(http::request_header<>&) { return true; }
   /// Handles a complete request. No timeout applies until the response is sent.
   virtual void on_request(parsed_request request) = 0;
-  /// Handles a request that is malformed, too large or cut off.
+  /// Handles a request that is malformed, too large, too slow or cut off.
   virtual void on_bad_request(boost::system::error_code error) = 0;
   /// Handles a request that does not fit into server_settings::buffered_bytes_max.
   virtual void on_overload() { close(); }
@@ -59,6 +63,9 @@ class http_connection : public connection {
   /// Sends a response, without the body if the method was HEAD. The header must have Content-Length and
   /// Connection fields that match the other arguments.
   void respond(response_header header, std::string_view body, bool keeps_alive);
+  /// Does the same without copying the body, so that slow clients of a large file take no memory.
+  void respond_shared(response_header header, const std::shared_ptr<const std::string>& body,
+                      bool keeps_alive);
 
  private:
   void start() final;
@@ -75,6 +82,10 @@ class http_connection : public connection {
   /// The parser exists only while a request is awaited or being read.
   std::optional<http::request_parser<http::string_body>> parser_;
   std::string output_;
+  std::shared_ptr<const std::string> shared_output_;  ///< This follows output_, unless it is null.
+  instant request_began_{};
+  instant idle_deadline_{};
+  bool has_timed_out_ = false;
   bool has_header_ = false;
   bool is_head_ = false;
 };

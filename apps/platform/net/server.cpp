@@ -176,7 +176,7 @@ void server::reload_tls() try {
 void server::sweep_connections(instant now) {
   for (const auto& client : std::vector(connections_.begin(), connections_.end())) {
     if (now >= client->deadline) {
-      client->close();
+      client->guarded([&] { client->on_deadline(); });
     } else if (is_draining()) {
       client->guarded([&] { client->on_drain(now >= drain_started_at_ + drain_grace); });
     }

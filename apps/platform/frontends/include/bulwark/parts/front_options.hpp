@@ -4,11 +4,17 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <vector>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/actors/later.hpp"
 
 namespace bulwark {
+
+class services;
+struct http_request;
 
 /// Controls how the HTTP frontend stores idempotency keys. Keyed services and jobs have their own options.
 struct idempotency_options {
@@ -23,7 +29,8 @@ struct front_options {
   std::uint16_t port = 0;  ///< If this is 0, `base_port` applies.
   /// Node N listens on this port plus N. If both ports are 0, the frontend is disabled.
   std::uint16_t base_port = 0;
-  /// The frontend listens on this IP address. A non-loopback address requires `token_file` or `tls_ca`.
+  /// The frontend listens on this IP address. A non-loopback address requires `token_file`, `tls_ca` or
+  /// `authenticate`.
   std::string host = "127.0.0.1";
   /// This file holds the token that clients must send: 16 to 1024 printable ASCII characters without spaces.
   std::string token_file{};
@@ -44,6 +51,21 @@ struct front_options {
   /// Lists, separated by commas, the public DNS names under which clients may reach the port of an HTTP
   /// frontend that has neither a token nor TLS.
   std::string allowed_hosts{};
+
+  // The remaining fields apply only to an HTTP frontend.
+
+  /// Pages of these origins, such as "https://shop.example", may call the frontend. "*" allows all, without
+  /// cookies.
+  std::vector<std::string> origins{};
+  /// Runs before each route that is not anonymous, and yields the caller's identity. An empty identity gets
+  /// status 401. It must not block.
+  std::function<later<std::string>(const services&, const http_request&)> authenticate{};
+  /// A request that has begun gets status 408 unless it is complete within this time, plus a second for each
+  /// 4 KiB of its body.
+  duration read_timeout = std::chrono::seconds{10};
+  /// With `authenticate`, an event stream ends after half to all of this time, so that its client is checked
+  /// again.
+  duration stream_lifetime = std::chrono::hours{1};
 };
 
 }  // namespace bulwark

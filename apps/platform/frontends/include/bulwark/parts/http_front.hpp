@@ -32,6 +32,15 @@ inline constexpr duration offer_limit = std::chrono::hours{1};
 /// Returns the actor, or throws std::invalid_argument with `name` and the error.
 [[nodiscard]] caf::actor offered(const caf::expected<caf::actor>& found, const std::string& name);
 
+/// Returns the router of a service, which prefers the instance on this node. It throws like offered().
+[[nodiscard]] caf::actor offered_router(const services& names, const std::string& name);
+
+template <class Message>
+later<bulwark::answer_to<Message>> ask_key(const caf::actor& key, const http_call& call, Message message) {
+  if (call.idempotency_key.empty()) return ask(key, offer_limit, std::move(message));
+  return ask_once(key, offer_limit, call.idempotency_key, std::move(message));
+}
+
 template <class Message, class... Commands>
 constexpr bool is_among(consensus::message_list<Commands...>) {
   return (std::is_same_v<Message, Commands> || ...);
@@ -77,11 +86,7 @@ template <class Message>
 template <class... Messages>
 [[nodiscard]] http_offer offer(std::string name) {
   return [name = std::move(name)](const services& names) {
-    auto routing = patient_router();
-    routing.policy.kind = routing_kind::least_loaded;
-    routing.remote_weight = 0.25;  // A round trip to another node costs more than most handlers.
-    return std::vector{
-        actor_route<Messages>("/services/" + name, detail::offered(names.router(name, routing), name))...};
+    return std::vector{actor_route<Messages>("/services/" + name, detail::offered_router(names, name))...};
   };
 }
 
@@ -90,8 +95,7 @@ template <class... Messages>
 [[nodiscard]] http_offer offer_keyed(std::string name) {
   return [name = std::move(name)](const services& names) {
     const auto send = [actors = names.keyed(name)](const http_call& call, auto message) {
-      if (call.idempotency_key.empty()) return ask(actors[call.key], detail::offer_limit, std::move(message));
-      return ask_once(actors[call.key], detail::offer_limit, call.idempotency_key, std::move(message));
+      return detail::ask_key(actors[call.key], call, std::move(message));
     };
     return std::vector{
         detail::route_for<Messages, answer_to<Messages>>("/keyed/" + name + "/{key}", true, send)...};

@@ -4,12 +4,14 @@
 #include <caf/actor.hpp>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "bulwark/actors/json_value.hpp"
 #include "bulwark/actors/later.hpp"
 #include "bulwark/parts/front_options.hpp"
+#include "bulwark/parts/http_headers.hpp"
 
 namespace bulwark {
 
@@ -17,12 +19,50 @@ namespace consensus {
 struct replicated_state;
 }
 
+namespace fronts {
+struct stream_source;
+}
+namespace request_tracing {
+struct request_meter;
+}
+
+struct http_request {
+  std::string method = "POST";
+  std::string target{};  ///< Holds the path and the query as the client sent them.
+  std::string body{};
+  std::string idempotency_key{};
+  http_headers headers{};
+};
+
+struct http_answer {
+  unsigned status = 200;
+  std::string body{};             ///< The body is JSON unless `headers` has a Content-Type.
+  std::string allowed_methods{};  ///< Fills the Allow header of a 405 response.
+  http_headers headers{};
+  request_tracing::trace_context trace{};  ///< The frontend sets this, and sends its ID as X-Trace-Id.
+  std::shared_ptr<const fronts::stream_source> stream{};  ///< rest::events() sets this.
+  std::shared_ptr<const std::string>
+      shared_body{};  ///< If this is set, it is sent instead of `body`, without a copy.
+};
+
 /// Holds a parsed request, as the handler of a route receives it.
 struct http_call {
   std::string key{};  ///< Holds the decoded path segment that matches {key}.
   std::string idempotency_key{};
   std::map<std::string, std::string> query{};
   json_value body{};
+  std::map<std::string, std::string> path{};  ///< Holds the decoded values of all placeholders.
+  http_headers headers{};
+  std::string identity{};  ///< The result of front_options::authenticate, or an empty string.
+  /// These two are as the client has sent them. They are set only for http_route::respond.
+  std::string target{}, raw_body{};
+};
+
+/// Describes a parameter in the OpenAPI document.
+struct http_parameter {
+  std::string name;
+  std::string location;  ///< This is "path", "query" or "header".
+  json_value schema;
 };
 
 /// Describes one HTTP endpoint and its handler.
@@ -39,36 +79,43 @@ struct http_route {
   /// Set this with `takes_idempotency_key` if `call` deduplicates with a session_key. Sessions can be
   /// evicted, so the frontend then stores the responses as well.
   bool uses_session = false;
+  /// Replaces `call` for a handler that chooses its status and headers. If the route has no request schema,
+  /// the body need not be JSON.
+  std::function<later<http_answer>(const http_call&)> respond{};
+  std::vector<http_parameter>
+      parameters{};       ///< Parameters that are not listed here are described as strings.
+  unsigned status = 200;  ///< The status of a success in the OpenAPI document.
+  std::string media_type = "application/json";  ///< The type of a successful response in that document.
+  bool is_anonymous = false;                    ///< The route skips authentication.
+  bool accepts_any_query = false;
+  /// Runs before the handler and before a stored response is used, unless it is empty. False gets status 403.
+  std::function<later<bool>(const http_call&)> authorize{};
 };
+
+namespace fronts {
+/// Call these in a catch block. A json_mismatch gets status 400, and any other exception becomes an error.
+later<http_answer> answer_for_exception();
+caf::error error_for_exception();
+}  // namespace fronts
 
 /// Makes the route drop the fields of a body that its request schema does not name.
 [[nodiscard]] http_route ignoring_unknown_fields(http_route route);
-
-struct http_request {
-  std::string method = "POST";
-  std::string target{};  ///< Holds the path and the query as the client sent them.
-  std::string body{};
-  std::string idempotency_key{};
-};
-
-struct http_answer {
-  unsigned status = 200;
-  std::string body{};             ///< The body is JSON.
-  std::string allowed_methods{};  ///< Fills the Allow header of a 405 response.
-};
 
 /// Implements an HTTP frontend without its sockets, so that it can be tested in virtual time. It is
 /// thread-safe.
 class http_routes {
  public:
+  using authenticator = std::function<later<std::string>(const http_request&)>;
+
   /// Adds GET /openapi.json. Throws std::invalid_argument if two routes have the same method and path.
   /// `answers` is the actor of given_answers_state(). Without it, an idempotency key is rejected unless the
   /// route deduplicates requests itself.
   explicit http_routes(std::vector<http_route> routes, const std::string& title = "bulwark",
                        caf::actor answers = {}, idempotency_options idempotency = {},
-                       bool needs_token = false);
+                       bool needs_token = false, authenticator authenticate = {});
 
   /// Handles a request. The result is never an error, because errors become responses with an HTTP status.
+  /// This object must outlive the request.
   [[nodiscard]] later<http_answer> answer(const http_request& request) const;
 
   /// Returns `{"outcome": "refused", "error": ...}` with the given 4xx status.
@@ -78,9 +125,20 @@ class http_routes {
   [[nodiscard]] static http_answer failure(const caf::error& error);
 
  private:
+  using path_values = std::map<std::string, std::string>;
+  [[nodiscard]] later<http_answer> authenticate_and_run(const http_route& route, const http_request& request,
+                                                        path_values values) const;
+  [[nodiscard]] later<http_answer> run(const http_route& route, const http_request& request,
+                                       path_values values, const std::string& identity) const;
+
+  [[nodiscard]] later<http_answer> run_once(const http_route& route, const http_call& call,
+                                            const std::string& target) const;
+
   std::vector<http_route> routes_;
+  std::vector<request_tracing::request_meter*> meters_;  ///< There is one for each route.
   caf::actor answers_;
   idempotency_options idempotency_;
+  authenticator authenticate_;
 };
 
 /// Returns the replicated state in which the frontends of all nodes store their responses by idempotency key.

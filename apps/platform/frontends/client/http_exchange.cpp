@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "http_exchange.hpp"
+
+#include <fcntl.h>
+#include <boost/asio/connect.hpp>
+#include <boost/asio/write.hpp>
+#include <boost/beast/http/read.hpp>
+
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/refuse.hpp"
+#include "net/http_connection.hpp"
+#include "parsed_url.hpp"
+
+namespace bulwark::fronts {
+
+namespace {
+
+constexpr std::uint32_t response_header_bytes_max = 32u << 10;
+
+std::string format_request(const outgoing_request& request, const parsed_url& url) {
+  auto headers = request.headers;
+  if (headers.value_of("Host").empty()) headers.emplace(headers.begin(), "Host", url.authority);
+  if (!request.body.empty() || (request.method != "GET" && request.method != "HEAD"))
+    headers.emplace_back("Content-Length", std::to_string(request.body.size()));
+  auto text = request.method + ' ' + url.target + " HTTP/1.1\r\n";
+  for (const auto& [name, value] : headers) text.append(name).append(": ").append(value).append("\r\n");
+  return text + "\r\n" + request.body;
+}
+
+class http_exchange : public std::enable_shared_from_this<http_exchange> {
+ public:
+  http_exchange(std::shared_ptr<connection_pool> pool, const outgoing_request& request,
+                exchange_callback callback)
+      : pool_{std::move(pool)},
+        url_{request.url},
+        output_{format_request(request, url_)},
+        is_head_{request.method == "HEAD"},
+        callback_{std::move(callback)},
+        timer_{client_event_loop(), request.timeout} {}
+
+  void start() {
+    if (++pool_->calls_in_progress > pool_->options.connections_max)
+      return finish(caf::make_error(
+          service_error::overloaded,
+          std::string{"too many HTTP calls are in progress; see http_client_options::connections_max"}));
+    timer_.async_wait(then(&http_exchange::on_timeout));
+    stream_ = pool_->take(url_.origin());
+    if (stream_) return write();
+    stream_ = std::make_shared<net::client_stream>(net::tcp::socket{client_event_loop()});
+    // Lookups share one thread, so an address must not wait behind a slow name.
+    error_code is_name;
+    const auto address = boost::asio::ip::make_address(url_.host, is_name);
+    if (!is_name)
+      return stream_->socket.async_connect({address, static_cast<std::uint16_t>(std::stoi(url_.port))},
+                                           then(&http_exchange::on_connected));
+    // A lookup cannot be interrupted, so it counts as a call until it returns.
+    is_resolving_ = true;
+    resolver_.async_resolve(url_.host, url_.port,
+                            [this, self = shared_from_this()](
+                                error_code error, const net::tcp::resolver::results_type& addresses) {
+                              is_resolving_ = false;
+                              if (!callback_) {
+                                --pool_->calls_in_progress;
+                                return;
+                              }
+                              if (error) return fail(error.message());
+                              boost::asio::async_connect(stream_->socket, addresses,
+                                                         then(&http_exchange::on_connected));
+                            });
+  }
+
+ private:
+  using error_code = boost::system::error_code;
+
+  /// Continues with a member function unless the exchange has ended.
+  struct continuation {
+    void operator()(error_code error, const auto&...) const {
+      if (self->callback_) std::invoke(step, self, error);
+    }
+
+    std::shared_ptr<http_exchange> self;
+    void (http_exchange::*step)(error_code);
+  };
+  continuation then(void (http_exchange::*step)(error_code)) { return {shared_from_this(), step}; }
+
+  void on_timeout(error_code) { fail("the call timed out", caf::sec::request_timeout); }
+
+  void on_connected(error_code error) {
+    if (error) return fail(error.message());
+    ::fcntl(stream_->socket.native_handle(), F_SETFD, FD_CLOEXEC);
+    stream_->socket.set_option(net::tcp::no_delay{true}, error);
+    if (!url_.uses_tls) return write();
+    stream_->connect_tls(pool_->tls_context(), url_.host, then(&http_exchange::on_handshake));
+  }
+
+  void on_handshake(error_code error) {
+    if (!error) return write();
+    const auto problem = stream_->certificate_problem();
+    if (problem.empty()) return fail("the TLS handshake failed: " + error.message());
+    finish(caf::make_error(detail::http_error::call_rejected,
+                           "the certificate of " + url_.origin() + " is not trusted: " + problem));
+  }
+
+  void write() {
+    has_written_ = true;
+    boost::asio::async_write(*stream_, boost::asio::buffer(output_), then(&http_exchange::read_response));
+  }
+
+  /// A server may reject a request before it has read all of it, so there may be a response even after an
+  /// error.
+  void read_response(error_code) {
+    parser_.emplace();
+    parser_->header_limit(response_header_bytes_max);
+    parser_->body_limit(pool_->options.response_bytes_max);
+    parser_->skip(is_head_);
+    on_read({});
+  }
+
+  void on_read(error_code error) {
+    if (error == net::http::error::body_limit)
+      return fail("it is larger than " + std::to_string(pool_->options.response_bytes_max) + " bytes",
+                  caf::sec::unexpected_response);
+    if (error) return fail(error.message());
+    if (!parser_->is_done())
+      return net::http::async_read_some(*stream_, input_, *parser_, then(&http_exchange::on_read));
+    if (parser_->get().result_int() < 200) return read_response({});
+    if (parser_->need_eof() && stream_->was_truncated()) return fail("its end may have been cut off");
+    if (parser_->keep_alive() && input_.size() == 0)
+      pool_->give_back(url_.origin(), std::exchange(stream_, nullptr));
+    incoming_response response{parser_->get().result_int(), std::move(parser_->get().body())};
+    for (const auto& field : parser_->get())
+      response.headers.emplace_back(field.name_string(), field.value());
+    finish(std::move(response));
+  }
+
+  void fail(const std::string& cause, caf::sec code_after_write = caf::sec::request_receiver_down) {
+    if (!has_written_)
+      return finish(
+          caf::make_error(service_error::not_handled, "cannot connect to " + url_.origin() + ": " + cause));
+    finish(
+        caf::make_error(code_after_write, "there is no valid response from " + url_.origin() + ": " + cause));
+  }
+
+  void finish(caf::expected<incoming_response> result) {
+    if (!is_resolving_) --pool_->calls_in_progress;
+    timer_.cancel();
+    resolver_.cancel();
+    if (error_code ignored; stream_) stream_->socket.close(ignored);
+    std::exchange(callback_, nullptr)(std::move(result));
+  }
+
+  const std::shared_ptr<connection_pool> pool_;
+  const parsed_url url_;
+  const std::string output_;
+  const bool is_head_;
+  exchange_callback callback_;
+  boost::asio::steady_timer timer_;
+  net::tcp::resolver resolver_{client_event_loop()};
+  std::shared_ptr<net::client_stream> stream_;
+  boost::beast::flat_buffer input_{response_header_bytes_max};
+  std::optional<net::http::response_parser<net::http::string_body>> parser_;
+  bool is_resolving_ = false;
+  bool has_written_ = false;
+};
+
+}  // namespace
+
+void start_exchange(const std::shared_ptr<connection_pool>& pool, const outgoing_request& request,
+                    exchange_callback callback) {
+  boost::asio::post(client_event_loop(), [exchange = std::make_shared<http_exchange>(
+                                              pool, request, std::move(callback))] { exchange->start(); });
+}
+
+}  // namespace bulwark::fronts
