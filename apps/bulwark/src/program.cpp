@@ -29,6 +29,8 @@
 #include "cli/store_commands.hpp"
 #include "node/option_parser.hpp"
 #include "node_assembly.hpp"
+#include "parts/key_admin.hpp"
+#include "parts/trace_export.hpp"
 
 namespace bulwark {
 
@@ -113,13 +115,22 @@ application patient(application app) {
   return app;
 }
 
-/// Adds the commands `reminders` and `states`, unless the application has its own of those names.
+/// Adds commands such as `keys` and `states` and their options, unless the application has its own of those
+/// names.
 application with_administration(application app) {
-  auto admin = reminder_admin(with_parts_taken_in(app).states);
-  auto commands = std::exchange(admin.commands, {});
+  const auto declared = with_parts_taken_in(app);
+  std::vector parts{reminder_admin(declared.states), key_admin(declared.states)};
+  if (declared.children) parts.push_back(trace_export());
+  std::vector<program_command> commands;
+  for (auto& part : parts) {
+    std::ranges::move(std::exchange(part.commands, {}), std::back_inserter(commands));
+    std::erase_if(part.options, [&](const application_option& option) {
+      return std::ranges::count(declared.options, option.name, &application_option::name) > 0;
+    });
+    if (part.children) app.parts.push_back(std::move(part));
+  }
   commands.push_back(
       {"states", "List or delete replicated data that this program no longer uses", run_states_command});
-  if (admin.children) app.parts.push_back(std::move(admin));
   app = with_parts_taken_in(std::move(app));
   for (auto& command : commands)
     if (std::ranges::count(app.commands, command.name, &program_command::name) == 0)

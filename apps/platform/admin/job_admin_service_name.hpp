@@ -5,7 +5,8 @@ namespace bulwark {
 
 /// The service that answers the command `jobs` and the dashboard. Its JSON is not a public interface.
 inline constexpr const char* job_admin_service_name = "job-desk";
-/// These services answer the commands `reminders`, `schedules`, `transactions` and `workflows`.
+/// These services answer the commands `keys`, `reminders`, `schedules`, `transactions` and `workflows`.
+inline constexpr const char* key_admin_name = "key-admin";
 inline constexpr const char* reminder_admin_name = "reminder-admin";
 inline constexpr const char* schedule_admin_name = "schedule-admin";
 inline constexpr const char* transaction_admin_name = "transaction-admin";

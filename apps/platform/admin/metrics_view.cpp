@@ -227,6 +227,40 @@ void add_part_sample(const std::string& node, const json& measured,
   text += text.empty() ? with_heading({name.c_str(), type, help.c_str(), {}}, line) : line;
 }
 
+struct request_family {
+  const char* kind;
+  const char* prefix;
+  const char* label;
+  const char* subject;
+};
+
+constexpr std::array<request_family, 3> request_families{
+    {{"http", "bulwark_http_request", "route", "HTTP requests that this node has answered"},
+     {"service", "bulwark_service_request", "service", "requests that this node has sent to a service"},
+     {"job", "bulwark_job_run", "kind", "job attempts and workflow runs on this node"}}};
+
+void add_request_samples(const std::string& node, const json& measured,
+                         std::map<std::string, std::string>& by_name) {
+  const auto add = [&](const std::string& name, const char* type, const std::string& help,
+                       const std::string& samples) {
+    auto& text = by_name[name];
+    text += text.empty() ? with_heading({name.c_str(), type, help.c_str(), {}}, samples) : samples;
+  };
+  for (const auto& family : request_families) {
+    if (field<std::string>(measured, "kind") != family.kind) continue;
+    const std::string prefix = family.prefix, subject = family.subject + std::string{"."};
+    const auto name = field<std::string>(measured, "name").value_or("");
+    const auto labels = "node=" + quoted(node) + ',' + family.label + '=' + quoted(name);
+    const auto counter = prefix + "s_total", histogram = prefix + "_seconds";
+    for (const auto* outcome : {"ok", "refused", "failed"})
+      add(counter, "counter", "The number of " + subject,
+          sample(counter.c_str(), labels + ",outcome=\"" + outcome + '"',
+                 field<double>(measured, outcome).value_or(0)));
+    add(histogram, "histogram", "The duration of " + subject,
+        application_samples(histogram, labels, measured));
+  }
+}
+
 }  // namespace
 
 std::string application_metrics_text(const std::vector<std::pair<std::string, std::string>>& responses) {
@@ -234,6 +268,8 @@ std::string application_metrics_text(const std::vector<std::pair<std::string, st
   for (const auto& [id, line] : responses) {
     for (const auto& measured : parse_object(line).value("parts", json::array()))
       add_part_sample(id, measured, by_name);
+    for (const auto& measured : parse_object(line).value("requests", json::array()))
+      add_request_samples(id, measured, by_name);
     const auto metrics = parse_object(line).value("metrics", json::object());
     for (const auto& [name, measured] : metrics.items()) {
       if (!measured.is_object()) continue;

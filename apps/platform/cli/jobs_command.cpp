@@ -73,7 +73,9 @@ void print_jobs_response(const jobs_arguments& args, const nlohmann::ordered_jso
       std::cout << "there may be more: --after " << cluster::one_line(next) << '\n';
   } else if (args.action == "show") {
     for (const auto& [name, value] : response.at("job").items())
-      std::cout << name << ": " << cluster::one_line(text_of_cell(value)) << '\n';
+      if (name != "attempts") std::cout << name << ": " << cluster::one_line(text_of_cell(value)) << '\n';
+    const auto failures = response.at("job").value("attempts", nlohmann::ordered_json::array());
+    if (!failures.empty()) print_rows(failures, {"attempt", "node", "at", "problem"});
   } else {
     std::cout << response.at("changed") << " changed\n";
   }

@@ -17,10 +17,14 @@ void append_all(std::vector<T>& target, std::vector<T> items) {
 
 application with_parts_taken_in(application app) {
   if (app.parts.empty()) return app;
+  const auto own_options = app.options;
   for (const auto& part : app.parts) {
     append_all(app.states, part.states);
     append_all(app.commands, part.commands);
-    append_all(app.options, part.options);
+    // An application may have had an option before a part got one of the same name.
+    for (const auto& option : part.options)
+      if (std::ranges::count(own_options, option.name, &application_option::name) == 0)
+        app.options.push_back(option);
   }
   app.children = [parts = std::exchange(app.parts, {}), app_children = app.children](const services& names) {
     return children_of(parts, names, app_children);

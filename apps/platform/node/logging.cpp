@@ -17,6 +17,7 @@
 
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/spdlog.hpp"
+#include "bulwark/actors/trace_scope.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/cluster/output_relay.hpp"
 #include "bulwark/cluster/plain_text.hpp"
@@ -68,15 +69,35 @@ class text_message final : public spdlog::custom_flag_formatter {
   }
 };
 
+/// Adds the ID of the current trace, if there is one.
+class trace_field final : public spdlog::custom_flag_formatter {
+ public:
+  explicit trace_field(bool is_json) : is_json_{is_json} {}
+
+  void format(const spdlog::details::log_msg&, const std::tm&, spdlog::memory_buf_t& out) override {
+    const auto id = request_tracing::current().trace_id();
+    if (id.empty()) return;
+    const auto text = is_json_ ? R"(,"trace_id":")" + id + '"' : "trace=" + id + ' ';
+    out.append(text.data(), text.data() + text.size());
+  }
+  [[nodiscard]] std::unique_ptr<custom_flag_formatter> clone() const override {
+    return std::make_unique<trace_field>(is_json_);
+  }
+
+ private:
+  bool is_json_;
+};
+
 std::unique_ptr<spdlog::pattern_formatter> make_formatter(const node_options& options) {
   const auto node = "n" + std::to_string(options.id);
   auto formatter = std::make_unique<spdlog::pattern_formatter>(spdlog::pattern_time_type::utc);
+  formatter->add_flag<trace_field>('~', options.format == log_format::json_lines);
   if (options.format == log_format::json_lines) {
     formatter->add_flag<json_message>('*').set_pattern(
         "{\"ts\":\"%Y-%m-%dT%H:%M:%S.%eZ\",\"level\":\"%l\",\"node\":\"" + node +
-        "\",\"thread\":%t,\"msg\":\"%*\"}");
+        "\",\"thread\":%t%~,\"msg\":\"%*\"}");
   } else {
-    formatter->add_flag<text_message>('*').set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %-5l " + node + " %*");
+    formatter->add_flag<text_message>('*').set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %-5l " + node + " %~%*");
   }
   return formatter;
 }

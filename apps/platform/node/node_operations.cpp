@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/json_fields.hpp"
 #include "admin/node_file.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/actors/node_warnings.hpp"
@@ -28,6 +29,7 @@
 #include "group_json.hpp"
 #include "instance_to_ask.hpp"
 #include "members_json.hpp"
+#include "request_reports.hpp"
 #include "status_json.hpp"
 
 namespace bulwark::node {
@@ -341,7 +343,15 @@ void handle_members(control_actor& self, operation_call& call) {
 }
 
 void handle_application_metrics(control_actor& /*self*/, operation_call& call) {
-  call.reply({{"ok", true}, {"metrics", application_metrics_json()}, {"parts", part_metrics_json()}});
+  call.reply({{"ok", true},
+              {"metrics", application_metrics_json()},
+              {"parts", part_metrics_json()},
+              {"requests", request_meters_json()}});
+}
+
+void handle_traces(control_actor& self, operation_call& call) {
+  const auto trace_id = cluster::field<std::string>(call.request, "trace").value_or("");
+  call.reply({{"ok", true}, {"spans", spans_json(self.options().facts->id, trace_id)}});
 }
 
 void handle_drain(control_actor& self, operation_call& call) {
@@ -374,6 +384,7 @@ std::vector<admin_operation> node_operations() {
       {"save_state", right::operate, transport::socket, handle_save_state},
       {"drop_state", right::operate, cli, handle_drop_state},
       {"application_metrics", right::read, cli, handle_application_metrics},
+      {"traces", right::read, cli, handle_traces},
       // The other transports have their own rows for `drain`, which also keep a launcher from restarting the
       // node.
       {"drain", right::operate, transport::socket, handle_drain},

@@ -6,6 +6,7 @@
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/handlers.hpp"
+#include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/parts/service.hpp"
 #include "frontends/json_text.hpp"
 
@@ -59,12 +60,23 @@ application_part with_admin(application_part part, const admin_service& admin, p
   return part;
 }
 
+json_value json_trace_id(const std::string& traceparent) {
+  const auto trace = request_tracing::parse_traceparent(traceparent);
+  if (!trace) return {};
+  return {trace.trace_id()};
+}
+
+std::vector<std::string> keyed_services_in(const std::vector<consensus::replicated_state>& states) {
+  const auto prefix = consensus::keys::state_name({});
+  std::vector<std::string> keyed_services;
+  for (const auto& state : states)
+    if (state.name.starts_with(prefix)) keyed_services.push_back(state.name.substr(prefix.size()));
+  return keyed_services;
+}
+
 json_value json_time(std::int64_t unix_time_ms) {
-  const std::time_t seconds = unix_time_ms / 1000;
-  std::tm fields{};
-  if (unix_time_ms == 0 || !::gmtime_r(&seconds, &fields)) return {};
-  std::array<char, 40> text{};
-  return {std::string{text.data(), std::strftime(text.data(), text.size(), "%FT%TZ", &fields)}};
+  if (unix_time_ms == 0) return {};
+  return as_json(std::chrono::sys_seconds{std::chrono::seconds{unix_time_ms / 1000}});
 }
 
 }  // namespace bulwark

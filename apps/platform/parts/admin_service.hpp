@@ -29,6 +29,13 @@ struct admin_service {
 [[nodiscard]] application_part with_admin(application_part part, const admin_service& admin,
                                           program_command command);
 
+/// Returns the trace ID of a traceparent, or null.
+[[nodiscard]] json_value json_trace_id(const std::string& traceparent);
+
+/// Returns the stable names of the keyed services among the states.
+[[nodiscard]] std::vector<std::string> keyed_services_in(
+    const std::vector<consensus::replicated_state>& states);
+
 /// Formats a time in UTC as RFC 3339 does. The time 0 becomes null.
 [[nodiscard]] json_value json_time(std::int64_t unix_time_ms);
 

@@ -57,6 +57,14 @@ json_value job_details(const jobs::job& job, const known_kinds& kinds) {
   auto fields = job_summary(job);
   fields.push_back({"job", decode(job.input, &job_kind::input_as_json)});
   fields.push_back({"result", decode(job.output, &job_kind::output_as_json)});
+  fields.push_back({"trace", json_trace_id(job.trace)});
+  json_value::list attempts;
+  for (const auto& [attempt, node, ended_ms, problem] : job.failures)
+    attempts.push_back({json_fields{{"attempt", as_json(attempt)},
+                                    {"node", {'n' + std::to_string(node)}},
+                                    {"at", json_time(ended_ms)},
+                                    {"problem", {problem}}}});
+  fields.push_back({"attempts", {std::move(attempts)}});
   return {std::move(fields)};
 }
 

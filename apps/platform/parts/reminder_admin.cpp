@@ -72,10 +72,7 @@ later<json_value> change_reminder(const services& names, const reminder_request&
 }  // namespace
 
 application_part reminder_admin(const std::vector<consensus::replicated_state>& states) {
-  const auto prefix = keys::state_name({});
-  std::vector<std::string> keyed_services;
-  for (const auto& state : states)
-    if (state.name.starts_with(prefix)) keyed_services.push_back(state.name.substr(prefix.size()));
+  const auto keyed_services = keyed_services_in(states);
   if (keyed_services.empty()) return {};
   const auto answer = [keyed_services](const services& names, const json_value& body) {
     const auto request = from_json<reminder_request>(body);

@@ -85,6 +85,7 @@ json_value workflow_details(const std::string& id, const workflow_record& record
                                   ? decode(types->result, record.result)
                                   : json_value{}});
   fields.push_back({"parent", {record.parent.id}});
+  fields.push_back({"trace", json_trace_id(record.trace)});
   fields.push_back({"waiting_signals", as_json(record.signals.size())});
   fields.push_back({"compensations_left", as_json(record.compensations.size())});
   json_value::list steps;

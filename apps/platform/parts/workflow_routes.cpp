@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/parts/durable_workflows.hpp"
+#include "bulwark/parts/rest.hpp"
 #include "frontends/query_numbers.hpp"
 
 namespace bulwark {
@@ -20,6 +21,13 @@ later<workflow_record> find_of_kind(const workflow_client& client, const std::st
                                std::string{"this is a workflow of another kind"});
       })
       .reads_only();
+}
+
+json_value status_schema_of(const detail::workflow_types& types) {
+  const auto text = json_schema<std::string>();
+  const json_value::object fields{
+      {"id", text}, {"state", text}, {"problem", text}, {"result", types.result.schema()}};
+  return detail::schema_with("object", {{"properties", {fields}}});
 }
 
 later<json_value> describe_by_http(const workflow_client& client, const detail::workflow_types& types,
@@ -46,12 +54,7 @@ std::vector<http_route> detail::workflow_routes(const services& names, const wor
   const workflow_client client{names};
   const auto& kind = types.input.name;
   const auto path = "/workflows/" + kind + "/{key}";
-  const auto text = json_schema<std::string>();
-  const auto status_schema = schema_with(
-      "object",
-      {{"properties",
-        {json_value::object{
-            {"id", text}, {"state", text}, {"problem", text}, {"result", types.result.schema()}}}}});
+  const auto status_schema = status_schema_of(types);
   const auto show = [client, types](const http_call& call) { return describe_by_http(client, types, call); };
   const auto start = [client, input = types.input, show](const http_call& call) {
     return client.start_packed(call.key, input.name, input.read(call.body)).then([status = show(call)](bool) {
@@ -73,6 +76,28 @@ std::vector<http_route> detail::workflow_routes(const services& names, const wor
         {"POST", path + '/' + signal.name, signal.schema(), json_schema<done>(), {}, true, send});
   }
   return routes;
+}
+
+rest::endpoint detail::workflow_endpoint(const std::string& pattern, const std::string& id,
+                                         const workflow_types& types, workflow_route selected) {
+  const auto make_handler = [=](const services& names) -> rest::endpoint::handler {
+    return [id, route = workflow_routes(names, types).at(static_cast<std::size_t>(selected))](
+               rest::request call) {
+      call.key = call.expand(id);
+      return route.call(call).then(
+          [](const json_value& result) { return rest::internal::json_response(result); });
+    };
+  };
+  rest::endpoint::definition defined{.pattern = pattern, .make_handler = make_handler, .receiver = id};
+  if (selected == workflow_route::first_signal) {
+    defined.message_schema = types.signals.front().schema;
+    defined.answer_schema = [] { return json_schema<done>(); };
+  } else {
+    if (selected == workflow_route::start) defined.message_schema = types.input.schema;
+    defined.answer_schema = [types] { return status_schema_of(types); };
+    defined.query_names = {"wait_ms"};
+  }
+  return rest::endpoint{std::move(defined)}.deduplicates();
 }
 
 }  // namespace bulwark
