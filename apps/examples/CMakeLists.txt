@@ -16,6 +16,8 @@ bulwark_program(example_jobs DEPENDS bulwark::program SOURCES src/jobs.cpp PCH <
 # tests/docs runs these two.
 bulwark_program(example_bank DEPENDS bulwark::program SOURCES src/bank.cpp PCH <caf/all.hpp>)
 bulwark_program(example_checkout DEPENDS bulwark::program SOURCES src/checkout.cpp PCH <caf/all.hpp>)
+# tests/page runs it.
+bulwark_program(example_market DEPENDS bulwark::program SOURCES market/market.cpp PCH <caf/all.hpp>)
 
 if(BULWARK_BUILD_TESTS)
   add_test(NAME examples.cluster_service COMMAND example_cluster_service)
