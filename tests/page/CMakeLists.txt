@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Tests of the dashboard, its port and its types. `run` checks what each test needs.
-foreach(part types model port browser)
+# Tests of the dashboard, its port and its types, and of the market example. `run` checks what each test needs.
+foreach(part types model port browser market openapi)
   bulwark_script_test(page.${part} TIMEOUT 600 ENVIRONMENT BULWARK_BIN=$<TARGET_FILE_DIR:bulwark>
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${part})
 endforeach()

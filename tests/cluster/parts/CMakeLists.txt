@@ -41,3 +41,10 @@ bulwark_program(bank_nodes DEPENDS bulwark::program SOURCES bank_nodes.cpp PCH <
 target_include_directories(bank_nodes PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
 bulwark_unittest_cases(parts.bank bank.py TIMEOUT 900 ENVIRONMENT BANK=$<TARGET_FILE:bank_nodes>)
 bulwark_tests_need(bank_nodes)
+
+bulwark_program(web_nodes DEPENDS bulwark::program_without_store SOURCES web_nodes.cpp PCH <caf/all.hpp>)
+target_include_directories(web_nodes PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
+foreach(script web web_client)
+  bulwark_unittest_cases(parts.${script} ${script}.py TIMEOUT 300 SLOTS 2 ENVIRONMENT WEB=$<TARGET_FILE:web_nodes>)
+endforeach()
+bulwark_tests_need(web_nodes)
