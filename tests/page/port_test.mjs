@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: the dashboard's port rejects other sites, requires a token for changes, and survives malformed input; `top` and the files for
-// Prometheus and Grafana match what nodes report.
+// Goal: the dashboard's port rejects other sites, requires a token for changes and users' data, and survives malformed input; `top` and
+// the files for Prometheus and Grafana match what nodes report.
 // Method: plain HTTP to real nodes.
 import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
@@ -26,6 +26,7 @@ test('other sites read nothing', async () => {
     assert.deepEqual([response.status, response.headers['access-control-allow-origin']], [403, undefined], JSON.stringify(headers));
   }
   assert.equal((await call('look', {}, {origin: 'http://localhost:1'})).headers['access-control-allow-origin'], 'http://localhost:1');
+  assert.equal((await call('query', {query: 'traces'}, {origin: 'http://other.example'})).status, 403);
   assert.equal((await call('livez', '', {host: 'other.example'}, 'GET')).status, 200);
   assert.match((await call('', '', {}, 'GET')).headers['content-security-policy'], /^default-src 'none'; script-src 'self';.*connect-src 'self' http:..127.0.0.1:\* http:..localhost:\*$/);
 });
@@ -42,12 +43,59 @@ test('a change takes a token that has not ended and was not revoked', async () =
   assert.equal((await call('change', kill, lasting)).status, 401);
 });
 
+/** Starts one node of the program. `post` returns the status and the body as one text. */
+async function applicationFor(t, program, portOption) {
+  const application = await launched(program, 1, base => [portOption, base + 120]);
+  t.after(application.end);
+  const [url, token] = (await application.run('page', '--operate')).split('#token=');
+  async function post(path, body, secret) {
+    const response = await fetch(url + path, {method: 'POST', body: JSON.stringify(body), headers: secret ? {authorization: `Bearer ${secret}`} : {}});
+    return `${response.status} ${await response.text()}`;
+  }
+  return {port: application.base + 121, token, post};
+}
+
+test('without a token, a job shows neither input nor result and cannot be changed', async t => {
+  const {port, token, post} = await applicationFor(t, 'example_jobs', '--lines-base-port'), job = {query: 'job', id: 'j1'};
+  await until(async () => /^(OK|KNOWN)/.test(await say(port, 'SUBMIT j1 plain private')), 'a job is taken');
+  await until(async () => /done:private/.test(await post('query', job, token)), 'an operator sees the result');
+  for (const secret of ['', 'wrong']) {
+    assert.match(await post('query', {...job, is_operator: true, do: 'cancel_job', job: 'j1', what: 'cancel'}, secret), /^200 (?!.*private)/);
+    assert.match(await post('change', {do: 'cancel_job', job: 'j1'}, secret), /^401/);
+  }
+  assert.doesNotMatch(await post('look', {...job, do: 'query', is_operator: true}), /private/);
+  assert.match(await post('query', job), /"state":"done"/);
+});
+
+test('without a token, no query shows a key or changes a workflow', async t => {
+  const {port, token, post} = await applicationFor(t, 'example_checkout', '--http-base-port'), trace = '1234'.repeat(8);
+  const order = {method: 'POST', body: '{"item": "private"}', headers: {traceparent: `00-${trace}-${'1'.repeat(16)}-01`}};
+  await until(async () => (await fetch(`http://127.0.0.1:${port}/workflows/order/w1`, order)).ok, 'an order starts');
+  await until(async () => /private.*"state":"waiting"/.test(await post('query', {query: 'workflow', id: 'w1'}, token)), 'the order waits');
+  await fetch(`http://127.0.0.1:${port}/workflows/order/w2`, {...order, body: '{"item": "private", "pieces": 99}'});
+  await until(async () => /private.*out of stock.*"state":"failed"/.test(await post('query', {query: 'workflows'}, token)), 'an error names the key');
+  for (const [query, id] of [['workflows'], ['workflow', 'w2'], ['workflow', 'w1'], ['key_counts'], ['requests'], ['traces'], ['trace', trace]])
+    assert.match(await post('query', {query, id, is_operator: true, action: 'cancel'}), /^200 (?!.*private)/);
+  assert.match(await post('query', {query: 'trace', id: trace}), /"name":"[^"]*stock/);
+  for (const query of ['keys', 'key']) {
+    const request = {query, service: 'stock', id: 'private', is_operator: true};
+    for (const secret of ['', 'wrong']) assert.match(await post('query', request, secret), /^401/);
+    assert.match(await post('query', request, token), /^200 .*private/);
+  }
+  assert.match(await post('query', {query: 'workflow', id: 'w1'}), /"state":"waiting"/);
+});
+
 test('nonsense gets an answer, and crashes nothing', async () => {
   const token = await tokenFor(), oddValues = [null, -1, 1e300, '', 'n1', 'n99', '/', 'control/x', 'a\n\u0000', [], [1], {}, {n1: 1}, {n1: {life: 1, events: -1}}, true];
   for (const body of ['', '[]', '{', `${'['.repeat(30000)}${']'.repeat(30000)}`, `{"a":${'['.repeat(20000)}${']'.repeat(20000)}}`]) assert.equal((await call('look', body)).status, 400);
   for (const value of oddValues) {
     for (const name of ['seen', 'node', 'tree', 'actor', 'routers', 'jobs', 'jobs_after']) assert.equal((await call('look', {node: 'n1', [name]: value})).status, 200, name + value);
-    for (const order of [{do: value}, {do: 'kill', node: 'n1', actor: value}, {do: 'retry_job', job: value}, {do: 'save_state', node: value}])
+    assert.equal((await call('query', {query: value})).status, 400);
+    for (const query of ['jobs', 'workflow', 'keys', 'key', 'trace']) {
+      const {status} = await call('query', {query, service: 'cart', id: value, state: value, prefix: value, after: value}, token);
+      assert.ok([200, 409].includes(status), query + value);
+    }
+    for (const order of [{do: 'cancel_workflow', workflow: value}, {do: value}, {do: 'kill', node: 'n1', actor: value}, {do: 'retry_job', job: value}, {do: 'save_state', node: value}])
       assert.equal((await call('change', order, token)).status, 409, JSON.stringify(order));
   }
   assert.equal((await call('../monitor.port', '', {}, 'GET')).status, 404);

@@ -133,9 +133,11 @@ json workflow_counts_fields(const json& response, bool /*is_operator*/) {
   return {{"states", copy_rows(response, "states", {"state", "workflows"})}};
 }
 
+/// The error of a workflow needs a token, because it names the key of a failed call.
 json workflow_row_fields(const json& workflow, bool is_operator) {
-  auto fields = copy_fields(workflow, {"id", "kind", "state", "started", "at", "problem", "parent", "trace",
+  auto fields = copy_fields(workflow, {"id", "kind", "state", "started", "at", "parent", "trace",
                                        "waiting_signals", "compensations_left"});
+  if (is_operator) fields["problem"] = text_or_empty(workflow, "problem");
   if (const auto position = text_or_empty(workflow, "at"); !is_operator && position.starts_with("call "))
     fields["at"] = call_without_key(position);
   return fields;
@@ -158,8 +160,10 @@ json workflow_details_fields(const json& response, bool is_operator) {
     fields["result"] = formatted_value(response, "result");
     return fields;
   }
-  for (auto& step : fields["steps"])
+  for (auto& step : fields["steps"]) {
+    step.erase("problem");
     if (text_or_empty(step, "kind") == "call") step["name"] = call_without_key(text_or_empty(step, "name"));
+  }
   return fields;
 }
 
@@ -181,14 +185,14 @@ json request_totals_fields(const json& response, bool /*is_operator*/) {
   return copy_fields(response, {"requests"});
 }
 
-/// The detail of a span may name a key, and its error may quote a request.
+/// The error of a span may name a key or quote a request.
 json trace_span_fields(const json& response, bool is_operator) {
   auto spans = json::array();
   for (const auto& span : field_or_null(response, "spans")) {
-    auto fields =
-        copy_fields(span, {"trace", "id", "parent", "name", "node", "start_us", "duration_us", "is_entry"});
+    auto fields = copy_fields(
+        span, {"trace", "id", "parent", "name", "detail", "node", "start_us", "duration_us", "is_entry"});
     fields["has_failed"] = !text_or_empty(span, "error").empty();
-    if (is_operator) fields.update(copy_fields(span, {"detail", "error"}));
+    if (is_operator) fields["error"] = text_or_empty(span, "error");
     spans.push_back(std::move(fields));
   }
   return {{"spans", spans}};

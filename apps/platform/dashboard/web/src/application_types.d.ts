@@ -13,8 +13,8 @@ interface Job {
   attempts?: { attempt: number; node: string; at: string | null; problem: string }[]; trace?: string | null; input?: UserValue; result?: UserValue;
 }
 
-interface WorkflowStep { entry: number; kind: string; name: string; state: string; failures: number; due: string | null; problem: string }
-interface Workflow { id: string; kind: string; state: string; started: string | null; at: string | null; problem: string }
+interface WorkflowStep { entry: number; kind: string; name: string; state: string; failures: number; due: string | null; problem?: string }
+interface Workflow { id: string; kind: string; state: string; started: string | null; at: string | null; problem?: string }
 interface WorkflowDetails extends Workflow {
   parent: string; waiting_signals: number; compensations_left: number; steps: WorkflowStep[]; trace?: string | null; input?: UserValue; result?: UserValue;
 }
@@ -22,10 +22,10 @@ interface WorkflowDetails extends Workflow {
 interface Key { key: string; bytes: number }
 interface KeyDetails extends Key { state: UserValue; reminders: { name: string; due: string | null }[] }
 
-/** `detail` and `error` need a token. */
+/** `error` needs a token. */
 interface Span {
   trace: string; id: string; parent: string; name: string; node: string; start_us: number; duration_us: number; is_entry: boolean; has_failed: boolean;
-  detail?: string; error?: string;
+  detail: string; error?: string;
 }
 
 interface RequestCounts { ok: number; refused: number; failed: number; counts: number[] }

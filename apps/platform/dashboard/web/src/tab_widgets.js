@@ -90,7 +90,7 @@ export function detailsPane({view, selected, controls}, noun, actions, content) 
 export const valueBlock = (title, json) => json && [h('h4', {}, title), h('pre', {tabindex: 0, role: 'group', 'aria-label': title}, json)];
 
 /** @param {TabContext} context @param {{input?: UserValue, result?: UserValue}} values */
-export function inputAndResult(context, {input, result}) {
-  if (input === undefined) return tokenHint(context, 'The input and the result');
+export function inputAndResult(context, {input, result}, restricted = 'The input and the result') {
+  if (input === undefined) return tokenHint(context, restricted);
   return [valueBlock('Input', input), valueBlock('Result', result)];
 }

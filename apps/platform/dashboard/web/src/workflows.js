@@ -31,8 +31,8 @@ function workflowActions({view, controls}, workflow) {
 const stepItem = (context, step) => h('li.step', {key: step.entry},
   h('p', {}, h('span.badge', {}, `${step.entry}. ${step.kind} `),
     step.kind === 'child' ? detailsLink(context, 'workflows', step.name) : h('strong', {}, step.name),
-    step.failures > 0 && h('span.badge', {}, ` ${counted(step.failures, 'failed attempt')}`),
-    step.state === 'pending' && step.due && h('span.badge', {}, ` until ${dateAndTime(step.due)}`)),
+    step.failures > 0 && h('span.badge', {}, ` · ${counted(step.failures, 'failed attempt')}`),
+    step.state === 'pending' && step.due && h('span.badge', {}, ` · due ${dateAndTime(step.due)}`)),
   stateLabel(step.state),
   errorText(step.problem));
 
@@ -51,7 +51,7 @@ function workflowDetails(context) {
     errorText(workflow.problem),
     h('h4', {}, workflow.steps.length > stepsMax ? `Last ${stepsMax} steps` : 'Steps'),
     workflow.steps.length > 0 ? h('ol.plain', {}, workflow.steps.slice(-stepsMax).map(step => stepItem(context, step))) : hint('No steps are recorded.'),
-    inputAndResult(context, workflow)]));
+    inputAndResult(context, workflow, 'Keys, error messages, the input and the result')]));
 }
 
 /** @param {TabContext} context */
