@@ -25,6 +25,34 @@ async function clusterFor(t, ...options) {
 
 const jobClusterFor = t => clusterFor(t, 'example_jobs', 3, base => ['--lines-base-port', base + 110]);
 const press = (page, name) => page.getByRole('button', {name}).click();
+const openTab = (page, name) => page.getByRole('tab', {name}).click();
+const hostile = '<img/src=x/onerror=alert(1)>`&amp;"';
+
+async function find(page, label, text) {
+  await page.getByRole('searchbox', {name: label}).fill(text);
+  await page.keyboard.press('Enter');
+}
+
+async function assertShownAsText(page, selector, text) {
+  await until(async () => (await page.locator(selector).textContent()).includes(text), `${selector} shows ${text}`);
+  assert.equal(await page.locator('main img').count(), 0);
+}
+
+async function assertAccessible(page, scope = 'html') {
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), page.viewportSize().width);
+  if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(require('axe-core').source);
+  const audit = await page.evaluate(selector => axe.run(selector, {preload: false}), scope);
+  assert.deepEqual(audit.violations.map(violation => `${violation.id}: ${violation.nodes.map(node => node.target)}`), []);
+}
+
+/** Audits the open tab on a phone in the dark theme, and on a desktop in the light theme. */
+async function auditTab(page) {
+  for (const width of [320, 1280]) {
+    await page.setViewportSize({width, height: 900});
+    await press(page, 'Dark');
+    await assertAccessible(page, '#application');
+  }
+}
 
 for (const [name, play] of Object.entries(faults))
   test(`${name} shows, and ends`, async t => t.diagnostic(`shown after ${Math.round(await play(browser))} ms`));
@@ -48,6 +76,7 @@ test('commands of clients show as throughput and latency, also those from before
 test('a token lets it change things, each asked once more and logged', async t => {
   const cluster = await clusterFor(t), address = await cluster.run('page', '--operate'), page = await pageFor(t, address);
   assert.doesNotMatch(page.url(), /token/);
+  assert.equal(await page.locator('#application').count(), 0);
   await page.locator('[data-path=speaker]').click();
   await press(page, /^Kill: /);
   await press(page, 'Cancel');
@@ -78,19 +107,75 @@ test('a token lets it change things, each asked once more and logged', async t =
   assert.equal(await other.locator('button.change').count(), 0);
 });
 
-test('jobs, services and reasons show as text, and a job can be retried', async t => {
-  const cluster = await jobClusterFor(t), id = '<img/src=x/onerror=alert(1)>`&amp;"';
-  await until(async () => /^(OK|KNOWN)/.test(await say(cluster.base + 111, `SUBMIT ${id} poison x`)), 'a job is taken');
+test('jobs show their attempts and traces as text, and can be filtered, retried and cancelled', async t => {
+  const cluster = await jobClusterFor(t), submit = line => until(async () => /^(OK|KNOWN)/.test(await say(cluster.base + 111, line)), line);
+  await submit(`SUBMIT ${hostile} poison <img/src=input>`);
+  for (let number = 10; number <= 30; ++number) await submit(`AFTER 3600000 later${number} plain x`);
   const page = await pageFor(t, await cluster.run('page', '--operate'));
-  await page.shows('#services', /schedulercluster singletonn\d.*countsinstancesn1, n2, n3/);
+  await page.shows('#services', /countsinstancesn1, n2, n3.*schedulercluster singletonn\d.*Job or workflow.*task/);
+  await page.shows('.tabs', /^ServicesJobsTraces$/);
   await page.shows('#attention', /1 job of the kind task failed/);
-  await page.shows('#jobs', /cannot digest/);
-  for (const part of ['#jobs', '#events']) assert.ok((await page.locator(part).textContent()).includes(`cannot digest ${id}`), part);
-  assert.equal(await page.locator('main img').count(), 0);
+  await assertShownAsText(page, '#events', `cannot digest ${hostile}`);
+
+  await press(page, /^Show the dead-lettered/);
+  await assertShownAsText(page, '.list', `cannot digest ${hostile}`);
+  await page.locator('.list .link').click();
+  await assertShownAsText(page, '#details', '"payload": "<img/src=input>"');
   await press(page, /^Retry: /);
   await press(page, 'Retry it');
   await page.shows('#outcome', /done/);
   await until(async () => /dead=1 retries=(9|10) /.test(await say(cluster.base + 111, 'COUNTS')), 'it has had its tries again');
+  await page.shows('#details', /Attempt 5 on n\d.*cannot digest.*Attempt 1 on n\d.*cannot digest/);
+
+  await press(page, 'waiting 21');
+  await page.shows('.list', /later29/);
+  await press(page, 'Next');
+  await press(page, 'later30');
+  await press(page, /^Cancel: /);
+  await press(page, /^Cancel the job/);
+  await page.shows('#jobs', /waiting 20.*No jobs match/);
+
+  await page.getByRole('tab', {name: 'Jobs'}).press('ArrowRight');
+  await press(page, 'Failed only');
+  await page.locator('.list .link', {hasText: 'task'}).first().click();
+  await assertShownAsText(page, '.waterfall', `cannot digest ${hostile}`);
+  await auditTab(page);
+});
+
+test('workflows show their steps and keys their states, and a reader sees neither keys nor inputs', async t => {
+  const cluster = await clusterFor(t, 'example_checkout', 3, base => ['--http-base-port', base + 120]), id = '<img src=x>';
+  for (const [order, item] of [[id, hostile], ['plain', 'tea']]) {
+    const url = `http://127.0.0.1:${cluster.base + 121}/workflows/order/${encodeURIComponent(order)}`;
+    await until(async () => (await fetch(url, {method: 'POST', body: JSON.stringify({item, pieces: 3})})).ok, 'an order starts');
+  }
+  const page = await pageFor(t, await cluster.run('page'));
+  await page.shows('#services', /stock.*HTTP route.*POST \/workflows\/order/);
+  assert.doesNotMatch(await page.locator('#services').textContent(), /bulwark\.|-admin/);
+  await auditTab(page);
+  await openTab(page, 'Workflows');
+  await press(page, id);
+  await page.shows('#details', /call stock\/\*\/reservesucceeded.*chargesucceeded.*signal confirmed.*pending.*need a valid operator token/);
+  assert.equal(await page.locator('button.change').count(), 0);
+  await openTab(page, 'Keys');
+  await page.shows('#keys', /stock2.*need a valid operator token/);
+
+  await page.goto(await cluster.run('page', '--operate'));
+  await page.shows('.list', /tea/);
+  await find(page, 'Key prefix', '<img');
+  await page.locator('.list .link').click();
+  await page.shows('#details', /"pieces": 7/);
+  await assertShownAsText(page, '#details', hostile);
+  await auditTab(page);
+
+  await openTab(page, 'Workflows');
+  await assertShownAsText(page, '#details', `stock/${hostile}/reserve`);
+  await auditTab(page);
+  await press(page, /^Cancel: /);
+  await press(page, /^Cancel the workflow/);
+  await page.shows('#details', /Statecancelled.*refundsucceeded/);
+  await press(page, /^Retry: /);
+  await press(page, 'Retry it');
+  await page.shows('#details', /Statewaiting/);
 });
 
 test('routers show their workers, and keyed services where they live', async t => {
@@ -99,6 +184,9 @@ test('routers show their workers, and keyed services where they live', async t =
   const page = await pageFor(t, await cluster.run('page'));
   await page.shows('#routers', /pricer 1 done.*pricer\/\S*1.*pricer\/\S*2.*pricer\/\S*3/);
   await page.shows('#services', /cartkeyed actorsn1, n2, n3/);
+  assert.equal(await page.locator('[data-path=consensus]').count(), 0);
+  await page.getByLabel('System actors').check();
+  await page.shows('.tree', /consensus.*replica/);
 });
 
 test('the keyboard reaches an actor and kills it, and keeps its place meanwhile', async t => {
@@ -127,13 +215,12 @@ test('no rule of accessibility is broken, in any theme or width', async t => {
       const page = await pageFor(t, address, {colorScheme, reducedMotion: 'reduce', viewport: {width, height: 800}});
       await cluster.run('kill', 'n1/front');
       await page.locator('.fresh[data-path="clients/front"]').click();
-      await page.shows('#jobs', /Dead-letteredj1/);
       await press(page, 'Pause');
+      await openTab(page, 'Jobs');
+      await find(page, 'Job ID', 'j1');
+      await page.shows('#details', /dead-lettered/);
       assert.equal(await page.evaluate(() => getComputedStyle(document.querySelector('.fresh')).animationName), 'none');
-      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
-      await page.evaluate(require('axe-core').source);
-      const audit = await page.evaluate(() => axe.run({preload: false}));
-      assert.deepEqual(audit.violations.map(violation => `${violation.id}: ${violation.nodes.map(node => node.target)}`), [], `${colorScheme}, ${width}`);
+      await assertAccessible(page);
       await page.close();
     }
 });
@@ -143,6 +230,8 @@ test('of a crowd it draws a bounded part, and finds the rest', async t => {
   t.after(mock.end);
   assert.equal(await page.locator('.node').count(), 100);
   await page.shows('#attention', /needs attention.*Many actors are crashing/);
+  await page.shows('#services', /service0instances.*older release/);
+  assert.doesNotMatch(await page.locator('main').textContent(), /undefined|NaN|null/);
   assert.ok(await page.locator('*').count() < 5000);
   await page.getByRole('searchbox').fill('pool7/worker999');
   await page.shows('.tree', /^root.*pool7[^\d]*worker999[^\d]*$/);

@@ -68,6 +68,8 @@ export const faults = {
     await cluster.run('hash');  // all have come far enough to go on without it
     const elapsedMs = await timed(page, () => cluster.run('drain', 'n1'), '#source', /seen from n[23]/);
     await page.shows('#attention', /n1 is out of reach/);
+    await page.shows('#node-n1', new RegExp(`127.0.0.1:${cluster.base + 1}down for \\d`));
+    await page.shows('#node-n2', /127.0.0.1:\d+ · v\d.*disk: .*iB free/);
     await cluster.run('restart', 'n1');
     return elapsedMs;
   }),

@@ -9,7 +9,7 @@ import {Model, quantile} from '../../apps/platform/dashboard/web/src/model.js';
 import {Queries} from '../../apps/platform/dashboard/web/src/queries.js';
 import {RequestRates} from '../../apps/platform/dashboard/web/src/request_rates.js';
 import {tabsOf} from '../../apps/platform/dashboard/web/src/service_names.js';
-import {nestedSpans} from '../../apps/platform/dashboard/web/src/waterfall.js';
+import {nestedSpans, significantSpans} from '../../apps/platform/dashboard/web/src/waterfall.js';
 
 /** Returns a function that advances time, reports events of n1, and returns what needs attention. */
 function watcher(model = new Model()) {
@@ -95,6 +95,11 @@ test('spans follow their parents despite clock skew, missing parents and cycles'
   const spans = [['early', 'root'], ['root', ''], ['orphan', 'lost'], ['late', 'root'], ['leaf', 'early'], ['x', 'y'], ['y', 'x']]
     .map(([id, parent], start_us) => ({id, parent, start_us}));
   assert.equal(nestedSpans(spans).map(({span, depth}) => span.id + depth).join(' '), 'root0 early1 leaf2 late1 orphan0 x0 y1');
+});
+
+test('a long trace keeps its slow and failed spans with their ancestors', () => {
+  const spans = Array.from({length: 20}, (_, id) => ({id, parent: id >> 1, duration_us: id === 8 ? 1000 : 1, has_failed: id === 7}));
+  assert.deepEqual(significantSpans(spans).map(span => span.id).sort(), [0, 1, 2, 3, 4, 7, 8]);
 });
 
 test('only the parts of the program get a tab', () => {

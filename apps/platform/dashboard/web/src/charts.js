@@ -51,7 +51,7 @@ export function chartsView(model, report) {
   const key = (/** @type {string} */ kind) => h('span.key', {class: kind});
   return h('div.charts', {key: 'charts'},
     hasStore && chart('throughput', 'Throughput', figure(compact(Math.round(rates[last] ?? 0)), 'commands per second'), compact, [[rates, 'area', 'first'], [rates, 'line', 'first']]),
-    hasStore && chart('latency', 'Latency', median[last] ? [key('first'), figure(duration(median[last]), 'median'), key('second'), figure(duration(p99[last] ?? 0), 'p99')] : 'no requests',
+    hasStore && chart('latency', 'Latency', median[last] ? [key('first'), figure(duration(median[last]), 'median'), key('second'), figure(duration(p99[last] ?? 0), 'p99')] : 'no store commands',
       duration, [[p99, 'line', 'second'], [median, 'line', 'first']]),
     chart('restarts', 'Restarts', figure(exact(restarts.reduce((sum, count) => sum + count, 0)), 'in five minutes'), compact, [[restarts, 'bars', 'second']]));
 }

@@ -8,7 +8,7 @@ import {factList, hint, table} from './widgets.js';
 
 /** @param {TabContext} context @param {string} service */
 const keyDetails = (context, service) => detailsPane(context, 'Key', null, whenLoaded(context.queries.use('key', {service, id: context.selected}), key => [
-  factList([['Service', service], ['Size', byteSize(key.bytes)]]),
+  factList([['Service', service], ['State size', byteSize(key.bytes)]]),
   valueBlock('State', key.state) || hint('The state cannot be shown as JSON.'),
   key.reminders.length > 0 && [
     h('h4', {}, 'Reminders'),
@@ -17,14 +17,14 @@ const keyDetails = (context, service) => detailsPane(context, 'Key', null, whenL
 /** @param {TabContext} context @param {QueryResponses['key_counts']['services']} services */
 function keyBrowser(context, services) {
   const {queries, cursors, filters: {service = services[0].service, prefix = ''}} = context;
-  const list = pagedTable(context, 'keys', queries.use('keys', {service, prefix, after: cursors.at(-1) ?? ''}), ['Key', '#Size'],
+  const list = pagedTable(context, 'keys', queries.use('keys', {service, prefix, after: cursors.at(-1) ?? ''}), ['Key', '#State size'],
     ({key, bytes}) => [detailsLink(context, 'keys', key), byteSize(bytes)]);
   const totalBytes = services.find(counts => counts.service === service)?.bytes ?? 0;
   return [
     h('div.toolbar', {},
       filterButtons(context, 'service', services.map(counts => ({value: counts.service, label: counts.service, count: counts.keys}))),
       searchForm('Key prefix', text => setFilter(context, 'prefix', text), prefix)),
-    listWithDetails([list, hint(`All keys of ${service} take ${byteSize(totalBytes)}.`)], context.selected && keyDetails(context, service))];
+    listWithDetails([list, hint(`All keys of ${service} take ${byteSize(totalBytes)}, including overhead.`)], context.selected && keyDetails(context, service))];
 }
 
 /** @param {TabContext} context */

@@ -20,7 +20,7 @@ let isDisconnected = false, token = '';
 
 /** @type {ViewState} */
 const view = {node: '', actor: null, filter: '', shown: new Map(), withRoutine: false, isPaused: false, isDark: prefersDark.matches,
-              withSystemActors: false, tab: 'services', tabStates: {}, mayChange: false, confirmation: null, outcome: ''};
+              withSystemActors: false, withShortSpans: false, tab: 'services', tabStates: {}, mayChange: false, confirmation: null, outcome: ''};
 
 // The token is sent only to a node that accepts it, so that polling does not carry it across a network in vain.
 const queries = new Queries((request, signal) => feed.query(request, view.mayChange ? token : '', signal), (request, result) => {

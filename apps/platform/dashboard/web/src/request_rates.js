@@ -41,14 +41,14 @@ export class RequestRates {
     }
   }
 
-  /** Returns the summaries by name. @param {RequestTotals['kind']} kind */
+  /** Returns the summaries of the names that have had requests. @param {RequestTotals['kind']} kind */
   summaries(kind) {
     /** @type {Map<string, RequestSummary>} */
     const summaries = new Map();
     for (const history of this.#histories.values()) {
       const oldest = history[0], newest = history[history.length - 1];
       for (const [key, totals] of newest.totals) {
-        if (totals.kind !== kind) continue;
+        if (totals.kind !== kind || requestCount(totals) === 0) continue;
         const summary = summaries.get(totals.name) ?? {name: totals.name, bounds: totals.bounds, total: noRequests, recent: noRequests, perSecond: null};
         const recent = combine(totals, oldest.totals.get(key) ?? noRequests, -1);
         summary.total = combine(totals, summary.total);

@@ -5,7 +5,7 @@
 const adminServices = new Set(['job-desk', 'job-admin', 'key-admin', 'reminder-admin', 'schedule-admin', 'transaction-admin', 'workflow-admin']);
 
 /** Tells whether bulwark itself provides the service, job kind or child of `app`. @param {string} name */
-export const isInternal = name => /^(keyed-)?bulwark\./.test(name) || adminServices.has(name);
+export const isInternal = name => /^(keyed-)?bulwark\./.test(name) || adminServices.has(name.split('/')[0]);
 
 /** Returns the kind and name of the service that a registered name belongs to. @param {string} name */
 function serviceOf(name) {

@@ -31,7 +31,8 @@ const applicationNames = (/** @type {Iterable<string>} */ names) => [...new Set(
 
 /** A service that has had requests stays listed when no node runs it. @param {TabContext} context @param {boolean} isRecent @returns {TableRow[]} */
 function serviceRows({model, report}, isRecent) {
-  const services = servicesOf(report), summaries = model.requests.summaries('service');
+  const services = servicesOf(report), summaries = new Map();
+  for (const [name, summary] of model.requests.summaries('service')) summaries.set(name.replace(/^child\//, ''), summary);
   return applicationNames([...services.keys(), ...summaries.keys()]).map(name => {
     const service = services.get(name);
     return [name, service?.kind, listed([...service?.owners ?? []].sort(byName)), ...trafficCells(summaries.get(name), isRecent)];
@@ -47,7 +48,7 @@ export function servicesView(context) {
   const tables = [
     trafficTable(['Service', 'Kind', 'Nodes'], serviceRows(context, isRecent)),
     trafficTable(['HTTP route'], summaryRows(model.requests.summaries('http'), isRecent)),
-    trafficTable(['Job kind'], summaryRows(model.requests.summaries('job'), isRecent))];
+    trafficTable(['Job or workflow'], summaryRows(model.requests.summaries('job'), isRecent))];
   return [
     h('div.toolbar', {}, filterButtons(context, 'period', [{value: 'total', label: 'Since the nodes started'}, {value: 'recent', label: 'Last minute'}]),
       isRecent && hint('Counting starts when you open this tab.')),

@@ -3,7 +3,7 @@
 import {h} from './dom.js';
 import {counted, dateAndTime, latency, timeOfDay} from './format.js';
 import {detailsLink, detailsPane, filterButtons, listWithDetails, missingNodesHint, searchForm, stateLabel, tokenHint, whenLoaded} from './tab_widgets.js';
-import {waterfall} from './waterfall.js';
+import {significantSpans, waterfall} from './waterfall.js';
 import {hint, more, table} from './widgets.js';
 
 const rowsMax = 100;
@@ -32,10 +32,14 @@ function traceTable(context, spans) {
 const traceDetails = context => detailsPane(context, 'Trace', null, whenLoaded(context.queries.use('trace', {id: context.selected}), response => {
   const spans = spansOf(response).sort((a, b) => a.start_us - b.start_us);
   if (spans.length === 0) return hint('No responding node has spans of this trace. Nodes keep only recent spans, and lose them when they restart.');
+  const {view: {withShortSpans}, controls} = context, significant = significantSpans(spans), shortCount = spans.length - significant.length;
+  const toggle = h('input', {type: 'checkbox', checked: withShortSpans, onchange: () => controls.choose({withShortSpans: !withShortSpans})});
   return [
-    hint(`${dateAndTime(spans[0].start_us / 1000)} · ${counted(spans.length, 'span')}`),
-    waterfall(spans),
-    spans[0].detail === undefined && tokenHint(context, 'The details and errors of spans')];
+    h('div.toolbar', {},
+      hint(`${dateAndTime(spans[0].start_us / 1000)} · ${counted(spans.length, 'span')}`),
+      shortCount > 0 && h('label.toggle', {}, toggle, `Show ${counted(shortCount, 'short span')}`)),
+    waterfall(withShortSpans ? spans : significant),
+    spans.some(span => span.has_failed && !span.error) && tokenHint(context, 'Error messages')];
 }));
 
 /** @param {TabContext} context */

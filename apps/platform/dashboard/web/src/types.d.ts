@@ -62,7 +62,7 @@ interface ExitHistory { address: ActorAddress; count: number; latest: TimedEvent
 
 /** Holds the user's selections and settings. */
 interface ViewState {
-  node: string; actor: string | null; filter: string; shown: Map<string, number>; withRoutine: boolean; withSystemActors: boolean;
+  node: string; actor: string | null; filter: string; shown: Map<string, number>; withRoutine: boolean; withSystemActors: boolean; withShortSpans: boolean;
   tab: Tab; tabStates: Partial<Record<Tab, Partial<TabState>>>;
   isPaused: boolean; isDark: boolean; mayChange: boolean;
   confirmation: { action: Action; title: string; text: string; confirmLabel: string; dismissLabel?: string } | null; outcome: string;

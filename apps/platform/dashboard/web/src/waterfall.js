@@ -5,7 +5,18 @@ import {latency} from './format.js';
 import {errorText, stateLabel} from './tab_widgets.js';
 import {more} from './widgets.js';
 
-const rowsMax = 300, indentMax = 8;
+const rowsMax = 300, indentMax = 8, shortTraceSpans = 15, significantShare = 0.02;
+
+/** Reduces a long trace to its requests, its failed and long spans, and their ancestors. @param {Span[]} spans */
+export function significantSpans(spans) {
+  if (spans.length <= shortTraceSpans) return spans;
+  const byId = new Map(spans.map(span => [span.id, span]));
+  const thresholdUs = significantShare * spans.reduce((longest, span) => Math.max(longest, span.duration_us), 0);
+  const kept = new Set(spans.filter(span => span.is_entry || span.has_failed || span.duration_us >= thresholdUs));
+  // The loop also visits the parents that it adds.
+  for (const span of kept) kept.add(byId.get(span.parent) ?? span);
+  return [...kept];
+}
 
 /** Orders the spans depth first. A span whose parent is missing becomes a root. @param {Span[]} spans */
 export function nestedSpans(spans) {
@@ -31,7 +42,7 @@ export function waterfall(spans) {
   const rows = nestedSpans(spans).slice(0, rowsMax).map(({span, depth}) => {
     const offsetUs = span.start_us - startUs;
     return h('li', {key: span.id, class: span.has_failed ? 'bad' : 'good', '--depth': Math.min(depth, indentMax)},
-      h('p.operation', {}, h('strong', {}, span.name), ' ', span.detail, ' ', h('span.badge', {}, span.node), ' ', span.has_failed && stateLabel('failed')),
+      h('p.operation', {}, h('strong', {}, span.name), ' ', span.detail, ' ', h('span.badge', {}, `· ${span.node}`), ' ', span.has_failed && stateLabel('failed')),
       h('span.track', {role: 'img', 'aria-label': `level ${depth + 1}, starts after ${latency(offsetUs / 1000)}`,
                        '--start': (offsetUs / lengthUs).toFixed(4), '--share': (span.duration_us / lengthUs).toFixed(4)}),
       h('span.number', {}, latency(span.duration_us / 1000)),
