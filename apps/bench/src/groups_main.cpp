@@ -20,6 +20,7 @@
 #include <thread>
 #include <vector>
 
+#include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/consensus/core/messages.hpp"
 #include "bulwark/consensus/group_host.hpp"
@@ -40,6 +41,7 @@ struct plan {
   std::chrono::seconds busy{5};
   std::size_t clients = 64;
   std::chrono::seconds patience{300};
+  bool is_all_busy = false;
 };
 
 /// Counts commands.
@@ -151,26 +153,61 @@ class three_members {
 
   /// Writes to the first group, with so many commands open at a time.
   double puts_per_second() {
-    auto& leader = at(at(1).status(0).leader);
-    const auto& target = leader.groups.front().replica();
-    const submit put{static_cast<std::uint8_t>(request_kind::write), std::string(64, 'x')};
-    std::uint64_t done = 0;
     const auto begin = steady::now();
-    for (std::size_t i = 0; i < plan_.clients; ++i) leader.self->send(target, put);
-    while (steady::now() - begin < plan_.busy)
-      leader.self->receive(
-          [&](const submit_result& what) {
-            if (outcome{what.outcome} == outcome::done) ++done;
-            leader.self->send(target, put);
-          },
-          caf::after(10s) >> [] { throw std::runtime_error{"the busy group does not answer"}; });
-    const auto took = std::chrono::duration<double>(steady::now() - begin).count();
-    for (std::size_t i = 0; i < plan_.clients; ++i)
-      leader.self->receive([](const submit_result&) {}, caf::after(10s) >> [] {});
-    return static_cast<double>(done) / took;
+    const auto writes = write_to({at(at(1).status(0).leader).groups.front().replica()});
+    return static_cast<double>(writes) / std::chrono::duration<double>(steady::now() - begin).count();
+  }
+
+  struct write_cost {
+    double writes_per_second, cpu_microseconds, writes_per_slot;
+  };
+
+  /// Spreads the leaders over the members, and lets each client write to a random group at its leader.
+  write_cost load_all_groups() {
+    std::vector<caf::actor> leaders;
+    for (std::size_t group = 0; group < groups_; ++group) {
+      const auto wanted = static_cast<std::uint32_t>(group % 3 + 1);
+      for (const auto began = steady::now(); at(wanted).status(group).leader != wanted;
+           std::this_thread::sleep_for(20ms)) {
+        if (steady::now() - began > plan_.patience) throw std::runtime_error{"the leaders did not move"};
+        for (const auto& member : members_)
+          caf::anon_send(member->groups[group].replica(), transfer_leadership{wanted});
+      }
+      leaders.push_back(at(wanted).groups[group].replica());
+    }
+    const auto slots_before = chosen_slots();
+    const auto cpu_before = cpu_seconds();
+    const auto began = steady::now();
+    const auto writes = static_cast<double>(write_to(leaders));
+    return {writes / std::chrono::duration<double>(steady::now() - began).count(),
+            1e6 * (cpu_seconds() - cpu_before) / writes,
+            writes / static_cast<double>(chosen_slots() - slots_before)};
   }
 
  private:
+  std::uint64_t chosen_slots() {
+    std::uint64_t slots = 0;
+    for (std::size_t group = 0; group < groups_; ++group) slots += at(1).status(group).chosen;
+    return slots;
+  }
+
+  /// Keeps one write open for each client, and returns how many have succeeded.
+  std::uint64_t write_to(const std::vector<caf::actor>& leaders) {
+    caf::scoped_actor client{leaders.front()->home_system()};
+    const submit put{static_cast<std::uint8_t>(request_kind::write), std::string(64, 'x')};
+    random_stream random{1};
+    std::uint64_t succeeded = 0;
+    const auto end = steady::now() + plan_.busy;
+    for (std::size_t open = 0; open > 0 || steady::now() < end; --open) {
+      for (; open == 0 || (open < plan_.clients && steady::now() < end); ++open)
+        send_from(caf::actor_cast<caf::actor>(client), leaders[random.below(leaders.size())], put);
+      client->receive(
+          [&](const submit_result& result) { succeeded += outcome{result.outcome} == outcome::done ? 1 : 0; },
+          caf::after(10s) >> [] { throw std::runtime_error{"a busy group does not answer"}; });
+    }
+    return succeeded;
+  }
+
   const plan& plan_;
   const std::size_t groups_;
   const std::filesystem::path root_ =
@@ -188,6 +225,13 @@ void measure(const plan& what, std::size_t groups) {
   three_members all{what, groups};
   const auto settled_s = all.wait_until(settled);
   const auto resident = resident_kib() - resident_before;
+  if (what.is_all_busy) {
+    const auto cost = all.load_all_groups();
+    std::printf(
+        "{\"busy_groups\":%zu,\"writes_per_s\":%.0f,\"cpu_us_per_write\":%.1f,\"writes_per_slot\":%.1f}\n",
+        groups, cost.writes_per_second, cost.cpu_microseconds, cost.writes_per_slot);
+    return;
+  }
   const auto cpu_before = cpu_seconds();
   std::this_thread::sleep_for(what.idle);
   const auto cpu = (cpu_seconds() - cpu_before) / static_cast<double>(what.idle.count()) / 3;
@@ -231,6 +275,8 @@ int main(int argc, char** argv) {
   app.add_option("--clients", what.clients, "concurrent commands in the busy group")
       ->capture_default_str()
       ->check(CLI::Range(1, 4096));
+  app.add_flag("--all-busy", what.is_all_busy,
+               "spread the clients over all groups, and measure the cost of a write");
   CLI11_PARSE(app, argc, argv);
   what.quiet_after = std::chrono::milliseconds{quiet_ms};
   what.idle = what.busy = std::chrono::seconds{seconds};
