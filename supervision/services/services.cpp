@@ -86,7 +86,7 @@ caf::expected<caf::actor> services::whereis(const std::string& name) const {
   auto found = state_->reference(name, true);
   // Key hosts and topic brokers find each other by name, but are not services of the application.
   if (found && !name.starts_with(keyed_ref::host_name({})) && !name.starts_with("bulwark."))
-    meter_as_service(*found, name);
+    meter_as_service(*found, name.substr(0, name.find('/')));
   return found;
 }
 

@@ -32,7 +32,7 @@ caf::behavior keep_session(keyed_actor<session>* self) {
 later<string> log_in(const session& wanted, const rest::request& call) {
   if (wanted.user.empty() || wanted.user.size() > 64 || wanted.user.find('/') != string::npos)
     return refuse(400, "expected a user of 1 to 64 bytes without a slash");
-  const auto token = rest::new_token();
+  auto token = rest::new_token();
   return ask(call.names.keyed("session")[rest::token_digest(token)], 10s, wanted).then([token] {
     return token;
   });
@@ -58,7 +58,7 @@ caf::behavior keep_account(keyed_actor<account>* self) {
 later<account> move_money(const transfer& request, const rest::request& call) {
   const auto from = call.names.keyed("wallet")[call.identity], to = call.names.keyed("wallet")[request.to];
   return transact(call.names, call.expand("{identity}/{id}"), {from, to}, [=](const transaction& current) {
-    const auto debit = current.ask(from, withdraw{request.cents});
+    auto debit = current.ask(from, withdraw{request.cents});
     return current.ask(to, deposit{request.cents}).then([debit](account) { return debit; });
   });
 }
@@ -70,6 +70,7 @@ later<account> sum_wallets(const services& names, report) {
     for (const auto& entry : page.entries) wallets.push_back(names.keyed("wallet")[entry.key]);
     return transact_read_only(names, wallets, [wallets](const transaction& current) {
       std::vector<later<account>> balances;
+      balances.reserve(wallets.size());
       for (const auto& wallet : wallets) balances.push_back(current.ask(wallet, read_account{}));
       return when_all(balances).then([](const std::vector<account>& accounts) {
         account total;

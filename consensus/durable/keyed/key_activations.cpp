@@ -94,21 +94,26 @@ void key_activations::admit(pending_request incoming, std::uint64_t token) {
   if (!incoming.is_reminder && !passes_lock && waiting.size() >= kind_.options.waiting_for_key_max)
     return incoming.answer(caf::make_message(caf::make_error(service_error::overloaded)));
   incoming.number = ++last_request_number_;
-  incoming.timeline.enter("wait", reason_to_wait(activation));
+
   if (named) incoming.request = requests_.open(incoming.key, scoped_name(incoming.key, named->request));
   if (const auto* delivered = incoming.as<key_control::delivery>(); delivered && !delivered->sender.empty())
     incoming.request = requests_.open(incoming.key, receipt_name(incoming.key, delivered->sender));
+  if (incoming.timeline.trace)
+    if (const auto* reason = reason_to_wait(activation, incoming)) incoming.timeline.enter("wait", reason);
   const auto position =
       passes_lock ? std::ranges::find_if_not(waiting, &pending_request::passes_lock) : waiting.end();
   waiting.insert(position, std::move(incoming));
   advance(activation);
 }
 
-const char* key_activations::reason_to_wait(key_activation& activation) const {
+const char* key_activations::reason_to_wait(key_activation& activation,
+                                            const pending_request& request) const {
   if (!activation.kept) return "for the key's state to load";
-  if (is_blocked(activation)) return "for a transaction that holds the key";
-  if (activation.turn || !activation.waiting.empty()) return "for the key's earlier requests";
-  return "for the node's lease, or for the lookup of an idempotency key";
+  if (is_blocked(activation) && !request.passes_lock()) return "for a transaction that holds the key";
+  if (activation.turn || activation.is_stopping || !activation.waiting.empty())
+    return "for the key's earlier requests";
+  if (request.request) return "for the lookup of its idempotency key";
+  return permit_->may_act(host_.clock().now()) ? nullptr : "for the node to renew its lease";
 }
 
 key_activations::key_activation& key_activations::activate(const std::string& key, std::uint64_t token) {

@@ -185,7 +185,8 @@ class key_activations {
 
   [[nodiscard]] key_activation* find(const std::string& key);
   key_activation& activate(const std::string& key, std::uint64_t token);
-  [[nodiscard]] const char* reason_to_wait(key_activation& activation) const;
+  /// Returns null if the request can run at once.
+  [[nodiscard]] const char* reason_to_wait(key_activation& activation, const pending_request& request) const;
   void reroute_waiting(key_activation& activation);
   /// Returns false if the activation now waits for something other than a lock.
   bool run_waiting(key_activation& activation);

@@ -111,7 +111,10 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   void start_operation(const operation_attempt& attempt) {
     const auto actor = spawn_operation_actor(context_.self->home_system());
     operations_.emplace(attempt.entry.number, actor);
-    const request_tracing::span span{context_.trace};
+    // A run outlasts a failed step, so the step itself is listed among the failed requests.
+    using enum request_tracing::span_kind;
+    const request_tracing::span span{context_.trace,
+                                     attempt.entry.kind == entry_kind::step ? consumer : internal};
     const request_tracing::scope traced{span.context()};
     // It has no context, so that it cannot fail before this function has returned.
     ask(actor, attempt.operation->options.timeout, attempt)

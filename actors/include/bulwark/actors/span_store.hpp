@@ -29,14 +29,14 @@ struct span_record {
   std::chrono::system_clock::time_point start{};
   duration length{};
 
-  /// Returns whether this is an HTTP request or an attempt of a job.
+  /// Returns whether this is an HTTP request or an attempt of a job or of a workflow's step.
   [[nodiscard]] bool is_entry() const { return kind == span_kind::server || kind == span_kind::consumer; }
 };
 
 struct trace_options {
   bool is_enabled = true;
   double sample_ratio = 0.01;
-  duration slow = std::chrono::milliseconds{250};
+  duration slow = std::chrono::milliseconds{100};
   bool is_exported = false;
 };
 

@@ -31,9 +31,7 @@ class event_source final : public event_stream {
 
  private:
   void write(std::string_view text, const event_ptr& owner = {}) {
-    boost::asio::async_write(socket_, boost::asio::buffer(text),
-                             [owner, on_written = begin_write()](boost::system::error_code error,
-                                                                 std::size_t) { on_written(error); });
+    boost::asio::async_write(socket_, boost::asio::buffer(text), begin_write(owner));
   }
 
   void write_events() override {
@@ -94,14 +92,16 @@ void event_stream::on_deadline() {
   push(alive);
 }
 
-std::function<void(boost::system::error_code)> event_stream::begin_write() {
+event_stream::write_handler event_stream::begin_write(event_ptr written) {
   is_writing_ = true;
   client_.deadline = std::min(finish_by_, std::chrono::steady_clock::now() + stream_timeout);
-  return [this, owner = client_.shared_from_this()](boost::system::error_code error) {
-    if (error || !owner->is_open()) return owner->close();
-    is_writing_ = false;
-    write_next();
-  };
+  return {this, client_.shared_from_this(), std::move(written)};
+}
+
+void event_stream::write_handler::operator()(boost::system::error_code error, std::size_t /*bytes*/) const {
+  if (error || !owner->is_open()) return owner->close();
+  stream->is_writing_ = false;
+  stream->write_next();
 }
 
 void event_stream::write_next() {

@@ -36,9 +36,17 @@ class event_stream {
   instant expires_at = instant::max();  ///< The stream ends with its first event after this time.
 
  protected:
+  struct write_handler {
+    void operator()(boost::system::error_code error, std::size_t bytes = 0) const;
+
+    event_stream* stream;
+    std::shared_ptr<net::connection> owner;
+    event_ptr written;  ///< This keeps the bytes alive. It may be null.
+  };
+
   /// Returns the completion handler for a write. The first write is the response header, which the subclass
   /// starts.
-  [[nodiscard]] std::function<void(boost::system::error_code)> begin_write();
+  [[nodiscard]] write_handler begin_write(event_ptr written = {});
 
   /// Takes one or more events from the queue, and writes them.
   virtual void write_events() = 0;

@@ -77,10 +77,7 @@ class websocket_stream final : public event_stream {
 
   void write_events() override {
     const auto event = take_event();
-    stream_.async_write(boost::asio::buffer(event->for_websocket),
-                        [event, on_written = begin_write()](boost::system::error_code error, std::size_t) {
-                          on_written(error);
-                        });
+    stream_.async_write(boost::asio::buffer(event->for_websocket), begin_write(event));
   }
 
   void write_end() override {
