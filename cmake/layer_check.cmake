@@ -73,13 +73,14 @@ foreach(room actors supervision consensus)
 endforeach()
 check_room(apps/kv/core "consensus/core|actors/core|kv/core" TRUE)
 check_room(consensus/durable/core "consensus/core|actors/core" TRUE)
+check_room(consensus/placement "consensus/core|actors/core" TRUE)
 
 include("${CMAKE_CURRENT_LIST_DIR}/topic_check.cmake")
 check_topics(apps ROOTS platform
   ORDER platform/os platform/net platform/admin platform/launcher platform/node platform/enrollment platform/dashboard platform/frontends
     platform/cli platform/parts kv load bulwark bench examples)
 check_topics(consensus ROOTS durable SHARED replica/actor_base.hpp
-  ORDER core include log replica replicated membership node groups durable/core durable/include durable/lease durable/jobs durable/topics durable/keyed
+  ORDER core placement include log replica replicated membership node groups durable/core durable/include durable/lease durable/jobs durable/topics durable/keyed
     durable/transactions durable/workflows durable)
 
 if(broken)

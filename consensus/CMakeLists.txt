@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 add_subdirectory(core)
 add_subdirectory(durable/core)
+add_subdirectory(placement)
 find_package(Threads REQUIRED)
 
 # The log on disk knows nothing of CAF, so that it is tested like the cores, also by the thread sanitizer.

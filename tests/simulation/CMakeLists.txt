@@ -26,6 +26,7 @@ bulwark_test(consensus_simulation_test TIMEOUT 300
   DEPENDS bulwark_simulated_group
   SOURCES copied_disks_test.cpp linearizability_test.cpp planned_changes_test.cpp simulation_test.cpp)
 add_subdirectory(long)
+add_subdirectory(placement)
 if(BULWARK_BUILD_APPS AND NOT BULWARK_CORES_ONLY)
   add_subdirectory(expiry)
   add_subdirectory(growing)
