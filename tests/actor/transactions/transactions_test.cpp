@@ -120,6 +120,18 @@ TEST_F(transaction_rules, messages_and_reminders_wait_for_the_decision) {
   EXPECT_EQ(cluster.call(first, change{}), 1091);
 }
 
+TEST_F(transaction_rules, a_reminder_at_the_front_of_the_queue_waits_for_the_decision) {
+  cluster.call(first, add_interest_soon{});
+  hold(first);
+  cluster.advance(900ms);
+  EXPECT_EQ(
+      cluster.call<int>(first, lock_request{lock_step::call, attempt, 0, 0, caf::make_message(change{})}),
+      90);
+  cluster.call(first, lock_request{lock_step::abort, attempt});
+  cluster.advance(1s);
+  EXPECT_EQ(cluster.call(first, change{}), 101);
+}
+
 TEST_F(transaction_rules, a_prepared_key_never_gives_up_by_itself) {
   // No arbiter can answer for a token from the future.
   const consensus::keys::attempt_id undecided{"by hand", 1'000'000, 7};
