@@ -52,10 +52,15 @@ segment_header checked_header(std::string_view contents, const std::filesystem::
   return *header;
 }
 
+/// Other threads replace these files, possibly while the log is being opened.
+bool belongs_to_another_writer(const std::string& name) {
+  return name == "history.tmp" || name == "disk.tmp";
+}
+
 /// What an earlier life left unfinished.
 void remove_unfinished(file_layer& files, const std::filesystem::path& directory) {
   for (const auto& name : files.list(directory))
-    if (name.ends_with(".tmp")) files.remove(directory / name);
+    if (name.ends_with(".tmp") && !belongs_to_another_writer(name)) files.remove(directory / name);
 }
 
 /// Reads segments in turn; with `ahead`, each one already while its user is busy with the one before.

@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include <gmock/gmock.h>
 #include <stdexcept>
 
 #include "log_fixture.hpp"
@@ -25,6 +26,18 @@ TEST(file_log_store, a_new_log_is_empty) {
   EXPECT_EQ(state.chosen, slot::none);
   EXPECT_TRUE(state.entries.empty());
   EXPECT_TRUE(log.read(main_group, slot{1}, slot{9}, 1000).empty());
+}
+
+TEST(file_log_store, opening_leaves_the_temporary_files_of_other_writers_alone) {
+  simulated_disk disk;
+  const auto options = log_options_on(disk);
+  { const file_log_store first{options}; }
+  for (const auto* name : {"history.tmp", "disk.tmp", "copy.tmp"})
+    disk.open(options.directory / name, open_mode::create)->sync();
+  const file_log_store log{options};
+  const auto names = disk.list(options.directory);
+  EXPECT_THAT(names, testing::IsSupersetOf({"history.tmp", "disk.tmp"}));
+  EXPECT_THAT(names, testing::Not(testing::Contains("copy.tmp")));
 }
 
 TEST(file_log_store, appended_records_are_recovered_by_the_next_life) {
