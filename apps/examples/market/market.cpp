@@ -90,6 +90,7 @@ caf::behavior run_auction(keyed_actor<auction>* self) {
       self,
       [=](const open_auction& request) -> later<auction> {
         if (lot->state != stage::absent) return refuse(409, "this auction exists");
+        if (self->key().find('/') != string::npos) return refuse(400, "expected a name without a slash");
         if (self->key().size() + request.title.size() > 200) return refuse(400, "the title is too long");
         *lot = {request.title, stage::open, now() + request.seconds * 1s};
         self->remind("close", request.seconds * 1s);

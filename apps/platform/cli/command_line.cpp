@@ -9,6 +9,7 @@
 
 #include "bulwark/cluster/checked_output.hpp"
 #include "bulwark/cluster/own_command.hpp"
+#include "bulwark/cluster/program_name.hpp"
 #include "command_registry.hpp"
 #include "help_text.hpp"
 #include "store_commands.hpp"
@@ -30,8 +31,17 @@ void list_program_commands(cluster::command_registry& commands,
   commands.add_bare({help_topic::deploy, 30}, "join",
                     "Join a cluster with a token from `invite`, and run the new node");
   commands.add_bare({help_topic::deploy, 40}, "node", "Run one node in the foreground");
-  for (const auto& [name, summary] : others)
-    commands.add_bare({name == "demo" ? help_topic::local : help_topic::application}, name, summary);
+  for (const auto& [name, summary] : others) {
+    auto& command =
+        commands.add_bare({name == "demo" ? help_topic::local : help_topic::application}, name, summary);
+    const auto invocation = cluster::program_name() + ' ' + name;
+    command.prefix_command()->footer("More on this command: `" + invocation + " --help`");
+    // This parser sees the command only if an option precedes it.
+    commands.set_action(command, [invocation](const cluster::common_options&) -> exit_code {
+      throw failure(exit_code::usage, "this command takes its options after its name",
+                    "write `" + invocation + " ... --dir DIR`");
+    });
+  }
 }
 
 exit_code parse_and_run(cluster::command_registry& commands, int argc, char** argv) {

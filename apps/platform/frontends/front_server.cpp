@@ -181,7 +181,7 @@ application_part front_part(const std::string& name, const std::shared_ptr<front
               bind_option(name + "-base-port", options->base_port,
                           "node N listens on this port plus N; without either port, the frontend is off"),
               bind_option(name + "-host", options->host,
-                          "IP address to listen on; a non-loopback address requires a token or a client CA"),
+                          "IP address to listen on; a non-loopback address requires authentication"),
               bind_option(name + "-token-file", options->token_file,
                           "file with the token that clients must send"),
               bind_option(name + "-tls-cert", options->tls_cert, "server certificate (PEM); enables TLS"),

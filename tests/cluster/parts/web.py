@@ -187,6 +187,7 @@ class Web(unittest.TestCase):
             self.assertRegex(cluster.run("keys").stdout, r"page +30 ")
             self.assertRegex(cluster.run("keys list", "page", "--prefix", "k1", "--limit", 2).stdout, r"k10 .*\nk11 .*\n.*--after k11")
             self.assertIn("no keyed service", cluster.run("keys list", "typo").stderr)
+            self.assertIn("takes its options after its name", cluster.run("-o table keys list", "page").stderr)
             self.assertEqual(cluster.run("keys delete", "page", keys.pop()).stdout, "1 deleted\n")
             missing = fetch(cluster.http(1), "GET", "/pages/k29")
             self.assertEqual(missing.status, 404)
