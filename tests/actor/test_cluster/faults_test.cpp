@@ -126,7 +126,7 @@ TEST(faults, power_cuts_lose_unsynced_writes_but_no_acknowledged_ones) {
   test_cluster cluster{3, counter_application()};
   int total = total_of(cluster);
   int acknowledged = 0;
-  for (auto delay = 0us; delay < 3500us; delay += 500us) {
+  for (auto delay = 0us; delay < 3500us; delay += 100us) {
     const auto call = cluster.start(counter_on(cluster.node(1)), add{1});
     cluster.advance(delay);
     for (const auto node : cluster.nodes()) cluster.power_cut(node);
