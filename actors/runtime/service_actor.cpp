@@ -90,6 +90,15 @@ std::int64_t service_actor::depth() const noexcept {
   return result;
 }
 
+namespace {
+
+bool is_from_kill_now(const caf::mailbox_element& element) {
+  return element.mid.is_urgent_message() && element.content().match_elements<caf::exit_msg>() &&
+         element.content().get_as<caf::exit_msg>(0).reason == caf::exit_reason::kill;
+}
+
+}  // namespace
+
 [[gnu::hot]] caf::invoke_message_result service_actor::handle(caf::mailbox_element& element, bool counts,
                                                               bool& well) {
   const element_in_hand in_hand{element, keeps_poison_.load(std::memory_order_relaxed)};
@@ -112,10 +121,17 @@ std::int64_t service_actor::depth() const noexcept {
   const bool may_be_traced =
       element.mid.is_request() && request_tracing::has_begun && !getf(is_system_actor_flag);
   const traced_turn traced{*this, may_be_traced ? errand_of(element.sender, element.mid) : nullptr};
+  const bool is_kill = is_from_kill_now(element);
   try {
     const auto result = takes(element)              ? caf::invoke_message_result::consumed
                         : element.mid.is_response() ? hear(element)
                                                     : mailbox_actor::consume(element);
+    // CAF keeps an actor alive for requests that it sends after quit(), and ignores a kill meanwhile. An
+    // actor that retries them would never exit.
+    if (getf(is_shutting_down_flag) && (is_kill || getf(is_system_actor_flag))) {
+      awaited_responses_.clear();
+      multiplexed_responses_.clear();
+    }
     well = result != caf::invoke_message_result::skipped;
     if (!well) handled.counts = false;  // it waits on
     if (auto* receipt = well ? in_hand.receipt() : nullptr)

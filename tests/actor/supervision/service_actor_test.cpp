@@ -5,6 +5,8 @@
 
 #include <gmock/gmock.h>
 
+#include "bulwark/actors/relay.hpp"
+#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/testkit/deterministic_system.hpp"
 #include "bulwark/testkit/reply.hpp"
 #include "workers.hpp"
@@ -68,6 +70,27 @@ TEST_F(service_actor_test, counts_what_it_leaves_for_later_as_waiting) {
   world.drain();
   EXPECT_EQ(gauge_of(patient)->depth(), 1);
   kill_now(patient);
+}
+
+template <class Actor>
+caf::behavior ask_after_quitting(Actor* self, const caf::actor& receiver) {
+  return {[self, receiver](int) {
+    self->quit();
+    self->request(receiver, std::chrono::seconds{60}, true).then([] {}, [](const caf::error&) {});
+  }};
+}
+
+TEST_F(service_actor_test, a_request_after_quit_delays_neither_a_kill_nor_the_exit_of_a_system_actor) {
+  const auto silent = make_relay(world.system(), [](const letter&) {});
+  const auto ordinary = world.system().spawn(ask_after_quitting<service_actor>, silent);
+  const auto internal = world.system().spawn(ask_after_quitting<system_actor>, silent);
+  caf::anon_send(ordinary, 1);
+  caf::anon_send(internal, 1);
+  world.drain();
+  EXPECT_TRUE(internal->getf(caf::abstract_actor::is_terminated_flag));
+  kill_now(ordinary);
+  world.drain();
+  EXPECT_TRUE(ordinary->getf(caf::abstract_actor::is_terminated_flag));
 }
 
 TEST(describe_exit, tells_the_ways_to_end_apart) {
