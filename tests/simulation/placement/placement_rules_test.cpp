@@ -16,21 +16,21 @@ constexpr node_id first{1}, second{2}, source{3}, target{4};
 class placement_rules : public testing::Test {
  protected:
   void SetUp() override {
-    ASSERT_TRUE(map_.apply(create_partitions{{{first, second, source}}}));
+    ASSERT_TRUE(map.apply(create_partitions{{{first, second, source}}}));
     for (const auto node : {first, second, source}) register_on(node);
-    ASSERT_TRUE(map_.apply(start_move{map_.version, 0, source, target}));
+    ASSERT_TRUE(map.apply(start_move{map.version, 0, source, target}));
   }
 
-  const partition& entry() const { return map_.partitions[0]; }
+  const partition& entry() const { return map.partitions[0]; }
 
   replica_record register_on(node_id node) {
-    auto stored = new_record(*entry().find(node), disk_id{++last_disk_});
-    EXPECT_TRUE(map_.apply(register_replica{0, stored.assigned}));
+    auto stored = new_record(*entry().find(node), disk_id{++last_disk});
+    EXPECT_TRUE(map.apply(register_replica{0, stored.assigned}));
     return stored;
   }
 
   bool report_learner() {
-    return map_.apply(report_configuration{0, {slot{10}, {first, second, source}, {target}}});
+    return map.apply(report_configuration{0, {slot{10}, {first, second, source}, {target}}});
   }
 
   static leader_state leader_with_learner(slot applied) {
@@ -40,8 +40,8 @@ class placement_rules : public testing::Test {
             applied};
   }
 
-  partition_map map_;
-  std::uint64_t last_disk_ = 0;
+  partition_map map;
+  std::uint64_t last_disk = 0;
 };
 
 TEST_F(placement_rules, a_configuration_is_reported_only_after_its_voters_have_chosen_a_slot) {
@@ -65,9 +65,9 @@ TEST_F(placement_rules, a_learner_is_promoted_only_after_it_has_registered) {
 TEST_F(placement_rules, a_cancelled_move_can_still_complete) {
   const auto stored = register_on(target);
   report_learner();
-  ASSERT_TRUE(map_.apply(cancel_move{map_.version, 0}));
-  EXPECT_NE(next_node_step(map_, 0, target, stored), node_step::erase);
-  ASSERT_TRUE(map_.apply(report_configuration{0, {slot{20}, {first, second, target}}}));
+  ASSERT_TRUE(map.apply(cancel_move{map.version, 0}));
+  EXPECT_NE(next_node_step(map, 0, target, stored), node_step::erase);
+  ASSERT_TRUE(map.apply(report_configuration{0, {slot{20}, {first, second, target}}}));
   EXPECT_TRUE(entry().find(target));
   EXPECT_FALSE(entry().find(source));
   EXPECT_FALSE(report_learner());
@@ -75,22 +75,22 @@ TEST_F(placement_rules, a_cancelled_move_can_still_complete) {
 
 TEST_F(placement_rules, a_new_assignment_needs_a_new_replica) {
   const auto old_record = register_on(target);
-  ASSERT_TRUE(map_.apply(cancel_move{map_.version, 0}));
-  const auto old_map = map_;
-  ASSERT_TRUE(map_.apply(start_move{map_.version, 0, source, target}));
-  EXPECT_FALSE(map_.apply(register_replica{0, old_record.assigned}));
-  EXPECT_EQ(next_node_step(map_, 0, target, old_record), node_step::erase);
+  ASSERT_TRUE(map.apply(cancel_move{map.version, 0}));
+  const auto old_map = map;
+  ASSERT_TRUE(map.apply(start_move{map.version, 0, source, target}));
+  EXPECT_FALSE(map.apply(register_replica{0, old_record.assigned}));
+  EXPECT_EQ(next_node_step(map, 0, target, old_record), node_step::erase);
   EXPECT_EQ(next_node_step(old_map, 0, target, register_on(target)), node_step::none);
 }
 
 TEST_F(placement_rules, outdated_and_invalid_commands_change_nothing) {
-  const auto version = map_.version;
-  EXPECT_FALSE(map_.apply(cancel_move{version - 1, 0}));
-  EXPECT_FALSE(map_.apply(cancel_move{version, 1}));
-  EXPECT_FALSE(map_.apply(start_move{version, 0, second, node_id{5}}));
-  EXPECT_FALSE(map_.apply(prefer_leader{version, 0, target}));
-  EXPECT_FALSE(map_.apply(create_partitions{{{first, second, target}}}));
-  EXPECT_EQ(map_.version, version);
+  const auto version = map.version;
+  EXPECT_FALSE(map.apply(cancel_move{version - 1, 0}));
+  EXPECT_FALSE(map.apply(cancel_move{version, 1}));
+  EXPECT_FALSE(map.apply(start_move{version, 0, second, node_id{5}}));
+  EXPECT_FALSE(map.apply(prefer_leader{version, 0, target}));
+  EXPECT_FALSE(map.apply(create_partitions{{{first, second, target}}}));
+  EXPECT_EQ(map.version, version);
   EXPECT_FALSE(partition_map{}.apply(create_partitions{{{first, first, second}}}));
 }
 
