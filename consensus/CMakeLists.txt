@@ -84,6 +84,7 @@ bulwark_library(consensus
   SOURCES
     groups/group_exchange.cpp
     groups/group_host.cpp
+    groups/group_table.cpp
     log/disk_watch.cpp
     log/log_store_actor.cpp
     log/snapshots/snapshot_manager.cpp

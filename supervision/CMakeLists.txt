@@ -51,6 +51,7 @@ bulwark_library(supervision
     services/retry_queue.cpp
     services/services.cpp
     services/services_actor.cpp
+    services/node_endpoints.cpp
     services/services_gates.cpp
     services/services_loads.cpp
     services/services_orphans.cpp

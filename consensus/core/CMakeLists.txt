@@ -20,6 +20,7 @@ bulwark_library(consensus_core
     include/bulwark/consensus/core/snapshot_stream.hpp
     include/bulwark/consensus/core/state_machine.hpp
     include/bulwark/consensus/core/state_machine_decorator.hpp
+    include/bulwark/consensus/core/state_unavailable.hpp
     include/bulwark/consensus/core/state_pieces.hpp
     include/bulwark/consensus/core/wire.hpp
   SOURCES

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Durable jobs, keyed services, transactions and workflows, which are clients of replicated<T>.
 bulwark_library(durable
-  UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/"
+  UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/"
   DEPENDS bulwark::consensus
-  PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix>
+  PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> bulwark::placement spdlog::spdlog
   PCH <caf/all.hpp>
   HEADERS
     include/bulwark/consensus/ask_once.hpp
@@ -12,6 +12,7 @@ bulwark_library(durable
     include/bulwark/consensus/key_control.hpp
     include/bulwark/consensus/keyed_actor.hpp
     include/bulwark/consensus/keyed_service.hpp
+    include/bulwark/consensus/migration_messages.hpp
     include/bulwark/consensus/node_context.hpp
     include/bulwark/consensus/node_in_memory.hpp
     include/bulwark/consensus/node_ties.hpp
@@ -28,6 +29,19 @@ bulwark_library(durable
     include/bulwark/consensus/workflow_task.hpp
   SOURCES
     node_in_memory.cpp
+    node_partitions.cpp
+    backup/backup_run.cpp
+    backup/backup_service.cpp
+    backup/partitioned_backup.cpp
+    migration/query_router.cpp
+    migration/table_mover.cpp
+    partitions/local_replicas.cpp
+    partitions/map_planning.cpp
+    partitions/overview.cpp
+    partitions/partition_context.cpp
+    partitions/partition_directory.cpp
+    partitions/partition_manager.cpp
+    partitions/replica_file.cpp
     lease/holder_identity.cpp
     lease/large_states.cpp
     lease/lease_holder.cpp
@@ -43,12 +57,14 @@ bulwark_library(durable
     keyed/key_duties.cpp
     keyed/key_host.cpp
     keyed/key_outbox.cpp
+    keyed/key_routing.cpp
     keyed/key_status.cpp
     keyed/key_transactions.cpp
     keyed/key_turns.cpp
     keyed/keyed_service.cpp
     keyed/lease_watchdog.cpp
     keyed/outbox.cpp
+    keyed/partition_hosts.cpp
     keyed/request_lookups.cpp
     keyed/state_versions.cpp
     keyed/key_scan.cpp

@@ -6,6 +6,7 @@
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/core/codec.hpp"
 #include "bulwark/supervision/core/failure_detector.hpp"
@@ -86,7 +87,10 @@ class group_exchange final : public actor_base {
             [this](get_group_exchange_report) { return report(); }};
   }
 
-  void on_exit() override { options_.links.clear(); }
+  void on_exit() override {
+    options_.links.clear();
+    options_.changing_peers.reset();
+  }
 
  private:
   struct peer_state {
@@ -101,9 +105,18 @@ class group_exchange final : public actor_base {
     bool asked = false;
   };
 
+  void learn_of(node_id peer) {
+    if (!options_.changing_peers || peers_.contains(peer)) return;
+    if (auto link = options_.changing_peers->link_to(number(peer))) {
+      options_.links.emplace(peer, std::move(link));
+      peers_.emplace(peer, peer_state{});
+    }
+  }
+
   // -- out
 
   void send_out(group_packet& out) {
+    learn_of(out.peer);
     const auto peer = peers_.find(out.peer);
     if (peer == peers_.end()) return;
     ++report_.frames_sent;
@@ -126,13 +139,13 @@ class group_exchange final : public actor_base {
     state.sent = true;
     ++report_.packets_sent;
     send(options_.links.at(peer),
-         peer_packet{number(peer), consensus_channel, std::exchange(state.gathered, {})});
+         peer_packet{number(peer), options_.channel, std::exchange(state.gathered, {})});
   }
 
   // -- in
 
   void take_in(peer_packet& in) {
-    if (in.channel != consensus_channel) return;
+    if (in.channel != options_.channel) return;
     ++report_.packets_received;
     if (options_.pulses) {
       pulses_.heard(in.peer, evidence::other, clock().now(), verdicts_);
@@ -152,6 +165,7 @@ class group_exchange final : public actor_base {
     if (!replica) {
       handed_.erase(group);
       ++report_.dropped_unknown;
+      if (options_.changing_peers) return;
       return complain("frames for group " + std::to_string(number(group)) +
                       ", which this node does not host");
     }
@@ -193,6 +207,7 @@ class group_exchange final : public actor_base {
   // -- what all groups are told
 
   void take_in(const peer_link_state& link) {
+    learn_of(node_id{link.peer});
     const auto peer = peers_.find(node_id{link.peer});
     if (peer == peers_.end()) return;
     peer->second.down = !link.up;

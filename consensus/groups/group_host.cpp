@@ -13,6 +13,7 @@
 #include "bulwark/consensus/group_exchange.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/supervision/messages.hpp"
+#include "groups/group_table.hpp"
 #include "log/random_not_zero.hpp"
 #include "node/member_children.hpp"
 #include "node/node_assembly.hpp"
@@ -26,64 +27,6 @@ namespace {
 
 /// What a group waits for before it is forgotten: the end of its replica.
 constexpr auto group_stop_patience = 10s;
-
-/// A replica that restarts, or recovers a long log. Few, as there may be many groups.
-constexpr std::size_t group_mail_max = 8192;
-
-}  // namespace
-
-/// The groups of a host, by their names; what the supervisor of all groups starts with. Thread-safe.
-class group_table {
- public:
-  /// Throws std::invalid_argument if either is in use.
-  void add(const std::string& name, group_id id, child group) {
-    std::lock_guard guard{mutex_};
-    for (const auto& [other, entry] : groups_) {
-      if (other == name) throw std::invalid_argument{"there is a group \"" + name + "\" here already"};
-      if (entry.id == id)
-        throw std::invalid_argument{"group \"" + name + "\" has the same number as group \"" + other +
-                                    "\", " + std::to_string(number(id)) +
-                                    "; expected another name, or an explicit id"};
-    }
-    groups_.emplace(name, hosted{id, std::move(group)});
-  }
-  void remove(const std::string& name) {
-    std::lock_guard guard{mutex_};
-    groups_.erase(name);
-  }
-  [[nodiscard]] std::vector<child> children() const {
-    std::lock_guard guard{mutex_};
-    std::vector<child> all;
-    all.reserve(groups_.size());
-    for (const auto& [name, entry] : groups_) all.push_back(entry.group);
-    return all;
-  }
-
- private:
-  struct hosted {
-    group_id id;
-    child group;
-  };
-  mutable std::mutex mutex_;
-  std::map<std::string, hosted> groups_;
-};
-
-namespace {
-
-/// A supervisor that starts with the groups of the table, whenever it starts.
-child groups_child(const caf::actor& ref, std::shared_ptr<const group_table> table) {
-  auto made = supervisor_child(member_tree("groups", restart_strategy::one_for_one));
-  made.ref = ref;
-  made.gone = [table](bool for_good) {
-    for (const auto& one : table->children()) one.gone(for_good);
-  };
-  made.start = [table = std::move(table)](caf::actor_system& system, const caf::actor& supervisor) {
-    auto below = member_tree("groups", restart_strategy::one_for_one, table->children());
-    below.parent = supervisor;
-    return spawn_supervisor(system, std::move(below));
-  };
-  return made;
-}
 
 }  // namespace
 
@@ -128,7 +71,7 @@ struct group_host::impl {
       };
     return supervisor_child(
         member_tree("consensus", restart_strategy::rest_for_one,
-                    {log_child(node.log(), std::move(open)), groups_child(groups, table)}));
+                    {log_child(node.log(), std::move(open)), groups_child("groups", groups, table)}));
   }
 
   [[nodiscard]] replica_options core_of(group_id id) const {

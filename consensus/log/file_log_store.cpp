@@ -117,9 +117,24 @@ class file_log_store::impl {
   }
 
   slot kept(group_id group) { return index_[group].kept(); }
+
+  void erase(group_id group) {
+    try {
+      remove_group(group);
+    } catch (const std::system_error& error) {
+      throw to_log_failure(error, options_.directory);
+    }
+  }
   [[nodiscard]] std::string directory() const { return options_.directory.string(); }
 
  private:
+  /// A log that begins behind a missing snapshot counts as damaged, so the beginning is removed first.
+  void remove_group(group_id group) {
+    index_.erase(group);
+    if (beginning_.kept.erase(group) > 0) save_beginning(files_, options_.directory, beginning_);
+    snapshots_.keep(group, 0);
+  }
+
   void publish(snapshot_writer& written) {
     try {
       written.publish();
@@ -219,6 +234,8 @@ class file_log_store::impl {
     auto log = load_log(files_, options_, beginning_);
     index_ = std::move(log.index);
     for (const auto group : snapshots_.groups()) index_.try_emplace(group);
+    for (auto entry = index_.begin(); options_.is_erased && entry != index_.end();)
+      if (const auto group = entry++->first; options_.is_erased(group)) remove_group(group);
     if (log.tail)
       tail_.resume(log.tail->header, log.tail->contents, log.next);
     else
@@ -285,6 +302,8 @@ snapshot_part file_log_store::read_snapshot(group_id group, slot at, std::uint64
                                             std::size_t bytes_max) {
   return impl_->read_snapshot(group, at, offset, bytes_max);
 }
+void file_log_store::erase(group_id group) { impl_->erase(group); }
+
 slot file_log_store::kept(group_id group) { return impl_->kept(group); }
 std::string file_log_store::directory() const { return impl_->directory(); }
 

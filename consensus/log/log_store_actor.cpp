@@ -117,6 +117,7 @@ class log_store_actor final : public actor_base {
         [this](const log_recover& what) { return recover(what); },
         [this](const log_read& what) { return read(what); },
         [this](write_now) { write(); },
+        [this](log_erase request) { erase(request.group); },
         [this](log_write_snapshot& what) { return snapshots_.write(what); },
         [this](const log_finish_snapshot& what) { return snapshots_.finish(what); },
         [this](const log_discard_snapshot& what) { snapshots_.discard(what); },
@@ -206,9 +207,7 @@ class log_store_actor final : public actor_base {
     if (who) send(caf::actor_cast<caf::actor>(who), log_writable{writable});
   }
 
-  caf::result<log_recovered> recover(const log_recover& what) {
-    const auto group = what.group;
-    store_->set_writer(group, what.incarnation);
+  void drop_pending_work(group_id group) {
     const auto stale =
         std::stable_partition(waiting_.begin(), waiting_.end(), [&](const waiting_append& append) {
           return append.records.empty() || append.records.front().group != group;
@@ -216,6 +215,21 @@ class log_store_actor final : public actor_base {
     for (auto append = stale; append != waiting_.end(); ++append) append->promise.deliver(replaced_replica());
     waiting_.erase(stale, waiting_.end());
     snapshots_.forget(group);
+  }
+
+  /// On a full disk, the group's snapshots stay until the log is opened again.
+  void erase(group_id group) {
+    drop_pending_work(group);
+    try {
+      store_->erase(group);
+    } catch (const log_failure& failure) {
+      if (!may_pass(failure.code())) quit(to_error(failure));
+    }
+  }
+
+  caf::result<log_recovered> recover(const log_recover& what) {
+    store_->set_writer(what.group, what.incarnation);
+    drop_pending_work(what.group);
     auto promise = make_response_promise<log_recovered>();
     recovering_.push_back({what, promise});
     if (recovering_.size() == 1) recover_all();

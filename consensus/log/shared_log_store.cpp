@@ -91,6 +91,12 @@ snapshot_part shared_log_store::read_snapshot(group_id group, slot at, std::uint
 
 std::string shared_log_store::directory() const { return directory_; }
 
+void shared_log_store::erase(group_id group) {
+  const std::lock_guard lock{mutex_};
+  writers_.erase(group);
+  store_->erase(group);
+}
+
 slot shared_log_store::kept(group_id group) {
   const std::lock_guard lock{mutex_};
   return store_->kept(group);

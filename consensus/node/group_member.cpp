@@ -107,15 +107,20 @@ child links_branch(const caf::actor& connector, connector_options dialling,
   return supervisor_child(std::move(branch));
 }
 
-std::vector<child> replica_children(const caf::actor& log, const caf::actor& replica,
-                                    std::filesystem::path log_directory, const std::string& cluster,
-                                    replica_actor_options settings) {
-  file_log_options files{
-      .directory = std::move(log_directory), .cluster = cluster, .node = settings.core.self};
+file_log_options log_options_of_node(std::filesystem::path directory, const std::string& cluster,
+                                     node_id self) {
+  file_log_options files{.directory = std::move(directory), .cluster = cluster, .node = self};
   if (is_simulated()) {
     files.segment_bytes = simulated_segment_bytes;
     files.background = false;
   }
+  return files;
+}
+
+std::vector<child> replica_children(const caf::actor& log, const caf::actor& replica,
+                                    std::filesystem::path log_directory, const std::string& cluster,
+                                    replica_actor_options settings) {
+  const auto files = log_options_of_node(std::move(log_directory), cluster, settings.core.self);
   settings.log = log;
   if (!settings.disk) settings.disk = disk_identity_store::open(files.directory);
   return {log_child(log, [files] { return std::make_unique<file_log_store>(files); }),

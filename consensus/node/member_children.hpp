@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 
+#include "bulwark/consensus/file_log_store.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/consensus/log_store.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
@@ -15,6 +16,12 @@
 
 /// What the tree of a member is made of, whether it has one group or many.
 namespace bulwark::consensus {
+
+/// See the parameter `backlog_bytes_max` of named_machines.
+inline constexpr std::uint64_t unclaimed_backlog_bytes_max = 512u << 20;
+
+[[nodiscard]] file_log_options log_options_of_node(std::filesystem::path directory,
+                                                   const std::string& cluster, node_id self);
 
 [[nodiscard]] child log_child(const caf::actor& ref, std::function<std::unique_ptr<log_store>()> open);
 

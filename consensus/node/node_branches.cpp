@@ -36,7 +36,6 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::size_t state_name_bytes_max = 255;
-constexpr std::uint64_t unclaimed_backlog_bytes_max = 512u << 20;
 
 void require_names(const std::vector<replicated_state>& states) {
   for (std::size_t i = 0; i < states.size(); ++i) {
@@ -112,6 +111,8 @@ struct node_branches::impl {
     auto settings = options.services;
     settings.self = options.self.node;
     settings.everywhere = states;
+    if (options.route_state)
+      for (auto& [name, proxy] : settings.everywhere) proxy = options.route_state(name, proxy);
     settings.group.speaker = speaker;
     settings.group.latest = [shown = board] { return shown->latest(); };
     settings.group.life = [shown = board, node = options.self.node] {
@@ -123,7 +124,7 @@ struct node_branches::impl {
   }
 
   std::array<caf::actor, link_channels> subscribers() const {
-    return {replica, heartbeats, membership, options.lookout};
+    return {replica, heartbeats, membership, options.lookout, options.partition_exchange};
   }
 
   child links_part() const { return base.links_child(subscribers(), names->envoy()); }
@@ -318,6 +319,8 @@ const std::shared_ptr<own_status>& node_branches::status() const { return impl_-
 const caf::actor& node_branches::replica() const { return impl_->replica; }
 const caf::actor& node_branches::heartbeats() const { return impl_->heartbeats; }
 const caf::actor& node_branches::speaker() const { return impl_->speaker; }
+
+const std::shared_ptr<disk_identity_store>& node_branches::disk() const { return impl_->base.disk(); }
 
 node_life node_branches::life() const { return impl_->life(); }
 bool node_branches::has_handed_over() const { return impl_->has_given_up(placement::child_name({})); }

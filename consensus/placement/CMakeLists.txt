@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# This library is internal and is not installed; see README.md in this folder.
-add_library(bulwark_placement STATIC EXCLUDE_FROM_ALL balancing.cpp partition_map.cpp planner.cpp replica_steps.cpp)
-target_include_directories(bulwark_placement PUBLIC ..)
-target_link_libraries(bulwark_placement PUBLIC bulwark::consensus_core)
+# The pure rules for spreading partitions over nodes. Its headers are private.
+bulwark_library(placement COLD
+  DEPENDS bulwark::consensus_core
+  SOURCES balancing.cpp census.cpp control_machine.cpp partition_map.cpp placement_codec.cpp planner.cpp replica_steps.cpp)
+target_include_directories(bulwark_placement PUBLIC "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/consensus>")

@@ -14,7 +14,8 @@ namespace {
 
 class planner {
  public:
-  planner(const partition_map& map, const cluster_view& nodes) : map_{map}, nodes_{nodes} {
+  planner(const partition_map& map, const cluster_view& nodes, const std::set<std::uint32_t>& leaderless = {})
+      : map_{map}, nodes_{nodes} {
     for (const auto& [id, node] : nodes) {
       if (node.condition != node_condition::up) continue;
       stored_.try_emplace(id);
@@ -23,7 +24,7 @@ class planner {
     }
     for (std::uint32_t index = 0; index < map.partitions.size(); ++index) {
       count(index, map.partitions[index]);
-      if (has_majority(map.partitions[index])) available_.push_back(index);
+      if (has_majority(map.partitions[index]) && !leaderless.contains(index)) available_.push_back(index);
     }
   }
 
@@ -32,7 +33,7 @@ class planner {
     for (std::uint32_t index = 0; index < map_.partitions.size(); ++index) {
       const auto& entry = map_.partitions[index];
       if (!entry.active_move()) continue;
-      if (can_complete(entry, *entry.active_move())) return std::nullopt;
+      if (can_complete(index, *entry.active_move())) return std::nullopt;
       return cancel_move{map_.version, index};
     }
     if (const auto move = next_move())
@@ -84,8 +85,12 @@ class planner {
     return !entry.is_founded() || 2 * running > std::ssize(entry.reported.voters);
   }
 
-  [[nodiscard]] bool can_complete(const partition& entry, const replica_move& move) const {
-    return is_up(move.target) && has_majority(entry);
+  [[nodiscard]] bool is_available(std::uint32_t index) const {
+    return std::ranges::binary_search(available_, index);
+  }
+
+  [[nodiscard]] bool can_complete(std::uint32_t index, const replica_move& move) const {
+    return is_up(move.target) && is_available(index);
   }
 
   /// Ranks a voter as a leader; lower is better. The source of a move has to give up the leadership, even if
@@ -191,7 +196,7 @@ class planner {
     if (const auto move = spread_over_zones()) return move;
     return next_handover(stored_, [this](const handover& candidate) {
       const auto& entry = map_.partitions[candidate.partition];
-      return !entry.find(candidate.target) && is_healthy(entry) &&
+      return !entry.find(candidate.target) && is_healthy(entry) && is_available(candidate.partition) &&
              zone_gain(entry, candidate.source, nodes_.at(candidate.target).zone) >= 0;
     });
   }
@@ -217,8 +222,9 @@ std::optional<create_partitions> plan_partitions(const cluster_view& nodes, std:
   return command;
 }
 
-std::optional<map_command> plan_next(const partition_map& map, const cluster_view& nodes) {
-  return planner{map, nodes}.next();
+std::optional<map_command> plan_next(const partition_map& map, const cluster_view& nodes,
+                                     const std::set<std::uint32_t>& leaderless) {
+  return planner{map, nodes, leaderless}.next();
 }
 
 }  // namespace bulwark::consensus::placement

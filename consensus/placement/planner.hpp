@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "partition_map.hpp"
@@ -37,6 +38,8 @@ using cluster_view = std::map<node_id, node_info>;
 /// nodes, empties retiring nodes, spreads replicas over zones, and evens out the numbers of replicas and of
 /// leaders. At most one move is active at a time. A partition without a majority is left alone and delays no
 /// other.
-[[nodiscard]] std::optional<map_command> plan_next(const partition_map& map, const cluster_view& nodes);
+/// The same applies to one that is `leaderless` although its nodes are up.
+[[nodiscard]] std::optional<map_command> plan_next(const partition_map& map, const cluster_view& nodes,
+                                                   const std::set<std::uint32_t>& leaderless = {});
 
 }  // namespace bulwark::consensus::placement

@@ -29,4 +29,14 @@ inline void log_change(node_id self, const configured& change) {
                to_string(change.group.at));
 }
 
+/// A node has many partitions, so they log only results, and no attempts.
+template <class Change>
+void log_named_change(const std::string& group, const Change& change) {
+  if constexpr (std::is_same_v<Change, leader_changed>) {
+    if (change.leader != ballot{}) spdlog::info("{}: the leader is {}", group, to_string(change.leader.node));
+  } else if constexpr (std::is_same_v<Change, configured>) {
+    spdlog::info("{}: the members are {}", group, to_string(change.group));
+  }
+}
+
 }  // namespace bulwark::consensus

@@ -51,8 +51,9 @@ class replica_actor final : public actor_base {
   replica_actor(caf::actor_config& config, replica_actor_options options)
       : actor_base{config, options.prompt},
         options_{std::move(options)},
-        inbox_{options_.core.group, options_.core.self},
-        outbox_{options_.core.group, options_.packet_bytes, options_.spare_pause},
+        inbox_{options_.wire_group.value_or(options_.core.group), options_.core.self},
+        outbox_{options_.wire_group.value_or(options_.core.group), options_.packet_bytes,
+                options_.spare_pause},
         machine_{*this,
                  queue_,
                  options_,
@@ -82,6 +83,7 @@ class replica_actor final : public actor_base {
     options_.links.clear();
     options_.book.reset();
     options_.exchange = nullptr;
+    options_.observe = nullptr;
   }
 
  private:
@@ -89,7 +91,7 @@ class replica_actor final : public actor_base {
 
   void start(log_recovered& log) {
     if (options_.prompt) quick_log_ = std::move(log.store);
-    if (options_.disk) options_.core.disk = options_.disk->now();
+    if (options_.disk) read_disk();
     core_.emplace(options_.core, std::move(log.state), now());
     refuse_unknown_messages();
     become([this](submit& what) { return take(what); }, [this](submit_several& what) { return take(what); },
@@ -105,6 +107,8 @@ class replica_actor final : public actor_base {
            [this](get_replica_status) { return report_of(*core_, options_.core.self, writable_); },
            [this](transfer_leadership what) { return take(what); },
            [this](change_group& what) { return take(what); },
+           [this](conditional_group_change& request) { return take(request); },
+           [this](renew_snapshots) { core_->renew_snapshots(); },
            [this](const get_state& what) { return take(what); });
     step(tick{});
     if (options_.on_ready) options_.on_ready();
@@ -150,6 +154,11 @@ class replica_actor final : public actor_base {
     return promise;
   }
 
+  caf::result<group_change_result> take(conditional_group_change& request) {
+    if (core_->group().at == request.base) return take(request.change);
+    return group_change_result{static_cast<std::uint8_t>(change_outcome::busy)};
+  }
+
   caf::result<replica_state> take(const get_state& what) {
     auto promise = make_response_promise<replica_state>();
     machine_.request_state(what, core_->status().applied, promise);
@@ -174,10 +183,16 @@ class replica_actor final : public actor_base {
     });
   }
 
+  void read_disk() {
+    options_.core.disk = options_.disk->now();
+    node_disk_ = options_.core.disk.id;
+    if (options_.derive_disk) options_.core.disk = options_.derive_disk(node_disk_);
+  }
+
   void step(event what) {
     // The guard of the links renumbers an outdated disk before it lets a packet pass.
-    if (options_.disk && options_.disk->id() != options_.core.disk.id) {
-      options_.core.disk = options_.disk->now();
+    if (options_.disk && options_.disk->id() != node_disk_) {
+      read_disk();
       core_->step(disk_renumbered{options_.core.disk.id}, now(), effects_);
     }
     core_->step(std::move(what), now(), effects_);
@@ -224,16 +239,25 @@ class replica_actor final : public actor_base {
             [this](caf::error& why) { log_lost(std::move(why)); });
   }
 
-  void perform(leader_changed& what) { log_change(options_.core.self, what); }
-  void perform(configured& what) { log_change(options_.core.self, what); }
+  template <class Change>
+  void report(const Change& change) {
+    if (options_.name.empty())
+      log_change(options_.core.self, change);
+    else
+      log_named_change(options_.name, change);
+    if (options_.observe) options_.observe(*core_);
+  }
+
+  void perform(leader_changed& what) { report(what); }
+  void perform(configured& what) { report(what); }
 
   void perform(transferred& what) {
-    log_change(options_.core.self, what);
+    report(what);
     open_.finish(what);
   }
 
   void perform(members_changed& what) {
-    log_change(options_.core.self, what);
+    report(what);
     open_.finish(what);
   }
 
@@ -328,12 +352,14 @@ class replica_actor final : public actor_base {
     const auto append = persists_.started();
     if (append && now() - *append >= options_.stall_after) set_writable(false);
     step(tick{});
-    if (options_.disk) vote_warning_.update(core_->status(), now());
+    if (options_.disk && !options_.derive_disk) vote_warning_.update(core_->status(), now());
+    if (options_.observe) options_.observe(*core_);
   }
 
   replica_actor_options options_;
   std::optional<replica> core_;  ///< none until the log is recovered
 
+  disk_id node_disk_{};
   open_requests open_;
   std::vector<client_request> arrived_;  ///< in this turn
 

@@ -54,6 +54,8 @@ caf::error error_of(machine_answer result, std::string_view text) {
     case machine_answer::stale_session: return caf::make_error(replicated_error::stale_session);
     case machine_answer::no_session: return caf::make_error(replicated_error::no_session);
     case machine_answer::not_kept: return caf::make_error(replicated_error::not_kept);
+    case machine_answer::unavailable: return caf::make_error(replicated_error::not_done, std::string{text});
+    case machine_answer::paused:
     case machine_answer::other_form:
     case machine_answer::not_understood: break;
   }
@@ -216,7 +218,7 @@ void replicated_front::send_to_replica(std::uint64_t number, std::string payload
 
 void replicated_front::handle_reply(std::uint64_t number, std::string_view reply, at_most staleness) {
   auto [status, rest] = split_reply(reply);
-  if (status == machine_answer::other_form) return defer(number);
+  if (status == machine_answer::other_form || status == machine_answer::paused) return defer(number);
   std::string_view form;
   if (status == machine_answer::formed_reply) {
     wire_reader in{rest};

@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "bulwark/actors/spdlog.hpp"
+#include "bulwark/consensus/core/state_unavailable.hpp"
 #include "bulwark/consensus/core/wire.hpp"
 #include "replicated_envelope.hpp"
 
@@ -106,6 +107,8 @@ bytes replicated_machine_base::run_guarded(std::size_t kind, std::string_view bo
     return give_up(body);
   } catch (const std::bad_alloc&) {
     throw;  // another replica may have had the memory: this one must not go on with another state
+  } catch (const state_unavailable& reason) {
+    return say(machine_answer::unavailable, reason.what());
   } catch (const std::exception& refusal) {
     return say(machine_answer::refused, refusal.what());
   }
@@ -129,6 +132,8 @@ bytes replicated_machine_base::query(const bytes& question) const {
   try {
     if (ask(what->kind, what->body, as, reply) == outcome_of_run::done) return reply;
     return say(machine_answer::not_understood);
+  } catch (const state_unavailable& reason) {
+    return say(machine_answer::unavailable, reason.what());
   } catch (const std::exception& refusal) {
     return say(machine_answer::refused, refusal.what());
   }

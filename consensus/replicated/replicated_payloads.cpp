@@ -119,8 +119,8 @@ bool is_negotiation_message(const command_envelope& decoded) {
 
 std::pair<machine_answer, std::string_view> split_reply(std::string_view reply) {
   const auto status = machine_answer{static_cast<std::uint8_t>(reply.empty() ? 2 : reply[0])};
-  const bool is_known_status = status <= machine_answer::not_kept || status == machine_answer::other_form ||
-                               status == machine_answer::formed_reply;
+  const bool is_known_status = status <= machine_answer::not_kept ||
+                               (status >= machine_answer::other_form && status <= machine_answer::paused);
   if (reply.empty() || !is_known_status) return {machine_answer::not_understood, {}};
   return {status, reply.substr(1)};
 }

@@ -295,6 +295,7 @@ class services_actor final : public system_actor {
     for (const auto& [name, one] : state_->all_gates())
       if (one.owner.node == peer.peer) state_->shut_gate(name);
     state_->gates_left().lose(peer.peer);
+    state_->endpoints()->lose(peer.peer);
     state_->meet(peer.peer, peer.envoy);
     seek(finding::peer_met{peer.peer});
   }
@@ -303,15 +304,22 @@ class services_actor final : public system_actor {
     if (!state_->part_from(peer)) return;
     seek(finding::peer_lost{peer});
     state_->gates_left().lose(peer);
+    state_->endpoints()->lose(peer);
+  }
+
+  caf::actor fence_for(const wire::service_wanted& question) {
+    if (question.start == wire::endpoint_start) return state_->endpoints()->fence_of(question.name);
+    const auto what = state_->serving(question.name);
+    if (!what || what->start != question.start) return {};
+    auto fence = state_->exports().show(question.name, what->handle, life_, group_.get(), now());
+    if (fence) follow_end_of(fence);
+    return fence;
   }
 
   void answer(const wire::service_wanted& question) {
     const auto peer = state_->envoy_of(question.from);
-    const auto what = state_->serving(question.name);
-    if (!peer || !what || what->start != question.start) return;
-    const auto fence = state_->exports().show(question.name, what->handle, life_, group_.get(), now());
+    const auto fence = peer ? fence_for(question) : caf::actor{};
     if (!fence) return;
-    follow_end_of(fence);
     send(peer, wire::service_at{state_->options().self, life_.incarnation, question.name, question.start,
                                 fence, message_schemas_fingerprint(), true});
   }
@@ -320,6 +328,7 @@ class services_actor final : public system_actor {
     const auto peer = state_->envoy_of(found.node);
     // An actor of a third node would be of no use once that node, or the one in between, is lost.
     if (!peer || !found.service || found.service.node() != peer.node()) return;
+    if (found.start == wire::endpoint_start) return state_->endpoints()->add(found, state_->options().gate);
     answered_ = found.service;
     answered_accepts_traces_ = found.accepts_traces;
     answered_has_other_schemas_ = found.schemas != 0 && found.schemas != message_schemas_fingerprint();

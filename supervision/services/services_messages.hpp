@@ -11,6 +11,9 @@
 /// What the envoys of two nodes say to each other, over the connection of the link between them.
 namespace bulwark::wire {
 
+/// No service has this `start`. It marks the lookup of one of the node_endpoints.
+inline constexpr std::uint64_t endpoint_start = ~std::uint64_t{0};
+
 /// "Who serves this start of the service on your node?"
 struct service_wanted {
   std::uint32_t from = 0;  ///< node that asks, and gets the answer

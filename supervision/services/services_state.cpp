@@ -381,6 +381,7 @@ void services_state::close() {
   gates_left_.close();
   refused_.close();
   exports_.close();
+  endpoints_->close();
   for (const auto& [name, one] : references) bulwark::close(one.ref, reason);
   for (const auto& [name, router] : routers) caf::anon_send_exit(router, caf::exit_reason::user_shutdown);
   bulwark::close(envoy_, reason);

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/supervision/node_endpoints.hpp"
 #include "bulwark/supervision/services.hpp"
 #include "export_table.hpp"
 #include "local_refs.hpp"
@@ -27,6 +28,7 @@ class services_state {
 
   [[nodiscard]] const services_options& options() const noexcept { return options_; }
   [[nodiscard]] const caf::actor& envoy() const noexcept { return envoy_; }
+  [[nodiscard]] const std::shared_ptr<node_endpoints>& endpoints() const noexcept { return endpoints_; }
   [[nodiscard]] caf::actor_system& system() const noexcept { return system_; }
 
   /// The group has moved on: the actor looks soon. Does not pile up.
@@ -175,6 +177,7 @@ class services_state {
   caf::actor_system& system_;
   const services_options options_;
   const caf::actor envoy_;
+  const std::shared_ptr<node_endpoints> endpoints_ = std::make_shared<node_endpoints>();
   export_table exports_;
   leaving_gates gates_left_;
   retry_queue refused_;

@@ -331,6 +331,8 @@ void replica::step(event what, instant now, std::vector<effect>& effects) {
   state_->step(std::move(what), now, effects);
 }
 
+void replica::renew_snapshots() { state_->snapshots.renew(); }
+
 instant replica::next_wakeup() const {
   return std::min({state_->ballots.next_wakeup(), state_->own_requests.next_deadline(),
                    state_->moving.next_deadline(), state_->changing.next_deadline(),

@@ -28,7 +28,7 @@ bool snapshot_giver::is_due() const {
   };
   const bool enough_bytes = has_passed(options_.snapshot_bytes, last_bytes_) ||
                             has_passed(options_.cheap_snapshot_bytes, cheap_ratio * last_bytes_);
-  return able_ && !saving_ && (enough_entries || enough_bytes);
+  return able_ && !saving_ && (enough_entries || enough_bytes || requested_ > 0);
 }
 
 void snapshot_giver::on_applied(slot at, const value& what) {
@@ -36,6 +36,7 @@ void snapshot_giver::on_applied(slot at, const value& what) {
   bytes_ += slot_bytes;
   for (const auto& one : what.commands) bytes_ += command_bytes + one.payload.size();
   if (!is_due()) return;
+  if (requested_ > 0) --requested_;
   saving_ = true;
   entries_ = 0;
   bytes_ = 0;

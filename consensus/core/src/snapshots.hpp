@@ -34,6 +34,7 @@ class snapshot_giver {
   /// The value was applied in the slot; the state is now right behind it.
   void on_applied(slot at, const value& what);
   void on_saved(const snapshot_saved& what);
+  void renew() { requested_ = 2; }
   /// Another member's snapshot became the state.
   void on_installed(slot at);
 
@@ -53,6 +54,7 @@ class snapshot_giver {
   std::size_t entries_ = 0;     ///< applied since the last snapshot
   std::size_t bytes_ = 0;       ///< what the log holds of them
   std::size_t last_bytes_ = 0;  ///< of the last snapshot: writing the state costs at most as much as the log
+  unsigned requested_ = 0;      ///< This many snapshots are due regardless of the size of the log.
   bool saving_ = false;
   bool able_ = true;            ///< the state machine can be saved
   std::vector<bool> fetching_;  ///< by member: a fetch for it is open

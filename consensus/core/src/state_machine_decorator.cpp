@@ -12,8 +12,9 @@ state_machine_decorator::state_machine_decorator(std::unique_ptr<state_machine> 
     : service_{std::move(service)}, mark_{mark}, saved_mark_{saved_mark} {}
 
 bytes state_machine_decorator::apply(const bytes& command) {
-  if (!command.starts_with(mark_)) return service_->apply(command);
-  return apply_own(std::string_view{command}.substr(mark_.size()));
+  if (command.starts_with(mark_)) return apply_own(std::string_view{command}.substr(mark_.size()));
+  if (auto reply = rejection()) return *std::move(reply);
+  return service_->apply(command);
 }
 
 bytes state_machine_decorator::query(const bytes& question) const {

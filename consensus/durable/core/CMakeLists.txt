@@ -15,6 +15,7 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/key_table.hpp
     include/bulwark/consensus/core/large_map.hpp
     include/bulwark/consensus/core/lease_table.hpp
+    include/bulwark/consensus/core/migration.hpp
     include/bulwark/consensus/core/outbox_sender.hpp
     include/bulwark/consensus/core/roll_call.hpp
     include/bulwark/consensus/core/schema_store.hpp
@@ -27,12 +28,16 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/workflow_record.hpp
   PRIVATE
     src/job_table.cpp
+    src/job_table_migration.cpp
     src/job_table_queries.cpp
     src/key_lock.cpp
     src/key_table.cpp
     src/key_table_extensions.cpp
+    src/key_table_migration.cpp
     src/key_table_reminders.cpp
     src/lease_table.cpp
+    src/merged_replies.cpp
+    src/migration.cpp
     src/outbox_sender.cpp
     src/key_table_scan.cpp
     src/topic_receiver.cpp

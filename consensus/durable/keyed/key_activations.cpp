@@ -245,7 +245,7 @@ void key_activations::tick() {
   }
   for (std::size_t stopped = 0; !idle_.empty(); ++stopped) {
     const bool has_timed_out = stopped < stops_max && now - idle_.front()->since >= kind_.options.idle;
-    if (!has_timed_out && active_actors_ <= kind_.options.awake_max) break;
+    if (!has_timed_out && active_actors_ <= awake_max_) break;
     stop(*idle_.front());
   }
 }
@@ -288,7 +288,7 @@ void key_activations::publish() {
   if (now >= outbox_problem_until_ || status_.usage.outbox_messages == 0) status_.outbox_problem.clear();
   status_.keeps_old_default = versions_.keeps_old_default();
   status_.awaits_version_2 = !kind_.needs_version_3 && !is_version_2_ && now >= version_2_expected_by_;
-  publish_status(kind_, status_);
+  publish_status(kind_, host_.id(), status_);
 }
 
 void key_activations::settle(view& reply) {
@@ -319,7 +319,7 @@ void key_activations::settle(view& reply) {
 }
 
 void key_activations::abandon() {
-  publish_status(kind_, {});
+  withdraw_status();
   const auto lost = caf::make_message(unknown_outcome_error("the key's host stopped before it could reply"));
   for (const auto& held : std::exchange(answers_, {})) held.request.answer(lost);
   for (auto& shard : shards_)

@@ -137,6 +137,12 @@ class key_activations {
   void fill(exchange& command);
   void settle(view& reply);
 
+  [[nodiscard]] const keyed_kind& kind() const { return kind_; }
+  /// Divides the node's limit on active actors among this many hosts.
+  void share_limits_with(std::uint32_t hosts) { awake_max_ = kind_.options.awake_max / hosts; }
+  /// Removes this host's table from the node's warnings and metrics.
+  void withdraw_status() const { publish_status(kind_, host_.id(), std::nullopt); }
+
   /// Kills all actors, and fails all pending requests.
   void abandon();
 
@@ -286,6 +292,7 @@ class key_activations {
   std::vector<key_activation*> saving_;
   std::vector<held_answer> answers_;  ///< These replies wait for the exchange in flight.
   std::size_t active_actors_ = 0;     ///< The number of actors that are not being stopped.
+  std::size_t awake_max_ = kind_.options.awake_max;
   std::uint64_t last_request_number_;
   std::uint64_t exchanges_sent_ = 0, exchanges_settled_ = 0;
   std::string isolated_key_;
@@ -298,10 +305,6 @@ class key_activations {
   bool is_full_ = false;
   bool are_requests_full_ = false;
 };
-
-/// Spawns the host, which routes each message to its key's node and holds the lease for this node's keys.
-[[nodiscard]] caf::actor spawn_key_host(caf::actor_system& system, node_context node, keyed_kind kind,
-                                        host_finder host_on);
 
 }  // namespace bulwark::consensus::keys
 

@@ -3,18 +3,39 @@
 
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/part_metrics.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/status_notes.hpp"
 
 namespace bulwark::consensus::keys {
 
-void publish_status(const keyed_kind& service, const key_status& status) {
+namespace {
+
+struct host_statuses {
+  std::mutex mutex;
+  std::map<std::string, std::map<caf::actor_id, key_status>> by_service;
+};
+
+void add_to(key_status& total, const key_status& status) {
+  for (const auto counter :
+       {&table_usage::key_bytes, &table_usage::request_bytes, &table_usage::dead_reminders,
+        &table_usage::prepared_keys, &table_usage::outbox_messages})
+    total.usage.*counter += status.usage.*counter;
+  if (status.usage.dead_reminders > 0) total.usage.first_dead_reminder = status.usage.first_dead_reminder;
+  if (!status.schema_problem.empty()) total.schema_problem = status.schema_problem;
+  if (!status.outbox_problem.empty()) total.outbox_problem = status.outbox_problem;
+  total.keeps_old_default |= status.keeps_old_default;
+  total.awaits_version_2 |= status.awaits_version_2;
+}
+
+/// The size limits apply to each table, so the warnings go by the `fullest`.
+void show_status(const keyed_kind& service, const key_status& status, const table_usage& fullest) {
   const auto& name = service.name;
   const auto& usage = status.usage;
   const auto subject = "the keyed service " + name;
-  set_status("key-capacity/" + name, capacity_warning("the keys of " + subject, usage.key_bytes,
+  set_status("key-capacity/" + name, capacity_warning("the keys of " + subject, fullest.key_bytes,
                                                       service.options.bytes_max, service.size_option));
   set_status("request-capacity/" + name,
-             capacity_warning("the idempotency keys of " + subject, usage.request_bytes,
+             capacity_warning("the idempotency keys of " + subject, fullest.request_bytes,
                               service.options.request_bytes_max, "keyed_options::request_bytes_max"));
   std::string dead_letters, changed_default, schema, old_release;
   if (usage.dead_reminders > 0)
@@ -51,6 +72,26 @@ void publish_status(const keyed_kind& service, const key_status& status) {
                       usage.prepared_keys),
                 gauge("bulwark_keyed_outbox_messages",
                       "Messages and jobs that are saved but not yet delivered.", usage.outbox_messages)});
+}
+
+}  // namespace
+
+void publish_status(const keyed_kind& service, caf::actor_id host, const std::optional<key_status>& status) {
+  auto& process = process_local<host_statuses>();
+  const std::lock_guard guard{process.mutex};
+  auto& hosts = process.by_service[service.name];
+  if (status)
+    hosts[host] = *status;
+  else
+    hosts.erase(host);
+  key_status total;
+  table_usage fullest;
+  for (const auto& [id, of_host] : hosts) {
+    add_to(total, of_host);
+    fullest.key_bytes = std::max(fullest.key_bytes, of_host.usage.key_bytes);
+    fullest.request_bytes = std::max(fullest.request_bytes, of_host.usage.request_bytes);
+  }
+  show_status(service, total, fullest);
 }
 
 }  // namespace bulwark::consensus::keys

@@ -17,6 +17,7 @@ struct key_status {
 };
 
 /// Shows the service's conditions in `status`, the log and the metrics.
-void publish_status(const keyed_kind& service, const key_status& status);
+/// They combine those of all its hosts on this node. An empty `status` removes the host.
+void publish_status(const keyed_kind& service, caf::actor_id host, const std::optional<key_status>& status);
 
 }  // namespace bulwark::consensus::keys

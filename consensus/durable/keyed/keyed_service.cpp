@@ -12,6 +12,7 @@
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "key_activations.hpp"
+#include "key_host.hpp"
 #include "lease/lease_holder.hpp"
 #include "lease_watchdog.hpp"
 #include "topics/topic_broker.hpp"
@@ -26,7 +27,8 @@ bool declare_key_messages() {
   detail::add_message_schema<consensus::keys::key_answer>();
   detail::add_message_schema<consensus::once::named_call>();
   detail::add_message_schema<consensus::key_control::lock_request>();
-  return detail::declare_block<consensus::key_listing::bulwark_messages>("bulwark's key listings") &&
+  return detail::declare_block<consensus::migration::bulwark_messages>("bulwark's migrations") &&
+         detail::declare_block<consensus::key_listing::bulwark_messages>("bulwark's key listings") &&
          detail::declare_block<consensus::key_scan::bulwark_messages>("bulwark's key scans") &&
          detail::declare_block<consensus::arbitration::bulwark_messages>("bulwark's transactions") &&
          detail::declare_block<consensus::keys::bulwark_messages>("bulwark's keyed services") &&
@@ -117,17 +119,29 @@ caf::resumable::resume_result keyed_actor_base::resume(actor_host host, std::siz
 
 namespace consensus {
 
-child key_host_child(node_context context, keyed_kind kind, host_finder host_on) {
+replicated_state keys::table_state(std::string name) { return replicate<replicated_table>(std::move(name)); }
+
+namespace {
+
+child root_host_child(node_context context, keyed_kind kind, host_finder host_on,
+                      const std::shared_ptr<keys::partition_hosts>& hosts) {
   if (const auto problem = kind.options.validate(); !problem.empty())
     throw std::invalid_argument{"the keyed service " + kind.name + ": " + problem};
   kind.name = stable_name_of(kind.name, kind.options);
   child host;
   host.spec.id = "host";
-  host.start = [context = std::move(context), kind = std::move(kind), host_on = std::move(host_on)](
-                   caf::actor_system& system, const caf::actor&) {
-    return keys::spawn_key_host(system, context, kind, host_on);
+  host.start = [context = std::move(context), kind = std::move(kind), host_on = std::move(host_on), hosts](
+                   caf::actor_system& system, const caf::actor& supervisor) {
+    return keys::spawn_key_host(system, context, kind, host_on,
+                                {.hosts = hosts, .supervisor = supervisor.address()});
   };
   return host;
+}
+
+}  // namespace
+
+child key_host_child(node_context context, keyed_kind kind, host_finder host_on) {
+  return root_host_child(std::move(context), std::move(kind), std::move(host_on), nullptr);
 }
 
 application_part keyed_part(const std::string& name, std::function<keyed_kind(const services&)> kind,
@@ -160,16 +174,18 @@ application_part keyed_part(const std::string& name, std::function<keyed_kind(co
       if (reference && ref_stats(*reference).state == ref_state::bound) return reference;
       return caf::make_error(service_error::not_handled);
     };
-    auto context = ties_of(names, keys::state_name(stable_name));
+    const auto table = keys::state_name(stable_name);
+    auto context = ties_of(names, table);
     context.topic_broker = topics::broker_of(names);
-    auto host = key_host_child(std::move(context), kind(names), host_on);
+    const auto hosts = keys::partition_hosts::make(names, table);
+    if (hosts) context.state = hosts->directory().find_local(partitions::root_index, table);
+    auto host = root_host_child(std::move(context), kind(names), host_on, hosts);
     host.ref = names.local(local_name);
     return std::vector{
         unlimited_supervisor("keyed-" + name, {published(names, name_on(names.node()), std::move(host))})};
   };
-  return {.states = {replicate<keys::replicated_table>(keys::state_name(stable_name))},
-          .prepare = prepare,
-          .children = children};
+  return {
+      .states = {keys::table_state(keys::state_name(stable_name))}, .prepare = prepare, .children = children};
 }
 
 }  // namespace consensus

@@ -70,7 +70,7 @@ class lease_holder : public system_actor {
         .retry(retry_forever)
         .start(this, [this, on_reply, leaves](auto reply) {
           is_exchanging_ = false;
-          if (leaves) {
+          if (leaves && stop_reason_) {
             quit(*stop_reason_);
           } else if (!reply) {
             quit(reply.error());

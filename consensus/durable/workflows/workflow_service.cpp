@@ -186,7 +186,7 @@ application_part workflow_service(const std::vector<workflow_kind>& kinds,
   instances.key_bytes_max = instance_bytes_max;
   instances.size_option = "workflow_storage_options::bytes_max";
   auto part = keyed_part(instance_service, [instances](const services&) { return instances; });
-  part.states.push_back(replicate<jobs::replicated_job_table>(run_queue));
+  part.states.push_back(jobs::table_state(run_queue));
   part.children = [hosts = part.children, kinds](const services& names) {
     auto children = hosts(names);
     children.push_back(workers_child(names, kinds));

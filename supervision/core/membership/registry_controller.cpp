@@ -62,6 +62,7 @@ std::optional<controller_step> registry_controller::step_for(std::uint32_t node,
   const bool is_voter = has_node(group.voters, node);
   if (enrolled.is >= standing::leaving) {
     if (is_voter) return std::nullopt;
+    if (enrolled.is == standing::leaving && has_node(needed_, node)) return std::nullopt;
     if (enrolled.is == standing::leaving) return submit_step(command::kind::release, node);
     if (!has_been(node, health::down, {})) return std::nullopt;
     return is_learner ? controller_step{controller_step::kind::take_out, node}

@@ -4,6 +4,7 @@ bulwark_test(storage_test LABELS fast ON_DISK
   SOURCES
     crc32c_test.cpp
     data_directory_test.cpp
+    erased_groups_test.cpp
     file_log_damage_test.cpp
     file_log_faults_test.cpp
     file_log_store_test.cpp

@@ -43,8 +43,9 @@ class tls_endpoint;
 inline constexpr std::uint8_t consensus_channel = 0;
 inline constexpr std::uint8_t heartbeat_channel = 1;
 inline constexpr std::uint8_t membership_channel = 2;
-inline constexpr std::uint8_t lookout_channel = 3;  ///< 0.1.0 gives no credit for it
-inline constexpr std::size_t link_channels = 4;
+inline constexpr std::uint8_t lookout_channel = 3;    ///< 0.1.0 gives no credit for it
+inline constexpr std::uint8_t partition_channel = 4;  ///< Releases up to 0.2.0 give no credit for it.
+inline constexpr std::size_t link_channels = 5;
 
 /// Who a node is to its peers.
 struct node_identity {
@@ -68,7 +69,7 @@ struct link_options {
   /// What the peer may send without this side taking it. The peer learns it from hello or welcome.
   std::array<credit_window, link_channels> windows{
       credit_window{4096, 32u << 20}, credit_window{64, 64u << 10}, credit_window{256, 64u << 10},
-      credit_window{1024, 8u << 20}};
+      credit_window{1024, 8u << 20}, credit_window{8192, 64u << 20}};
   duration hello_timeout = std::chrono::seconds{1};
   /// Is made known to its counterpart on the peer in each session, so that the two can talk over the
   /// connection of the link, and gets peer_introduced and every peer_link_state. A stable reference, to be

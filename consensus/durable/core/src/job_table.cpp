@@ -117,6 +117,7 @@ void job_table::erase(entry& stored) {
 // -- commands -----------------------------------------------------------------------------------------------
 
 submitted job_table::apply(const submit& command) {
+  require_served();
   if (command.id.empty() || command.id.size() > id_bytes_max || command.input.size() > value_bytes_max ||
       !is_time(command.due_ms) || !is_time(command.every_ms))
     return {admission::invalid};
@@ -173,6 +174,7 @@ admission job_table::update_recurring(entry& known, const submit& command) {
 }
 
 handout job_table::apply(const exchange& command) {
+  require_served();
   const auto freshness = kept.roll.admit(command.runner);
   if (freshness == exchange_is::outdated) return {.is_dismissed = true};
   if (freshness == exchange_is::fresh) execute(command);
@@ -326,6 +328,7 @@ void job_table::assign_jobs(const want& wanted, const exchange& command, std::si
 }
 
 std::uint64_t job_table::apply(const steer& command) {
+  require_served();
   const auto make_ready = [&](job& stored) {
     stored.state = job_state::ready;
     stored.due_ms = command.now_ms;

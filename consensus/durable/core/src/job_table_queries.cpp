@@ -71,6 +71,7 @@ std::vector<holder> job_table::busy() const {
 }
 
 outlook job_table::answer(const look& query) const {
+  require_served();
   outlook reply{is_due(indexed().done, query.now_ms), busy(), has_suspects(query.wants, query.now_ms), true};
   for (const auto& wanted : query.wants)
     for (const auto* queues : queues_for(wanted))
@@ -80,6 +81,7 @@ outlook job_table::answer(const look& query) const {
 }
 
 listing job_table::answer(const find& query) const {
+  require_served();
   const auto found = kept.jobs.find(query.id);
   listing reply;
   if (found != kept.jobs.end()) reply.jobs.push_back(with_id(*found));
@@ -88,6 +90,7 @@ listing job_table::answer(const find& query) const {
 }
 
 listing job_table::answer(const list& query) const {
+  require_served();
   listing found;
   std::size_t scanned = 0, bytes = 0;
   const auto count_max = std::clamp<std::size_t>(query.count_max, 1, listed_max);
@@ -106,6 +109,7 @@ listing job_table::answer(const list& query) const {
 }
 
 counts job_table::answer(const count&) const {
+  require_served();
   counts reply{{}, indexed().bytes - indexed().done_bytes, limit(), kept.last_eviction_ms};
   for (const auto& [kind, so_far] : kept.kinds) {
     const auto& queues = indexed().kinds[kind];

@@ -92,13 +92,17 @@ key_table::index& key_table::indexed() const {
 }
 
 view key_table::apply(const exchange& command) {
+  const auto& progress = kept.migration_progress;
+  if (progress.moved == migration::all_shards) return {.has_migrated = true};
   const auto freshness = kept.roll.admit(command.host);
   if (freshness == exchange_is::outdated) return {.is_dismissed = true};
   if (freshness == exchange_is::fresh) execute(command);
   view reply{.version = kept.version,
              .due = due_keys(indexed().alarms, command.host.id, command.now_ms),
-             .to_give_up = surplus_of(command.host.id),
-             .is_full = indexed().bytes >= bytes_max_};
+             .to_give_up = shards_to_give_up(command.host.id),
+             .is_full = indexed().bytes >= bytes_max_,
+             .is_partition = progress.is_partition,
+             .is_migrating = progress.frozen != 0};
   if (command.known_version != kept.version)
     for (const auto& shard_state : kept.shards) reply.grants.push_back(shard_state.owner);
   std::size_t bytes = 0;
@@ -116,7 +120,7 @@ void key_table::complete_view(const exchange& command, view& reply) const {
   std::size_t bytes = 0;
   for (auto id = command.lookups.begin(); id != command.lookups.end() && bytes < batch_bytes_max; ++id) {
     const auto* found =
-        id->starts_with('\0') ? kept.receipts.find(*id, kept.uptime_ms) : kept.requests.find(*id, now_ms);
+        id->starts_with('\0') ? kept.receipts.find(*id, receipt_clock_ms()) : kept.requests.find(*id, now_ms);
     bytes += reply.requests.emplace_back(found ? *found : request_record{}).size();
   }
   if (command.known_schemas != kept.schemas.by_fingerprint.size())
@@ -146,7 +150,8 @@ void key_table::register_host(const exchange& command) {
   kept.hosts[command.host.id].now_ms = command.now_ms;
   kept.schemas.add(command.schemas);
   // If shards were granted before, that was under version 1, which kept no notes of reset keys.
-  if (kept.defaults.states.empty() && kept.version > 1) kept.defaults.untracked = 1;
+  if (kept.defaults.states.empty() && kept.version > 1 && !kept.migration_progress.is_partition)
+    kept.defaults.untracked = 1;
   kept.defaults.add(command.default_state);
 }
 
@@ -187,6 +192,8 @@ void key_table::execute(const exchange& command) {
     if (is_owned(shard_of(update.key))) store(update);
   for (const auto shard_id : command.given_up)
     if (is_owned(shard_id)) free(kept.shards[shard_id]);
+  // The host of a partition drains only for as long as another node leads.
+  if (kept.migration_progress.is_partition) kept.draining.erase(command.host.id);
   if (command.drains) kept.draining.insert(command.host.id);
   for (const auto& lost : command.silent) {
     if (!kept.roll.dismiss(lost)) continue;
@@ -199,25 +206,32 @@ void key_table::execute(const exchange& command) {
 }
 
 void key_table::store(const save& update) {
+  auto stored = update.what;
+  for (auto& extension : stored.extensions) set_expiry(extension);
+  put(update.key, std::move(stored));
+}
+
+void key_table::put(const std::string& key, kept_key stored) {
   auto& usage = indexed();
-  auto& keys = kept.shards[shard_of(update.key)].keys;
-  const bool is_empty = update.what == kept_key{.default_version = update.what.default_version};
-  kept.defaults.set(update.key, is_empty ? update.what.default_version : 0);
-  keys.before_change(update.key);
-  const auto [entry, is_new] = keys.try_emplace(update.key);
-  if (!is_new) usage.remove(update.key, entry->second);
+  auto& keys = kept.shards[shard_of(key)].keys;
+  const bool is_empty = stored == kept_key{.default_version = stored.default_version};
+  kept.defaults.set(key, is_empty ? stored.default_version : 0);
+  keys.before_change(key);
+  const auto [entry, is_new] = keys.try_emplace(key);
+  if (!is_new) usage.remove(key, entry->second);
   if (is_empty) {
     keys.erase(entry);
     return;
   }
-  entry->second = update.what;
-  for (auto& extension : entry->second.extensions) set_expiry(extension);
-  usage.add(update.key, entry->second);
+  entry->second = std::move(stored);
+  usage.add(key, entry->second);
 }
 
 void key_table::free(shard& released) {
   released.owner = {};
   ++kept.version;
+  kept.migration_progress.held &=
+      ~migration::mask_of(static_cast<std::uint32_t>(&released - kept.shards.data()));
 }
 
 void key_table::free_all_of(std::uint64_t host) {
@@ -239,8 +253,10 @@ std::map<std::uint64_t, std::uint32_t> key_table::loads() const {
 
 void key_table::grant_free_shards() {
   auto shard_counts = loads();
-  for (auto& shard_state : kept.shards) {
+  for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) {
+    auto& shard_state = kept.shards[shard_id];
     if (shard_state.owner.host != 0 || shard_counts.empty()) continue;
+    if (!migration::contains(kept.migration_progress.served(), shard_id)) continue;
     auto& [host, owned] = *least_loaded(shard_counts);
     shard_state.owner = {host, kept.roll.holders.at(host).node, ++kept.version};
     ++owned;
@@ -262,9 +278,12 @@ std::vector<std::uint32_t> key_table::surplus_of(std::uint64_t host) const {
   return surplus;
 }
 
-shares key_table::answer(const count&) const {
+shares key_table::answer(const count& query) const {
+  kept.migration_progress.require_not_moved(query.shards);
   std::map<std::uint32_t, host_share> by_node;
-  for (const auto& shard_state : kept.shards) {
+  for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) {
+    if (!migration::contains(query.shards, shard_id)) continue;
+    const auto& shard_state = kept.shards[shard_id];
     auto& share = by_node[shard_state.owner.node];
     share = {shard_state.owner.node, share.shards + 1, share.keys + shard_state.keys.size()};
   }

@@ -63,17 +63,20 @@ void key_table::index::remove_extension(const std::string& key, const key_extens
 
 void key_table::advance_uptime(const exchange& command) {
   const auto now_ms = common_time(command.now_ms);
-  kept.uptime_ms += std::clamp<std::int64_t>(now_ms - kept.last_clock_ms, 0, uptime_step_max_ms);
+  const auto step_ms = std::clamp<std::int64_t>(now_ms - kept.last_clock_ms, 0, uptime_step_max_ms);
+  kept.uptime_ms += step_ms;
+  if (command.keeps_receipts) kept.receipt_pause_ms += step_ms;
   kept.last_clock_ms = now_ms;
 }
 
 void key_table::remember_receipts(const exchange& command) {
   for (const auto& [key, sender, record, is_receipt] : command.handled) {
     if (!is_receipt || !owns(command.host.id, key)) continue;
-    kept.receipts.put(receipt_name(key, sender), {.expires_ms = kept.uptime_ms + command.receipt_retention_ms,
-                                                  .delivered = record.delivered});
+    kept.receipts.put(
+        receipt_name(key, sender),
+        {.expires_ms = receipt_clock_ms() + command.receipt_retention_ms, .delivered = record.delivered});
   }
-  kept.receipts.sweep(kept.uptime_ms, receipt_sweep_steps + 4 * command.handled.size());
+  kept.receipts.sweep(receipt_clock_ms(), receipt_sweep_steps + 4 * command.handled.size());
 }
 
 void key_table::set_expiry(key_extension& extension) const {
@@ -98,12 +101,14 @@ void key_table::describe_extensions(view& reply) const {
 }
 
 key_listing::key_page key_table::answer(const key_listing::list_keys& query) const {
+  kept.migration_progress.require_not_moved(query.shards);
   const auto& current = indexed();
   const auto count_max = std::min(query.count, key_listing::page_size_max);
   key_listing::key_page page;
   const auto add_keys = [&](const std::set<std::string>& keys, const std::string& after) {
     for (auto key = keys.upper_bound(after); key != keys.end() && page.keys.size() < count_max; ++key)
-      page.keys.push_back(describe_key(*key, kept.shards[shard_of(*key)].keys.at(*key).extension()));
+      if (migration::contains(query.shards, shard_of(*key)))
+        page.keys.push_back(describe_key(*key, kept.shards[shard_of(*key)].keys.at(*key).extension()));
   };
   for (const auto& [label, keys] : current.by_label) {
     page.label_counts[label] = keys.size();

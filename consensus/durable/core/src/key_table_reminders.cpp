@@ -10,7 +10,6 @@ namespace bulwark::consensus::keys {
 namespace {
 
 constexpr std::size_t due_keys_max = 1024;  ///< The limit applies to one view.
-constexpr std::size_t dead_reminders_per_page = 1000;
 
 }  // namespace
 
@@ -64,14 +63,16 @@ void key_table::blame_reminders(std::uint64_t lost_host, std::int64_t now_ms) {
 }
 
 bool key_table::apply(const delete_dead_reminder& command) {
+  kept.migration_progress.require_served(shard_of(command.key));
   return kept.dead_reminders.erase(scoped_name(command.key, command.name)) > 0;
 }
 
 dead_reminder_page key_table::answer(const list_dead_reminders& query) const {
+  kept.migration_progress.require_not_moved(query.shards);
   dead_reminder_page page;
   auto next = kept.dead_reminders.lower_bound(scoped_name(query.key, query.name));
   for (; next != kept.dead_reminders.end() && page.reminders.size() < dead_reminders_per_page; ++next)
-    page.reminders.push_back(next->second);
+    if (migration::contains(query.shards, shard_of(next->second.key))) page.reminders.push_back(next->second);
   return page;
 }
 

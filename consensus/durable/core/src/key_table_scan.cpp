@@ -14,6 +14,7 @@ constexpr std::size_t visited_keys_max = 8192, scan_bytes_max = 1u << 20;
 }  // namespace
 
 key_scan::scan_reply key_table::answer(const key_scan::scan_query& query) const {
+  kept.migration_progress.require_not_moved(query.shards);
   using position = std::map<std::string, kept_key>::const_iterator;
   // Holds the next matching key of each shard, with the end of that shard.
   std::map<std::string_view, std::pair<position, position>> heads;
@@ -21,9 +22,12 @@ key_scan::scan_reply key_table::answer(const key_scan::scan_query& query) const 
     if (next != end && next->first.starts_with(query.prefix))
       heads.emplace(next->first, std::pair{next, end});
   };
-  for (const auto& [owner, keys] : kept.shards)
+  for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) {
+    if (!migration::contains(query.shards, shard_id)) continue;
+    const auto& keys = kept.shards[shard_id].keys;
     add_head(query.after < query.prefix ? keys.lower_bound(query.prefix) : keys.upper_bound(query.after),
              keys.end());
+  }
 
   key_scan::scan_reply reply;
   const auto count_max = std::clamp<std::uint32_t>(query.count, 1, key_scan::page_size_max);

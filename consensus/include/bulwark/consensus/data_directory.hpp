@@ -54,6 +54,10 @@ class data_directory {
   /// log_failure{no_space | failed}.
   void note_emptied();
 
+  /// Raises the format version of a directory, so that releases without partitions refuse to open it. Throws
+  /// std::system_error.
+  static void mark_partitioned(const std::filesystem::path& path);
+
  private:
   void lock();
   void check_identity(const data_identity& identity) const;

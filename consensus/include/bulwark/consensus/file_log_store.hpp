@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -22,6 +23,9 @@ struct file_log_options {
   std::uint64_t batch_bytes_max = 512u << 20;  ///< of one append; at most 2 GiB
   bool background = true;       ///< zero the next segment, and read ahead at open, on other threads
   file_layer* files = nullptr;  ///< null: the files of this machine
+  /// The records of an erased group stay in their segments for a while. Opening the log therefore erases all
+  /// groups for which this returns true.
+  std::function<bool(group_id)> is_erased{};
 };
 
 /// A segmented write-ahead log for all groups of a node.
@@ -60,6 +64,7 @@ class file_log_store final : public log_store {
   void finish_snapshot(group_id group, snapshot_writer& written, bool installed) override;
   snapshot_part read_snapshot(group_id group, slot at, std::uint64_t offset, std::size_t bytes_max) override;
   slot kept(group_id group) override;
+  void erase(group_id group) override;
   [[nodiscard]] std::string directory() const override;
 
  private:

@@ -45,6 +45,9 @@ struct group_exchange_options {
   bool pulses = false;                                 ///< for quiet groups: heartbeats between processes
   duration interval = std::chrono::milliseconds{100};  ///< T_interval of these
   duration timeout = std::chrono::milliseconds{400};   ///< T_timeout of these
+  std::uint8_t channel = consensus_channel;
+  /// Replaces `links` where peers and groups come and go. It does not work with `pulses`.
+  std::shared_ptr<const peer_directory> changing_peers{};
 };
 
 /// Frames of a replica, to be sent to a peer.

@@ -122,6 +122,10 @@ class log_store {
   /// The log of the group begins behind this slot.
   virtual slot kept(group_id group) = 0;
 
+  /// Frees the space of a group whose ID will never be used again. A store may ignore this. Throws
+  /// log_failure.
+  virtual void erase(group_id /*group*/) {}
+
   /// Where it is; empty if it is in no file system.
   [[nodiscard]] virtual std::string directory() const { return {}; }
 };

@@ -102,6 +102,11 @@ struct log_snapshot_part {
   snapshot_part part;
 };
 
+/// Erases a group whose replica has stopped; see log_store::erase. It is not answered.
+struct log_erase {
+  group_id group{};
+};
+
 /// Sent to those whose appends wait for room on the disk, and when they do not wait any more.
 struct log_writable {
   bool writable = true;
@@ -149,3 +154,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_snapshot_saved)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_read_snapshot)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_snapshot_part)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_writable)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_erase)

@@ -25,6 +25,7 @@
 
 namespace bulwark::consensus {
 
+class disk_identity_store;
 class own_status;
 
 struct node_branches_options {
@@ -57,6 +58,9 @@ struct node_branches_options {
   std::string announced{};                    ///< its address in the list of members; empty: where it listens
   caf::actor lookout{};        ///< a stable reference that subscribes to the lookout_channel; may be null
   std::string architecture{};  ///< If set, peers that name another processor architecture are refused.
+  caf::actor partition_exchange{};  ///< Subscribes to the partition_channel. It may be null.
+  /// Returns what services::own_state() gives for a state instead of its proxy. It may be empty.
+  std::function<caf::actor(const std::string& name, const caf::actor& proxy)> route_state{};
 };
 
 /// What each node of a cluster consists of, whatever else it does: the branches of its supervision tree, and
@@ -98,6 +102,8 @@ class node_branches {
   [[nodiscard]] const caf::actor& replica() const;     ///< stable reference
   [[nodiscard]] const caf::actor& heartbeats() const;  ///< stable reference
   [[nodiscard]] const caf::actor& speaker() const;     ///< stable reference; see group_port
+
+  [[nodiscard]] const std::shared_ptr<disk_identity_store>& disk() const;  ///< It may be null.
 
   /// The life in which this node is a member, or wants to be.
   [[nodiscard]] node_life life() const;

@@ -9,12 +9,14 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/consensus/core/ids.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
+#include "bulwark/consensus/messages.hpp"
 
 namespace bulwark::consensus {
 
@@ -48,7 +50,25 @@ struct replica_actor_options {
   /// A busy leader gathers for four times as long what it asks of a member whose votes come too late to
   /// count; so long a request may wait if another member fails. 0: never.
   duration spare_pause{};
+
+  // These options are for the replica of a partition.
+  std::string name{};  ///< Names the group in the log of the process.
+  std::optional<group_id>
+      wire_group{};  ///< The group's ID between nodes, if `core.group` is local to this log.
+  /// Gives the replica a disk ID of its own, which must change whenever the ID of `disk` does.
+  std::function<own_disk(disk_id node_disk)> derive_disk{};
+  /// Is called in the actor at each heartbeat, and when the leader or the members change. It must be quick.
+  std::function<void(const replica&)> observe{};
 };
+
+/// Works like `change`, but fails as `busy` unless the configuration of the slot `base` is in force.
+struct conditional_group_change {
+  slot base{};
+  change_group change{};
+};
+
+/// See replica::renew_snapshots(). It is not answered.
+struct renew_snapshots {};
 
 /// Asks a replica_actor for the state of its state machine right behind this slot, which it waits for; none:
 /// as it is now. The slot is one of those that every member goes through, so that members can be compared.
@@ -87,3 +107,5 @@ caf::actor spawn_replica(caf::actor_system& system, replica_actor_options option
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::get_state)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::replica_state)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::conditional_group_change)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::renew_snapshots)

@@ -262,6 +262,8 @@ class replicated_machine final : public replicated_machine_base {
 
   /// For tests: the state as it is.
   [[nodiscard]] const T& state() const { return state_; }
+  /// Lets a tool edit a saved state. It must not be used on the machine of a replica.
+  [[nodiscard]] T& state_to_edit() { return state_; }
 
  private:
   static_assert(

@@ -30,6 +30,8 @@ enum class machine_answer : std::uint8_t {
   not_kept = 5,        ///< The command was applied earlier, but its reply was too large to store.
   other_form = 16,     ///< The command is not in the agreed layout and was not applied. Retry it.
   formed_reply = 17,   ///< The layout of the reply (u32 and bytes) follows, then the state's reply.
+  unavailable = 18,    ///< The state threw state_unavailable, whose text follows.
+  paused = 19,         ///< The group applies no commands for a moment. Retry it.
 };
 
 /// Encodes a command for a replicated_machine. `body` is the serialized message.

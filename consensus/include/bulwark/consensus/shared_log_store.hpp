@@ -54,6 +54,7 @@ class shared_log_store final : public log_store {
   void finish_snapshot(group_id group, snapshot_writer& written, bool installed) override;
   snapshot_part read_snapshot(group_id group, slot at, std::uint64_t offset, std::size_t bytes_max) override;
   slot kept(group_id group) override;
+  void erase(group_id group) override;
   [[nodiscard]] std::string directory() const override;
 
  private:

@@ -24,7 +24,46 @@ std::string find_wrong_view(const cluster_state& cluster, const node_process& ob
   return {};
 }
 
+std::string find_moving_partitions(const cluster_state& cluster, const node_process& observer) {
+  const auto overview = observer.partitions().overview();
+  if (!overview.is_balanced)
+    return observer.name() + " sees partitions that are moving, or that have no leader";
+  for (const auto& partition : overview.partitions)
+    for (const auto& [node, health] : partition.replicas)
+      if (health != consensus::replica_health::in_sync &&
+          std::ranges::count(cluster.running_processes(), node, &node_process::id) > 0)
+        return node_name(node) + " is catching up with the partition " + partition.name;
+  for (const auto& table : overview.migrating_tables) {
+    // A service that only some nodes have stays in the root for the rest of an upgrade.
+    const auto has_table = [&](const node_process* process) {
+      return bool{process->branches().services().own_state(table)};
+    };
+    if (std::ranges::all_of(cluster.running_processes(), has_table))
+      return table + " is moving to the partitions";
+  }
+  for (const auto& [path, state] : observer.children()) {
+    if (!path.starts_with("app/keyed-") || !path.ends_with("/host") || !overview.migrating_tables.empty())
+      continue;
+    for (std::uint32_t index = 0; index < overview.count; ++index) {
+      const auto host = path + '-' + overview.partitions[index].name;
+      if (overview.partitions[index].leader == observer.id() &&
+          consensus::keys::served_shards(observer.find(host)).count() * overview.count !=
+              consensus::keys::shard_count)
+        return "the keys of " + host + " are moving";
+    }
+  }
+  return {};
+}
+
 std::string find_moving_keys(const cluster_state& cluster) {
+  const auto is_partitioned = [](const node_process* process) {
+    return process->partitions().is_partitioned();
+  };
+  if (std::ranges::any_of(cluster.running_processes(), is_partitioned)) {
+    for (const auto* process : cluster.running_processes())
+      if (auto problem = find_moving_partitions(cluster, *process); !problem.empty()) return problem;
+    return {};
+  }
   std::map<std::string, std::vector<std::size_t>> shards_by_host_path;
   for (const auto* process : cluster.running_processes())
     for (const auto& [path, state] : process->children())
@@ -69,8 +108,13 @@ std::shared_ptr<const membership_group> newest_group(const cluster_state& cluste
 std::uint32_t find_key_host(const cluster_state& cluster, const std::string& service,
                             const std::string& key) {
   for (const auto* process : cluster.running_processes()) {
-    const auto host = process->find("app/keyed-" + service + "/host");
-    if (consensus::keys::served_shards(host)[consensus::keys::shard_of(key)]) return process->id();
+    const auto shard = consensus::keys::shard_of(key);
+    const auto serves = [&](const std::string& host) {
+      return consensus::keys::served_shards(process->find("app/keyed-" + service + '/' + host)).test(shard);
+    };
+    const auto count = process->partitions().overview().count;
+    if (serves("host") || (count > 0 && serves("host-p" + std::to_string(shard % count))))
+      return process->id();
   }
   return 0;
 }

@@ -41,6 +41,12 @@ void announce_nodes(detail::cluster_state& state) {
 
 }  // namespace
 
+void test_cluster::enable_partitions(std::uint32_t count, std::uint32_t copies) {
+  const auto origin = node(leader());
+  origin.await(state_->running_process(origin.id()).partitions().enable({count, copies}));
+  state_->environment.recorder.note("the cluster gets " + std::to_string(count) + " partitions");
+}
+
 std::uint32_t test_cluster::add_node() {
   const auto voters = nodes();
   const auto id = state_->add_machine(state_->node(voters.back()).release, voters).id;
@@ -59,6 +65,13 @@ std::uint32_t test_cluster::add_node() {
 void test_cluster::retire(std::uint32_t node) {
   if (nodes() == node_list{node}) throw test_cluster_error{"the last node cannot be retired"};
   const auto goal = "the retirement of " + detail::node_name(state_->node(node).id);
+  state_->environment.retiring_nodes.insert(node);
+  state_->wait_until(goal, [&] {
+    for (const auto* process : state_->running_processes())
+      if (process->is_live() && std::ranges::count(process->partitions().needed_nodes(), node) > 0)
+        return "its partitions have not moved to other nodes";
+    return "";
+  });
   const auto remove_vote = [&] {
     return try_group_change(*this, *state_, consensus::change_kind::remove, node);
   };

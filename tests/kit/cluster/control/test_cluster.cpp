@@ -69,9 +69,13 @@ test_cluster::test_cluster(std::uint32_t node_count, const application& app,
   node_list voters(node_count);
   std::iota(voters.begin(), voters.end(), 1);
   const detail::installed_release release{with_parts_taken_in(app), options.release};
-  while (nodes().size() < node_count) state_->add_machine(release, voters);
+  while (nodes().size() < node_count)
+    state_->add_machine(release, voters).restores_backup = !options.backup.empty();
   try {
     for (const auto id : voters) state_->start_process(id);
+    wait_until_stable();
+    if (options.partitions == 0) return;
+    enable_partitions(options.partitions);
     wait_until_stable();
   } catch (...) {
     report_to_exploration(state_->environment);

@@ -18,6 +18,16 @@ later<http_answer> ask_frontend(const detail::node_process& process, const std::
   return fronts::ask_simulated_front(name, process.branches().services(), std::move(request));
 }
 
+class backup_in_memory final : public consensus::snapshot_writer {
+ public:
+  void append(std::string_view piece) override { contents += piece; }
+  void seal() override {}
+  void publish() override {}
+  consensus::snapshot_id id() const override { return {.total = contents.size()}; }
+
+  std::string contents;
+};
+
 http_answer response_or_status_zero(const caf::expected<http_answer>& outcome) {
   if (!outcome) return {.status = 0, .body = error_sentence(outcome.error())};
   return *outcome;
@@ -53,6 +63,16 @@ later<http_answer> test_node::http(http_request request) const {
 later<std::string> test_node::line(std::string request) const {
   return ask_frontend(*cluster_->node(id_).process, "lines", {.body = std::move(request)})
       .then([](const http_answer& response) { return response.body; });
+}
+
+later<std::string> test_node::backup() const {
+  const auto output = std::make_shared<backup_in_memory>();
+  const auto open = [output](consensus::slot) {
+    output->contents.clear();
+    return std::shared_ptr<consensus::snapshot_writer>{output};
+  };
+  return cluster_->node(id_).process->partitions().save_backup({open}).then(
+      [output](const consensus::snapshot_id&) { return output->contents; });
 }
 
 http_answer test_node::post(std::string target, std::string body, std::string idempotency_key) const {

@@ -8,7 +8,10 @@
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/consensus/holder_identity.hpp"
 #include "bulwark/consensus/own_status.hpp"
+#include "bulwark/consensus/partitioned_backup.hpp"
+#include "log/disk_identity_store.hpp"
 #include "node/branch_options.hpp"
+#include "node/member_children.hpp"
 #include "tree_inspection.hpp"
 
 namespace bulwark::testkit::detail {
@@ -39,6 +42,7 @@ node_process::~node_process() {
   root_ = nullptr;
   ready_listener_ = nullptr;
   branches_.reset();
+  partitions_.reset();
   runtime_.reset();
 }
 
@@ -55,6 +59,7 @@ void node_process::start_tree() {
   auto& recorder = environment_.recorder;
   const auto& app = release_.app;
   const consensus::data_directory data{"/simulated/" + name(), {options_.cluster, consensus::node_id{id()}}};
+  if (host_.restores_backup && host_.starts == 1) restore_backup(data.log_path());
   auto settings = node::to_branch_options(options_, app, data, facts_);
   settings.prompt = false;  // Running inline saves real time, and depends on it.
   settings.core.snapshot_bytes = environment_.options.snapshot_bytes;
@@ -62,11 +67,16 @@ void node_process::start_tree() {
   const auto record = [&recorder, node = id()](const auto& event) { recorder.record(node, event); };
   settings.on_verdict = record;
   settings.on_group = record;
-  branches_.emplace(runtime_->system(), std::move(settings));
+  const auto placement_of = [&retiring = environment_.retiring_nodes](std::uint32_t node) {
+    return consensus::node_placement{.is_retiring = retiring.contains(node)};
+  };
+  partitions_.emplace(runtime_->system(), consensus::node_partitions_options{.placement_of = placement_of});
+  branches_.emplace(runtime_->system(), partitions_->extend(std::move(settings)));
   branches_->listen("simulated", static_cast<std::uint16_t>(id()));
 
   auto root = consensus::member_tree("root", restart_strategy::one_for_one, branches_->children(),
                                      consensus::told_to(branches_->status(), record));
+  root.children.push_back(partitions_->attach(*branches_));
   if (app.children)
     root.children.push_back(supervisor_child(
         {.name = "app", .flags = app.flags, .children = app.children(branches_->services())}));
@@ -76,6 +86,18 @@ void node_process::start_tree() {
   });
   root.parent = ready_listener_;
   root_ = spawn_supervisor(runtime_->system(), std::move(root));
+}
+
+void node_process::restore_backup(const std::filesystem::path& log_directory) const {
+  consensus::file_log_store log{
+      consensus::log_options_of_node(log_directory, options_.cluster, consensus::node_id{id()})};
+  const auto snapshot = log.begin_snapshot({}, consensus::slot{1});
+  consensus::read_merged_backup(
+      [this](const consensus::piece_sink& take) { take(environment_.options.backup); },
+      [&](std::string_view piece) { snapshot->append(piece); });
+  snapshot->seal();
+  log.finish_snapshot({}, *snapshot, true);
+  consensus::disk_identity_store::open(log_directory)->note_standing(consensus::disk_standing::sound);
 }
 
 void node_process::set_nodes(const std::vector<std::uint32_t>& nodes) {

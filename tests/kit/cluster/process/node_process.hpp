@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "bulwark/consensus/node_branches.hpp"
+#include "bulwark/consensus/node_partitions.hpp"
 #include "bulwark/node/application.hpp"
 #include "bulwark/node/node_status.hpp"
 #include "bulwark/node/options.hpp"
@@ -25,6 +26,7 @@ struct cluster_environment {
   virtual_network network{world};
   cluster_recorder recorder{world};
   blocking_watchdog watchdog{options.blocking_timeout, options.seed};
+  std::set<std::uint32_t> retiring_nodes{};  ///< This stands for the node registry.
 };
 
 struct installed_release {
@@ -41,6 +43,7 @@ struct machine {
   std::shared_ptr<virtual_disk> disk{};
   std::uint64_t boots = 0;
   std::uint64_t starts = 0;
+  bool restores_backup = false;  ///< Its first process begins with test_cluster_options::backup.
 };
 
 /// One run of a node, assembled as run_program() assembles it, but without the store and the admin ports.
@@ -60,6 +63,8 @@ class node_process final : public virtual_process {
   [[nodiscard]] std::uint32_t id() const { return host_.id; }
   [[nodiscard]] node_runtime& runtime() { return *runtime_; }
   [[nodiscard]] const consensus::node_branches& branches() const { return *branches_; }
+  [[nodiscard]] const consensus::node_partitions& partitions() const { return *partitions_; }
+
   [[nodiscard]] const node::node_options& options() const { return options_; }
   [[nodiscard]] node::node_phase phase() const { return facts_->phase; }
   void set_phase(node::node_phase phase) { facts_->phase = phase; }
@@ -82,6 +87,7 @@ class node_process final : public virtual_process {
 
  private:
   void start_tree();
+  void restore_backup(const std::filesystem::path& log_directory) const;
 
   cluster_environment& environment_;
   const machine& host_;
@@ -90,6 +96,7 @@ class node_process final : public virtual_process {
   const std::shared_ptr<node::node_facts> facts_ = std::make_shared<node::node_facts>();
   node::node_options options_;
   std::optional<node_runtime> runtime_;
+  std::optional<consensus::node_partitions> partitions_;
   std::optional<consensus::node_branches> branches_;
   caf::actor ready_listener_;
   caf::actor root_;

@@ -4,7 +4,9 @@
 #include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/packed.hpp"
 #include "bulwark/consensus/core/job_table.hpp"
+#include "bulwark/consensus/migration_messages.hpp"
 #include "bulwark/consensus/node_context.hpp"
+#include "bulwark/consensus/replicated.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 
 namespace bulwark::consensus::jobs {
@@ -19,8 +21,8 @@ BULWARK_FIELDS(records)
 
 /// Adapts job_table for use as a replicated state.
 struct replicated_job_table : job_table {
-  using commands = message_list<submit, exchange, steer>;
-  using queries = message_list<look, find, list, count>;
+  using commands = message_list<submit, exchange, steer, migration::step, job_page>;
+  using queries = message_list<look, find, list, count, migration::read_progress, migration::read_page>;
   static constexpr std::string_view baseline_forms =
       "(((ss(ss)8884)(1)((848)8[(s81(ss)s8)][(s444)][(848)]1)(1[(ss1(ss)(ss)s48884488(848))])(1s8)8)(("
       "8[(s444)])(1[(848)])(s)([(ss1(ss)(ss)s48884488(848))]s)(s1s4)([(ss1(ss)(ss)s48884488(848))]s)()"
@@ -35,6 +37,9 @@ BULWARK_OBJECT(replicated_job_table, BULWARK_FIELD(kept))
 /// The name of the job table in the replicated log.
 inline constexpr const char* state_name = "bulwark.jobs";
 
+/// Returns a new job table as a replicated state with this name.
+[[nodiscard]] replicated_state table_state(std::string name);
+
 /// Registers the job messages. Every program that includes this header calls it at startup.
 bool declare_messages();
 inline const bool knows_messages = declare_messages();
@@ -42,4 +47,4 @@ inline const bool knows_messages = declare_messages();
 }  // namespace bulwark::consensus::jobs
 
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::jobs, 140, submit, submitted, exchange, handout, steer,
-                              look, outlook, find, list, listing, count, counts)
+                              look, outlook, find, list, listing, count, counts, job_page)

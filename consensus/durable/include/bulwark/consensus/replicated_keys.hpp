@@ -9,7 +9,9 @@
 #include "bulwark/consensus/ask_once.hpp"
 #include "bulwark/consensus/core/key_table.hpp"
 #include "bulwark/consensus/key_control.hpp"
+#include "bulwark/consensus/migration_messages.hpp"
 #include "bulwark/consensus/node_context.hpp"
+#include "bulwark/consensus/replicated.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 
 namespace bulwark::consensus::key_listing {
@@ -45,8 +47,9 @@ BULWARK_FIELDS(records)
 
 /// Adapts key_table for use as a replicated state.
 struct replicated_table : key_table {
-  using commands = message_list<exchange, delete_dead_reminder>;
-  using queries = message_list<count, list_dead_reminders, key_listing::list_keys, key_scan::scan_query>;
+  using commands = message_list<exchange, delete_dead_reminder, migration::step, shard_page>;
+  using queries = message_list<count, list_dead_reminders, key_listing::list_keys, key_scan::scan_query,
+                               migration::read_progress, migration::read_page>;
   static constexpr std::string_view baseline_forms =
       "((((848)88[(s((ss)[(s8)][(s(ss))]))][s][4][(848)]11)(18[(848)][((ss)[(s8)][(s(ss))])][s][4][(84"
       "8)]1))(()([(448)]8))(([((848)[<s((ss)[(s8)][(s(ss))])>])]([<8(848)>])[8]8)))";
@@ -58,6 +61,9 @@ BULWARK_OBJECT(replicated_table, BULWARK_FIELD(kept))
 
 /// Returns the name of a service's key table in the replicated log.
 [[nodiscard]] inline std::string state_name(const std::string& service) { return "bulwark.keyed." + service; }
+
+/// Returns a new key table as a replicated state with this name.
+[[nodiscard]] replicated_state table_state(std::string name);
 
 /// Wraps the reply of a keyed actor, even if that is an error. An unwrapped error means that routing or
 /// transport failed.
@@ -77,4 +83,5 @@ struct key_call {
 }  // namespace bulwark::consensus::keys
 
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::keys, 160, exchange, view, count, shares, key_call,
-                              key_answer, list_dead_reminders, dead_reminder_page, delete_dead_reminder)
+                              key_answer, list_dead_reminders, dead_reminder_page, delete_dead_reminder,
+                              shard_page)

@@ -365,6 +365,9 @@ class replica {
   /// Takes one event and appends what is to be done to `effects`.
   void step(event what, instant now, std::vector<effect>& effects);
 
+  /// Replaces both stored snapshots as the next slots are applied. Call it after the state has shrunk.
+  void renew_snapshots();
+
   /// The moment by which a `tick` is due.
   [[nodiscard]] instant next_wakeup() const;
 

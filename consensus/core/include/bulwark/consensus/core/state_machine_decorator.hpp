@@ -39,6 +39,9 @@ class state_machine_decorator : public state_machine {
   /// Both functions receive the payload without the mark.
   virtual bytes apply_own(std::string_view command) = 0;
   [[nodiscard]] virtual bytes query_own(std::string_view question) const = 0;
+  /// If this returns a reply, the service's commands get that reply and are not applied.
+  [[nodiscard]] virtual std::optional<bytes> rejection() const { return std::nullopt; }
+
   /// Returns nullopt while there is nothing to save.
   [[nodiscard]] virtual std::optional<bytes> save_own() const = 0;
   /// Decodes a saved state without changing the current one, and returns a function that installs it. Returns

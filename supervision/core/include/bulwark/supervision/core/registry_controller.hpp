@@ -49,6 +49,9 @@ class registry_controller {
   /// Nodes that are missing from `group` count as down. The leader always counts as up.
   std::optional<controller_step> next(const node_registry& registry, const voter_keeper::situation& group,
                                       std::uint32_t leader, instant now);
+  /// Names the nodes whose data must move before they may be released.
+  void set_needed_nodes(std::vector<std::uint32_t> nodes) { needed_ = std::move(nodes); }
+
   /// Call this while the node is not the leader. Each leader measures uptimes and downtimes from scratch.
   void rest() { seen_.clear(); }
 
@@ -68,6 +71,7 @@ class registry_controller {
                                                          std::uint32_t leader) const;
 
   duration down_timeout_;
+  std::vector<std::uint32_t> needed_;
   std::map<std::uint32_t, seen_node> seen_;
 };
 using register_keeper = registry_controller;  ///< Release 0.2.0 used this name.

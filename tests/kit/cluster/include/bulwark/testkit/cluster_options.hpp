@@ -41,6 +41,10 @@ struct test_cluster_options {
   std::uint64_t turns_per_instant_max = 2'000'000;
   /// A node takes a snapshot after this many bytes of log. It is small, so that tests cover snapshots.
   std::size_t snapshot_bytes = 32u << 10;
+  /// If this is above 0, the cluster starts with this many partitions, as with `up --partitions`.
+  std::uint32_t partitions = 0;
+  /// The cluster starts with the data of this result of test_node::backup(), unless it is empty.
+  std::string backup{};
 };
 
 enum class fault_kind : std::uint8_t {

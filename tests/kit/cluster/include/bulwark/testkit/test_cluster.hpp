@@ -136,6 +136,9 @@ class test_cluster {
 
   // -- operations
 
+  /// Does what `bulwark partition` does. The data moves while the cluster runs; wait_until_stable() waits for
+  /// that.
+  void enable_partitions(std::uint32_t count = 8, std::uint32_t copies = 3);
   /// Starts a new node, makes it a voter, and returns its ID.
   std::uint32_t add_node();
   /// Removes a node for good, whether it runs or not.

@@ -72,6 +72,9 @@ class test_node {
   later<http_answer> http(http_request request) const;
   later<std::string> line(std::string request) const;
 
+  /// Returns a future for a backup of a partitioned cluster. See test_cluster_options::backup.
+  later<std::string> backup() const;
+
  private:
   friend class test_cluster;
 

@@ -11,6 +11,7 @@
 #include "bulwark/actors/core/packed_value.hpp"
 #include "bulwark/consensus/core/large_map.hpp"
 #include "bulwark/consensus/core/lease_table.hpp"
+#include "bulwark/consensus/core/migration.hpp"
 #include "bulwark/consensus/core/schema_store.hpp"
 
 /// Defines the records, commands, queries and replies of a job_table. They are stored in logs and snapshots,
@@ -262,6 +263,17 @@ struct records {
   std::int64_t last_eviction_ms = 0;  ///< The last time that a finished job was deleted early to make room.
   // Version 3
   std::uint32_t failures_max = 0;
+  // Version 4
+  migration::progress migration_progress{};
+};
+
+/// Carries jobs to another table. The last page also has all other records.
+struct job_page {
+  using answer = migration::progress;
+  migration::position from{};
+  migration::position to{};
+  bool is_last = false;
+  records content{};
 };
 
 }  // namespace bulwark::consensus::jobs

@@ -47,6 +47,16 @@ class job_table {
   [[nodiscard]] listing answer(const list& query) const;
   [[nodiscard]] counts answer(const count&) const;
 
+  // See migration.hpp.
+  migration::progress apply(const migration::step& command);
+  migration::progress apply(const job_page& page);
+  [[nodiscard]] migration::progress answer(const migration::read_progress&) const {
+    return kept.migration_progress;
+  }
+  [[nodiscard]] job_page answer(const migration::read_page& query) const;
+  /// Replaces a shard by that of a partition, to restore a backup.
+  void take_back(const job_table& partition, std::uint32_t shard);
+
   /// The persistent state. Callers may set it only before the first command or query.
   records kept;
 
@@ -76,6 +86,11 @@ class job_table {
   template <class Change>
   void change(entry& stored, Change modify);
   void erase(entry& stored);
+  [[nodiscard]] job_page page_at(const migration::position& from) const;
+  void import_page(const job_page& page);
+  void erase_page();
+  /// Throws state_unavailable if the jobs are moving, or are in another table.
+  void require_served() const { kept.migration_progress.require_served(0); }
 
   void apply_report(const report& result, std::int64_t now_ms);
   void finish_attempt(job& stored, const report& result, std::int64_t now_ms);

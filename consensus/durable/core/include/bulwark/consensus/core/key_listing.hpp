@@ -27,9 +27,8 @@ inline constexpr std::uint32_t page_size_max = 1000;
 struct list_keys {
   using answer = key_page;
   std::string label{};
-  std::uint64_t shards =
-      ~std::uint64_t{0};  ///< Selects the shards of unfinished keys, with one bit for each.
-  std::string after{};    ///< The last key of the previous page.
+  std::uint64_t shards = ~std::uint64_t{0};  ///< Selects the shards, with one bit for each.
+  std::string after{};                       ///< The last key of the previous page.
   std::uint32_t count = page_size_max;
 };
 

@@ -13,6 +13,7 @@
 #include "bulwark/consensus/core/expiring_table.hpp"
 #include "bulwark/consensus/core/key_extension.hpp"
 #include "bulwark/consensus/core/lease_table.hpp"
+#include "bulwark/consensus/core/migration.hpp"
 #include "bulwark/consensus/core/schema_store.hpp"
 
 /// Defines the records, commands, queries and replies of a key_table. They are stored in logs and snapshots,
@@ -139,6 +140,11 @@ struct view {
   // Version 3
   bool is_version_3 = false;
   std::uint64_t unfinished_shards = 0;  ///< A bit is set for each shard that has unfinished keys.
+
+  // Version 5
+  bool is_partition = false;
+  bool is_migrating = false;  ///< The root is moving its shards to partitions.
+  bool has_migrated = false;  ///< All shards have left the root, which needs no hosts any more.
 };
 
 /// Renews a host's lease, saves and loads keys and releases shards, all in one command.
@@ -168,7 +174,12 @@ struct exchange {
 
   // Version 3
   std::int64_t receipt_retention_ms = 0;  ///< It is above 0 in version 3.
+
+  // Version 5
+  bool keeps_receipts = false;  ///< Some partition is down, so its keys cannot repeat their messages.
 };
+
+inline constexpr std::size_t dead_reminders_per_page = 1000;
 
 struct dead_reminder_page {
   std::vector<dead_reminder> reminders{};
@@ -178,6 +189,7 @@ struct list_dead_reminders {
   using answer = dead_reminder_page;
   std::string key{};
   std::string name{};
+  migration::shard_mask shards = migration::all_shards;
 };
 struct delete_dead_reminder {
   using answer = bool;
@@ -196,6 +208,7 @@ struct shares {
 };
 struct count {
   using answer = shares;
+  migration::shard_mask shards = migration::all_shards;
 };
 
 struct shard {
@@ -247,6 +260,27 @@ struct records {
   std::int64_t uptime_ms = 0;
   std::int64_t last_clock_ms = 0;
   expiring_table<request_record> receipts{};  ///< The map key is a receipt_name().
+
+  // Version 5
+  migration::progress migration_progress{};
+  std::int64_t receipt_pause_ms = 0;  ///< This much of the uptime does not count for receipts.
+};
+
+/// Carries records of one shard to another table. Expiry times that refer to a table's own clocks are
+/// relative here.
+struct shard_page {
+  using answer = migration::progress;
+  migration::position from{};
+  migration::position to{};
+  bool is_last = false;
+  std::uint64_t version = 0;  ///< No fencing token of the shard is higher.
+  std::vector<std::string> schemas{};
+  std::vector<packed> defaults{};
+  std::uint32_t untracked_default = 0;
+  std::vector<save> saves{};
+  std::map<std::string, request_record> requests{};
+  std::map<std::string, request_record> receipts{};
+  std::vector<dead_reminder> dead_reminders{};
 };
 
 }  // namespace bulwark::consensus::keys

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "bulwark/consensus/core/key_extension.hpp"
+#include "bulwark/consensus/core/migration.hpp"
 
 namespace bulwark::consensus::key_scan {
 
@@ -30,6 +31,7 @@ struct scan_query {
   std::string prefix{};
   std::string after{};
   std::uint32_t count = page_size_max;
+  migration::shard_mask shards = migration::all_shards;
 };
 
 /// This is addressed to a key, and its host deletes the key's state and reminders.

@@ -36,10 +36,20 @@ class key_table {
 
   view apply(const exchange& command);
   bool apply(const delete_dead_reminder& command);
-  [[nodiscard]] shares answer(const count&) const;
+  [[nodiscard]] shares answer(const count& query) const;
   [[nodiscard]] dead_reminder_page answer(const list_dead_reminders& query) const;
   [[nodiscard]] key_listing::key_page answer(const key_listing::list_keys& query) const;
   [[nodiscard]] key_scan::scan_reply answer(const key_scan::scan_query& query) const;
+
+  // See migration.hpp.
+  migration::progress apply(const migration::step& command);
+  migration::progress apply(const shard_page& page);
+  [[nodiscard]] migration::progress answer(const migration::read_progress&) const {
+    return kept.migration_progress;
+  }
+  [[nodiscard]] shard_page answer(const migration::read_page& query) const;
+  /// Replaces a shard by that of a partition, to restore a backup.
+  void take_back(const key_table& partition, std::uint32_t shard);
 
   /// The persistent state. Callers may set it only before the first command or query.
   records kept;
@@ -87,6 +97,16 @@ class key_table {
   void set_expiry(key_extension& extension) const;
   void delete_expired_keys(std::size_t count_max);
   void describe_extensions(view& reply) const;
+
+  // Version 5
+  [[nodiscard]] std::int64_t receipt_clock_ms() const { return kept.uptime_ms - kept.receipt_pause_ms; }
+  [[nodiscard]] shard_page page_at(const migration::position& from) const;
+  void import_page(const shard_page& page);
+  void erase_page(std::uint32_t shard);
+  /// Stores a record without changing its expiry time.
+  void put(const std::string& key, kept_key stored);
+  /// Returns the shards that the host must release, to rebalance or because they are frozen.
+  [[nodiscard]] std::vector<std::uint32_t> shards_to_give_up(std::uint64_t host) const;
 
   void free_all_of(std::uint64_t host);
   void free(shard& released);

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+namespace bulwark::consensus::partitions {
+
+/// The state in the backup of a partitioned cluster has this format:
+///
+///     mark | version (u8) | number of partitions for keys (u32) | sections: partition (u32), size (u64),
+///     state
+///
+/// The root's section comes first. Each state has the format of a backup without partitions, which never
+/// begins with the mark.
+inline constexpr std::string_view backup_mark =
+    "\xfa"
+    "bwparts";
+inline constexpr std::uint8_t backup_version = 1;
+inline constexpr std::size_t backup_header_bytes = backup_mark.size() + 5;
+inline constexpr std::size_t section_header_bytes = 12;
+
+}  // namespace bulwark::consensus::partitions

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "backup/backup_run.hpp"
+
+#include "backup/backup_format.hpp"
+#include "bulwark/consensus/core/wire.hpp"
+#include "log/random_not_zero.hpp"
+#include "partitions/partition_messages.hpp"
+
+namespace bulwark::consensus::partitions {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr duration capture_request_timeout = 30s;
+constexpr duration capture_poll_period = 5ms;
+constexpr duration cut_timeout = 2s;
+constexpr std::uint32_t backup_piece_bytes = 1U << 20;
+constexpr retry_options backup_retries{
+    .tries = 8, .delays = {.initial = 200ms, .max = 2s}, .is_repeatable = true};
+
+/// Starts each repetition separately, so that they do not build a long chain of futures.
+void repeat_from(const std::function<later<bool>()>& step, const asking& context,
+                 const later<done>::taker& callback) {
+  step().start(context, [=](caf::expected<bool> is_done) {
+    if (!is_done) return callback(std::move(is_done.error()));
+    if (*is_done) return callback(done{});
+    repeat_from(step, context, callback);
+  });
+}
+
+later<done> repeat_until_done(std::function<later<bool>()> step) {
+  return later<done>{[step = std::move(step)](const asking& context, const later<done>::taker& callback) {
+                       repeat_from(step, context, callback);
+                     },
+                     false};
+}
+
+later<bool> poll_again() {
+  return wait_for(capture_poll_period).then([] { return false; });
+}
+
+/// One attempt of a backup, with an ID of its own. Its control commands are never repeated, because a
+/// repeated `begin` could hide that a pause had ended.
+class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
+ public:
+  backup_attempt(context_ptr context, backup_options options)
+      : context_{std::move(context)}, options_{std::move(options)} {}
+
+  later<snapshot_id> run() {
+    if (auto problem = choose_sources()) return problem;
+    const auto self = shared_from_this();
+    return (options_.is_rescue ? begin_captures() : capture_cut())
+        .then([self] { return repeat_until_done([self] { return self->copy_piece(); }); })
+        .then([self] {
+          self->discard();
+          return self->output_->id();
+        })
+        .otherwise([self](const caf::error& error) {
+          self->discard();
+          return error;
+        });
+  }
+
+ private:
+  struct source {
+    std::uint32_t partition;
+    caf::actor node;
+  };
+
+  caf::error choose_sources() {
+    const auto& directory = *context_->directory;
+    sources_.push_back({root_index, context_->backups});
+    std::string missing;
+    for (std::uint32_t partition = 0; partition <= directory.count(); ++partition) {
+      const auto node =
+          options_.is_rescue ? directory.census()->most_advanced(partition) : directory.leader_of(partition);
+      const auto receiver =
+          node == directory.self() ? context_->backups : directory.endpoints().find(node, partition_endpoint);
+      if (receiver)
+        sources_.push_back({partition, receiver});
+      else if (!is_unused(partition))
+        missing += ' ' + partition_name(partition, directory.count());
+    }
+    if (missing.empty() || options_.skips_lost_partitions) return {};
+    if (!options_.is_rescue)
+      return temporary_error("these partitions have no leader:" + missing +
+                             "; start their nodes, or rescue what is left with --from NODE");
+    return temporary_error("no running node has these partitions:" + missing +
+                           "; start their nodes, or give up their data with --skip-lost-partitions");
+  }
+
+  /// A partition without tables has an empty log, which looks like that of a lost disk.
+  [[nodiscard]] bool is_unused(std::uint32_t partition) const {
+    const bool has_keys = partition < context_->directory->count();
+    return options_.is_rescue &&
+           std::ranges::count(context_->tables, has_keys, &movable_table::has_keys) == 0;
+  }
+
+  /// Waits for all partitions, and then fails if any of them has failed.
+  later<done> control_partitions(const bytes& command) const {
+    const auto failure = std::make_shared<caf::error>();
+    const auto remember = [failure](const caf::error& error) {
+      *failure = error;
+      return done{};
+    };
+    std::vector<later<done>> tasks;
+    for (std::uint32_t partition = 0; partition <= context_->directory->count(); ++partition)
+      tasks.push_back(context_->control(partition, command).otherwise(remember).reads_only());
+    return when_all(std::move(tasks))
+        .then([failure](const std::vector<done>&) -> later<done> {
+          if (*failure) return *failure;
+          return done{};
+        })
+        .reads_only();
+  }
+
+  /// All partitions are paused when the root is captured, so the backup shows one real moment.
+  later<done> capture_cut() {
+    const auto self = shared_from_this();
+    const auto resume = control_partitions(placement::end_cut_command(id_));
+    const auto resume_and_fail = [resume](const caf::error& error) {
+      return resume.otherwise([](const caf::error&) { return done{}; }).reads_only().then([error] {
+        return later<done>{error};
+      });
+    };
+    return control_partitions(placement::begin_cut_command(id_))
+        .then([self] { return self->context_->control(root_index, placement::begin_cut_command(self->id_)); })
+        .then([self] { return self->begin_captures(); })
+        .within(cut_timeout)
+        .otherwise(resume_and_fail)
+        .then([resume] { return later<done>{resume}; });
+  }
+
+  later<capture_reply> ask_capture(const source& group, std::uint32_t bytes_max) const {
+    return ask(group.node, capture_request_timeout,
+               capture_request{id_, group.partition, !options_.is_rescue, copied_.size(), bytes_max})
+        .reads_only();
+  }
+
+  later<done> begin_captures() const {
+    const auto has_begun = [](const capture_reply& reply) {
+      return reply.stage == capture_stage::waiting ? poll_again() : later<bool>{true};
+    };
+    std::vector<later<done>> tasks;
+    tasks.reserve(sources_.size());
+    for (const auto& group : sources_)
+      tasks.push_back(repeat_until_done(
+          [request = ask_capture(group, 0), has_begun] { return request.then(has_begun); }));
+    return when_all(std::move(tasks)).then([](const std::vector<done>&) {}).reads_only();
+  }
+
+  /// Yields whether the backup is complete.
+  later<bool> copy_piece() {
+    return ask_capture(sources_[next_source_], backup_piece_bytes)
+        .then([self = shared_from_this()](const capture_reply& reply) -> later<bool> {
+          if (reply.stage != capture_stage::complete) return poll_again();
+          try {
+            return self->write_piece(reply);
+          } catch (const log_failure& failure) {
+            return caf::make_error(caf::sec::invalid_argument, std::string{failure.what()});
+          }
+        });
+  }
+
+  later<bool> write_piece(const capture_reply& reply) {
+    bytes header;
+    if (!output_) {
+      output_ = options_.open(slot{reply.slot});
+      header = backup_mark;
+      wire_writer{header}.write(backup_version, context_->directory->count());
+    }
+    if (copied_.size() == 0) wire_writer{header}.write(sources_[next_source_].partition, reply.size);
+    output_->append(header + reply.piece);
+    copied_.add(reply.piece);
+    if (copied_.size() < reply.size && !reply.piece.empty()) return false;
+    if (std::exchange(copied_, {}).hash() != reply.hash)
+      return temporary_error("the copy of a partition does not match its checksum");
+    if (++next_source_ < sources_.size()) return false;
+    output_->seal();
+    return true;
+  }
+
+  void discard() const {
+    for (const auto& group : sources_) caf::anon_send(group.node, discard_captures{id_});
+  }
+
+  const context_ptr context_;
+  const backup_options options_;
+  const std::uint64_t id_ = random_not_zero();
+  std::vector<source> sources_;
+  std::shared_ptr<snapshot_writer> output_;
+  std::size_t next_source_ = 0;
+  snapshot_hasher copied_;  ///< Covers the section that is being copied.
+};
+
+}  // namespace
+
+later<snapshot_id> run_backup(const context_ptr& context, const backup_options& options) {
+  // A node that has just started must hear from the others before it chooses among their replicas.
+  const auto delay = options.is_rescue ? placement::summary_lifetime : duration::zero();
+  const auto attempts = later<done>{
+      done{}}.then([=] {
+               return std::make_shared<backup_attempt>(context, options)->run();
+             }).retry(backup_retries);
+  return wait_for(delay).reads_only().then([attempts] { return later<snapshot_id>{attempts}; });
+}
+
+}  // namespace bulwark::consensus::partitions

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bulwark/actors/later.hpp"
+#include "bulwark/consensus/log_store.hpp"
+#include "bulwark/consensus/node_branches.hpp"
+
+namespace bulwark::consensus {
+
+namespace partitions {
+
+struct partition_context;
+
+/// Returns the text of an error of node_partitions, without its category.
+[[nodiscard]] std::string explanation_of(const caf::error& error);
+
+}  // namespace partitions
+
+/// Asks for partitions.
+struct partition_request {
+  std::uint32_t count = 0;  ///< With 0, the number follows from the size of the cluster.
+  std::uint32_t copies = 3;
+
+  /// Returns an empty string if the numbers are valid, and otherwise describes the problem.
+  [[nodiscard]] std::string validate() const;
+};
+
+/// What the node registry says about a node.
+struct node_placement {
+  std::string zone{};
+  bool is_retiring = false;
+};
+
+struct node_partitions_options {
+  /// If this is set, the node partitions the cluster as soon as that is possible.
+  std::optional<partition_request> wanted{};
+  std::function<node_placement(std::uint32_t node)> placement_of = [](std::uint32_t) {
+    return node_placement{};
+  };
+};
+
+enum class replica_health : std::uint8_t { in_sync, catching_up, down };
+
+struct partition_status {
+  std::string name;  ///< This is "p0", "p1" and so on, or "jobs".
+  std::uint32_t leader = 0;
+  std::map<std::uint32_t, replica_health> replicas{};
+  std::uint32_t move_source = 0;
+  std::uint32_t move_target = 0;
+};
+
+/// Describes the partitions as one node sees them.
+struct partition_overview {
+  bool has_tables = false;  ///< The program has keyed services or jobs.
+  std::uint32_t count =
+      0;  ///< This does not count the jobs' partition. It is 0 in a cluster without partitions.
+  std::uint32_t copies = 0;
+  std::vector<partition_status> partitions{};
+  std::vector<std::string> migrating_tables{};
+  bool is_balanced = false;    ///< No replica and no leadership is about to move.
+  bool is_recovering = false;  ///< This node's replicas have not caught up since it started.
+};
+
+struct backup_options {
+  std::function<std::shared_ptr<snapshot_writer>(slot at)> open;
+  /// Takes the newest replicas that are reachable instead of a consistent cut, and so needs no majorities.
+  bool is_rescue = false;
+  bool skips_lost_partitions = false;  ///< A rescue leaves out the partitions that have no reachable replica.
+};
+
+/// Adds partitions to a node; see docs/protocol.md#partitions. All functions are thread-safe after attach().
+/// This header is internal and is not installed.
+class node_partitions {
+ public:
+  explicit node_partitions(caf::actor_system& system, node_partitions_options options = {});
+  ~node_partitions();
+  node_partitions(const node_partitions&) = delete;
+  node_partitions& operator=(const node_partitions&) = delete;
+
+  /// Returns the options from which the node's branches must be created.
+  [[nodiscard]] node_branches_options extend(node_branches_options options);
+  /// Returns the supervisor "partitions". Call this before the application's children are created. Throws
+  /// log_failure.
+  [[nodiscard]] child attach(const node_branches& branches);
+
+  [[nodiscard]] bool is_partitioned() const;
+  [[nodiscard]] partition_overview overview() const;
+  /// Returns this node's replica of a partition, or null.
+  [[nodiscard]] caf::actor replica_of(std::uint32_t partition) const;
+  /// Lists the nodes that must not be retired yet, because replicas still have to move away from them.
+  [[nodiscard]] std::vector<std::uint32_t> needed_nodes() const;
+
+  /// Creates the partitions unless there are some.
+  [[nodiscard]] later<done> enable(const partition_request& request) const;
+  /// Deletes a state from all partitions, before it is dropped from the root.
+  [[nodiscard]] later<done> drop_state(const std::string& name) const;
+  /// Writes a backup of a partitioned cluster; see partitioned_backup.hpp.
+  [[nodiscard]] later<snapshot_id> save_backup(backup_options options) const;
+
+ private:
+  caf::actor_system& system_;
+  std::shared_ptr<partitions::partition_context> context_;
+};
+
+}  // namespace bulwark::consensus

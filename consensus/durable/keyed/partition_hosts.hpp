@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include "bulwark/consensus/keyed_service.hpp"
+#include "partitions/partition_directory.hpp"
+
+namespace bulwark::consensus::keys {
+
+/// Keeps the key hosts that one service has on this node for the partitions. It is thread-safe.
+class partition_hosts : public std::enable_shared_from_this<partition_hosts> {
+ public:
+  /// Returns null if the node does not support partitions. Other nodes can reach the hosts from now on.
+  [[nodiscard]] static std::shared_ptr<partition_hosts> make(const services& names, std::string table);
+  partition_hosts(std::shared_ptr<partitions::partition_directory> directory, std::string table)
+      : directory_{std::move(directory)}, table_{std::move(table)} {}
+
+  [[nodiscard]] const partitions::partition_directory& directory() const { return *directory_; }
+
+  /// Starts a host for each partition that this node leads and that has received shards, unless there is one.
+  void start_missing(const caf::actor& supervisor, const node_context& node, const keyed_kind& kind);
+
+  /// Returns where to send a key_call for the partition's host on a node, or null.
+  [[nodiscard]] caf::actor find(std::uint32_t node, std::uint32_t partition) const;
+
+  /// Returns whether a node is alive and knows that it must give the partition's keys to this one.
+  [[nodiscard]] bool is_handing_over(std::uint32_t node, std::uint32_t partition) const;
+
+ private:
+  [[nodiscard]] caf::actor reference_to(std::uint32_t partition) const;
+
+  const std::shared_ptr<partitions::partition_directory> directory_;
+  const std::string table_;
+  mutable std::mutex mutex_;
+  std::array<caf::actor_addr, partitions::partitions_max>
+      references_;  ///< Their supervisor keeps them alive.
+};
+
+/// Says which table a key host serves.
+struct host_scope {
+  std::shared_ptr<partition_hosts> hosts{};  ///< This is null if the node does not support partitions.
+  std::optional<std::uint32_t> partition{};  ///< This is empty for the root's table.
+  caf::actor_addr supervisor{};
+};
+
+}  // namespace bulwark::consensus::keys

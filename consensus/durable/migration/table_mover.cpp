@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/actors/spdlog.hpp"
+#include "bulwark/actors/system_actor.hpp"
+#include "bulwark/consensus/replicated_jobs.hpp"
+#include "bulwark/consensus/replicated_keys.hpp"
+#include "migration/movable_tables.hpp"
+#include "partitions/partition_messages.hpp"
+#include "workflows/workflow_messages.hpp"
+
+namespace bulwark::consensus::partitions {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr duration migration_step_timeout = 3s;
+constexpr duration progress_poll_period = 50ms;
+constexpr duration release_poll_period = 5ms;
+/// After this time, a shard whose handler is slow no longer delays the other shards.
+constexpr duration release_wait_max = 1s;
+/// A partition that has failed a step is left alone for this long, so that the others go on.
+constexpr duration partition_backoff = 300ms;
+
+class table_mover final : public system_actor {
+ public:
+  table_mover(caf::actor_config& config, context_ptr context, movable_table table)
+      : system_actor{config}, context_{std::move(context)}, table_{std::move(table)} {}
+
+  const char* name() const override { return "bulwark.table_mover"; }
+
+  caf::behavior make_behavior() override {
+    send(this, partitions_changed{});
+    return {[this](partitions_changed) { advance(); }};
+  }
+
+ private:
+  [[nodiscard]] partition_directory& directory() const { return *context_->directory; }
+  [[nodiscard]] caf::actor table_in(std::uint32_t partition) {
+    return directory().proxy_of(system(), partition, table_.name);
+  }
+  [[nodiscard]] std::uint32_t partition_of(std::uint32_t shard) const {
+    return table_.has_keys ? shard % directory().count() : directory().count();
+  }
+
+  void advance() {
+    ask(table_in(root_index), migration_step_timeout, migration::read_progress{})
+        .then([this](const migration::progress& root) { return continue_from(root); })
+        .otherwise([](const caf::error&) { return wait_for(progress_poll_period); })
+        .start(this, [this](const caf::expected<bulwark::done>&) {
+          if (!is_finished_) advance();
+        });
+  }
+
+  later<bulwark::done> continue_from(const migration::progress& root) {
+    directory().note_moved(table_.name, root.moved);
+    auto remaining = (table_.has_keys ? migration::all_shards : migration::mask_of(0)) & ~root.erased;
+    is_finished_ = remaining == 0 && directory().layout()->migrated_tables.contains(table_.name);
+    if (is_finished_ || !directory().leads_root) return wait_for(progress_poll_period);
+    if (remaining == 0)
+      return context_->control(root_index, placement::set_migrated_command(table_.name, true)).then([this] {
+        spdlog::info("the state {} has moved to the partitions", table_.name);
+      });
+
+    const auto now = clock().now();
+    for (std::uint32_t shard = 0; shard < keys::shard_count; ++shard)
+      if (const auto partition = partition_of(shard);
+          directory().leader_of(partition) == 0 || now < retry_at_[partition])
+        remaining &= ~migration::mask_of(shard);
+    const auto chosen = migration::choose_shard(root, remaining, now - last_freeze_ > release_wait_max);
+    if (!chosen) return wait_for(progress_poll_period);
+    // The partition is asked first, so that no shard is frozen while it cannot be copied.
+    const auto partition = partition_of(*chosen);
+    return ask(table_in(partition), migration_step_timeout, migration::read_progress{})
+        .then([=, this](const migration::progress& target) { return take_step(root, target, *chosen); })
+        .otherwise([this, partition](const caf::error&) {
+          retry_at_[partition] = clock().now() + partition_backoff;
+          return bulwark::done{};
+        });
+  }
+
+  later<bulwark::done> take_step(const migration::progress& root, const migration::progress& target,
+                                 std::uint32_t shard) {
+    using migration::action;
+    const auto next = migration::next_action(root, target, shard);
+    if (next == action::wait) return wait_for(release_poll_period);
+    if (next == action::copy && table_.has_keys) return copy_page<keys::shard_page>(target.next_in(shard));
+    if (next == action::copy) return copy_page<jobs::job_page>(target.next_in(shard));
+    if (next == action::freeze) last_freeze_ = clock().now();
+    return apply_in(next == action::open ? partition_of(shard) : root_index, migration::step{next, shard});
+  }
+
+  template <class Page>
+  later<bulwark::done> copy_page(const migration::position& from) {
+    return ask<Page>(table_in(root_index), migration_step_timeout, migration::read_page{from})
+        .then([this, from](Page page) { return apply_in(partition_of(from.shard), std::move(page)); });
+  }
+
+  template <class Command>
+  later<bulwark::done> apply_in(std::uint32_t partition, Command command) {
+    return ask(table_in(partition), migration_step_timeout, std::move(command))
+        .then([](const migration::progress&) {});
+  }
+
+  const context_ptr context_;
+  const movable_table table_;
+  std::array<instant, root_index> retry_at_{};
+  instant last_freeze_{};
+  bool is_finished_ = false;
+};
+
+}  // namespace
+
+std::optional<movable_table> find_movable_table(const std::string& state) {
+  if (state.starts_with(keys::state_name({}))) return movable_table{state, true, keys::table_state};
+  if (state == jobs::state_name || state == workflows::run_queue)
+    return movable_table{state, false, jobs::table_state};
+  return std::nullopt;
+}
+
+caf::actor spawn_table_mover(caf::actor_system& system, context_ptr context, movable_table table) {
+  return system.spawn<table_mover>(std::move(context), std::move(table));
+}
+
+}  // namespace bulwark::consensus::partitions

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/node_partitions.hpp"
+
+#include <bit>
+
+#include "backup/backup_service.hpp"
+#include "bulwark/actors/message_schemas.hpp"
+#include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/consensus/core/named_machines.hpp"
+#include "bulwark/consensus/group_machine.hpp"
+#include "migration/movable_tables.hpp"
+#include "partitions/map_planning.hpp"
+#include "partitions/overview.hpp"
+#include "partitions/partition_manager.hpp"
+#include "partitions/partition_messages.hpp"
+
+namespace bulwark::consensus {
+
+namespace {
+
+using partitions::context_ptr;
+using partitions::root_index;
+
+bool declare_partition_messages() {
+  bulwark::detail::add_message_schema<partitions::partition_call>();
+  bulwark::detail::add_message_schema<placement::node_summary>();
+  return bulwark::detail::declare_block<partitions::bulwark_messages>("bulwark's partitions") &&
+         bulwark::detail::declare_block<placement::bulwark_messages>("bulwark's placement");
+}
+
+[[maybe_unused]] const bool knows_partition_messages = declare_partition_messages();
+
+constexpr retry_options admin_retries{
+    .tries = 8,
+    .delays = {.initial = std::chrono::milliseconds{50}, .max = std::chrono::milliseconds{500}},
+    .is_repeatable = true};
+
+/// Returns what stands for a table on this node, wherever its data is.
+caf::actor route_table(const partitions::partition_context& context, const partitions::movable_table& table,
+                       const caf::actor& in_root) {
+  context.directory->add_local(root_index, {{table.name, in_root}});
+  const auto queries = table.has_keys ? context.query_routers.at(table.name) : caf::actor{};
+  return make_relay(in_root->home_system(),
+                    [directory = context.directory, name = table.name, in_root, queries](letter message) {
+                      if (directory->moved_shards(name) == 0)
+                        post_letter(in_root, std::move(message));
+                      else if (queries)
+                        post_letter(queries, std::move(message));
+                      else
+                        directory->send_to_leader(directory->count(), name, std::move(message));
+                    });
+}
+
+/// Returns what receives the messages of other nodes.
+caf::actor make_endpoint(const partitions::partition_context& context) {
+  return make_relay(context.manager->home_system(), [directory = context.directory, manager = context.manager,
+                                                     backups = context.backups](letter message) {
+    if (message.content.match_elements<placement::node_summary>())
+      return post_letter(manager, std::move(message));
+    if (!message.content.match_elements<partitions::partition_call>())
+      return post_letter(backups, std::move(message));
+    const auto& call = message.content.get_as<partitions::partition_call>(0);
+    directory->send_local(call.partition, call.table, {std::move(message.sender), message.id, call.content});
+  });
+}
+
+/// These children run only in a partitioned cluster.
+std::vector<child> partitioned_children(const context_ptr& context,
+                                        const partitions::local_replicas& replicas) {
+  auto children = replicas.children();
+  const auto add = [&](std::string id, caf::actor reference, auto spawn, auto... arguments) {
+    children.push_back(member_child(
+        std::move(id), std::move(reference),
+        [=](caf::actor_system& system, const caf::actor&) { return spawn(system, arguments...); }));
+  };
+  add("backups", context->backups, partitions::spawn_backup_service, context);
+  for (const auto& table : context->tables)
+    add("mover-" + table.name, {}, partitions::spawn_table_mover, context, table);
+  for (const auto& [table, router] : context->query_routers)
+    add("queries-" + table, router, partitions::spawn_query_router, context->directory, table);
+  return children;
+}
+
+}  // namespace
+
+std::string partition_request::validate() const {
+  if (count > partitions::partitions_max || std::popcount(count) > 1)
+    return "the number of partitions is " + std::to_string(count) + "; expected 1, 2, 4, 8, 16, 32 or 64";
+  if (copies != 3 && copies != 5)
+    return "the number of copies is " + std::to_string(copies) + "; expected 3 or 5";
+  return {};
+}
+
+node_partitions::node_partitions(caf::actor_system& system, node_partitions_options options)
+    : system_{system}, context_{std::make_shared<partitions::partition_context>()} {
+  context_->options = std::move(options);
+  for (auto* reference :
+       {&context_->manager, &context_->exchange, &context_->log, &context_->replicas, &context_->backups})
+    *reference = make_stable_ref(system, {.name = "partitions", .hold_max = group_mail_max});
+  vacate(context_->exchange);
+}
+
+/// A supervisor that was killed has not closed these references, which would keep their actors alive.
+node_partitions::~node_partitions() {
+  for (const auto& reference :
+       {context_->manager, context_->exchange, context_->log, context_->replicas, context_->backups})
+    close(reference, caf::exit_reason::normal);
+  for (const auto& [table, router] : context_->query_routers) close(router, caf::exit_reason::normal);
+  if (context_->directory) context_->directory->close();
+}
+
+node_branches_options node_partitions::extend(node_branches_options options) {
+  const auto directory = context_->directory =
+      std::make_shared<partitions::partition_directory>(options.self.node);
+  context_->node = options;
+  for (const auto& state : options.states) {
+    const auto table = partitions::find_movable_table(state.name);
+    if (table) context_->tables.push_back(*table);
+    if (table && table->has_keys)
+      context_->query_routers[state.name] = make_stable_ref(system_, {.name = state.name});
+  }
+  const placement::root_observer observer{
+      .on_layout =
+          [directory, manager = context_->manager](const placement::cluster_layout& layout) {
+            directory->set_layout(layout);
+            caf::anon_send(manager, partitions::partitions_changed{});
+          },
+      // Otherwise the root's snapshots would keep the data, and hand it to every new node.
+      .on_table_migrated =
+          [directory] {
+            directory->send_local(root_index, {}, {.content = caf::make_message(renew_snapshots{})});
+          },
+      .on_cut = [directory](std::uint64_t cut) { directory->cuts[root_index] = cut; }};
+  options.machine = [make_service = options.machine, observer] {
+    return placement::with_layout(make_service ? make_service() : no_service(), observer);
+  };
+  options.partition_exchange = context_->exchange;
+  options.route_state = [this](const std::string& name, const caf::actor& proxy) {
+    const auto table = partitions::find_movable_table(name);
+    return table ? route_table(*context_, *table, proxy) : proxy;
+  };
+  return options;
+}
+
+child node_partitions::attach(const node_branches& branches) {
+  context_->names = branches.services();
+  context_->peers = branches.peers();
+  context_->board = branches.board();
+  context_->disk = branches.disk();
+  context_->directory->attach_to(branches.services());
+  context_->directory->add_local(root_index, {{"", branches.replica()}});
+  context_->directory->endpoints().offer(partitions::partition_endpoint, make_endpoint(*context_));
+
+  const auto replicas = partitions::local_replicas::open(context_);
+  const auto children = partitioned_children(context_, *replicas);
+  const auto manager = member_child(
+      "manager", context_->manager,
+      [context = context_, replicas, children](caf::actor_system& system, const caf::actor& supervisor) {
+        // The supervisor refuses the children that it has already.
+        const auto start_children = [children, supervisor] {
+          for (const auto& added : children) caf::anon_send(supervisor, start_child{added});
+        };
+        return partitions::spawn_partition_manager(system, context, replicas, start_children);
+      });
+  const auto current_branch = [replicas, children, manager] {
+    auto options = member_tree("partitions", restart_strategy::one_for_one);
+    if (replicas->is_prepared()) options.children = children;
+    options.children.push_back(manager);
+    return supervisor_child(std::move(options));
+  };
+  auto branch = current_branch();
+  branch.start = [current_branch](caf::actor_system& system, const caf::actor& parent) {
+    return current_branch().start(system, parent);
+  };
+  branch.gone = [current_branch](bool is_permanent) { current_branch().gone(is_permanent); };
+  return branch;
+}
+
+bool node_partitions::is_partitioned() const { return context_->directory->count() > 0; }
+
+partition_overview node_partitions::overview() const { return partitions::overview_of(*context_); }
+
+caf::actor node_partitions::replica_of(std::uint32_t partition) const {
+  return context_->directory->find_local(partition, {});
+}
+
+std::vector<std::uint32_t> node_partitions::needed_nodes() const {
+  std::set<std::uint32_t> nodes;
+  // A node that is down adds nothing to a partition that works without it.
+  for (const auto& partition : overview().partitions)
+    for (const auto& [node, health] : partition.replicas)
+      if (health != replica_health::down || partition.leader == 0) nodes.insert(node);
+  return {nodes.begin(), nodes.end()};
+}
+
+later<done> node_partitions::enable(const partition_request& request) const {
+  if (const auto problem = request.validate(); !problem.empty())
+    return caf::make_error(caf::sec::invalid_argument, problem);
+  return partitions::create_map(context_, request).retry(admin_retries);
+}
+
+later<done> node_partitions::drop_state(const std::string& name) const {
+  if (!is_partitioned()) return done{};
+  std::vector tasks{context_->control(root_index, placement::set_migrated_command(name, false))};
+  for (std::uint32_t partition = 0; partition <= context_->directory->count(); ++partition)
+    tasks.push_back(context_->submit_to(partition, drop_state_command(name))
+                        .then([](const std::string& reply) -> later<done> {
+                          if (reply.empty()) return done{};
+                          return partitions::temporary_error("a backup is being taken");
+                        }));
+  return when_all(std::move(tasks)).then([](const std::vector<done>&) {}).retry(admin_retries);
+}
+
+later<snapshot_id> node_partitions::save_backup(backup_options options) const {
+  if (!is_partitioned())
+    return caf::make_error(caf::sec::invalid_argument, std::string{"the cluster has no partitions"});
+  return ask(context_->backups, std::chrono::minutes{60}, partitions::take_backup{std::move(options)});
+}
+
+}  // namespace bulwark::consensus

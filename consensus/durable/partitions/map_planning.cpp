@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "partitions/map_planning.hpp"
+
+#include <bit>
+
+namespace bulwark::consensus::partitions {
+
+namespace {
+
+using placement::node_condition;
+
+constexpr duration endpoint_lookup_time = std::chrono::milliseconds{100};
+constexpr duration leaderless_after = std::chrono::seconds{5};
+
+/// More partitions than nodes only make the batches smaller.
+std::uint32_t default_count(std::size_t nodes) {
+  return std::bit_ceil(std::max(static_cast<std::uint32_t>(nodes) - 1, 8U));
+}
+
+later<done> submit_first_map(const partition_context& context, const partition_request& request) {
+  const auto& directory = *context.directory;
+  if (directory.count() > 0) return done{};
+  placement::cluster_view view;
+  for (const auto node : context.nodes()) {
+    if (node != directory.self() && !directory.endpoints().find(node, partition_endpoint))
+      return temporary_error(
+          to_string(node_id{node}) +
+          " is down, or runs a release without partitions; start, upgrade or retire it first");
+    if (const auto place = context.options.placement_of(node); !place.is_retiring)
+      view[node_id{node}].zone = place.zone;
+  }
+  const auto count = request.count > 0 ? request.count : default_count(std::max<std::size_t>(view.size(), 1));
+  const auto command = placement::plan_partitions(view, count + 1, request.copies);
+  if (!command)
+    return temporary_error(std::to_string(request.copies) +
+                           " copies need as many nodes, but the cluster has " + std::to_string(view.size()) +
+                           "; add nodes first");
+  // The command is void if another node was faster.
+  return context.submit_to(root_index, placement::change_map_command(*command)).then([](const std::string&) {
+  });
+}
+
+}  // namespace
+
+placement::cluster_view current_view(const partition_context& context) {
+  const auto census = context.directory->census();
+  placement::cluster_view view;
+  for (const auto node : context.nodes()) {
+    const auto place = context.options.placement_of(node);
+    auto condition = node_condition::up;
+    if (const auto* summary = census->find(node); !summary)
+      condition = place.is_retiring ? node_condition::failed : node_condition::down;
+    else if (place.is_retiring)
+      condition = node_condition::retiring;
+    else if (!summary->is_ready)
+      condition = node_condition::draining;
+    view[node_id{node}] = {condition, place.zone};
+  }
+  return view;
+}
+
+later<done> create_map(const context_ptr& context, const partition_request& request) {
+  const auto probe_nodes = [context] {
+    for (const auto node : context->nodes()) seek_endpoint(*context->names, node, partition_endpoint);
+    return wait_for(endpoint_lookup_time);
+  };
+  return later<done>{done{}}.then(probe_nodes).reads_only().then([=] {
+    return submit_first_map(*context, request);
+  });
+}
+
+std::optional<placement::map_command> map_planner::next(const partition_context& context, instant now) {
+  if (now - started_at_ < placement::summary_lifetime) return std::nullopt;
+  const auto replace_after = context.node.replace_after;
+  auto view = current_view(context);
+  for (auto& [node, info] : view) {
+    auto& last_heard = last_heard_.try_emplace(node, now).first->second;
+    if (info.condition != node_condition::down) last_heard = now;
+    if (replace_after > duration::zero() && now - last_heard >= replace_after)
+      info.condition = node_condition::failed;
+  }
+  const auto layout = context.directory->layout();
+  std::set<std::uint32_t> leaderless;
+  for (std::uint32_t index = 0; index < layout->map.partitions.size(); ++index) {
+    auto& last_led = last_led_.try_emplace(index, now).first->second;
+    if (context.directory->leader_of(index) != 0 || !layout->map.partitions[index].is_founded())
+      last_led = now;
+    if (now - last_led >= leaderless_after) leaderless.insert(index);
+  }
+  return placement::plan_next(layout->map, view, leaderless);
+}
+
+}  // namespace bulwark::consensus::partitions

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "partitions/overview.hpp"
+
+#include "bulwark/actors/part_metrics.hpp"
+#include "partitions/map_planning.hpp"
+
+namespace bulwark::consensus::partitions {
+
+namespace {
+
+replica_health health_of(const placement::census& census, std::uint32_t node, std::uint32_t partition) {
+  if (!census.find(node)) return replica_health::down;
+  return census.is_in_sync(node, partition) ? replica_health::in_sync : replica_health::catching_up;
+}
+
+}  // namespace
+
+partition_overview overview_of(const partition_context& context) {
+  partition_overview overview{.has_tables = !context.tables.empty(),
+                              .count = context.directory->count(),
+                              .is_recovering = context.directory->is_recovering};
+  const auto layout = context.directory->layout();
+  const auto& map = layout->map;
+  if (map.partitions.empty()) return overview;
+  const auto census = context.directory->census();
+  overview.is_balanced = !placement::plan_next(map, current_view(context));
+  for (std::uint32_t index = 0; index < map.partitions.size(); ++index) {
+    const auto& entry = map.partitions[index];
+    partition_status status{partition_name(index, overview.count), census->leader_of(index)};
+    for (const auto& replica : entry.replicas)
+      status.replicas[number(replica.node)] = health_of(*census, number(replica.node), index);
+    if (entry.move) {
+      status.move_source = number(entry.move->source);
+      status.move_target = number(entry.move->target);
+    }
+    overview.copies = static_cast<std::uint32_t>(entry.replicas.size()) - (entry.move ? 1 : 0);
+    if (entry.move || status.leader != number(entry.preferred_leader)) overview.is_balanced = false;
+    overview.partitions.push_back(std::move(status));
+  }
+  for (const auto& table : context.tables)
+    if (!layout->migrated_tables.contains(table.name)) overview.migrating_tables.push_back(table.name);
+  return overview;
+}
+
+void publish_metrics(const partition_overview& overview, std::uint32_t self) {
+  std::vector<metric_sample> samples;
+  for (const auto& partition : overview.partitions) {
+    const auto add = [&](const char* name, const char* help, auto value) {
+      samples.push_back({name, help, "partition", partition.name, static_cast<double>(value)});
+    };
+    const auto in_sync = std::ranges::count_if(
+        partition.replicas, [](const auto& replica) { return replica.second == replica_health::in_sync; });
+    add("bulwark_partition_available", "1 if this node reaches a leader of the partition.",
+        partition.leader != 0);
+    add("bulwark_partition_missing_replicas", "Replicas of the partition that are down or catching up.",
+        std::max<std::ptrdiff_t>(overview.copies - in_sync, 0));
+    add("bulwark_partition_moving", "1 while a replica of the partition moves to another node.",
+        partition.move_target != 0);
+    if (partition.replicas.contains(self))
+      add("bulwark_partition_leader", "1 if this node's replica leads the partition.",
+          partition.leader == self);
+  }
+  publish_part_metrics("partitions", std::move(samples));
+}
+
+}  // namespace bulwark::consensus::partitions

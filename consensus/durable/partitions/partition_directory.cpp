@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "partitions/partition_directory.hpp"
+
+#include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/consensus/core/key_messages.hpp"
+#include "partitions/partition_messages.hpp"
+
+namespace bulwark::consensus::partitions {
+
+migration::shard_mask shards_in(std::uint32_t partition, std::uint32_t count) {
+  migration::shard_mask shards = 0;
+  for (auto shard = partition; shard < keys::shard_count; shard += count) shards |= migration::mask_of(shard);
+  return shards;
+}
+
+std::string partition_name(std::uint32_t partition, std::uint32_t count) {
+  if (partition == root_index) return "root";
+  return partition == count ? "jobs" : 'p' + std::to_string(partition);
+}
+
+std::shared_ptr<partition_directory> partition_directory::of(const services& names) {
+  return std::static_pointer_cast<partition_directory>(names.attachment(partition_endpoint));
+}
+
+void partition_directory::attach_to(const services& names) {
+  endpoints_ = endpoints_of(names);
+  names.attachment(partition_endpoint, shared_from_this());
+}
+
+void partition_directory::close() {
+  for (std::uint32_t partition = 0; partition <= root_index; ++partition)
+    for (const auto& [table, reference] : remove_local(partition))
+      bulwark::close(reference, caf::exit_reason::normal);
+}
+
+std::shared_ptr<const placement::cluster_layout> partition_directory::layout() const {
+  const std::lock_guard guard{mutex_};
+  return layout_;
+}
+
+void partition_directory::set_layout(const placement::cluster_layout& layout) {
+  const std::lock_guard guard{mutex_};
+  layout_ = std::make_shared<placement::cluster_layout>(layout);
+  if (!layout.map.partitions.empty()) count_ = static_cast<std::uint32_t>(layout.map.partitions.size() - 1);
+}
+
+migration::shard_mask partition_directory::moved_shards(const std::string& table) const {
+  if (count_ == 0) return 0;
+  const std::lock_guard guard{mutex_};
+  if (layout_->migrated_tables.contains(table)) return migration::all_shards;
+  return moved_.contains(table) ? moved_.at(table) : 0;
+}
+
+void partition_directory::note_moved(const std::string& table, migration::shard_mask shards) {
+  const std::lock_guard guard{mutex_};
+  moved_[table] |= shards;
+}
+
+std::shared_ptr<const placement::census> partition_directory::census() const {
+  const std::lock_guard guard{mutex_};
+  return census_;
+}
+
+void partition_directory::set_census(const placement::census& census) {
+  for (std::uint32_t partition = 0; partition <= count_; ++partition)
+    leaders_[partition] = census.leader_of(partition);
+  auto copy = std::make_shared<const placement::census>(census);
+  const std::lock_guard guard{mutex_};
+  census_.swap(copy);
+}
+
+std::uint32_t partition_directory::count_led_by(std::uint32_t node) const {
+  return static_cast<std::uint32_t>(std::count(leaders_.begin(), leaders_.begin() + count_, node));
+}
+
+void partition_directory::add_local(std::uint32_t partition, local_actors actors) {
+  const std::lock_guard guard{mutex_};
+  local_[partition].merge(actors);
+}
+
+partition_directory::local_actors partition_directory::remove_local(std::uint32_t partition) {
+  const std::lock_guard guard{mutex_};
+  return std::exchange(local_[partition], {});
+}
+
+caf::actor partition_directory::find_local(std::uint32_t partition, const std::string& table) const {
+  const std::lock_guard guard{mutex_};
+  const auto actors = local_.find(partition);
+  if (actors == local_.end() || !actors->second.contains(table)) return {};
+  return actors->second.at(table);
+}
+
+void partition_directory::refuse(std::uint32_t partition, const letter& message) const {
+  answer_letter(message,
+                caf::make_message(caf::make_error(
+                    service_error::not_handled,
+                    "the partition " + partition_name(partition, count_) + " has no reachable leader")));
+}
+
+void partition_directory::send_local(std::uint32_t partition, const std::string& table,
+                                     letter message) const {
+  if (const auto receiver = find_local(partition, table)) return post_letter(receiver, std::move(message));
+  refuse(partition, message);
+}
+
+void partition_directory::send_to_leader(std::uint32_t partition, const std::string& table,
+                                         letter message) const {
+  if (partition == root_index || leads(partition)) return send_local(partition, table, std::move(message));
+  const auto gate = endpoints_->find(leader_of(partition), partition_endpoint);
+  if (!gate) return refuse(partition, message);
+  message.content = caf::make_message(partition_call{partition, table, std::move(message.content)});
+  post_letter(gate, std::move(message));
+}
+
+caf::actor partition_directory::proxy_of(caf::actor_system& system, std::uint32_t partition,
+                                         const std::string& table) const {
+  return make_relay(system, [directory = shared_from_this(), partition, table](letter message) {
+    directory->send_to_leader(partition, table, std::move(message));
+  });
+}
+
+}  // namespace bulwark::consensus::partitions

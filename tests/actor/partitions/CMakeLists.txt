@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: BSD-3-Clause
+bulwark_test(partitions_test LABELS fast TIMEOUT 3000
+  SLOW_CASES *partition_kills* *partition_faults*
+  DEPENDS bulwark::test_cluster bulwark::placement
+  SOURCES partition_faults_test.cpp partitions_test.cpp
+  PCH <caf/all.hpp>)
+# The tests watch the messages to a node's replicas, to inject a fault after each step.
+target_include_directories(partitions_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")
