@@ -76,7 +76,7 @@ bulwark_library(cluster COLD
   UNITY_GROUPS "^cli/"
   DEPENDS bulwark::net
   PRIVATE_DEPENDS
-    ${internals} bulwark::certificates bulwark::consensus_store bulwark::supervision_core OpenSSL::SSL OpenSSL::Crypto Threads::Threads
+    ${internals} bulwark::certificates bulwark::consensus_store bulwark::durable bulwark::supervision_core OpenSSL::SSL OpenSSL::Crypto Threads::Threads
   HEADERS
     admin/include/bulwark/cluster/cluster_config.hpp
     admin/include/bulwark/cluster/cluster_view.hpp
@@ -111,6 +111,7 @@ bulwark_library(cluster COLD
     admin/metrics_view.cpp
     admin/node_disks.cpp
     admin/node_file.cpp
+    admin/partition_view.cpp
     admin/rebuild_plan.cpp
     admin/state_transfer.cpp
     admin/tree_view.cpp
@@ -148,6 +149,8 @@ bulwark_library(cluster COLD
     cli/node_requests.cpp
     cli/offline_node.cpp
     cli/page_command.cpp
+    cli/partition_command.cpp
+    cli/partitions_command.cpp
     cli/part_command.cpp
     cli/pause_command.cpp
     cli/ps_command.cpp
@@ -181,7 +184,7 @@ bulwark_library(command_line DEPENDS bulwark::cluster)
 # The components of a node. apps/bulwark assembles them.
 bulwark_library(platform COLD
   UNITY_GROUPS "^node/"
-  DEPENDS bulwark::certificates bulwark::consensus bulwark::supervision
+  DEPENDS bulwark::certificates bulwark::durable bulwark::supervision
   PRIVATE_DEPENDS ${internals} bulwark::cluster CAF::io spdlog::spdlog tomlplusplus::tomlplusplus
   PCH <caf/all.hpp>
   HEADERS
@@ -209,9 +212,11 @@ bulwark_library(platform COLD
     node/operation_table.cpp
     node/option_files.cpp
     node/options.cpp
+    node/partition_options.cpp
     node/process_end.cpp
     node/request_reports.cpp
     node/resource_watch.cpp
+    node/state_operations.cpp
     node/status_json.cpp
     enrollment/admin_listener.cpp
     enrollment/admin_requests.cpp

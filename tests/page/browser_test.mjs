@@ -236,3 +236,14 @@ test('of a crowd it draws a bounded part, and finds the rest', async t => {
   await page.getByRole('searchbox').fill('pool7/worker999');
   await page.shows('.tree', /^root.*pool7[^\d]*worker999[^\d]*$/);
 });
+
+test('the map of partitions follows a failure and its repair', async t => {
+  const cluster = await clusterFor(t, 'bulwark', 4, () => ['--replace-after-s', 4]), page = await pageFor(t, await cluster.run('page'));
+  await cluster.run('partition');
+  await page.shows('#partitions', /p0.*leader.*jobs.*serving/);
+  await until(() => cluster.run('drain', 'n4'), 'n4 can stop');
+  await page.shows('#partitions', /down/);
+  await page.shows('#partitions', /moving from n4/);
+  await press(page, 'Pause');
+  await assertAccessible(page);
+});

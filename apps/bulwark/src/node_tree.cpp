@@ -52,8 +52,23 @@ struct node_tree::impl {
   impl(caf::actor_system& sys, node_parts given)
       : system{sys},
         parts{std::move(given)},
-        branches{system, branch_options()},
+        partitions{system, partition_options()},
+        branches{system, partitions.extend(branch_options())},
         primary{parts.primary->make({*parts.options, *parts.facts, branches, parts.own.get(), own_host()})} {}
+
+  consensus::node_partitions_options partition_options() const {
+    consensus::node_partitions_options settings;
+    if (const auto& count = parts.options->partitions)
+      settings.wanted = {*count, parts.options->partition_copies};
+    if (parts.own)
+      settings.placement_of = [registry = parts.own](std::uint32_t node) -> consensus::node_placement {
+        const auto file = registry->file();
+        const auto found = file->known.nodes.find(node);
+        if (found == file->known.nodes.end()) return {};
+        return {found->second.at.zone, found->second.is >= enrolment::standing::leaving};
+      };
+    return settings;
+  }
 
   /// The callbacks run only after the tree has started, when `primary` exists.
   consensus::node_branches_options branch_options() {
@@ -98,10 +113,10 @@ struct node_tree::impl {
   }
 
   enrollment_context enrollment(const std::shared_ptr<impl>& self) const {
-    return {parts.own,       &branches,
-            parts.facts,     [self](bool restarts) { self->end(restarts); },
-            primary,         parts.primary->store,
-            operations.get()};
+    return {parts.own,        &branches,
+            parts.facts,      [self](bool restarts) { self->end(restarts); },
+            primary,          parts.primary->store,
+            operations.get(), &partitions};
   }
 
   control_options control_settings(const std::weak_ptr<impl>& weak) {
@@ -123,6 +138,7 @@ struct node_tree::impl {
     settings.events = parts.events;
     settings.primary = primary;
     settings.operations = operations;
+    settings.partitions = &partitions;
     settings.open_asks = open_asks;
     settings.drain = parts.drain;
     settings.has_chosen_voters = [this] { return has_chosen_voters(); };
@@ -192,6 +208,7 @@ struct node_tree::impl {
   const std::shared_ptr<std::atomic<std::size_t>> open_asks = std::make_shared<std::atomic<std::size_t>>(0);
   const caf::actor control = make_stable_ref(system, {.name = "control", .hold_max = 256});
   const caf::actor collector = make_stable_ref(system, {.name = "collector", .hold_max = 256});
+  consensus::node_partitions partitions;
   consensus::node_branches branches;
   const std::shared_ptr<primary_service> primary;
   std::mutex root_mutex;
@@ -208,6 +225,7 @@ node_tree::node_tree(caf::actor_system& system, node_parts parts)
   node.parts.facts->listen = to_string(endpoint{listen.host, port});
   auto root = member_tree("root", restart_strategy::one_for_one, node.branches.children(),
                           consensus::told_to(node.branches.status(), node.parts.sink));
+  root.children.push_back(node.partitions.attach(node.branches));
   root.children.push_back(node.control_branch(weak_node));
   root.children.push_back(node.collector_branch(weak_node));
   if (const auto& options = *node.parts.options; options.monitor) {

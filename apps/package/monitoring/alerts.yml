@@ -69,3 +69,13 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "An fsync takes over 100 ms on {{ $labels.node }}. Look at its disk."}
+      - alert: PartitionHasNoLeader
+        expr: max by (job, partition) (bulwark_partition_available) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "The partition {{ $labels.partition }} of {{ $labels.job }} does not serve. Start its nodes."}
+      - alert: PartitionLacksReplica
+        expr: min by (job, partition) (bulwark_partition_missing_replicas) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "The partition {{ $labels.partition }} of {{ $labels.job }} is not repaired. Start or add a node."}

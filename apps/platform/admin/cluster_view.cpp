@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/partition_view.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "bulwark/supervision/core/vitals.hpp"
@@ -231,6 +232,9 @@ std::string ps_table(const cluster_view& view, bool colour) {
         {listed.column.title, listed.column.format == column_format::text ? align::left : align::right});
   const bool is_spread =
       std::ranges::any_of(view.nodes, [](const node_view& n) { return n.data.empty() && !n.listen.empty(); });
+  const auto partitions = partitions_in(view);
+  if (partitions.count > 0)
+    columns.insert(columns.end(), {{"PARTITIONS", align::right}, {"LEADS", align::right}});
   if (is_spread) columns.push_back({"ADDRESS"});
   table out(std::move(columns));
   for (const auto& n : view.nodes) {
@@ -238,6 +242,8 @@ std::string ps_table(const cluster_view& view, bool colour) {
     if (n.answered && n.resp.empty()) row["resp"] = nullptr;  // The node runs without the store.
     std::vector<table::cell> cells;
     for (const auto& listed : fields) cells.push_back(ps_cell(listed, row));
+    if (const auto [stored, led] = replicas_and_leaders(partitions, n.id); partitions.count > 0)
+      cells.insert(cells.end(), {{std::to_string(stored)}, {std::to_string(led)}});
     if (is_spread) cells.push_back({n.listen});
     out.add(std::move(cells));
   }
@@ -275,7 +281,12 @@ nlohmann::ordered_json node_json(const node_view& n) {
 
 std::string ps_json(const cluster_view& view) {
   auto list = nlohmann::ordered_json::array();
-  for (const auto& node : view.nodes) list.push_back(node_json(node));
+  const auto partitions = partitions_in(view);
+  for (const auto& node : view.nodes) {
+    list.push_back(node_json(node));
+    const auto [stored, led] = replicas_and_leaders(partitions, node.id);
+    if (partitions.count > 0) list.back().update({{"partitions", stored}, {"leads", led}});
+  }
   return pretty(list);
 }
 

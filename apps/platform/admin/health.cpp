@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <map>
 
+#include "admin/partition_view.hpp"
 #include "advice.hpp"
 #include "bulwark/cluster/member_plan.hpp"
 #include "bulwark/cluster/own_command.hpp"
@@ -214,6 +215,7 @@ verdict judge(const cluster_view& view) {
   if (view.has_launcher && !view.launched)
     result.problems.push_back("the launcher does not answer: " + view.launcher_error);
   note_nodes(view, group, decides, result);
+  judge_partitions(view, result);
   note_single_voter(view, group, result);
   note_warnings(view, result);
   note_unusual(view, result);
@@ -268,6 +270,8 @@ std::string status_json(const cluster_view& view, const verdict& judged) {
   out["advice"] = nlohmann::ordered_json::object();
   for (const auto& [problem, advice] : judged.advice)
     out["advice"][problem] = with_commands(advice, view.directory);
+  if (const auto partitions = partitions_in(view); partitions.count > 0)
+    out["partitions"] = nlohmann::json(partitions);
   auto& nodes = out["nodes"] = nlohmann::ordered_json::array();
   for (const auto& node : view.nodes) {
     auto entry = node_json(node);

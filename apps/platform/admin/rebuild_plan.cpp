@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "admin/partition_view.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "json_fields.hpp"
 
@@ -65,6 +66,7 @@ void require_others(const cluster_view& view, const voting_view& group, const st
 }  // namespace
 
 void require_quorum_of_others(const cluster_view& view, const std::string& node) {
+  require_partitions_without(view, node);
   const auto group = voting_in(view);
   if (!group.votes(node)) return;
   const auto others = group.voters.size() - 1;
@@ -81,6 +83,7 @@ void require_quorum_of_others(const cluster_view& view, const std::string& node)
 void require_quorum_without(const cluster_view& view, const std::string& node) {
   const auto group = voting_in(view);
   if (group.votes(node)) require_others(view, group, node, std::max(group.accept_votes, group.prepare_votes));
+  require_partitions_without(view, node);
 }
 
 }  // namespace bulwark::cluster

@@ -31,10 +31,13 @@ std::uint64_t write_piece(const std::filesystem::path& file, std::uint64_t offse
 }
 
 control_answer fetch_state(const store_support& store, cluster_contact& contact, const std::string& node,
-                           const std::string& file, std::chrono::milliseconds timeout) {
+                           const std::string& file, nlohmann::json request,
+                           std::chrono::milliseconds timeout) {
   if (std::filesystem::exists(file) && !std::filesystem::is_regular_file(file))
     throw failure(exit_code::unhealthy, file + " is not a regular file");
-  const auto saved = contact.require(node, {{"do", "keep_state"}}, timeout);
+  request["do"] = "keep_state";
+  request.erase("file");
+  const auto saved = contact.require(node, request, timeout);
   const auto draft = file + ".part";
   try {
     for (std::uint64_t offset = 0, previous = 1; offset != previous;) {

@@ -20,7 +20,7 @@ std::uint64_t write_piece(const std::filesystem::path& file, std::uint64_t offse
 /// The response has the same form as that of `save_state`.
 [[nodiscard]] control_answer fetch_state(const store_support& store, cluster_contact& contact,
                                          const std::string& node, const std::string& file,
-                                         std::chrono::milliseconds timeout);
+                                         nlohmann::json request, std::chrono::milliseconds timeout);
 
 /// Replaces the cluster's state with the snapshot in `file`. The cluster must never have had a second node.
 exit_code send_state(const store_support& store, const common_options& common, const std::string& file);

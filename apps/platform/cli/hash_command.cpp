@@ -7,6 +7,7 @@
 
 #include "admin/cluster_contact.hpp"
 #include "admin/json_fields.hpp"
+#include "admin/partition_view.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
@@ -33,8 +34,8 @@ struct node_hash {
 };
 
 std::vector<node_hash> ask_hashes(const cluster_directory& directory, const cluster_config& config,
-                                  std::optional<std::uint64_t> at, std::chrono::milliseconds patience) {
-  ordered_json request{{"do", "hash"}};
+                                  ordered_json request, std::optional<std::uint64_t> at,
+                                  std::chrono::milliseconds patience) {
   if (at) request["at"] = *at;
   std::vector<control_question> questions;
   for (const auto& node : config.nodes) questions.push_back(to_node(directory, node.id, compact(request)));
@@ -70,58 +71,80 @@ std::uint64_t furthest(const std::vector<node_hash>& all) {
 }
 
 std::vector<node_hash> compare(const cluster_directory& directory, const cluster_config& config,
-                               std::chrono::milliseconds timeout) {
+                               const ordered_json& request, std::chrono::milliseconds timeout) {
   auto patience = std::max(timeout, 1000ms);
-  auto all = ask_hashes(directory, config, std::nullopt, patience);
+  auto all = ask_hashes(directory, config, request, std::nullopt, patience);
   for (int round = 1; round < rounds_max && !comparable(all); ++round) {
     // Nodes that only lag a little are there in a moment; if clients write, a slot to come is waited for. It
     // may never come, if they end; and a large state takes long: so the patience grows.
     std::this_thread::sleep_for(100ms);
     patience += 500ms;
-    auto now = ask_hashes(directory, config, std::nullopt, patience);
+    auto now = ask_hashes(directory, config, request, std::nullopt, patience);
     const auto passed = furthest(now) - std::min(furthest(now), furthest(all));
     all = std::move(now);
     if (!comparable(all) && passed > 0)
-      all = ask_hashes(directory, config, furthest(all) + std::max(slots_ahead, 4 * passed), patience);
+      all =
+          ask_hashes(directory, config, request, furthest(all) + std::max(slots_ahead, 4 * passed), patience);
   }
   return all;
+}
+
+/// Describes the hashes of one group.
+ordered_json comparison_json(const std::vector<node_hash>& all) {
+  std::set<std::string> hashes;
+  auto nodes = ordered_json::array();
+  for (const auto& node : all) {
+    if (!node.hash.empty()) hashes.insert(node.hash);
+    nodes.push_back({{"id", node.id}, {"hash", node.hash}, {"bytes", node.bytes}, {"error", node.trouble}});
+  }
+  if (!hashes.empty() && !comparable(all))
+    throw failure(exit_code::unhealthy,
+                  "the states cannot be compared: the nodes did not reach the same log position",
+                  "try again");
+  return {{"equal", hashes.size() <= 1}, {"slot", furthest(all)}, {"nodes", nodes}};
+}
+
+/// Returns the comparison, prints it unless JSON is wanted, and clears `is_complete` if a hash is missing.
+ordered_json report_hashes(const common_options& common, const std::string& prefix,
+                           const std::vector<node_hash>& all, bool& is_complete) {
+  auto result = comparison_json(all);
+  if (std::ranges::count(all, std::string{}, &node_hash::hash) > 0) is_complete = false;
+  if (common.json) return result;
+  std::cout << prefix << "slot " << furthest(all) << ": "
+            << (result["equal"] == true ? "all reported states are equal" : "THE STATES DIFFER") << "\n";
+  for (const auto& node : all)
+    std::cout << "  " << node.id << "  "
+              << (node.hash.empty() ? node.trouble : node.hash + "  " + std::to_string(node.bytes) + " bytes")
+              << "\n";
+  std::cout << std::flush;
+  return result;
 }
 
 }  // namespace
 
 exit_code run_hash(const common_options& common) {
   const auto directory = resolve_cluster(common);
-  const auto all = compare(directory, require_config(directory), common.timeout);
-  const auto answered =
-      std::count_if(all.begin(), all.end(), [](const node_hash& one) { return !one.hash.empty(); });
-  if (answered == 0)
+  const auto config = require_config(directory);
+  const auto all = compare(directory, config, {{"do", "hash"}}, common.timeout);
+  if (std::ranges::count(all, std::string{}, &node_hash::hash) == std::ssize(all))
     throw failure(exit_code::unreachable, "no node returned a hash: " + all.front().trouble,
                   "see `bulwark ps`");
-  if (!comparable(all))
-    throw failure(exit_code::unhealthy,
-                  "the states cannot be compared: the nodes did not reach the same log position",
-                  "try again");
-  std::set<std::string> hashes;
-  for (const auto& one : all)
-    if (!one.hash.empty()) hashes.insert(one.hash);
-  const bool equal = hashes.size() == 1;
-  const bool fine = equal && answered == static_cast<std::ptrdiff_t>(all.size());
-  if (common.json) {
-    ordered_json out{{"equal", equal}, {"slot", furthest(all)}};
-    auto& nodes = out["nodes"] = ordered_json::array();
-    for (const auto& one : all)
-      nodes.push_back({{"id", one.id}, {"hash", one.hash}, {"bytes", one.bytes}, {"error", one.trouble}});
-    std::cout << pretty(out);
-  } else {
-    std::cout << "slot " << furthest(all) << ": "
-              << (equal ? "all reported states are equal" : "THE STATES DIFFER") << "\n";
-    for (const auto& one : all)
-      std::cout << "  " << one.id << "  "
-                << (one.hash.empty() ? one.trouble : one.hash + "  " + std::to_string(one.bytes) + " bytes")
-                << "\n";
-    std::cout << std::flush;
+  bool is_complete = true;
+  auto out = report_hashes(common, {}, all, is_complete);
+  const auto partitions = partitions_in(observe(directory, std::max(common.timeout, 1000ms))).list;
+  for (std::size_t index = 0; index < partitions.size(); ++index) {
+    const auto& partition = partitions[index];
+    auto members = config;
+    std::erase_if(members.nodes, [&](const auto& node) {
+      return !partition.replicas.contains(node.id) || node.id == partition.moving_to;
+    });
+    const auto hashes = compare(directory, members, {{"do", "hash"}, {"partition", index}}, common.timeout);
+    const auto result = report_hashes(common, "partition " + partition.name + ", ", hashes, is_complete);
+    out["partitions"][partition.name] = result;
+    if (result["equal"] == false) out["equal"] = false;
   }
-  return fine ? exit_code::ok : exit_code::unhealthy;
+  if (common.json) std::cout << pretty(out);
+  return is_complete && out["equal"] == true ? exit_code::ok : exit_code::unhealthy;
 }
 
 void declare_hash_command(command_registry& commands) {

@@ -114,6 +114,8 @@ class rebuild {
     damage_finder finder;
     try {
       consensus::inspect_log(data_ / "log", finder);
+      if (fs::is_directory(data_ / "log/partitions"))
+        consensus::inspect_log(data_ / "log/partitions", finder);
     } catch (const consensus::log_failure& problem) {
       finder.on_damage(problem.what());  // what cannot be read is lost, too
     }

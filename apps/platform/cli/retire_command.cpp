@@ -21,7 +21,8 @@ exit_code run_retire(const common_options& common, const std::string& node, bool
     if (std::chrono::steady_clock::now() >= deadline)
       throw failure(exit_code::unhealthy,
                     node + " is not retired yet; the cluster keeps trying in the background",
-                    "another running node must be able to take over its vote: see `bulwark voters`");
+                    "another running node must be able to take over its vote: see `bulwark voters`, and "
+                    "`bulwark partitions` for data that is still moving");
     std::this_thread::sleep_for(std::chrono::milliseconds{100});
     try {
       registry = contact->refresh();
@@ -45,7 +46,8 @@ void declare_retire_command(command_registry& commands) {
   auto& command = commands.add(
       {help_topic::deploy, 60}, "retire", "Remove a node from the cluster permanently",
       [&](const common_options& common) { return run_retire(common, args.node, args.force, args.wait); });
-  set_details(command, "The node may be up or down. Its vote and its services move to other nodes first.");
+  set_details(command,
+              "The node may be up or down. Its vote, services and partitions move to other nodes first.");
   add_node_argument(command, args.node);
   command.add_flag("--force", args.force, "Retire the node even if only one voter would remain");
   add_wait_option(command, args.wait, "Seconds to wait for the node to leave");

@@ -8,6 +8,7 @@
 
 #include "admin/cluster_contact.hpp"
 #include "admin/json_fields.hpp"
+#include "admin/partition_view.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
@@ -51,7 +52,7 @@ std::string trouble_in(const cluster_view& view) {
     if (!node.answered || !node.applied || !node.chosen) return node.id + " does not answer";
   }
   const auto leader = leader_of_all(view);
-  return leader.empty() ? "the nodes do not agree on a leader" : std::string{};
+  return leader.empty() ? "the nodes do not agree on a leader" : find_degraded_partition(partitions_in(view));
 }
 
 /// What keeps a node from being well by its own word; empty if nothing does. `most_are_restarted`: if not, a

@@ -15,6 +15,7 @@
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/file_log_store.hpp"
+#include "bulwark/consensus/partitioned_backup.hpp"
 #include "bulwark/consensus/saved_state.hpp"
 #include "command_registry.hpp"
 #include "offline_node.hpp"
@@ -32,6 +33,12 @@ constexpr auto save_limit = 61min;
 
 /// The group of the key-value service.
 constexpr consensus::group_id service_group{};
+
+/// A new cluster begins without partitions.
+void read_merged(consensus::saved_state_reader& saved, const consensus::piece_sink& write) {
+  saved.read([](std::string_view) {});  // Only an intact file is merged.
+  consensus::read_merged_backup([&](const consensus::piece_sink& take) { saved.read(take); }, write);
+}
 
 /// An empty backup looks like any other.
 void require_state(const cluster_directory& directory, const std::string& node,
@@ -58,7 +65,7 @@ saved_facts verify_saved(const store_support& store, const std::string& file) tr
   consensus::named_machines all{std::move(machine), {}};
   const auto restorer = all.begin_restore();
   bool fits = true;
-  saved.read([&](std::string_view piece) { fits = fits && restorer->take(piece); });
+  read_merged(saved, [&](std::string_view piece) { fits = fits && restorer->take(piece); });
   if (!fits || !restorer->finish())
     throw failure(exit_code::unhealthy, file + ": the file is intact, but this program cannot load its data",
                   "expected a file that `bulwark snapshot save` wrote, by this release or an older one");
@@ -77,7 +84,7 @@ void begin_with(const std::string& file, const std::filesystem::path& directory,
       {.directory = data.log_path(), .cluster = cluster, .node = id, .background = false}};
   consensus::saved_state_reader saved{file};
   const auto written = log.begin_snapshot(service_group, saved.id().at);
-  saved.read([&](std::string_view piece) { written->append(piece); });
+  read_merged(saved, [&](std::string_view piece) { written->append(piece); });
   written->seal();
   log.finish_snapshot(service_group, *written, true);
 } catch (const consensus::log_failure& problem) {
@@ -89,19 +96,11 @@ void begin_with(const std::string& file, const cluster_directory& directory, con
     begin_with(file, directory.node_data(node.id), config.cluster, node.number);
 }
 
-exit_code run_snapshot_save(const store_support& store, const common_options& common,
-                            const std::string& file) {
-  const auto view = observe(resolve_cluster(common), common.timeout);
-  const auto leader = view.leader();
-  if (leader.empty())
-    throw failure(
-        view.any_answer() ? exit_code::no_quorum : exit_code::unreachable, "the cluster has no leader",
-        "see `bulwark status`; `--from NODE` saves what one node has, if most others are lost for good");
-  return run_snapshot_save_from(store, common, file, leader);
-}
+namespace {
 
-exit_code run_snapshot_save_from(const store_support& store, const common_options& common,
-                                 const std::string& file, const std::string& node) {
+/// `request` has the options for a partitioned cluster.
+exit_code save_backup(const store_support& store, const common_options& common, const std::string& file,
+                      const std::string& node, nlohmann::json request) {
   const auto directory = resolve_cluster(common);
   require_node(require_config(directory), node);
   // `up --detach` stops a cluster that has lost too much, just when this is needed.
@@ -110,13 +109,16 @@ exit_code run_snapshot_save_from(const store_support& store, const common_option
   if (is_near && !directory_lock::is_held(directory) && !listener_in(directory.node_data(node)))
     started.emplace(cluster_directory{directory.root()}, node);
   require_state(directory, node, common.timeout);
-  const ordered_json request{{"do", "save_state"}, {"file", std::filesystem::absolute(file).string()}};
+  request.update({{"do", "save_state"}, {"file", std::filesystem::absolute(file).string()}});
   const auto answer = is_near ? ask(to_node(directory, node, compact(request)), save_limit)
-                              : fetch_state(store, *directory.contact(), node, file, save_limit);
+                              : fetch_state(store, *directory.contact(), node, file, request, save_limit);
   const auto told = parse_object(answer.line);
   if (!answer.ok() || !field<bool>(told, "ok").value_or(false))
     throw failure(exit_code::unhealthy,
                   field<std::string>(told, "error").value_or(node + " does not answer: " + answer.error));
+  if (field<bool>(told, "consistent") == false)
+    std::cerr << "warning: the partitions were rescued one by one, so the backup may lack recent writes, and "
+                 "may contain only a part of a transaction\n";
   const auto at = field<std::uint64_t>(told, "slot").value_or(0);
   const auto size = field<std::uint64_t>(told, "bytes").value_or(0);
   if (common.json)
@@ -126,6 +128,24 @@ exit_code run_snapshot_save_from(const store_support& store, const common_option
               << (started ? "; it ran alone, so the last writes before a crash may be missing" : "")
               << std::endl;
   return exit_code::ok;
+}
+
+}  // namespace
+
+exit_code run_snapshot_save(const store_support& store, const common_options& common,
+                            const std::string& file) {
+  const auto view = observe(resolve_cluster(common), common.timeout);
+  const auto leader = view.leader();
+  if (leader.empty())
+    throw failure(
+        view.any_answer() ? exit_code::no_quorum : exit_code::unreachable, "the cluster has no leader",
+        "see `bulwark status`; `--from NODE` saves what one node has, if most others are lost for good");
+  return save_backup(store, common, file, leader, nlohmann::json::object());
+}
+
+exit_code run_snapshot_save_from(const store_support& store, const common_options& common,
+                                 const std::string& file, const std::string& node) {
+  return save_backup(store, common, file, node, {{"rescue", true}});
 }
 
 exit_code run_snapshot_verify(const store_support& store, const common_options& common,
@@ -146,6 +166,7 @@ void declare_snapshot_command(command_registry& commands) {
   struct arguments {
     std::string file;
     std::string source_node;
+    bool skips_lost = false;
     cluster_wish wish;
   };
   auto& args = commands.make_arguments<arguments>();
@@ -156,11 +177,15 @@ void declare_snapshot_command(command_registry& commands) {
                                [&](const common_options& common) {
                                  if (args.source_node.empty())
                                    return run_snapshot_save(store, common, args.file);
-                                 return run_snapshot_save_from(store, common, args.file, args.source_node);
+                                 return save_backup(store, common, args.file, args.source_node,
+                                                    {{"rescue", true}, {"skip_lost", args.skips_lost}});
                                });
   save.add_option("FILE", args.file, "Backup file to write")->required();
   save.add_option("--from", args.source_node,
                   "Save this node's data instead of the leader's; works without a quorum");
+  save.add_flag("--skip-lost-partitions", args.skips_lost,
+                "With --from: leave out the partitions that no running node has")
+      ->needs("--from");
 
   auto& verify = *group.add_subcommand("verify", "Check a backup file and summarize its contents");
   set_details(verify, "Needs no running cluster. Exits with 1 if the file is damaged.");

@@ -31,6 +31,7 @@
 #include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/ports.hpp"
 #include "bulwark/cluster/table.hpp"
+#include "cli/partition_wait.hpp"
 #include "command_registry.hpp"
 #include "detached.hpp"
 #include "store_commands.hpp"
@@ -232,6 +233,12 @@ void add_forwarded_options(CLI::App& up, std::vector<std::string>& forwarded, bo
           "How long a voter may be down before a non-voter replaces it (default 30; 0: never)");
   auto* sessions = forward("--sessions", "Number of workers that serve Redis connections");
   if (!has_store) sessions->group("");  // This hides the option. run_up() explains why it is rejected.
+  up.add_flag_callback(
+        "--partition", [&forwarded] { forwarded.emplace_back("--partition"); },
+        "Spread keyed services and jobs over the nodes, as `partition` does")
+      ->group(group);
+  forward("--partitions", "The same with this number of partitions");
+  forward("--copies", "Nodes that store each partition: 3 (default) or 5");
   forward("--log-level", "Minimum severity to log")->type_name("{trace,debug,info,warn,error,off}");
   forward("--log-format", "Format of log lines")->type_name("{text,json}");
   const auto append_config = [&forwarded](const std::string& file) {
@@ -335,7 +342,10 @@ void declare_up_command(command_registry& commands) {
       std::cerr << "warning: --wait has no effect without -d\n";
     options.node_arguments.insert(options.node_arguments.end(), extra_arguments.begin(),
                                   extra_arguments.end());
-    return run_up(program.store, common, options);
+    const auto code = run_up(program.store, common, options);
+    if (options.detach && command.count("--partition") + command.count("--partitions") > 0)
+      await_partitions(common, options.wait);
+    return code;
   });
 }
 

@@ -5,6 +5,7 @@
 
 #include "admin/json_fields.hpp"
 #include "admin/node_file.hpp"
+#include "admin/partition_view.hpp"
 #include "admin/view_json.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/cluster/directory.hpp"
@@ -171,6 +172,8 @@ json cluster_report_json(const control_options& local, const node_hosts& hosts, 
                   {"wait_bounds", local.primary->latency_bounds()}});
   reports["nodes"] = std::move(nodes);
   reports["names"] = std::move(names);
+  if (const auto partitions = cluster::partitions_in(view); partitions.count > 0)
+    reports["partitions"] = partitions;
   return reports;
 }
 

@@ -126,6 +126,14 @@ json retire(const enrollment_context& context, const json& request) {
   for (int retries = 20; retries > 0 && std::ranges::any_of(context.registry->applied().nodes, is_joining);
        --retries)
     std::this_thread::sleep_for(std::chrono::milliseconds{50});
+  const auto stays = [&](const auto& entry) {
+    return entry.first != leave.number && entry.second.is == enrolment::standing::in;
+  };
+  const auto copies = context.partitions->overview().copies;
+  if (std::ranges::count(context.partitions->needed_nodes(), leave.number) > 0 &&
+      std::ranges::count_if(context.registry->applied().nodes, stays) < copies)
+    return failure("each partition needs " + std::to_string(copies) +
+                   " nodes, so another node must join before this one can retire");
   return response_for(context, submit_to_registry(context, leave));
 }
 

@@ -38,7 +38,7 @@ void require_new_cluster(const enrollment_context& context) {
 
 }  // namespace
 
-json prepare_backup_download(const enrollment_context& context, const json& /*request*/) {
+json prepare_backup_download(const enrollment_context& context, const json& request) {
   const auto folder = download_folder(context);
   std::filesystem::create_directories(folder);
   std::set<std::filesystem::path> unfinished{std::filesystem::directory_iterator{folder}, {}};
@@ -48,9 +48,12 @@ json prepare_backup_download(const enrollment_context& context, const json& /*re
   }
   static std::atomic<std::int64_t> sequence{0};
   const auto name = unix_ms() * 1000 + ++sequence % 1000;
-  auto response =
-      ask_control_socket(context, {{"do", "save_state"}, {"file", (folder / std::to_string(name)).string()}},
-                         std::chrono::hours{1});
+  auto response = ask_control_socket(context,
+                                     {{"do", "save_state"},
+                                      {"file", (folder / std::to_string(name)).string()},
+                                      {"rescue", request.value("rescue", false)},
+                                      {"skip_lost", request.value("skip_lost", false)}},
+                                     std::chrono::hours{1});
   response["kept"] = name;
   return response;
 }

@@ -7,6 +7,7 @@
 #include "admin/store_support.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
 #include "bulwark/consensus/node_branches.hpp"
+#include "bulwark/consensus/node_partitions.hpp"
 #include "bulwark/node/node_status.hpp"
 #include "local_registry.hpp"
 #include "node/operation_table.hpp"
@@ -28,8 +29,9 @@ struct enrollment_context {
   /// Drains the node and exits, either permanently or to be restarted.
   std::function<void(bool restarts)> stop;
   std::shared_ptr<primary_service> primary;
-  cluster::store_support store;                 ///< It verifies uploaded backups.
-  const operation_table* operations = nullptr;  ///< It lives until the process exits.
+  cluster::store_support store;                            ///< It verifies uploaded backups.
+  const operation_table* operations = nullptr;             ///< It lives until the process exits.
+  const consensus::node_partitions* partitions = nullptr;  ///< It lives until the process exits.
 };
 
 /// Spawns the actor that keeps the links and node.json in sync with the node registry, and announces this

@@ -104,6 +104,7 @@ class membership_reconciler final : public system_actor {
       submit(*announcement);
     const auto group = context_.branches->board()->latest();
     if (!leads || !group) return false;
+    controller_.set_needed_nodes(context_.partitions->needed_nodes());
     const auto step =
         controller_.next(applied, consensus::situation_of(*group, *report), file.id, clock().now());
     return step && execute(*step);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "bulwark/consensus/member_board.hpp"
+#include "bulwark/consensus/node_partitions.hpp"
 #include "bulwark/node/event_ring.hpp"
 #include "bulwark/node/node_status.hpp"
 #include "bulwark/supervision/services.hpp"
@@ -35,6 +36,7 @@ struct control_options {
   std::shared_ptr<const event_ring> events;              ///< what the tree did lately
   std::shared_ptr<const primary_service> primary;
   std::shared_ptr<const operation_table> operations;
+  const consensus::node_partitions* partitions = nullptr;  ///< lives until the process exits
   /// Counts the questions to services that it has taken and not answered.
   std::shared_ptr<std::atomic<std::size_t>> open_asks;
   std::function<void()> drain;  ///< ends the node as SIGTERM does

@@ -29,6 +29,7 @@
 #include "group_json.hpp"
 #include "instance_to_ask.hpp"
 #include "members_json.hpp"
+#include "node/state_operations.hpp"
 #include "request_reports.hpp"
 #include "status_json.hpp"
 
@@ -39,8 +40,6 @@ namespace {
 using nlohmann::json;
 
 constexpr duration actor_timeout = std::chrono::milliseconds{400};
-constexpr duration hash_timeout = std::chrono::seconds{60};  ///< The state may be large.
-constexpr duration save_timeout = std::chrono::minutes{60};  ///< The disk may also be slow.
 constexpr duration service_timeout = std::chrono::seconds{10};
 constexpr duration binding_timeout = std::chrono::seconds{5};
 constexpr duration change_timeout = std::chrono::seconds{12};
@@ -76,6 +75,7 @@ void handle_status(control_actor& self, operation_call& call) {
   const auto& reply = call.reply;
   const bool is_brief = call.argument("brief") == true;
   auto out = std::make_shared<json>(status_json(self.options()));
+  add_partitions(*out, *self.options().partitions);
   if (!is_brief) {
     add_work(*out, self.options());
     (*out)["scheduler"] = to_json(scheduler_stats_of(self.system()));
@@ -199,69 +199,6 @@ void handle_ask(control_actor& self, operation_call& call) {
           });
 }
 
-// -- the state
-
-template <class Callback>
-void ask_state(control_actor& self, const consensus::get_state& query, const reply_function& reply,
-               Callback on_state) {
-  self.request(self.options().replica, query.write_to ? save_timeout : hash_timeout, query)
-      .then(
-          [reply, on_state](const consensus::replica_state& found) {
-            if (!found.found)
-              return reply(failure("the replica is already past that slot, or the state cannot be saved"));
-            on_state(found);
-          },
-          [reply](const caf::error& error) {
-            if (const auto problem = consensus::text_of(error)) return reply(failure(*problem));
-            reply(failure("the replica did not reach that slot in time"));
-          });
-}
-
-/// The optional field "at" names a log slot.
-void handle_hash(control_actor& self, operation_call& call) {
-  const auto& reply = call.reply;
-  const auto at = call.argument("at");
-  const auto wanted = at.is_number_unsigned() ? at.get<std::uint64_t>() : 0;
-  ask_state(self, {consensus::slot{wanted}}, reply, [reply](const consensus::replica_state& found) {
-    char text[32];
-    std::snprintf(text, sizeof text, "%016llx", static_cast<unsigned long long>(found.hash));
-    reply({{"ok", true}, {"slot", number(found.at)}, {"hash", text}, {"bytes", found.size}});
-  });
-}
-
-/// Writes a backup. It omits the membership, which applies to this cluster only.
-void handle_save_state(control_actor& self, operation_call& call) {
-  const auto& reply = call.reply;
-  const auto file = call.argument("file");
-  if (!file.is_string() || !std::filesystem::path{file.get<std::string>()}.is_absolute())
-    return reply(failure("expected an absolute path in \"file\""));
-  const auto writer = [path = file.get<std::string>(),
-                       cluster = self.options().facts->cluster](consensus::slot at) {
-    return std::shared_ptr{consensus::make_saved_state_writer(path, cluster, at)};
-  };
-  ask_state(self, {{}, writer}, reply, [reply](const consensus::replica_state& found) {
-    reply({{"ok", true}, {"slot", number(found.at)}, {"bytes", found.size}});
-  });
-}
-
-void handle_drop_state(control_actor& self, operation_call& call) {
-  const auto& reply = call.reply;
-  const auto state = call.argument("name");
-  const auto name = state.is_string() ? state.get<std::string>() : std::string{};
-  if (std::ranges::count(process_warnings().all(), "unclaimed-state/" + name, &node_warning::about) == 0)
-    return reply(failure("expected the name of an unclaimed state in \"name\""));
-  const auto not_confirmed = failure("the cluster did not confirm that the state was dropped");
-  const consensus::submit command{static_cast<std::uint8_t>(consensus::request_kind::write),
-                                  consensus::drop_state_command(name)};
-  self.request(self.options().replica, change_timeout, command)
-      .then(
-          [=](const consensus::submit_result& result) {
-            if (consensus::outcome{result.outcome} != consensus::outcome::done) return reply(not_confirmed);
-            reply({{"ok", true}, {"dropped", name}});
-          },
-          [=](const caf::error&) { reply(not_confirmed); });
-}
-
 // -- the tree
 
 void handle_tree(control_actor& self, operation_call& call) {
@@ -301,6 +238,7 @@ bool has_actor(const tree_node& tree, const std::string& id) {
 /// still means the application's actor.
 std::string find_actor(tree_node tree, const std::string& id) {
   if (auto path = find_path(tree, id); !path.empty()) return path;
+  std::erase_if(tree.children, [](const tree_node& child) { return child.id == "partitions"; });
   for (const auto& [former, current] : former_actor_paths)
     if (id == current) std::erase_if(tree.children, [&](const tree_node& child) { return child.id == id; });
   return find_path(tree, id);
@@ -383,6 +321,7 @@ std::vector<admin_operation> node_operations() {
       // This operation writes to any path that the caller names, so it must not be offered remotely.
       {"save_state", right::operate, transport::socket, handle_save_state},
       {"drop_state", right::operate, cli, handle_drop_state},
+      {"partition", right::operate, cli, handle_partition},
       {"application_metrics", right::read, cli, handle_application_metrics},
       {"traces", right::read, cli, handle_traces},
       // The other transports have their own rows for `drain`, which also keep a launcher from restarting the

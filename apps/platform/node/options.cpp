@@ -10,6 +10,7 @@
 #include "admin/node_file.hpp"
 #include "bulwark/actors/link.hpp"
 #include "enrollment_options.hpp"
+#include "node/partition_options.hpp"
 #include "option_files.hpp"
 #include "option_parser.hpp"
 
@@ -114,6 +115,7 @@ std::string node_options::validate() const {
     return (data.empty() ? "" : data.string() + " holds no node that \"create\" or \"join\" has made, and ") +
            "--id is 0 or missing; expected the number of this node, 1 or more";
   if (auto problem = validate_enrollment_options(*this, is_enrolled); !problem.empty()) return problem;
+  if (auto problem = validate_partition_options(*this); !problem.empty()) return problem;
   if (cluster.empty()) return "--cluster-id is empty; expected a name";
   if (data.empty()) return "--data is missing; expected the directory for this node's data";
   if (peers.contains(id))
@@ -239,6 +241,7 @@ node_options parse_node_options(int argc, char** argv, const std::string& progra
   add_enrollment_options(app, argc > 0 ? argv[0] : "", options);
   if (!has_store) reject_store_options(app);
   for (const auto& one : more) add_own(app, one);
+  add_partition_options(app, options);
 
   const std::string command = argc > 0 ? argv[0] : "";
   const std::vector<std::string> typed{argv + 1, argv + argc};

@@ -138,7 +138,7 @@ void add_replica(json& out, const consensus::replica_report& report) {
   out["accept_votes"] = report.accept_votes;
   out["prepare_votes"] = report.prepare_votes;
   if (report.leader != 0) out["leader"] = "n" + std::to_string(report.leader);
-  if (report.leader == 0) out["ready"] = false;
+  if (report.leader == 0 && !out.value("reaches_partitions", false)) out["ready"] = false;
   out["ballot"] = report.ballot;
   out["promised"] = report.promised;
   out["chosen"] = report.chosen;

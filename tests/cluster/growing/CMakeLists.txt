@@ -4,3 +4,4 @@ foreach(script coming_and_going interrupted refusals from_afar copied_disks advi
   bulwark_unittest_cases(growing.${script} ${script}.py TIMEOUT 300
     ENVIRONMENT BULWARK=$<TARGET_FILE:bulwark> PARTS=$<TARGET_FILE:bulwark-parts> CLOCK_SHIM=$<TARGET_FILE:bulwark_clock_shim>)
 endforeach()
+bulwark_unittest_cases(growing.partitions partitions.py TIMEOUT 1200 ENVIRONMENT BULWARK=$<TARGET_FILE:bulwark> BANK=$<TARGET_FILE:bank_nodes> PARTS=$<TARGET_FILE:bulwark-parts>)

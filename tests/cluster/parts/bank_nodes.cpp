@@ -2,6 +2,7 @@
 // Gives the bank of tests/support a line protocol, for bank.py.
 #include <fstream>
 #include <sstream>
+#include <thread>
 
 #include "bank_app.hpp"
 
@@ -30,9 +31,17 @@ later<std::string> handle_line(const services& names, const std::string& line) {
   if (verb == "audit") return audit(names, keys).then(text_of_number);
   if (verb == "append")
     return append_and_read(names, number, keys, static_cast<std::size_t>(amount)).then(text_of_numbers);
+  if (verb == "block") return ask(names.keyed("blocker")[keys], 20s, append{number}).then(text_of_number);
   if (verb == "start") return workflow_client{names}.start(keys, order{number}).then(text_of_number);
   return ask(account_of(names, keys), 10s, look{}).then([](const account& state) {
     return std::to_string(state.balance) + ' ' + text_of_numbers(state.log);
+  });
+}
+
+caf::behavior blocking(keyed_actor<account>* self) {
+  return handlers(self, [](const append& request) {
+    std::this_thread::sleep_for(std::chrono::milliseconds{request.value});
+    return 0;
   });
 }
 
@@ -51,6 +60,7 @@ int run_order(workflow& flow, const order& placed) {
 int main(int argc, char** argv) {
   auto app = bank_application();
   app.parts.push_back(durable_workflows({workflow_for<order, approval>(run_order)}));
+  app.parts.push_back(keyed_service("blocker", blocking));
   app.parts.push_back(line_front(handle_line));
   app.options = {bind_option("effects", effects_path, "File that receives each execution of a step"),
                  bind_option("release", release, "Version of the workflow")};

@@ -75,7 +75,14 @@ class Deploys(unittest.TestCase):
         self.assertEqual(nodes.ask(1, "G hot"), str(len(totals)))
 
     def test_a_service_is_renamed_removed_backed_up_and_dropped(self):
+        self.rename_remove_and_drop(self.start())
+
+    def test_a_partitioned_service_is_renamed_removed_backed_up_and_dropped(self):
         cluster = self.start()
+        cluster.must("partition", "--partitions", 2)
+        self.rename_remove_and_drop(cluster)
+
+    def rename_remove_and_drop(self, cluster):
         for key in range(12):
             cluster.post(f"/keyed/wallet/{key}/add", {"amount": 7}, "first")
         (cluster.home / "renamed").touch()
@@ -179,8 +186,16 @@ class Deploys(unittest.TestCase):
         self.assertIn("counter/a -> wallet/b -> counter/a", errors[-1])
 
     def test_a_backup_of_release_f0f0d71_opens_whole(self):
+        self.check_old_backup(1)
+
+    def test_a_backup_of_release_f0f0d71_can_be_partitioned(self):
+        self.check_old_backup(3, "partition")
+
+    def check_old_backup(self, nodes, *commands):
         backup = pathlib.Path(__file__).with_name("f0f0d71.backup")  # earlier_release.py writes it.
-        cluster = self.enterContext(Deployed(os.environ["PARTS"], 1, backup=backup))
+        cluster = self.enterContext(Deployed(os.environ["PARTS"], nodes, backup=backup))
+        for command in commands:
+            cluster.must(command)
         for path in ("/keyed/sum/kept/add", "/states/ledger/add", "/services/echo/add"):
             self.assertEqual(cluster.post(path, {"amount": 1}, f"before {path}"), 5, "the request is remembered")
         self.assertEqual(cluster.post("/keyed/sum/kept/add", {"amount": 1}, "after"), 6)

@@ -13,7 +13,7 @@ PATHS = ("/keyed/sum/kept/add", "/states/ledger/add", "/services/echo/add")
 
 
 class EarlierRelease(unittest.TestCase):
-    def test_upgrade_rollback_and_upgrade(self):
+    def test_upgrade_rollback_upgrade_and_partitions(self):
         cluster = self.enterContext(Deployed(OLD, 3))
         for path in PATHS:
             cluster.post(path, {"amount": 5}, f"before {path}")
@@ -45,8 +45,14 @@ class EarlierRelease(unittest.TestCase):
             retries_on += [503, 504]
             deploy(OLD)
             deploy(os.environ["PARTS"])
+            del retries_on[1:]
+            cluster.must("partition")
+            deploy(os.environ["PARTS"])
         self.assertEqual(cluster.post("/states/ledger/total"), 5 + sum(counts))
         until(lambda: f'"done":{1 + sum(counts)},' in cluster.must("jobs", "-o", "json"), "every job is done once")
+        cluster.install(OLD)
+        cluster.run("restart", "n1")
+        self.assertIn('format "2" is not known', cluster.must("logs", "n1"))
 
 
 if __name__ == "__main__":

@@ -28,7 +28,7 @@ def free_base():
     def claim_a_block():
         base = random.randrange(12000, 18000, 200)
         with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", base)) as claim:
-            for port in (base + kind + node for kind in (PEERS, CLIENTS, LINES, HTTP) for node in range(1, 6)):
+            for port in (base + kind + node for kind in (PEERS, CLIENTS, LINES, HTTP) for node in range(1, 10)):
                 socket.create_server(("127.0.0.1", port)).close()
             claims.append(claim.dup())
             atexit.register(claims[-1].close)

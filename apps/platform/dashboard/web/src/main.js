@@ -10,6 +10,7 @@ import {Feed, pause} from './feed.js';
 import {linksView} from './links.js';
 import {pollIntervalMs, Model} from './model.js';
 import {nodesView} from './nodes.js';
+import {partitionsView} from './partitions.js';
 import {Queries} from './queries.js';
 import {routersView} from './routers.js';
 import {treeView} from './tree.js';
@@ -96,6 +97,7 @@ function draw() {
     h('main', {}, attentionView(model, report, isDisconnected, controls), report && [
       applicationView({model, queries, report, view, controls}),
       nodesView(report, view, controls),
+      partitionsView(report),
       h('div.inside', {key: 'inside'}, treeView(model, report, view, controls), h('div.beside', {}, actorView(model, view, controls) ?? linksView(report), eventsView(model, view, controls))),
       chartsView(model, report),
       routersView(report, view)]),

@@ -40,7 +40,10 @@ interface NodeReport {
 
 interface JobKind { kind: string; paused: boolean; waiting: number; ready: number; running: number; put_aside: number; done: number; retries: number }
 
+interface Partition { name: string; leader: string; replicas: Record<string, string>; moving_from: string; moving_to: string }
+
 interface ClusterReport {
+  partitions?: { copies: number; list: Partition[] };
   cluster: string; by: string; program: string; command_suffix?: string; has_commands?: boolean; is_supervised?: boolean; verdict: string; leader: string | null; votes: number; voters: number; quorum: number;
   takes_tokens: boolean; attention: Attention[]; nodes: NodeReport[]; names: { name: string; owner: string }[]; wait_bounds?: number[] | null;
   job_counts?: { kinds?: JobKind[] }; jobs_put_aside?: { jobs?: Job[]; next?: string };

@@ -79,6 +79,11 @@ struct node_options {
   std::optional<std::string>
       options_to_save{};  ///< The options of `create` or `join`, as TOML for later starts.
 
+  /// If this is set, the node partitions the cluster once enough nodes are up. 0 stands for the default
+  /// number.
+  std::optional<std::uint32_t> partitions{};
+  std::uint32_t partition_copies = 3;
+
   /// After how much silence behind T_interval another leader is elected.
   [[nodiscard]] std::chrono::milliseconds leader_silence() const {
     return std::min(std::max(election_timeout, lease - interval), timeout);  // an election waits for leases

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "admin/partition_view.hpp"
+
+#include <algorithm>
+
+#include "admin/json_fields.hpp"
+#include "bulwark/cluster/failure.hpp"
+#include "bulwark/cluster/table.hpp"
+
+namespace bulwark::cluster {
+
+namespace {
+
+/// From this size on, partitions at least halve the data on each node.
+constexpr std::size_t nodes_to_suggest_partitions = 6;
+
+partition_view partitions_seen_by(const node_view& node) try {
+  return parse_object(node.status_line).value("partitions", partition_view{});
+} catch (const nlohmann::json::exception&) {
+  return {};
+}
+
+std::size_t voters_in_sync(const partition_row& partition, const std::string& without) {
+  const auto counts = [&](const auto& replica) {
+    return replica.first != without && replica.second == "in_sync";
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(partition.replicas, counts));
+}
+
+table::cell replica_cell(const partition_row& partition, const std::string& node) {
+  if (!partition.replicas.contains(node)) return {"·", tint::dim};
+  if (partition.replicas.at(node) == "down") return {"down", tint::bad};
+  if (node == partition.moving_to) return {"joining", tint::warn};
+  if (node == partition.moving_from) return {"leaving", tint::warn};
+  if (node == partition.leader) return {"leader", tint::good};
+  if (partition.replicas.at(node) == "in_sync") return {"copy"};
+  return {partition.leader.empty() ? "waiting" : "behind", tint::warn};
+}
+
+void suggest_partitions(const cluster_view& view, verdict& result) {
+  const auto has_tables = [](const node_view& node) {
+    return field<bool>(parse_object(node.status_line), "has_keys_or_jobs") == true;
+  };
+  if (std::cmp_greater_equal(std::ranges::count_if(view.nodes, has_tables), nodes_to_suggest_partitions))
+    result.notes.push_back(
+        "every node stores all keys and jobs; the command `partition` would leave each with 3/" +
+        std::to_string(view.nodes.size()) + " of them");
+}
+
+}  // namespace
+
+partition_view partitions_in(const cluster_view& view) {
+  partition_view best;
+  std::pair<std::ptrdiff_t, std::uint64_t> best_rank{-1, 0};
+  for (const auto& node : view.nodes) {
+    auto seen = partitions_seen_by(node);
+    const auto serving =
+        std::ssize(seen.list) - std::ranges::count(seen.list, std::string{}, &partition_row::leader);
+    const std::pair rank{serving, node.applied.value_or(0)};
+    if (seen.count == 0 || rank <= best_rank) continue;
+    best = std::move(seen);
+    best_rank = rank;
+  }
+  for (auto& partition : best.list)
+    for (const auto& node : view.nodes)
+      if ((node.state == "down" || node.state == "paused") && partition.replicas.contains(node.id))
+        partition.replicas[node.id] = "down";
+  return best;
+}
+
+void judge_partitions(const cluster_view& view, verdict& result) {
+  const auto partitions = partitions_in(view);
+  if (partitions.count == 0) return suggest_partitions(view, result);
+  std::string unavailable, degraded;
+  for (const auto& partition : partitions.list) {
+    if (partition.leader.empty())
+      unavailable += ' ' + partition.name;
+    else if (voters_in_sync(partition, {}) < partitions.copies)
+      degraded += ' ' + partition.name;
+    if (!partition.moving_to.empty())
+      result.notes.push_back("the partition " + partition.name + " is moving from " + partition.moving_from +
+                             " to " + partition.moving_to);
+  }
+  if (!unavailable.empty()) {
+    result.problems.push_back("these partitions have no leader, so their requests fail:" + unavailable);
+    result.advice[result.problems.back()] =
+        "Start the nodes that `bulwark partitions` shows as down. The other partitions keep serving.";
+  }
+  if (!degraded.empty())
+    result.notes.push_back("these partitions have a replica that is down or catching up:" + degraded);
+  for (const auto& state : partitions.migrating)
+    result.notes.push_back("the state " + state + " is moving to the partitions");
+}
+
+std::string find_degraded_partition(const partition_view& partitions) {
+  for (const auto& partition : partitions.list) {
+    if (partition.leader.empty()) return "the partition " + partition.name + " has no leader";
+    if (voters_in_sync(partition, {}) < partitions.copies)
+      return "a replica of the partition " + partition.name + " is down or catching up";
+  }
+  return {};
+}
+
+void require_partitions_without(const cluster_view& view, const std::string& node) {
+  const auto partitions = partitions_in(view);
+  for (const auto& partition : partitions.list)
+    if (partition.replicas.contains(node) && voters_in_sync(partition, node) <= partitions.copies / 2)
+      throw failure(exit_code::no_quorum,
+                    "without " + node + ", the partition " + partition.name + " has no majority",
+                    "wait until `bulwark partitions` shows its other replicas as copies");
+}
+
+std::pair<std::size_t, std::size_t> replicas_and_leaders(const partition_view& partitions,
+                                                         const std::string& node) {
+  std::pair<std::size_t, std::size_t> counts;
+  for (const auto& partition : partitions.list) {
+    counts.first += partition.replicas.count(node);
+    if (partition.leader == node) ++counts.second;
+  }
+  return counts;
+}
+
+std::string partitions_table(const cluster_view& view, bool colour) {
+  std::vector<table::column> columns{{"PARTITION"}};
+  for (const auto& node : view.nodes) columns.push_back({node.id});
+  table output{std::move(columns)};
+  for (const auto& partition : partitions_in(view).list) {
+    std::vector<table::cell> cells{{partition.name}};
+    for (const auto& node : view.nodes) cells.push_back(replica_cell(partition, node.id));
+    output.add(std::move(cells));
+  }
+  return output.render(colour);
+}
+
+}  // namespace bulwark::cluster
