@@ -149,6 +149,7 @@ node_view node_as_told(std::string id, const json& status) {
   node_view node;
   node.id = std::move(id);
   add_node_fields(node, status, false);
+  if (node.answered) node.status_line = compact(status);
   return node;
 }
 
