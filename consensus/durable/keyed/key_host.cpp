@@ -90,10 +90,15 @@ void key_host::on_tick() {
   if (drained_at_ && now >= *drained_at_) drain_hold_.reset();
 }
 
+void key_host::postpone_watchdog(instant until) {
+  watchdog_deadline_ = std::max(watchdog_deadline_, until);
+  if (watchdog_) watchdog_->extend(watchdog_deadline_);
+}
+
 void key_host::follow_partitions() {
   const auto& directory = scope_.hosts->directory();
   // The expiry of one table's lease must not kill a process that serves others.
-  if (watchdog_) watchdog_->extend(directory.last_contact.load() + contact_grace);
+  postpone_watchdog(directory.last_contact.load() + contact_grace);
   // Shards that must move are released sooner than at the next renewal.
   if ((is_migrating_ || is_deposed()) && owns_any_shard()) is_exchange_due_ = true;
   if (!scope_.partition) {
@@ -195,7 +200,7 @@ void key_host::apply_view(view& reply, const std::vector<std::uint32_t>& given_u
     return quit(caf::make_error(service_error::fenced,
                                 std::string{"the partition has not received this service yet"}));
   is_migrating_ = reply.is_migrating;
-  if (watchdog_) watchdog_->extend(last_sent_at_ + holder_lease);
+  postpone_watchdog(last_sent_at_ + holder_lease);
   permit_->extend(last_sent_at_ + holder_lease);
   watch_holders(reply.hosts);
   if (!lost_holders().empty()) is_exchange_due_ = true;

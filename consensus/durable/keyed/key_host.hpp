@@ -56,6 +56,7 @@ class key_host final : public lease_holder {
   // key_host.cpp
   void on_tick() override;
   void follow_partitions();
+  void postpone_watchdog(instant until);
   void on_stop() override;
   void flush() override;
   void leave_partition();
@@ -72,6 +73,7 @@ class key_host final : public lease_holder {
   host_finder host_on_;
   const permit_ptr permit_ = std::make_shared<run_permit>(0);
   std::shared_ptr<lease_watchdog> watchdog_;  ///< The watchdog may be null.
+  instant watchdog_deadline_{};
   std::optional<key_activations> activations_;
   std::vector<grant> grants_ = std::vector<grant>(shard_count);
   std::uint64_t version_ = 0;

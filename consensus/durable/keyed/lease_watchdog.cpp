@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "lease_watchdog.hpp"
 
-#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <system_error>
@@ -26,7 +25,7 @@ lease_watchdog::~lease_watchdog() { ::timer_delete(timer_); }
 
 void lease_watchdog::extend(instant lease_end) {
   const std::lock_guard guard{mutex_};
-  lease_end_ = std::max(lease_end_, lease_end);
+  lease_end_ = lease_end;
   if (running_handlers_ > 0) set_timer();
 }
 
