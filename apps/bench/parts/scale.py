@@ -74,7 +74,9 @@ def capped_rate(program: str, nodes: int, is_partitioned: bool) -> float:
     with contextlib.ExitStack() as quotas, cluster_of(program, nodes, is_partitioned) as (cluster, pids):
         for pid in pids:
             quotas.enter_context(cpu_quota()).write_text(str(pid))
-        return write_keys(cluster, nodes, 27_000 * nodes, 4000, 8)
+        # Concurrent messages to one key would share a write, which favours the cluster with more clients.
+        rate = write_keys(cluster, nodes, 54_000, 54_000, 8)
+    return rate
 
 
 def spread(options: argparse.Namespace) -> Figures:
