@@ -64,7 +64,10 @@ void migrate(hosted_table& root, hosted_table& partition, std::uint32_t shard) {
 
 class migration_history {
  public:
-  explicit migration_history(std::uint64_t seed) : random_{seed} { root_.send(); }
+  explicit migration_history(std::uint64_t seed) : random_{seed} {
+    root_.table.kept.version = 1'000'000;  // The root has a long history, so its fencing tokens are high.
+    root_.send();
+  }
 
   void run() {
     for (int step = 0; root_.progress().erased != migration::all_shards && !testing::Test::HasFailure();
@@ -93,6 +96,8 @@ class migration_history {
     if (partition.progress().is_partition) partition.send();
     EXPECT_FALSE(root_.owner_of(key).host != 0 && partition.owner_of(key).host != 0)
         << "a shard has two hosts";
+    EXPECT_EQ(partition.progress().opened & ~root_.progress().moved, 0U)
+        << "the root still answers reads of an open shard";
     auto& server = root_.owner_of(key).host != 0 ? root_ : partition;
     const auto token = server.owner_of(key).token;
     if (token == 0) return false;
