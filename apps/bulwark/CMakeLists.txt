@@ -5,7 +5,7 @@ find_package(spdlog REQUIRED)
 # The public commands of bulwark::cluster use the store. They are a separate object file, which programs without the store do not link.
 target_sources(bulwark_cluster PRIVATE src/saved_store.cpp)
 set_source_files_properties(src/saved_store.cpp TARGET_DIRECTORY bulwark_cluster PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-target_link_libraries(bulwark_cluster PRIVATE bulwark::kv_core)
+target_link_libraries(bulwark_cluster PRIVATE bulwark::kv)
 
 set(internals $<BUILD_INTERFACE:bulwark_platform_internals> bulwark::cluster CAF::io spdlog::spdlog)
 

@@ -114,6 +114,7 @@ bulwark_library(cluster COLD
     admin/partition_view.cpp
     admin/rebuild_plan.cpp
     admin/state_transfer.cpp
+    admin/backup_source.cpp
     admin/tree_view.cpp
     launcher/certificate_renewal.cpp
     launcher/launcher.cpp

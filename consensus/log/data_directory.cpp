@@ -29,7 +29,7 @@ namespace {
 constexpr std::string_view first_line = "bulwark data directory";
 constexpr const char* lost_name = "lost-word";
 constexpr unsigned format_version = 1;
-constexpr std::string_view partitioned_format = "2";
+constexpr std::string_view raised_format = "2";
 constexpr std::size_t cluster_name_max = 255;
 
 std::string utc_now() {
@@ -139,7 +139,7 @@ void data_directory::check_identity(const data_identity& identity) const {
   std::string title;
   std::getline(lines, title);
   const auto version = take_field(lines, "format");
-  if (title != first_line || (version != std::to_string(format_version) && version != partitioned_format))
+  if (title != first_line || (version != std::to_string(format_version) && version != raised_format))
     throw log_failure{log_error::damaged, file_path.string() + ": format \"" + version +
                                               "\" is not known, expected " + std::to_string(format_version)};
   const auto cluster = take_field(lines, "cluster");
@@ -180,12 +180,12 @@ void data_directory::read_lost() {
   lost_ = found;
 }
 
-void data_directory::mark_partitioned(const std::filesystem::path& path) {
+void data_directory::raise_format(const std::filesystem::path& path) {
   std::istringstream lines{read_all(*system_files().open(path / "identity", open_mode::read))};
   std::string text;
   std::getline(lines, text);
-  if (take_field(lines, "format") == partitioned_format) return;
-  text.append("\nformat ").append(partitioned_format) += '\n';
+  if (take_field(lines, "format") == raised_format) return;
+  text.append("\nformat ").append(raised_format) += '\n';
   for (const std::string key : {"cluster", "node", "created"})
     text += key + ' ' + take_field(lines, key) + '\n';
   write_whole(path / "identity", with_checksum(text));

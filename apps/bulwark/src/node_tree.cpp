@@ -86,13 +86,13 @@ struct node_tree::impl {
       settings.announced = to_string(parts.options->address);
       settings.has_chosen_voters = [this] { return has_chosen_voters(); };
     }
-    for (const auto* role : {extended_store_role, third_rules_role}) {
+    for (const auto* role : {extended_store_role, third_rules_role, typed_store_role}) {
       if (settings.roles.size() < roles_max)
         settings.roles.emplace_back(role);
       else
         spdlog::warn(
             "this node has too many roles to announce its release ({}), so newer features stay off; give it "
-            "at most 12 roles",
+            "at most 11 roles",
             role);
     }
     settings.lookout = collector;

@@ -1,13 +1,41 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "saved_store.hpp"
 
+#include <chrono>
+#include <fstream>
 #include <memory>
 #include <utility>
 
 #include "bulwark/kv/core/machine.hpp"
+#include "bulwark/kv/lua_engine.hpp"
 #include "cli/store_commands.hpp"
 
 namespace bulwark::cluster {
+
+namespace {
+
+kv::clock_reading read_clocks() {
+  return {std::chrono::steady_clock::now(),
+          std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1}};
+}
+
+std::unique_ptr<consensus::state_machine> import_rdb_file(const std::string& path) {
+  std::ifstream file{path, std::ios::binary};
+  const auto read = [&file](std::streamsize size) {
+    std::string piece(static_cast<std::size_t>(size), '\0');
+    piece.resize(static_cast<std::size_t>(file.read(piece.data(), size).gcount()));
+    return piece;
+  };
+  if (read(5) != "REDIS") return nullptr;
+  file.seekg(0);
+  auto store = std::make_unique<kv::machine>(
+      kv::machine::observer{},
+      kv::machine_surroundings{.now = read_clocks, .scripts = kv::make_lua_engine()});
+  store->import_rdb([&] { return read(1 << 20); });
+  return store;
+}
+
+}  // namespace
 
 store_support key_value_store() {
   return {.has_store = true,
@@ -15,7 +43,8 @@ store_support key_value_store() {
           .count_keys =
               [](const consensus::state_machine& machine) {
                 return static_cast<const kv::machine&>(machine).totals().keys;
-              }};
+              },
+          .import_file = import_rdb_file};
 }
 
 exit_code run_up(const common_options& common, const up_options& options) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "store_service.hpp"
 
+#include <spdlog/spdlog.h>
 #include <caf/all.hpp>
 #include <chrono>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
+#include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/kv/front.hpp"
 #include "bulwark/node/run_node.hpp"
@@ -21,6 +23,14 @@
 namespace bulwark::node {
 
 namespace {
+
+/// An earlier release would skip the typed batches in the log, and then serve a store without those writes.
+void refuse_earlier_releases(const std::filesystem::path& directory) try {
+  consensus::data_directory::raise_format(directory);
+} catch (const std::exception& problem) {
+  spdlog::warn("cannot record in {} that earlier releases must not open it: {}", directory.string(),
+               problem.what());
+}
 
 kv::front_options front_settings(const primary_service_context& node,
                                  const std::shared_ptr<serving_addresses>& peer_addresses) {
@@ -51,6 +61,7 @@ kv::front_options front_settings(const primary_service_context& node,
     settings.key = listener.key;
   }
   settings.announced_host = node.host;
+  settings.on_typed = [directory = node.options.data] { refuse_earlier_releases(directory); };
   settings.peers = [directory = node.branches.peers()] {
     const auto known = directory->latest();
     std::vector<std::uint32_t> numbers;
@@ -80,7 +91,8 @@ class store_service final : public primary_service {
         store_{front_settings(node, peer_addresses_)} {}
 
   std::unique_ptr<consensus::state_machine> make_machine() const override {
-    return store_.make_machine(extension_blocker(members_), rules_of_members(members_));
+    return store_.make_machine(extension_blocker(members_, extended_store_role), rules_of_members(members_),
+                               extension_blocker(members_, typed_store_role));
   }
 
   std::vector<child> children() const override {

@@ -17,19 +17,21 @@ inline std::function<kv::store_rules()> rules_of_members(
   return [stale_group = board->as_applied(), board] {
     const auto group = board->as_applied();
     const bool has_members = group != stale_group && !group->nodes().all().empty();
+    if (has_members && member_without(typed_store_role, *group).empty()) return kv::store_rules::fourth;
     return has_members && member_without(third_rules_role, *group).empty() ? kv::store_rules::third
                                                                            : kv::store_rules::second;
   };
 }
 
-/// Returns a function that names a member which does not understand extended batches. Each state machine
+/// Returns a function that names a member which lacks the role for a version of batches. Each state machine
 /// needs its own, created before it replays the log.
-inline std::function<std::string()> extension_blocker(const std::shared_ptr<consensus::member_board>& board) {
+inline std::function<std::string()> extension_blocker(const std::shared_ptr<consensus::member_board>& board,
+                                                      const char* role) {
   // The membership that the previous state machine has published does not belong to the log replayed so far.
-  return [stale_group = board->as_applied(), board]() -> std::string {
+  return [stale_group = board->as_applied(), board, role]() -> std::string {
     const auto group = board->as_applied();
     if (group == stale_group) return {};
-    return member_without(extended_store_role, *group);
+    return member_without(role, *group);
   };
 }
 

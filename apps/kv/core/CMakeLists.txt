@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: BSD-3-Clause
 bulwark_library(kv_core
   DEPENDS bulwark::consensus_core
+  UNITY_GROUPS "(types|rdb|state)/" "commands/" "/(stream|sort)[a-z_]*[.]"
   HEADERS
+    include/bulwark/kv/core/answer_cache.hpp
     include/bulwark/kv/core/auth_throttle.hpp
     include/bulwark/kv/core/batch.hpp
+    include/bulwark/kv/core/blocked_clients.hpp
     include/bulwark/kv/core/commands.hpp
     include/bulwark/kv/core/conversation.hpp
+    include/bulwark/kv/core/database_size.hpp
     include/bulwark/kv/core/door_log.hpp
     include/bulwark/kv/core/hash_index.hpp
     include/bulwark/kv/core/inbox.hpp
@@ -28,27 +32,51 @@ bulwark_library(kv_core
     include/bulwark/kv/core/transaction.hpp
   SOURCES
     src/batch.cpp
+    src/blocked_clients.cpp
     src/commands.cpp
+    src/commands/arguments.cpp
+    src/commands/bit_fields.cpp
+    src/commands/bits.cpp
+    src/commands/blocking.cpp
     src/commands/common_subsequence.cpp
     src/commands/config.cpp
+    src/commands/databases.cpp
     src/commands/dumping.cpp
     src/commands/eviction.cpp
     src/commands/execution.cpp
     src/commands/expiry.cpp
     src/commands/functions.cpp
+    src/commands/hashes.cpp
     src/commands/keys.cpp
+    src/commands/list_ends.cpp
+    src/commands/lists.cpp
+    src/commands/members.cpp
     src/commands/numbers.cpp
     src/commands/run_script.cpp
     src/commands/scripts.cpp
+    src/commands/serialized_values.cpp
+    src/commands/sets.cpp
+    src/commands/sorted_set_algebra.cpp
+    src/commands/sorted_set_ranges.cpp
+    src/commands/sorted_sets.cpp
+    src/commands/sorting.cpp
+    src/commands/stream_groups.cpp
+    src/commands/stream_info.cpp
+    src/commands/stream_pending.cpp
+    src/commands/stream_reads.cpp
+    src/commands/stream_words.cpp
+    src/commands/streams.cpp
     src/commands/strings.cpp
     src/commands/substrings.cpp
     src/commands/users.cpp
     src/commands/wrapping.cpp
     src/conversation.cpp
     src/conversation_access.cpp
+    src/conversation_blocking.cpp
     src/conversation_channels.cpp
     src/conversation_dump.cpp
     src/conversation_pauses.cpp
+    src/conversation_resending.cpp
     src/conversation_transactions.cpp
     src/inbox.cpp
     src/inline_words.cpp
@@ -63,23 +91,38 @@ bulwark_library(kv_core
     src/local/server_commands.cpp
     src/local/topology_commands.cpp
     src/machine.cpp
+    src/movable_keys.cpp
+    src/rdb/format.cpp
+    src/rdb/import.cpp
+    src/rdb/input.cpp
+    src/rdb/packed_lists.cpp
+    src/rdb/stream_reader.cpp
+    src/rdb/value_reader.cpp
+    src/rdb/value_writer.cpp
     src/reply.cpp
     src/request_parser.cpp
     src/session_words.cpp
     src/stale_words.cpp
+    src/state/answer_cache.cpp
     src/state/dumps.cpp
     src/state/keyspace.cpp
+    src/state/keyspace_collections.cpp
     src/state/keyspace_walk.cpp
     src/state/log_clock.cpp
-    src/state/rdb_format.cpp
     src/state/record.cpp
     src/state/saved_keyspace.cpp
     src/state/saved_machine.cpp
     src/state/script_cache.cpp
     src/state/settings.cpp
+    src/state/store_state.cpp
     src/state/user.cpp
     src/subscriber_counts.cpp
     src/transaction.cpp
     src/transaction_needs.cpp
     src/transaction_words.cpp
+    src/types/consumer_group.cpp
+    src/types/element_sequence.cpp
+    src/types/field_table.cpp
+    src/types/sorted_set.cpp
+    src/types/stream.cpp
     src/words.cpp)

@@ -128,7 +128,9 @@ int sha1_hex(lua_State* state) {
 int set_protocol(lua_State* state) {
   const auto version = lua_tonumber(state, 1);
   if (version != 2 && version != 3) return raise(state, "ERR RESP version must be 2 or 3.");
-  context_of(state).spoken = version == 3 ? protocol::resp3 : protocol::resp2;
+  auto& context = context_of(state);
+  context.spoken = version == 3 ? protocol::resp3 : protocol::resp2;
+  if (context.host) context.host->set_protocol(context.spoken);
   return 0;
 }
 

@@ -20,6 +20,14 @@ void wrap(lua_State* state, const char* tag) {
   lua_setfield(state, -2, tag);
 }
 
+void push_real(lua_State* state, std::string_view digits, protocol version) {
+  if (version == protocol::resp2) return push_text(state, digits);
+  double number = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), number);
+  lua_pushnumber(state, number);
+  wrap(state, "double");
+}
+
 void push_aggregate(lua_State* state, char tag, wire_reader& reader, protocol version) {
   const auto count = static_cast<int>(reader.take<std::uint32_t>());
   const bool is_keyed = tag != '*' && version == protocol::resp3;
@@ -123,6 +131,7 @@ void push_reply(lua_State* state, wire_reader& reader, protocol version) {
       return lua_pushnumber(state,
                             static_cast<lua_Number>(static_cast<std::int64_t>(reader.take<std::uint64_t>())));
     case '$': return push_text(state, reader.take<std::string_view>());
+    case ',': return push_real(state, reader.take<std::string_view>(), version);
     case '*':
     case '~':
     case '%': return push_aggregate(state, tag, reader, version);

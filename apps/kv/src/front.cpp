@@ -198,8 +198,9 @@ std::function<std::unique_ptr<consensus::state_machine>()> service::machine_fact
   return [self = *this] { return self.make_machine({}); };
 }
 
-std::unique_ptr<consensus::state_machine> service::make_machine(std::function<std::string()> obstacle,
-                                                                std::function<store_rules()> rules) const {
+std::unique_ptr<consensus::state_machine> service::make_machine(
+    std::function<std::string()> obstacle, std::function<store_rules()> rules,
+    std::function<std::string()> obstacle_to_types) const {
   shared_->life = std::stoull(random_digits(15), nullptr, 16) + 1;
   return std::make_unique<machine>(
       [shared = shared_](const machine_totals& totals) { shared->set_totals(totals); },
@@ -225,7 +226,12 @@ std::unique_ptr<consensus::state_machine> service::make_machine(std::function<st
           .rules = std::move(rules),
           .receptions_of = [shared = shared_](
                                std::string_view channel,
-                               bool is_sharded) { return shared->receptions_of(channel, is_sharded); }});
+                               bool is_sharded) { return shared->receptions_of(channel, is_sharded); },
+          .obstacle_to_types = std::move(obstacle_to_types),
+          .on_ready =
+              [shared = shared_](const ready_keys& changed) {
+                shared->with_blocked_clients([&](blocked_clients& blocked) { blocked.wake(changed); });
+              }});
 }
 
 void service::set_listener(const listener_options& wanted) const {

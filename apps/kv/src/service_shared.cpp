@@ -195,7 +195,8 @@ server_counts service::shared::counts() const {
           .unix_seconds = static_cast<std::uint64_t>(unix_ms() / 1000),
           .user_seconds = seconds_in(used.ru_utime),
           .system_seconds = seconds_in(used.ru_stime),
-          .knows_the_time = !all.asks_the_time};
+          .knows_the_time = !all.asks_the_time,
+          .databases = all.databases};
 }
 
 void service::shared::reset_counts() {
@@ -233,6 +234,14 @@ void service::shared::tell_its_session(std::uint64_t client, client_change what)
   for (const auto& session : living_sessions()) caf::anon_send(session, client_changed{client, what});
 }
 
+void service::shared::with_blocked_clients(const std::function<void(blocked_clients&)>& use) {
+  std::unique_lock lock{blocked_mutex_};
+  use(blocked_);
+  const auto signalled = blocked_.take_signalled();
+  lock.unlock();
+  for (const auto client : signalled) tell_its_session(client, client_change::is_woken);
+}
+
 void service::shared::close_client(std::uint64_t client) {
   forget(client);
   tell_its_session(client, client_change::closed);
@@ -245,6 +254,7 @@ void service::shared::show_to_monitors(std::string_view line) {
 }
 
 void service::shared::take_settings(const std::shared_ptr<const store_settings>& told) {
+  if (told->is_typed && !known_settings.load()->is_typed && options.on_typed) options.on_typed();
   std::vector<std::uint64_t> denied;
   std::unique_lock lock{mutex_};
   for (const auto id : subscribers_)
@@ -262,6 +272,7 @@ void service::shared::deliver(const published_messages& all) {
 void service::shared::set_totals(const machine_totals& told) {
   const std::lock_guard lock{totals_mutex_};
   totals_ = told;
+  applied_batches_ = told.batches;
 }
 
 machine_totals service::shared::totals() const {

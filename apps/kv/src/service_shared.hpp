@@ -63,6 +63,8 @@ struct service::shared final : server_view {
   [[nodiscard]] std::vector<std::uint32_t> peers_up() const override;
   void note_command(std::uint64_t client, std::string_view name) override;
   void reset_counts() override;
+  [[nodiscard]] std::uint64_t applied_batches() const override { return applied_batches_; }
+  void with_blocked_clients(const std::function<void(blocked_clients&)>& use) override;
   void count_error(std::string_view code) override;
   [[nodiscard]] std::map<std::string, std::uint64_t, std::less<>> errors() const override;
   void close_client(std::uint64_t client) override;
@@ -124,6 +126,9 @@ struct service::shared final : server_view {
   std::weak_ptr<tcp_server> server_;
   std::atomic<std::uint64_t> accepted_{0}, refused_{0}, commands_{0}, commands_at_reset_{0}, sampled_{0};
   std::atomic<std::uint64_t> settings_revision_{0};
+  std::atomic<std::uint64_t> applied_batches_{0};
+  std::mutex blocked_mutex_;
+  blocked_clients blocked_;
   auth_throttle door_;
   std::atomic<bool> has_told_of_password_{false};
   mutable std::mutex totals_mutex_;

@@ -50,6 +50,8 @@ struct client {
         connection{hold->get()},
         talk{service.options.conversation, std::move(opened.client), service} {}
 
+  [[nodiscard]] bool awaits_events() const { return talk.client().subscriptions() > 0 || talk.is_blocked(); }
+
   const std::shared_ptr<client_hold> hold;
   channel& connection;
   conversation talk;
@@ -60,6 +62,8 @@ struct client {
   bool pause_awaited = false;            // a message will come when it may be over
   std::optional<instant> refuses_since;  // the rest of a pipeline
   bool has_failed = false;
+  std::optional<instant> blocked_until;
+  bool has_blocking_timer = false;
   bool awaits_peers = false;  // Its subscriptions are confirmed once all nodes count them.
 };
 
@@ -148,7 +152,9 @@ class session : public prompt_actor {
 
   void advance_unguarded(client& it) {
     auto needed = conversation::need::more;
-    while (needed == conversation::need::more && !it.awaits_peers && !it.connection.must_pause()) {
+    while (needed == conversation::need::more && !it.awaits_peers &&
+           (it.talk.is_blocked() || !it.connection.must_pause())) {
+      follow_blocking_timeout(it);
       needed = it.talk.advance();
       if (it.talk.take_subscription_change())
         it.awaits_peers = service_->all_subscribers.await_peers(it.talk.client().id);
@@ -163,6 +169,21 @@ class session : public prompt_actor {
     }
     if (it.talk.listens()) listeners_.insert(it.talk.client().id);
     await_pause(it);
+  }
+
+  /// A timer is set only shortly before it is due. Most waits end early, and their timers would pile up.
+  void follow_blocking_timeout(client& it) {
+    if (const auto timeout = it.talk.take_blocking_timeout(); timeout > duration{}) {
+      it.blocked_until = std::chrono::steady_clock::now() + *timeout;
+      it.has_blocking_timer = false;
+    }
+    if (!it.talk.is_blocked()) it.blocked_until.reset();
+    if (!it.blocked_until) return;
+    const auto left = *it.blocked_until - std::chrono::steady_clock::now();
+    if (left <= duration{}) it.talk.blocking_timed_out();
+    if (left < 2 * tick_interval && !std::exchange(it.has_blocking_timer, true))
+      delayed_send(this, std::max<duration>(left, {}),
+                   client_changed{it.talk.client().id, client_change::is_woken});
   }
 
   /// Who does not read them is disconnected, as for replies.
@@ -287,19 +308,19 @@ class session : public prompt_actor {
     service_->all_subscribers.flush();
     give_up_pauses();
     give_up_overdue();
+    for (const auto& [id, it] : clients_)
+      if (it->blocked_until) advance(*it);
     tell_who_leads();
   }
 
   void tell_who_leads() {
-    if (std::ranges::none_of(clients_,
-                             [](const auto& one) { return one.second->talk.client().subscriptions() > 0; }))
-      return;
+    if (std::ranges::none_of(clients_, [](const auto& one) { return one.second->awaits_events(); })) return;
     request(service_->options.replica, service_->options.status_timeout, consensus::get_replica_status{})
         .then(
             [this](const consensus::replica_report& report) {
               const auto view = to_view(report);
               for (const auto& [id, it] : clients_)
-                if (it->talk.client().subscriptions() > 0) it->talk.leader_known(view), say(*it);
+                if (it->awaits_events()) it->talk.leader_known(view), say(*it);
             },
             [](const caf::error&) {});
   }

@@ -48,6 +48,7 @@ enum class client_change : std::uint8_t {
   has_turn,     ///< its login has waited for long enough
   is_shown,     ///< it monitors, and lines wait for it
   is_counted,   ///< The peers know its subscriptions.
+  is_woken,     ///< Its blocking command has a signal, or may have timed out.
 };
 
 struct client_changed {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <string>
 
 #include "bulwark/consensus/core/state_machine.hpp"
 
@@ -18,6 +19,9 @@ struct store_support {
   std::function<std::unique_ptr<consensus::state_machine>()> make_machine{};
   /// Counts the keys in a machine that `make_machine` created. This function is optional.
   std::function<std::size_t(const consensus::state_machine&)> count_keys{};
+  /// Loads a file of another product into a new primary state machine. Returns null if it does not know the
+  /// format, and throws std::runtime_error if the file is invalid. This function is optional.
+  std::function<std::unique_ptr<consensus::state_machine>(const std::string& file)> import_file{};
 };
 
 }  // namespace bulwark::cluster

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "admin/backup_source.hpp"
 #include "admin/cluster_contact.hpp"
 #include "admin/json_fields.hpp"
 #include "admin/saved_state_files.hpp"
@@ -150,7 +151,7 @@ exit_code run_snapshot_save_from(const store_support& store, const common_option
 
 exit_code run_snapshot_verify(const store_support& store, const common_options& common,
                               const std::string& file) {
-  const auto found = verify_saved(store, file);
+  const auto found = verify_saved(store, backup_source{store, file}.file());
   if (common.json)
     std::cout << pretty({{"ok", true},
                          {"slot", number(found.id.at)},

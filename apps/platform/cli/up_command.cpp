@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/backup_source.hpp"
 #include "admin/cluster_contact.hpp"
 #include "admin/json_fields.hpp"
 #include "admin/node_disks.hpp"
@@ -259,13 +260,13 @@ exit_code run_snapshot_restore(const store_support& store, const common_options&
           exit_code::usage,
           "--nodes, --voters, --accept-quorum and --base-port are for a new cluster on this machine",
           "leave them out");
-    return send_state(store, common, file);
+    return send_state(store, common, backup_source{store, file}.file());
   }
   const auto directory = resolve_directory(common.directory);
   make_directory(directory);
   directory_lock lock(directory);
   const auto config = settle_config(store, directory, wish, file);
-  provide(store, directory, config, file);
+  provide(store, directory, config, backup_source{store, file}.file());
   lock.release();
   const auto where = directory.root().string();
   if (common.json)
@@ -293,7 +294,7 @@ exit_code run_up(const store_support& store, const common_options& common, const
   // Longer than a node takes to end by itself, see run_node().
   launch.policy.stop_deadline = drain_time(launch, options.drain_time) * 3 / 2 + std::chrono::seconds{8};
   require_free_ports(launch.config);
-  provide(store, directory, launch.config, options.restore);
+  provide(store, directory, launch.config, backup_source{store, options.restore}.file());
   if (!options.detach) return run_in_foreground(common, std::move(launch), lock);
 
   const auto background = detach(directory.launcher_log(), [&](starter_pipe& starter) {
@@ -328,7 +329,7 @@ void declare_up_command(command_registry& commands) {
                    "Use TLS between nodes from now on; certificates are created in DIR/tls");
   command
       .add_option("--restore", options.restore,
-                  "Create the cluster from this backup, written by `snapshot save`")
+                  "Create the cluster from this backup, or from an RDB file of Redis")
       ->check(CLI::ExistingFile);
   add_forwarded_options(command, options.node_arguments, program.store.has_store);
   command

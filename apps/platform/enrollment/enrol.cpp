@@ -13,6 +13,7 @@
 #include <cstdio>
 #include <span>
 
+#include "admin/backup_source.hpp"
 #include "admin/saved_state_files.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/unix_time.hpp"
@@ -84,9 +85,10 @@ void create_cluster(const node_options& options, const cluster::store_support& s
     throw options_exit{exit_data, problem + ": name another directory with --data"};
   set_aside(options.data, {"tls", "incoming-state"});  // A failed attempt may have left these.
   if (!options.restore.empty()) {
-    cluster::verify_saved(store, options.restore);
+    const cluster::backup_source backup{store, options.restore};
+    cluster::verify_saved(store, backup.file());
     const auto draft = incoming_state_in(options.data).string() + ".part";
-    fs::copy_file(options.restore, draft, fs::copy_options::overwrite_existing);
+    fs::copy_file(backup.file(), draft, fs::copy_options::overwrite_existing);
     cluster::rename_durably(draft, incoming_state_in(options.data));
   }
   const auto files = certificate_files("tls", 1);

@@ -17,6 +17,9 @@ inline constexpr const char* extended_store_role = "kv2";
 /// TLS.
 inline constexpr const char* third_rules_role = "kv3";
 
+/// A member with this role understands typed batches, and knows the fourth rules of the store.
+inline constexpr const char* typed_store_role = "kv4";
+
 /// Names a member that lacks the role. Returns an empty string if none does. The store's state machine
 /// returns this text, so it must not change.
 inline std::string member_without(const char* role, const membership_group& group) {

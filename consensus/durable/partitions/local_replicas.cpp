@@ -66,7 +66,7 @@ bool local_replicas::is_prepared() const {
 }
 
 void local_replicas::prepare() {
-  data_directory::mark_partitioned(context_->node.log.parent_path());
+  data_directory::raise_format(context_->node.log.parent_path());
   save({context_->directory->count()});
 }
 

@@ -12,12 +12,15 @@ namespace bulwark::kv {
 store_rig::store_rig() : leader_{make_machine()}, follower_{make_machine()} {}
 
 std::unique_ptr<machine> store_rig::make_machine() {
-  return std::make_unique<machine>(machine::observer{},
-                                   machine_surroundings{.life = ++incarnations_,
-                                                        .now = [this] { return now; },
-                                                        .scripts = make_lua_engine(),
-                                                        .obstacle = [this] { return obstacle; },
-                                                        .rules = [this] { return rules; }});
+  return std::make_unique<machine>(
+      machine::observer{},
+      machine_surroundings{.life = ++incarnations_,
+                           .now = [this] { return now; },
+                           .scripts = make_lua_engine(),
+                           .obstacle = [this] { return obstacle; },
+                           .rules = [this] { return rules; },
+                           .obstacle_to_types = [this] { return obstacle_to_types; },
+                           .on_ready = [this](const ready_keys& keys) { blocked.wake(keys); }});
 }
 
 void store_rig::restore_follower() {
@@ -78,6 +81,14 @@ std::string store_client::send(const std::string& bytes) {
     const auto next_need = conversation_.advance();
     if (next_need == need::submit) {
       const auto [kind, payload, at_most] = conversation_.take_submit();
+      if (kind == consensus::request_kind::write && !lost_answers.empty()) {
+        if (lost_answers.front()) store_.write(payload);
+        lost_answers.pop_front();
+        store_.restore_follower();
+        store_.fail_over();
+        conversation_.answered(consensus::outcome::unknown, {});
+        continue;
+      }
       conversation_.answered(consensus::outcome::done,
                              kind == consensus::request_kind::write
                                  ? store_.write(payload)

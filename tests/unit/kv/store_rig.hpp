@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -50,9 +51,14 @@ class store_rig final : public server_view {
   void note_denial(denied_attempt attempt) override { throttle_.note(std::move(attempt), now.steady); }
   [[nodiscard]] std::vector<denied_attempt> denials() const override { return throttle_.denials(now.steady); }
 
+  [[nodiscard]] std::uint64_t applied_batches() const override { return leader_->totals().batches; }
+  void with_blocked_clients(const std::function<void(blocked_clients&)>& use) override { use(blocked); }
+
+  blocked_clients blocked;
+  std::string obstacle_to_types;
   clock_reading now{instant{} + std::chrono::hours{1}, 1'800'000'000'000};
   conversation_limits limits;
-  store_rules rules = store_rules::third;
+  store_rules rules = store_rules::fourth;
   std::string obstacle;                                  ///< see machine_surroundings
   std::shared_ptr<const store_settings> stale_settings;  ///< If set, the clients' node sees only these.
   std::vector<std::string> log;
@@ -79,6 +85,10 @@ class store_client {
   /// Runs `lines` in a transaction, and returns the reply of EXEC.
   std::string transact(const std::vector<std::string>& lines);
   [[nodiscard]] bool is_closed() const { return conversation_.finished(); }
+  conversation& connection() { return conversation_; }
+
+  /// The outcomes of the next writes are unknown. Each element says whether that write is applied.
+  std::deque<bool> lost_answers;
 
  private:
   store_rig& store_;

@@ -75,14 +75,14 @@ TEST_F(rules_of_the_store, cjson_leaks_nothing_when_memory_runs_out) {
 TEST_F(rules_of_the_store, a_connection_whose_select_failed_does_not_reach_database_0) {
   ask("set order paid");
   store_client cache{store};
-  EXPECT_THAT(cache("select 1"), StartsWith("-ERR DB index"));
+  EXPECT_THAT(cache("select 16"), StartsWith("-ERR DB index"));
   for (const auto* line : {"flushdb", "flushall", "get order", "del order", "keys *", "scan 0", "dbsize",
                            "randomkey", "eval 'return 1' 0", "stale 5 get order", "session s 1 del order"})
     EXPECT_THAT(cache(line), HasSubstr("a database that does not exist")) << line;
   EXPECT_EQ(cache("ping"), "+PONG\r\n");
   EXPECT_EQ(cache("select 0"), ok_reply);
   EXPECT_EQ(cache("get order"), bulk_reply("paid"));
-  for (const auto* line : {"multi", "select 2", "flushdb"}) cache(line);
+  for (const auto* line : {"multi", "select 20", "flushdb"}) cache(line);
   EXPECT_THAT(cache("exec"), StartsWith("-EXECABORT"));
   cache("reset");
   EXPECT_EQ(cache("get order"), bulk_reply("paid"));

@@ -7,6 +7,7 @@ namespace {
 
 constexpr std::uint8_t plain_batch = 1;
 constexpr std::uint8_t extended_batch = 2;
+constexpr std::uint8_t typed_batch = 3;
 
 /// Behind the version and the limits.
 constexpr std::size_t stamp_at = 21;
@@ -15,6 +16,10 @@ constexpr std::size_t stamp_bytes = 37;
 void write_stamp(wire_writer out, const time_stamp& stamp) {
   out.write(stamp.life, stamp.epoch, static_cast<std::uint64_t>(stamp.time),
             static_cast<std::uint64_t>(stamp.wall), stamp.salt, std::uint8_t{stamp.trusts_wall});
+}
+
+void write_identity(wire_writer out, const batch_identity& identity) {
+  out.write(identity.connection, identity.number, identity.sent_after, std::uint8_t{identity.is_resent});
 }
 
 time_stamp read_stamp(wire_reader& in) {
@@ -34,7 +39,8 @@ constexpr std::size_t argument_bytes_min = 4;
 }  // namespace
 
 bool is_extended_batch(std::string_view payload) {
-  return payload.size() >= stamp_at + stamp_bytes && payload[0] == extended_batch;
+  return payload.size() >= stamp_at + stamp_bytes &&
+         (payload[0] == extended_batch || payload[0] == typed_batch);
 }
 
 bool is_plain_batch(std::string_view payload) {
@@ -48,15 +54,28 @@ void put_stamp(std::string& payload, const time_stamp& stamp) {
   payload.replace(stamp_at, stamp_bytes, written);
 }
 
+void put_identity(std::string& payload, const batch_identity& identity) {
+  std::string written;
+  write_identity(wire_writer{written}, identity);
+  payload.replace(stamp_at + stamp_bytes, written.size(), written);
+}
+
 batch_writer::batch_writer(const batch_limits& limits, const batch_header& header) {
   consensus::wire_writer out{payload_};
-  out.put(header.is_extended ? extended_batch : plain_batch);
+  if (header.is_typed)
+    out.put(typed_batch);
+  else
+    out.put(header.is_extended ? extended_batch : plain_batch);
   out.put(limits.memory_bytes_max);
   out.put(limits.value_bytes_max);
   out.put(limits.reply_bytes_stop);
   out.put(limits.reply_bytes_max);
-  if (!header.is_extended) return;
+  if (!header.is_extended && !header.is_typed) return;
   write_stamp(out, header.stamp);
+  if (header.is_typed) {
+    write_identity(out, header.identity);
+    out.write(header.database, header.blocking);
+  }
   out.write(header.spoken, header.user);
 }
 
@@ -75,8 +94,15 @@ batch_reader::batch_reader(std::string_view payload) : in_{payload} {
   in_.get(limits_.value_bytes_max);
   in_.get(limits_.reply_bytes_stop);
   in_.get(limits_.reply_bytes_max);
-  if (version == plain_batch || !in_.require(version == extended_batch)) return;
+  if (version == plain_batch || !in_.require(version == extended_batch || version == typed_batch)) return;
   header_.stamp = read_stamp(in_);
+  header_.is_typed = version == typed_batch;
+  if (header_.is_typed) {
+    in_.read(header_.identity.connection, header_.identity.number, header_.identity.sent_after);
+    header_.identity.is_resent = in_.take_flag();
+    header_.database = in_.take_enum(std::uint8_t{database_count - 1});
+    header_.blocking = in_.take_enum(blocking_mode::after_waiting);
+  }
   header_.is_extended = in_.read(header_.spoken, header_.user);
   if (!header_.is_extended) header_ = {};
 }

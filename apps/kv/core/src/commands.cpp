@@ -20,7 +20,7 @@ constexpr std::size_t quoted_bytes_max = 128;
 
 constexpr std::uint32_t of_reads = 1u << 10, of_writes = 1u << 11, of_slow = 1u << 12;
 
-/// In the order of their bits; the rest have no commands.
+/// Up to "list", they are in the order of their bits.
 constexpr auto category_names = std::to_array<std::string_view>(
     {"keyspace",    "string",    "bitmap", "fast",        "admin", "dangerous", "connection",
      "transaction", "scripting", "pubsub", "read",        "write", "slow",      "set",
@@ -52,7 +52,7 @@ struct command_table {
   std::deque<std::string> help_names;
   std::vector<command_spec> commands;
   std::vector<command_spec> subcommands;
-  std::array<const command_spec*, 200> by_id{};
+  std::array<const command_spec*, 256> by_id{};
   hash_index<const command_spec*> by_name;
 };
 
@@ -76,9 +76,9 @@ const command_spec* row_named(std::string_view name, std::string_view sub) {
 }  // namespace
 
 std::uint32_t command_spec::categories() const {
-  const bool is_on_data =
-      (kind != command_kind::local && has(trait::on_keys | trait::on_strings | trait::on_bits)) ||
-      (kind == command_kind::write && name.starts_with("function|"));
+  const bool is_on_data = (kind != command_kind::local && has(trait::on_keys | trait::on_strings |
+                                                              trait::on_bits | trait::on_collections)) ||
+                          (kind == command_kind::write && name.starts_with("function|"));
   return traits | (has(trait::fast) ? 0 : of_slow) |
          (!is_on_data                   ? 0
           : kind == command_kind::write ? of_writes
@@ -88,8 +88,11 @@ std::uint32_t command_spec::categories() const {
 std::span<const std::string_view> all_categories() { return category_names; }
 
 std::optional<std::uint32_t> category_named(std::string_view name) {
+  if (equal_ignoring_case(name, "hash")) return trait::on_hashes;
+  if (equal_ignoring_case(name, "stream")) return trait::on_streams;
+  if (equal_ignoring_case(name, "blocking")) return trait::blocking;
   for (std::size_t at = 0; at < category_names.size(); ++at)
-    if (equal_ignoring_case(name, category_names[at])) return (1u << at) <= of_slow ? 1u << at : 0;
+    if (equal_ignoring_case(name, category_names[at])) return (1u << at) <= trait::on_lists ? 1u << at : 0;
   return std::nullopt;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "bulwark/actors/core/invariant.hpp"
+#include "commands/arguments.hpp"
 #include "commands/secrets.hpp"
 #include "commands/set_options.hpp"
 #include "explain.hpp"
@@ -38,6 +39,7 @@ conversation::need conversation::advance() {
   if (awaiting_ != awaiting::nothing || finished_) return need::input;
   if (!resumed_.empty()) return need::submit;
   if (dump_) return go_on_dumping();
+  if (blocked_) return go_on_blocking();
   follow_settings();
   if (client_.monitors) say_shown();
   if (finished_) return need::input;
@@ -78,8 +80,10 @@ conversation::need conversation::advance() {
 conversation::need conversation::carry_out(const command_spec* spec, arguments_view arguments) {
   const bool replicated =
       spec != nullptr && spec->kind != command_kind::local && fault_of(spec, arguments).empty();
-  if (batch_ && is_alone_) return need::submit;  // what may be done next depends on it
+  if (batch_ && (is_alone_ || submitted_database_))
+    return need::submit;  // what may be done next depends on it
   if (replicated && !refusal_) {
+    if (may_block(*spec, arguments)) return begin_blocking(*spec, arguments);
     if (!add_to_batch(*spec, arguments.subspan(spec->name_words()))) return need::submit;
     show_to_monitors(*spec, arguments);
     return need::more;
@@ -111,19 +115,25 @@ std::string conversation::fault_of(const command_spec* spec, arguments_view argu
 conversation::need conversation::stop_or_submit(need otherwise) { return batch_ ? need::submit : otherwise; }
 
 /// Until the store is extended, what 0.1.0 knows does not share the fate of what it does not.
-bool conversation::fits_into_batch(arguments_view arguments, bool extended) const {
-  return !is_alone_ && is_extended_ == header(extended).is_extended &&
-         batch_->count() < limits_.batch_commands_max &&
+bool conversation::fits_into_batch(arguments_view arguments, batch_version needed) const {
+  return !is_alone_ && version_ == version_with(needed) && batch_->count() < limits_.batch_commands_max &&
          batch_->bytes() + bytes_in(arguments) <= limits_.batch_bytes_max;
 }
 
-batch_header conversation::header(bool extended) const {
-  return {extended || settings_->revision > 0, client_.user, client_.spoken};
+batch_version conversation::version_with(batch_version needed) const {
+  if (settings_->is_typed || client_.database != 0) return batch_version::typed;
+  return settings_->revision > 0 ? std::max(needed, batch_version::extended) : needed;
 }
 
-void conversation::begin_batch(request_kind kind, std::chrono::milliseconds at_most, bool extended) {
-  batch_.emplace(limits_.batches, header(extended));
-  is_extended_ = header(extended).is_extended;
+batch_header conversation::header(batch_version needed) const {
+  const auto version = version_with(needed);
+  return {version != batch_version::plain, client_.user,    client_.spoken, {},
+          version == batch_version::typed, client_.database};
+}
+
+void conversation::begin_batch(request_kind kind, std::chrono::milliseconds at_most, batch_version needed) {
+  batch_.emplace(limits_.batches, header(needed));
+  version_ = version_with(needed);
   kind_ = kind;
   at_most_ = at_most;
   batch_returns_values_ = numbered_ = is_alone_ = by_log_ = false;
@@ -135,18 +145,18 @@ bool conversation::add_stale(arguments_view arguments) {
   const auto at_most = *to_age(arguments[0]);
   const auto& spec = *find_command(arguments.subspan(1));
   const auto inner = arguments.subspan(1 + spec.name_words());
-  const bool extended = needs_extension(spec, inner);
+  const auto needed = version_for(spec, inner);
   if (batch_ &&
-      (kind_ != request_kind::stale_read || at_most_ != at_most || !fits_into_batch(arguments, extended)))
+      (kind_ != request_kind::stale_read || at_most_ != at_most || !fits_into_batch(arguments, needed)))
     return false;
-  if (!batch_) begin_batch(request_kind::stale_read, at_most, extended);
+  if (!batch_) begin_batch(request_kind::stale_read, at_most, needed);
   batch_->add(spec.id, inner);
   return true;
 }
 
 void conversation::add_alone(const command_spec& spec, arguments_view arguments) {
   const auto words = without_secrets(spec, arguments, server_);
-  begin_batch(request_kind::write, {}, true);
+  begin_batch(request_kind::write, {}, batch_version::extended);
   is_alone_ = true;
   batch_->add(spec.id, std::vector<std::string_view>{words.begin(), words.end()});
 }
@@ -157,10 +167,9 @@ bool conversation::add_to_batch(const command_spec& spec, arguments_view argumen
   if (spec.has(trait::alone)) return !batch_ && (add_alone(spec, arguments), true);
   const bool is_session = spec.id == command_id::session;
   const auto& inner = is_session ? *find_command(arguments.subspan(2)) : spec;
-  const bool extended =
-      needs_extension(inner, is_session ? arguments.subspan(2 + inner.name_words()) : arguments);
-  if (batch_ && (kind_ == request_kind::stale_read || !fits_into_batch(arguments, extended))) return false;
-  if (!batch_) begin_batch(request_kind::read, {}, extended);
+  const auto needed = version_for(inner, is_session ? arguments.subspan(2 + inner.name_words()) : arguments);
+  if (batch_ && (kind_ == request_kind::stale_read || !fits_into_batch(arguments, needed))) return false;
+  if (!batch_) begin_batch(request_kind::read, {}, needed);
   if (spec.kind == command_kind::write) kind_ = request_kind::write;
   batch_returns_values_ |= may_return_values(spec, arguments);
   if (spec.has(trait::on_channels))
@@ -208,10 +217,14 @@ conversation::need conversation::answer_locally(const command_spec* spec, argume
   std::string neutral;
   reply_builder reply{neutral};
   local_call call{client_, server_, *settings_, status_, login_};
-  if (spec->has(trait::container) && !rest.empty())
-    answer_for_container(*spec, rest, reply);
-  else
-    spec->answer(call, rest, reply);
+  try {
+    if (spec->has(trait::container) && !rest.empty())
+      answer_for_container(*spec, rest, reply);
+    else
+      spec->answer(call, rest, reply);
+  } catch (const command_error& error) {
+    reply.error(error.text);
+  }
   say(neutral);
   if (spec->id == command_id::reset) transaction_.forget();
   if (spec->name.ends_with("subscribe") || spec->id == command_id::reset) follow_subscriptions(rest);
@@ -230,6 +243,7 @@ conversation::submission conversation::take_submit() {
   if (!resumed_.empty()) {
     kept_ = std::move(resumed_);
     resumed_.clear();
+    prepare_for_resending(kept_);
     return {by_log_ ? request_kind::write : kind_, kept_, at_most_};
   }
   BULWARK_INVARIANT(batch_.has_value());
@@ -239,9 +253,11 @@ conversation::submission conversation::take_submit() {
   repeatable_ = numbered_ && batch_count_ == 1;
   submission result{kind_, std::move(*batch_).take(), at_most_};
   batch_.reset();
+  prepare_for_resending(result.payload);
   const bool may_come_in_parts =
       batch_returns_values_ || batch_count_ * short_reply_bytes_max >= limits_.batches.reply_bytes_stop;
-  kept_ = may_come_in_parts || repeatable_ || kind_ != request_kind::write ? result.payload : std::string{};
+  kept_ =
+      may_come_in_parts || resends_left_ > 0 || kind_ != request_kind::write ? result.payload : std::string{};
   server_.count_commands(batch_count_);
   return result;
 }
@@ -250,14 +266,8 @@ void conversation::answered(outcome result, std::string_view reply, std::chrono:
   if (!awaits_answer()) return;
   if (result == outcome::unknown && !awaits_write()) result = outcome::not_done;  // as if never asked
   awaiting_ = awaiting::nothing;
-  const bool was_in_doubt = std::exchange(in_doubt_, false);
-  if (was_in_doubt && result != outcome::done) result = outcome::unknown;  // of the first time
-  // A numbered command is executed once, however often it comes. Of several, only the last one is remembered.
-  if (result == outcome::unknown && repeatable_ && !was_in_doubt) {
-    in_doubt_ = true;
-    resumed_ = std::exchange(kept_, {});
-    return;
-  }
+  if (resends(result, reply) || (blocked_ && stays_blocked(result, reply))) return;
+  if (submitted_database_) follow_queued_selection(result, reply);
   if (result == outcome::done && goes_on_by_log(reply, age)) return;
   if (login_step_ == login_step::is_asked) {
     login_answered(result, reply);
@@ -284,7 +294,7 @@ bool conversation::goes_on_by_log(std::string_view answer, std::chrono::millisec
     return false;
   for (std::size_t i = 0; i < executed; ++i, --batch_count_)
     if (!render_answer(answer, age)) reply_error(explain(outcome::done));
-  resumed_ = without_first(kept_, executed, header(true));
+  resumed_ = without_first(kept_, executed, header(std::max(version_, batch_version::extended)));
   return by_log_ = true;
 }
 
@@ -304,7 +314,8 @@ void conversation::render_answers(std::string_view answer, std::chrono::millisec
   std::size_t executed = 0;
   bool good = read_executed(answer, executed);
   // So a leader of 0.1.0 answers what it does not understand.
-  const auto fault = good && executed == 0 && is_extended_ ? lacks_upgrade : explain(outcome::done);
+  const auto fault =
+      good && executed == 0 && version_ != batch_version::plain ? lacks_upgrade : explain(outcome::done);
   good = good && executed > 0 && executed <= batch_count_;
   const bool has_succeeded = !answer.starts_with('-');
   for (std::size_t i = 0; good && i < executed; ++i) {

@@ -16,11 +16,11 @@ constexpr std::string_view is_unprotected =
     "with CONFIG SET requirepass or ACL SETUSER";
 
 constexpr std::string_view lacks_database =
-    "ERR this connection has asked for a database that does not exist, so nothing was done; only database 0 "
-    "exists, and SELECT 0 switches to it";
+    "ERR this connection has asked for a database that does not exist or was denied, so nothing was done; "
+    "SELECT one of the databases 0 to 15";
 
 bool uses_database(const command_spec& spec) {
-  if (spec.first_key != 0 || spec.counts_its_keys()) return true;
+  if (spec.first_key != 0 || spec.more_keys != movable_keys::none || spec.counts_its_keys()) return true;
   return spec.kind != command_kind::local && spec.has(trait::on_keys);
 }
 
@@ -45,12 +45,14 @@ void conversation::follow_settings() {
   if (!settings_) settings_ = initial_settings;
 }
 
-/// Many clients only log that SELECT failed, for whatever reason, and would continue in database 0.
+/// Many clients only log that SELECT failed, for whatever reason, and would continue in the wrong database.
 void conversation::note_selection(std::string_view database) {
-  if (to_integer(database) != 0)
+  const auto number = to_integer(database).value_or(-1);
+  // A SELECT that succeeds clears the flag again.
+  if (!transaction_.open())
+    client_.lacks_database = number != client_.database;
+  else if (number < 0 || number >= database_count)
     client_.lacks_database = true;
-  else if (!transaction_.open())
-    client_.lacks_database = false;
 }
 
 void conversation::take_settings(std::string_view saved) {
@@ -134,7 +136,7 @@ conversation::need conversation::log_in(std::string_view name, std::string_view 
   login_step_ = login_step::is_asked;
   login_name_ = name.substr(0, user::rule_bytes_max);
   const auto hash = server_.hash_of_password(password);
-  begin_batch(consensus::request_kind::read, {}, true);
+  begin_batch(consensus::request_kind::read, {}, batch_version::extended);
   batch_->add(command_id::authenticate, std::array<std::string_view, 2>{login_name_, hash});
   return need::submit;
 }
@@ -143,7 +145,7 @@ void conversation::turn_came() {
   if (awaiting_ != awaiting::turn) return;
   awaiting_ = awaiting::nothing;
   if (!held_.empty()) return hold_until_applied();
-  login_step_ = login_step::has_turn;
+  if (!in_doubt_ && !blocked_) login_step_ = login_step::has_turn;
 }
 
 void conversation::login_answered(consensus::outcome result, std::string_view answer) {

@@ -18,7 +18,7 @@ conversation::need conversation::begin_listening() {
   }
   inbox_.expect();
   asks_for_messages_ = true;
-  begin_batch(consensus::request_kind::read, {}, true);
+  begin_batch(consensus::request_kind::read, {}, batch_version::extended);
   batch_->add(command_id::messages, arguments_view{});
   return need::submit;
 }
@@ -74,11 +74,15 @@ void conversation::say_messages() {
 
 void conversation::leader_known(const replica_view& status) {
   constexpr int checks_without_quorum_max = 10;
-  if (client_.subscriptions() == 0 || finished_) return;
+  if ((client_.subscriptions() == 0 && !blocked_) || finished_) return;
   // The majority may be publishing meanwhile, so the client should reconnect to another node.
   looks_without_quorum_ = status.quorum ? 0 : looks_without_quorum_ + 1;
-  if (looks_without_quorum_ > checks_without_quorum_max && listens()) finished_ = true;
-  if (status.leader == 0 || finished_) return;
+  const bool is_popping = blocked_ && (awaits_write() || in_doubt_);
+  if (looks_without_quorum_ > checks_without_quorum_max && (listens() || blocked_) && !is_popping) {
+    finished_ = true;
+    end_blocking();
+  }
+  if (status.leader == 0 || finished_ || client_.subscriptions() == 0) return;
   const auto now = address_for(client_, server_, status);
   const auto before = std::exchange(master_, now).value_or(now);
   std::string neutral;

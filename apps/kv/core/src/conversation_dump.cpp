@@ -29,7 +29,7 @@ conversation::need conversation::go_on_dumping() {
     return need::input;
   }
   const auto offset = std::to_string(dump_->given);
-  begin_batch(consensus::request_kind::read, {}, true);
+  begin_batch(consensus::request_kind::read, {}, batch_version::extended);
   batch_->add(command_id::piece, std::array<std::string_view, 2>{dump_->mark, offset});
   return need::submit;
 }

@@ -39,6 +39,7 @@ bool conversation::concerns_transaction(const command_spec* spec) const {
 /// is answered, or in the batch.
 conversation::need conversation::go_on_in_transaction(const command_spec* spec, arguments_view arguments) {
   if (batch_) return need::submit;  // the replies of the batch come first
+  transaction_.select(client_.database);
   const bool numbered_exec = spec != nullptr && spec->id == command_id::session && arguments.size() == 4 &&
                              equal_ignoring_case(arguments[3], "exec");
   const auto fault = numbered_exec ? fault_of_numbering(arguments) +
@@ -90,7 +91,8 @@ void conversation::refuse_in_transaction(const command_spec* spec, std::string_v
 void conversation::begin_transaction() {
   if (transaction_.open()) return reply_error("ERR MULTI calls can not be nested");
   transaction_.begin();
-  queues_extended_ = false;
+  queued_version_ = transaction_.watches_other_databases() ? batch_version::typed : batch_version::plain;
+  queued_database_.reset();
   reply_status("OK");
 }
 
@@ -109,7 +111,9 @@ void conversation::queue(const command_spec* spec, arguments_view arguments) {
     fault = out_of_memory;
   if (fault.empty()) fault = transaction_.queue(arguments);
   if (fault.empty()) {
-    queues_extended_ |= needs_extension(*spec, arguments.subspan(spec->name_words()));
+    queued_version_ = std::max(queued_version_, version_for(*spec, arguments.subspan(spec->name_words())));
+    const auto database = spec->id == command_id::select ? to_integer(arguments[1]).value_or(-1) : -1;
+    if (database >= 0 && database < database_count) queued_database_ = static_cast<std::uint8_t>(database);
     return reply_status("QUEUED");
   }
   transaction_.spoil();
@@ -121,7 +125,8 @@ void conversation::submit_transaction(arguments_view session) {
   if (!transaction_.open()) return reply_error(exec_without_multi);
   const auto fault = refusal_ ? std::string{refusal_->text} : transaction_.fault();
   if (fault.empty()) {
-    begin_batch(request_kind::write, {}, queues_extended_);
+    begin_batch(request_kind::write, {}, queued_version_);
+    if (queued_database_ != client_.database) submitted_database_ = queued_database_;
     batch_returns_values_ = true;
     auto words = transaction_.arguments();
     if (session.empty()) {
@@ -149,7 +154,7 @@ conversation::need conversation::watch(arguments_view keys) {
     reply_error(fault);
     return need::more;
   }
-  begin_batch(request_kind::read, {}, false);
+  begin_batch(request_kind::read, {}, batch_version::plain);
   batch_->add(command_id::revision, keys);
   watching_.assign(keys.begin(), keys.end());
   parser_.pop();
@@ -190,6 +195,17 @@ void conversation::revisions_answered(outcome result, std::string_view reply) {
   for (std::size_t i = 0; i < keys.size(); ++i)
     transaction_.learned(keys[i], static_cast<std::uint64_t>(revisions[i]));
   output_ += "+OK\r\n";
+}
+
+/// If the outcome is unknown, so is the database that the client expects.
+void conversation::follow_queued_selection(outcome result, std::string_view answer) {
+  std::size_t executed = 0;
+  if (result == outcome::done && read_executed(answer, executed) && answer.starts_with('*')) {
+    client_.database = *submitted_database_;
+    server_.update(client_);
+  }
+  client_.lacks_database |= result == outcome::unknown;
+  submitted_database_.reset();
 }
 
 }  // namespace bulwark::kv

@@ -26,10 +26,14 @@ constexpr std::size_t erased_by_command = 2;
 
 void execute_numbered(execution& run, command_id id, arguments_view arguments, reply_builder& reply) {
   const auto* spec = find_command(id);
-  if (spec == nullptr || (spec->has(trait::extended) && !run.header.is_extended))
+  if (spec == nullptr || (spec->has(trait::extended) && !run.header.is_extended) ||
+      (spec->has(trait::typed) && !run.header.is_typed))
     return reply.error("ERR unknown command number " + std::to_string(static_cast<int>(id)));
   if (!arity_fits(*spec, arguments.size() + spec->name_words())) return reply.error(wrong_arity(*spec));
-  if (spec->kind != command_kind::read && !run.changes) return reply.error("ERR a write came as a read");
+  if (spec->kind != command_kind::read && !run.changes &&
+      !(run.may_block() && (spec->has(trait::blocking) || id == command_id::session)))
+    return reply.error("ERR a write came as a read");
+  run.database = run.header.database;
   run.returns_settings |= spec->has(trait::alone);
   if (run.changes && run.header.is_extended) {
     erase_expired(run, erased_by_command);
@@ -99,36 +103,67 @@ consensus::bytes machine::apply(const consensus::bytes& batch) {
   execution run{state_, &state_, in.limits(), header, around_.scripts.get()};
   run.on_denial = &around_.on_denial;
   run.around = &around_;
-  if (header.is_extended && !state_.keys.is_extended()) {
-    // A node that does not know such batches does nothing, so nobody may.
-    if (const auto obstacle = around_.obstacle ? around_.obstacle() : ""; !obstacle.empty())
-      return answer_batch(run, in, [&](command_id, const auto&, reply_builder& reply) {
-        reply.error(std::string{lacks_upgrade} + ": " + obstacle);
-      });
+  if (const auto obstacle = upgrade_for(run); !obstacle.empty())
+    return answer_batch(run, in, [&](command_id, const auto&, reply_builder& reply) {
+      reply.error(std::string{lacks_upgrade} + ": " + obstacle);
+    });
+  const bool may_be_resent = header.identity.connection != 0;
+  if (const auto earlier = may_be_resent ? state_.answers.find(header.identity) : std::nullopt)
+    return consensus::bytes{*earlier};
+  auto answer = execute_batch(run, in);
+  if (state_.settings->is_typed) ++state_.batches;
+  if (may_be_resent) state_.answers.put(header.identity, answer, state_.batches, run.now);
+  // These numbers differ between replicas, so the cached answer must not contain them.
+  for (const auto& [offset, count] : run.subscriber_counts) wire_writer{answer}.put_at(offset, count);
+  report_effects(run);
+  return answer;
+}
+
+/// A node that does not know such a batch does nothing, so no node may execute it.
+std::string machine::upgrade_for(execution& run) {
+  const bool adds_types = run.header.is_typed && !state_.settings->is_typed;
+  if (adds_types && around_.obstacle_to_types)
+    if (auto obstacle = around_.obstacle_to_types(); !obstacle.empty()) return obstacle;
+  if (run.header.is_extended && !state_.keys.is_extended()) {
+    if (auto obstacle = around_.obstacle ? around_.obstacle() : ""; !obstacle.empty()) return obstacle;
     state_.keys.extend();
     run.change_settings([](store_settings&) {});
   }
+  if (adds_types) run.make_store_typed();
+  return {};
+}
+
+consensus::bytes machine::execute_batch(execution& run, batch_reader& in) {
+  const auto& header = run.header;
   if (header.is_extended) {
-    state_.clock.take(header.stamp, state_.keys.ending() > 0);
-    run.dice =
-        random_stream{header.stamp.life ^ random_stream::at(header.stamp.salt) ^ state_.keys.revision()};
+    state_.clock.take(header.stamp, state_.has_deadlines());
+    run.dice = random_stream{header.stamp.life ^ random_stream::at(header.stamp.salt) ^ state_.revision()};
   }
   run.now = run.estimated_now = state_.clock.time;
   if (header.is_extended) erase_expired(run, erased_by_batch);
   bool is_first = true;
-  auto answer = answer_batch(run, in, [&](command_id id, const auto& arguments, reply_builder& reply) {
-    if (std::exchange(is_first, false) && !in.complete()) prefetch(state_.keys, arguments, in);
+  return answer_batch(run, in, [&](command_id id, const auto& arguments, reply_builder& reply) {
+    if (std::exchange(is_first, false) && !in.complete()) prefetch(run.selected(), arguments, in);
     if (id == command_id::tick && arguments.size() == 1 && arguments[0] == std::to_string(follower_.life()))
       follower_.anchor();
     execute_numbered(run, id, arguments, reply);
   });
+}
+
+void machine::report_effects(execution& run) {
+  const auto clean_up = [&run](std::uint8_t database, keyspace& keys) {
+    keys.free_some_garbage();
+    for (auto& key : keys.take_dropped_streams()) run.ready.keys.emplace_back(database, std::move(key));
+  };
+  clean_up(0, state_.keys);
+  for (auto& [database, keys] : state_.other_databases) clean_up(database, keys);
   expired_ += run.expired;
   evicted_ += run.evicted;
   if (around_.on_read && run.hits + run.misses > 0) around_.on_read(run.hits, run.misses);
   publish();
   if (!run.published.empty() && around_.on_published)
     around_.on_published(std::make_shared<const std::vector<published_message>>(std::move(run.published)));
-  return answer;
+  if (around_.on_ready && (run.ready.includes_all || !run.ready.keys.empty())) around_.on_ready(run.ready);
 }
 
 consensus::bytes machine::query(const consensus::bytes& batch) const {
@@ -137,13 +172,15 @@ consensus::bytes machine::query(const consensus::bytes& batch) const {
   run.on_denial = &around_.on_denial;
   run.around = &around_;
   run.now = run.estimated_now = state_.clock.time;
-  if (around_.now && (in.header().is_extended || state_.keys.ending() > 0)) {
+  if (around_.now && (in.header().is_extended || state_.has_deadlines())) {
     const auto now = around_.now();
     run.estimated_now = std::max(run.now, follower_.reckon(now));
     run.asked = now.steady;
   }
   if (!dumps_) dumps_ = std::make_shared<dumps>();
   run.open_dumps = dumps_.get();
+  // The client's node will not wake the client again for changes that it has already applied.
+  run.is_overdue = run.may_block() && state_.batches < in.header().identity.sent_after;
   run.dice = random_stream{around_.life + ++questions_};
   auto answer = answer_batch(run, in, [&](command_id id, const auto& arguments, reply_builder& reply) {
     execute_numbered(run, id, arguments, reply);
@@ -162,14 +199,28 @@ void machine::publish() {
 
 machine_totals machine::totals() const {
   constexpr std::int64_t day_ms = 86'400'000;
-  const auto& keys = state_.keys;
-  machine_totals all{keys.size(), keys.bytes(), keys.revision(), keys.ending(), state_.scripts.scripts(),
-                     expired_,    evicted_};
-  if (const auto* first = keys.next_to_end())
-    all.tick_due = follower_.when(
-        std::clamp(first->deadline(), state_.clock.time - day_ms, state_.clock.time + day_ms) + 1);
-  all.asks_the_time = keys.is_extended() && !follower_.is_anchored();
+  machine_totals all{0, state_.bytes(), state_.revision(), 0, state_.scripts.scripts(), expired_, evicted_};
+  const auto request_tick = [&](std::int64_t time) {
+    const auto now = state_.clock.time;
+    all.tick_due = std::min(all.tick_due, follower_.when(std::clamp(time, now - day_ms, now + day_ms) + 1));
+  };
+  state_.for_each_database([&](std::uint8_t database, const keyspace& keys) {
+    all.keys += keys.size();
+    all.ending += keys.ending();
+    if (const auto* first = keys.next_to_end()) request_tick(first->deadline());
+    if (keys.has_garbage()) request_tick(state_.clock.time);
+    if (!state_.other_databases.empty()) all.databases.push_back({database, keys.size(), keys.ending()});
+  });
+  all.asks_the_time = state_.keys.is_extended() && !follower_.is_anchored();
+  all.batches = state_.batches;
   return all;
+}
+
+std::uint64_t machine::hash() const {
+  auto sum = state_.keys.hash();
+  for (const auto& [database, keys] : state_.other_databases)
+    sum += random_stream::at(keys.hash() + database);
+  return sum;
 }
 
 }  // namespace bulwark::kv

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/kv/core/transaction.hpp"
 
+#include <algorithm>
 #include "bulwark/consensus/core/wire.hpp"
 
 namespace bulwark::kv {
@@ -39,7 +40,7 @@ void transaction::forget() {
 }
 
 std::string transaction::watch(std::string_view key) {
-  if (unknown_.contains(key)) return {};
+  if (unknown_.contains(database_key{database_, key})) return {};
   const auto bytes = bytes_of(key);
   std::string fault;
   if (watched_.size() + unknown_.size() >= limits_.watched_keys_max)
@@ -54,15 +55,15 @@ std::string transaction::watch(std::string_view key) {
     return fault;
   }
   watched_bytes_ += bytes;
-  unknown_.emplace(key);
+  unknown_.emplace(database_, key);
   return {};
 }
 
 void transaction::learned(std::string_view key, std::uint64_t revision) {
-  const auto found = unknown_.find(key);
+  const auto found = unknown_.find(database_key{database_, key});
   if (found == unknown_.end()) return;
   unknown_.erase(found);
-  if (watched_.emplace(key, revision).second) return;
+  if (watched_.emplace(database_key{database_, key}, revision).second) return;
   watched_bytes_ -= bytes_of(key);
   give_back(bytes_of(key));
 }
@@ -109,12 +110,18 @@ std::vector<std::string_view> transaction::arguments() {
   };
   add_number(watched_.size());
   for (const auto& [key, revision] : watched_) {
-    all.emplace_back(key);
+    all.emplace_back(key.second);
     add_number(revision);
+    if (key.first != database_) all.back() = digits_.back().append('@' + std::to_string(key.first));
   }
   consensus::wire_reader in{queued_};
   for (std::string_view word; in.left() > 0 && in.get_bytes(word);) all.push_back(word);
   return all;
+}
+
+bool transaction::watches_other_databases() const {
+  return std::ranges::any_of(watched_,
+                             [this](const auto& watched) { return watched.first.first != database_; });
 }
 
 }  // namespace bulwark::kv

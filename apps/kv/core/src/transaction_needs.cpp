@@ -24,6 +24,7 @@ void transaction_needs::add_replies(const queued_command& command) {
   replies_ += reply_bytes_each;
   const auto& spec = *command.spec;
   const auto& words = command.words;
+  if (spec.has(trait::typed)) return;  // These commands check their replies before they change anything.
   // Coarser than may_return_values(), and to stay so: replicas of all releases must refuse the same.
   constexpr std::size_t words_of_plain_set = 3;
   if (!spec.returns_values || (spec.id == command_id::set && words.size() == words_of_plain_set)) return;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "transaction_words.hpp"
+#include "bulwark/kv/core/batch.hpp"
 
 #include <charconv>
 
@@ -22,7 +23,13 @@ bool read_watched(std::span<const std::string_view>& from, std::vector<watched_k
   if (!take_count(from, 2, count)) return false;
   for (; count > 0; --count, from = from.subspan(2)) {
     watched_key one{from[0], 0};
-    if (!to_revision(from[1], one.revision)) return false;
+    const auto separator = from[1].find('@');
+    if (!to_revision(from[1].substr(0, separator), one.revision)) return false;
+    if (separator != std::string_view::npos) {
+      std::uint64_t database = 0;
+      if (!to_revision(from[1].substr(separator + 1), database) || database >= database_count) return false;
+      one.database = static_cast<std::uint8_t>(database);
+    }
     watched.push_back(one);
   }
   return true;

@@ -24,6 +24,9 @@ struct queued_command {
 struct watched_key {
   std::string_view key;
   std::uint64_t revision;
+  /// It is set if the key is not in the database of the batch. The revision is then followed by `@` and this
+  /// number.
+  std::optional<std::uint8_t> database{};
 };
 
 /// The arguments of a transaction in the log: the number of watched keys, each with its revision; then each

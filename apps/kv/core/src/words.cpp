@@ -95,4 +95,19 @@ std::vector<std::string_view> split(std::string_view text, std::string_view sepa
   return parts;
 }
 
+void append_quoted(std::string& line, std::string_view word) {
+  constexpr std::string_view escaped = "\\\"\n\r\t\a\b", letters = "\\\"nrtab", digits = "0123456789abcdef";
+  line += " \"";
+  for (const char character : word) {
+    const auto byte = static_cast<unsigned char>(character);
+    if (const auto at = escaped.find(character); at != std::string_view::npos)
+      line += {'\\', letters[at]};
+    else if (byte < ' ' || byte > '~')
+      line += {'\\', 'x', digits[byte >> 4], digits[byte & 15]};
+    else
+      line += character;
+  }
+  line += '"';
+}
+
 }  // namespace bulwark::kv

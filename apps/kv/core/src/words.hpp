@@ -38,4 +38,7 @@ inline constexpr std::string_view not_an_integer = "ERR value is not an integer 
 /// Splits at each of the `separators`, and omits empty parts.
 [[nodiscard]] std::vector<std::string_view> split(std::string_view text, std::string_view separators);
 
+/// Appends a space and the word, quoted in the syntax that redis-cli reads.
+void append_quoted(std::string& line, std::string_view word);
+
 }  // namespace bulwark::kv

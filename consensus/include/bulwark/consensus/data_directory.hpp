@@ -54,9 +54,9 @@ class data_directory {
   /// log_failure{no_space | failed}.
   void note_emptied();
 
-  /// Raises the format version of a directory, so that releases without partitions refuse to open it. Throws
+  /// Raises the format version of a directory, so that releases up to 0.2.0 refuse to open it. Throws
   /// std::system_error.
-  static void mark_partitioned(const std::filesystem::path& path);
+  static void raise_format(const std::filesystem::path& path);
 
  private:
   void lock();

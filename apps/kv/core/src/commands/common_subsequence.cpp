@@ -57,6 +57,9 @@ void reply_runs(std::vector<common_run> runs, std::int64_t shortest, bool with_s
 }
 
 void lcs(execution& run, arguments_view arguments, reply_builder& reply) {
+  for (const auto key : arguments.first(2))
+    if (const auto* found = run.selected().look(key); found && found->elements() && run.look(key))
+      fail("ERR The specified keys must contain string values");
   const auto options = arguments.subspan(2);
   std::optional<std::int64_t> shortest = 0;
   for (std::size_t at = 0; at < options.size(); ++at) {

@@ -1,13 +1,36 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "execution.hpp"
+#include "eviction.hpp"
+#include "src/types/value_types.hpp"
 
 namespace bulwark::kv {
+namespace {
+
+/// A query has tried to change a key.
+struct needs_log_entry {};
+
+const collection& elements_of_kind(const record* found, value_kind kind) {
+  static const collection missing;
+  if (found && found->kind() != kind) fail(wrong_type);
+  const auto* elements = found ? found->elements() : nullptr;
+  return elements ? *elements : missing;
+}
+
+bool is_event_enabled(const execution& run, char letter) {
+  return run.state.settings->keyspace_events.find(letter) != std::string::npos;
+}
+
+}  // namespace
 
 const record* execution::look(std::string_view key) {
-  const auto* found = state.keys.look(key);
+  const auto* found = selected().look(key);
   if (!found || !found->has_ended(estimated_now)) return found;
   if (!found->has_ended(now)) is_overdue = true;
-  if (changes) expired += changes->keys.erase(key) ? 1 : 0;
+  if (changes) {
+    notify('x', "expired", key);
+    keys().erase(key);
+    ++expired;
+  }
   return nullptr;
 }
 
@@ -22,9 +45,9 @@ const record* execution::read(std::string_view key) {
 }
 
 const keyspace& execution::all_keys() {
-  if (const auto* next = state.keys.next_to_end(now); next && next->has_ended(estimated_now))
+  if (const auto* next = selected().next_to_end(now); next && next->has_ended(estimated_now))
     is_overdue = true;
-  return state.keys;
+  return selected();
 }
 
 std::uint64_t execution::memory_bound() const {
@@ -32,7 +55,7 @@ std::uint64_t execution::memory_bound() const {
 }
 
 bool execution::has_room_for(std::uint64_t bytes) const {
-  return memory_bound() == 0 || state.keys.bytes() + bytes <= memory_bound();
+  return memory_bound() == 0 || state.bytes() + bytes <= memory_bound();
 }
 
 std::optional<denial> execution::denial_for(const user& acting, const command_spec& spec,
@@ -52,9 +75,117 @@ std::string execution::objection_to(const command_spec& spec, arguments_view arg
 
 void execution::execute(const command_spec& spec, arguments_view arguments, reply_builder& reply) {
   if (const auto error = objection_to(spec, arguments); !error.empty()) return reply.error(error);
-  if (spec.grows && memory_bound() != 0 && !has_room_for(bytes_in(arguments)))
+  if (changes && spec.grows && memory_bound() != 0 && !has_room_for(bytes_in(arguments)))
     return reply.error(out_of_memory);
-  spec.run(*this, arguments, reply);
+  invoke(spec, arguments, reply);
+}
+
+void execution::invoke(const command_spec& spec, arguments_view arguments, reply_builder& reply,
+                       std::size_t used_bytes) {
+  const auto from = reply.size();
+  reply_end = from + limits.reply_bytes_max - std::min<std::size_t>(used_bytes, limits.reply_bytes_max);
+  if (spec.kind == command_kind::write && is_event_enabled(*this, 'n')) {
+    missing_keys.clear();
+    for_each_key_argument(spec, arguments, [this](std::string_view key) {
+      if (!look(key)) missing_keys.emplace(database, key);
+    });
+  }
+  try {
+    spec.run(*this, arguments, reply);
+  } catch (const command_error& error) {
+    reply.cut(from);
+    reply.error(error.text);
+  } catch (const needs_log_entry&) {
+    is_overdue = true;
+  }
+}
+
+bool execution::enable_types() const {
+  if (rules() < store_rules::fourth) return false;
+  if (changes && !state.settings->is_typed) make_store_typed();
+  return true;
+}
+
+void execution::make_store_typed() const {
+  change_settings([](store_settings& settings) { settings.is_typed = true; });
+  changes->keep_large_replies();
+}
+
+const command_spec* execution::command_in(arguments_view words) const {
+  const auto* spec = find_command(words);
+  if (!spec || !spec->has(trait::typed) || enable_types()) return spec;
+  const auto* container = find_command(words[0]);
+  return container->has(trait::typed) ? nullptr : container;
+}
+
+keyspace& execution::keys() const {
+  if (!changes) throw needs_log_entry{};
+  return changes->writable_database(database);
+}
+
+const collection& execution::look(std::string_view key, value_kind kind) {
+  return elements_of_kind(look(key), kind);
+}
+
+const collection& execution::read(std::string_view key, value_kind kind) {
+  return elements_of_kind(read(key), kind);
+}
+
+void execution::edit_collection(std::string_view key, value_kind kind, std::string_view event,
+                                const std::function<bool(collection&)>& change) {
+  const auto size_before = look(key, kind).ordered.size();
+  bool has_changed = false, is_empty = false;
+  const auto observed_change = [&](collection& elements) {
+    has_changed = change(elements);
+    is_empty = elements.empty();
+    if (type_for(kind).is_awaited && elements.ordered.size() > size_before) wake_waiters(key);
+    return has_changed;
+  };
+  keys().edit(key, kind, std::cref(observed_change));
+  if (has_changed && !event.empty()) notify(type_for(kind).event_class, event, key);
+  if (has_changed && is_empty) notify('g', "del", key);
+}
+
+void execution::store(std::string_view key, value_kind kind, const collection& elements,
+                      std::string_view event) {
+  if (elements.empty()) {
+    remove(key);
+    return;
+  }
+  if (!admits_generated_bytes(*this, elements.bytes())) fail(out_of_memory);
+  keys().put_collection(key, kind, elements);
+  wake_waiters(key);
+  notify(type_for(kind).event_class, event, key);
+}
+
+bool execution::remove(std::string_view key) {
+  if (!look(key)) return false;
+  notify('g', "del", key);
+  return keys().erase(key);
+}
+
+void execution::notify(char event_class, std::string_view event, std::string_view key) {
+  if (state.settings->keyspace_events.empty()) return;
+  if (!missing_keys.empty() && missing_keys.erase({database, std::string{key}}) > 0) notify('n', "new", key);
+  if (!is_event_enabled(*this, event_class)) return;
+  const auto send = [this](std::string channel, std::string_view subject, std::string_view text) {
+    channel.append(std::to_string(database)).append("__:").append(subject);
+    published.push_back({++changes->messages, false, std::move(channel), std::string{text}});
+  };
+  if (is_event_enabled(*this, 'K')) send("__keyspace@", key, event);
+  if (is_event_enabled(*this, 'E')) send("__keyevent@", event, key);
+}
+
+void execution::emit(reply_builder& reply, std::string_view element) {
+  ++walked;
+  reply.bulk(element);
+  require_reply_room(reply);
+}
+
+void execution::require_reply_room(const reply_builder& reply, std::size_t bytes) const {
+  if (reply.size() + bytes > reply_end)
+    fail("ERR the reply exceeds " + std::to_string(limits.reply_bytes_max) +
+         " bytes: ask for fewer elements at once; nothing was done");
 }
 
 void execution::change_settings(const std::function<void(store_settings&)>& change) const {

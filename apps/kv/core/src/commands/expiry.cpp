@@ -78,7 +78,7 @@ void time_left(execution& run, arguments_view arguments, reply_builder& reply) {
 void persist(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto* found = run.look(arguments[0]);
   const bool had_deadline = found && found->deadline() != 0;
-  if (had_deadline) run.keys().set_deadline(arguments[0], 0);
+  if (had_deadline) remove_deadline(run, arguments[0]);
   reply.integer(had_deadline);
 }
 
@@ -121,10 +121,17 @@ std::optional<std::int64_t> read_deadline(const execution& run, std::string_view
 }
 
 void expire_at(execution& run, std::string_view key, std::int64_t deadline) {
-  if (deadline <= run.now)
-    run.keys().erase(key);
-  else
-    run.keys().set_deadline(key, deadline);
+  if (deadline <= run.now) {
+    run.remove(key);
+    return;
+  }
+  run.keys().set_deadline(key, deadline);
+  run.notify('g', "expire", key);
+}
+
+void remove_deadline(execution& run, std::string_view key) {
+  run.keys().set_deadline(key, 0);
+  run.notify('g', "persist", key);
 }
 
 command_rows expiry_rows() {

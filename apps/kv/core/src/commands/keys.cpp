@@ -4,8 +4,10 @@
 #include <charconv>
 #include <vector>
 
+#include "databases.hpp"
 #include "eviction.hpp"
 #include "rows.hpp"
+#include "src/types/value_types.hpp"
 
 namespace bulwark::kv {
 
@@ -14,16 +16,10 @@ namespace {
 /// SCAN limits COUNT to this many keys.
 constexpr std::int64_t page_keys_max = 16'384;
 
-std::string_view type_of(const record* found) {
-  if (found) switch (found->kind()) {
-      case value_kind::string: return "string";
-    }
-  return "none";
-}
+std::string_view type_of(const record* found) { return found ? type_for(found->kind()).name : "none"; }
 
 void del(execution& run, arguments_view names, reply_builder& reply) {
-  reply.integer(
-      std::ranges::count_if(names, [&](auto name) { return run.look(name) && run.keys().erase(name); }));
+  reply.integer(std::ranges::count_if(names, [&](auto name) { return run.remove(name); }));
 }
 
 void exists(execution& run, arguments_view names, reply_builder& reply) {
@@ -54,8 +50,10 @@ void rename_key(execution& run, arguments_view arguments, reply_builder& reply) 
   const bool moves = arguments[0] != arguments[1] && (Replaces || !run.look(arguments[1]));
   if (moves) {
     charge_generated_bytes(run, found->value().size());
-    run.keys().put(arguments[1], found->value(), found->deadline());
+    copy_value(run, *found, arguments[1]);
     run.keys().erase(arguments[0]);
+    run.notify('g', "rename_from", arguments[0]);
+    run.notify('g', "rename_to", arguments[1]);
   }
   if (Replaces) {
     reply.status("OK");
@@ -66,25 +64,31 @@ void rename_key(execution& run, arguments_view arguments, reply_builder& reply) 
 
 void copy_key(execution& run, arguments_view arguments, reply_builder& reply) {
   bool replaces = false;
+  auto target = run.database;
   for (std::size_t at = 2; at < arguments.size(); ++at) {
     if (equal_ignoring_case(arguments[at], "replace"))
       replaces = true;
     else if (!equal_ignoring_case(arguments[at], "db") || ++at == arguments.size())
       return reply.error(syntax_error);
-    else if (arguments[at] != "0")
-      return reply.error(to_integer(arguments[at]) ? "ERR DB index is out of range" : not_an_integer);
+    else
+      target = database_in(run, integer_in(arguments[at]));
   }
-  if (arguments[0] == arguments[1]) return reply.error("ERR source and destination objects are the same");
+  if (arguments[0] == arguments[1] && target == run.database) return reply.error(same_objects);
   const auto* found = run.look(arguments[0]);
-  const bool copies = found && (replaces || !run.look(arguments[1]));
-  if (copies && !admits_generated_bytes(run, found->value().size())) return reply.error(out_of_memory);
-  if (copies) run.keys().put(arguments[1], found->value(), found->deadline());
-  reply.integer(copies);
+  const database_scope scope{run, target};
+  if (!found || (!replaces && run.look(arguments[1]))) return reply.integer(0);
+  if (!admits_generated_bytes(run, found->value_bytes())) return reply.error(out_of_memory);
+  copy_value(run, *found, arguments[1]);
+  run.notify('g', "copy_to", arguments[1]);
+  reply.integer(1);
 }
 
+template <bool All>
 void flush(execution& run, arguments_view arguments, reply_builder& reply) {
   if (!is_flush_mode(arguments)) return reply.error(syntax_error);
-  run.keys().clear();
+  run.state.for_each_database([&](std::uint8_t database, const keyspace&) {
+    if (All || database == run.database) run.changes->writable_database(database).clear();
+  });
   reply.status("OK");
 }
 
@@ -116,11 +120,7 @@ void list_keys(execution& run, arguments_view arguments, reply_builder& reply) {
 }
 
 void scan(execution& run, arguments_view arguments, reply_builder& reply) {
-  std::uint64_t cursor = 0;
-  const auto* const end = arguments[0].data() + arguments[0].size();
-  if (const auto read = std::from_chars(arguments[0].data(), end, cursor);
-      read.ec != std::errc{} || read.ptr != end)
-    return reply.error("ERR invalid cursor");
+  auto cursor = cursor_in(arguments[0]);
   std::string_view pattern = "*", wanted_type;
   std::optional<std::int64_t> count = 10;
   for (std::size_t at = 1; at < arguments.size(); at += 2) {
@@ -161,7 +161,8 @@ void encoding(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto* found = run.read(arguments[0]);
   if (!found) return reply.null();
   if (to_integer(found->value())) return reply.bulk("int");
-  reply.bulk(found->value().size() <= 44 ? "embstr" : "raw");
+  const bool is_small = found->elements() ? found->elements()->index.empty() : found->value().size() <= 44;
+  reply.bulk(is_small ? type_for(found->kind()).small_encoding : type_for(found->kind()).large_encoding);
 }
 
 void references(execution& run, arguments_view arguments, reply_builder& reply) {
@@ -190,7 +191,7 @@ void memory_usage(execution& run, arguments_view arguments, reply_builder& reply
   const auto* found = run.look(arguments[0]);
   if (!found) return reply.null();
   reply.integer(
-      static_cast<std::int64_t>(found->key().size() + found->value().size() + keyspace::overhead_bytes));
+      static_cast<std::int64_t>(found->key().size() + found->value_bytes() + keyspace::overhead_bytes));
 }
 
 }  // namespace
@@ -209,8 +210,8 @@ command_rows key_rows() {
       {"rename",    id{47},       write, 3,  1, 2, 1,  false, false, "Renames a key", extended | on_keys, rename_key<true>},
       {"renamenx",  id{48},       write, 3,  1, 2, 1,  false, false, "Renames a key if the new name does not exist", extended | on_keys | fast, rename_key<false>},
       {"copy",      id{49},       write, -3, 1, 2, 1,  true,  false, "Copies a key", extended | on_keys, copy_key},
-      {"flushdb",   id{50},       write, -1, 0, 0, 0,  false, false, "Deletes all keys", extended | on_keys | dangerous | lengthy, flush},
-      {"flushall",  id{51},       write, -1, 0, 0, 0,  false, false, "Deletes all keys", extended | on_keys | dangerous | lengthy, flush},
+      {"flushdb",   id{50},       write, -1, 0, 0, 0,  false, false, "Deletes the keys of the selected database", extended | on_keys | dangerous | lengthy, flush<false>},
+      {"flushall",  id{51},       write, -1, 0, 0, 0,  false, false, "Deletes all keys", extended | on_keys | dangerous | lengthy, flush<true>},
       {"keys",      id{52},       read,  2,  0, 0, 0,  false, true,  "Returns all keys that match a pattern", extended | on_keys | dangerous | lengthy, list_keys},
       {"scan",      id{53},       read,  -2, 0, 0, 0,  false, true,  "Returns the keys page by page", extended | on_keys | lengthy, scan},
       {"randomkey", id{54},       read,  1,  0, 0, 0,  false, true,  "Returns a random key", extended | on_keys, random_key},

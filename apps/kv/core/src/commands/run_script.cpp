@@ -24,11 +24,13 @@ class store_host final : public script_host {
       return 0;
     }
     const auto walked = run_.walked;
-    const auto revision = run_.state.keys.revision();
-    spec->run(run_, words.subspan(spec->name_words()), reply);
-    has_memory_ |= revision != run_.state.keys.revision() && spec->kind == command_kind::write;
+    const auto revision = run_.state.revision();
+    run_.invoke(*spec, words.subspan(spec->name_words()), reply);
+    has_memory_ |= revision != run_.state.revision() && spec->kind == command_kind::write;
     return run_.walked - walked;
   }
+
+  void set_protocol(protocol spoken) override { run_.spoken = spoken; }
 
   [[nodiscard]] std::optional<bool> permits(arguments_view words) const override {
     const auto* spec = command_for(words);
@@ -42,7 +44,7 @@ class store_host final : public script_host {
  private:
   /// A replayed script must not see subcommands that its rules did not have.
   [[nodiscard]] const command_spec* command_for(arguments_view words) const {
-    const auto* spec = find_command(words);
+    const auto* spec = run_.command_in(words);
     const bool is_too_new = spec && spec->kind == command_kind::local && run_.rules() < store_rules::third &&
                             needs_third_rules('+' + std::string{spec->name});
     return is_too_new ? find_command(words[0]) : spec;
@@ -133,7 +135,10 @@ void run_script(execution& run, script_run invocation, const function_entry* dec
   store_host host{run, only_reads, has_memory};
   const bool counted_subscribers = std::exchange(run.counts_subscribers, false);
   run.scripts->set_rules(run.rules());
+  const database_scope scope{run, run.database};  // A SELECT lasts until the end of the script.
+  run.spoken = protocol::resp2;
   run.scripts->run(invocation, host, reply);
+  run.spoken = run.header.spoken;
   run.counts_subscribers = counted_subscribers;
 }
 

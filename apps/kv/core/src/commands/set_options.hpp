@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include "bulwark/kv/core/batch.hpp"
 #include "bulwark/kv/core/commands.hpp"
 
 namespace bulwark::kv {
 
-/// Returns whether the command needs an extended batch. In these functions, `arguments` excludes the command
-/// name.
-/// @pre The arity is valid.
-[[nodiscard]] bool needs_extension(const command_spec& spec, arguments_view arguments);
+/// Returns the oldest version of a batch that may contain the command.
+[[nodiscard]] batch_version version_for(const command_spec& spec, arguments_view arguments);
 
 /// Returns whether the command has an option that is invalid whatever the keys hold.
 /// @pre The arity is valid.

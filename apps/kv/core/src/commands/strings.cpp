@@ -48,16 +48,23 @@ set_options read_set_options(arguments_view words, bool is_set_command) {
   return options;
 }
 
+void put_string(execution& run, std::string_view key, std::string_view value, std::int64_t deadline = 0) {
+  run.keys().put(key, value, deadline);
+  run.notify('$', "set", key);
+}
+
 void put_until(execution& run, std::string_view key, std::string_view value, std::int64_t deadline) {
-  if (deadline <= run.now)
-    run.keys().erase(key);
-  else
-    run.keys().put(key, value, deadline);
+  if (deadline <= run.now) {
+    run.remove(key);
+    return;
+  }
+  put_string(run, key, value, deadline);
+  run.notify('g', "expire", key);
 }
 
 void set(execution& run, arguments_view arguments, reply_builder& reply) {
   if (arguments.size() == 2) {
-    run.keys().put(arguments[0], arguments[1]);
+    put_string(run, arguments[0], arguments[1]);
     return reply.status("OK");
   }
   const auto options = read_set_options(arguments.subspan(2), true);
@@ -78,7 +85,7 @@ void set(execution& run, arguments_view arguments, reply_builder& reply) {
     reply.null();
   }
   if (writes && deadline) return put_until(run, arguments[0], arguments[1], *deadline);
-  if (writes) run.keys().put(arguments[0], arguments[1], options.has_ttl_flag && old ? old->deadline() : 0);
+  if (writes) put_string(run, arguments[0], arguments[1], options.has_ttl_flag && old ? old->deadline() : 0);
 }
 
 template <std::int64_t Ms>
@@ -97,7 +104,7 @@ void get(execution& run, arguments_view arguments, reply_builder& reply) {
 void getex(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto options = read_set_options(arguments.subspan(1), false);
   if (options.is_invalid()) return reply.error(syntax_error);
-  const auto* found = run.read(arguments[0]);
+  const auto* found = as_string(run.read(arguments[0]));
   if (!found) return reply.null();
   std::optional<std::int64_t> deadline;
   if (options.unit && !(deadline = read_deadline(run, options.amount, *options.unit, true, "getex", reply)))
@@ -106,17 +113,17 @@ void getex(execution& run, arguments_view arguments, reply_builder& reply) {
   if (deadline)
     expire_at(run, arguments[0], *deadline);
   else if (options.has_ttl_flag && found->deadline() != 0)
-    run.keys().set_deadline(arguments[0], 0);
+    remove_deadline(run, arguments[0]);
 }
 
 void getset(execution& run, arguments_view arguments, reply_builder& reply) {
   reply_value(run.read(arguments[0]), reply);
-  run.keys().put(arguments[0], arguments[1]);
+  put_string(run, arguments[0], arguments[1]);
 }
 
 void getdel(execution& run, arguments_view arguments, reply_builder& reply) {
   reply_value(run.read(arguments[0]), reply);
-  run.keys().erase(arguments[0]);
+  run.remove(arguments[0]);
 }
 
 void mget(execution& run, arguments_view names, reply_builder& reply) {
@@ -127,11 +134,14 @@ void mget(execution& run, arguments_view names, reply_builder& reply) {
     return reply.error("ERR reply of " + std::to_string(bytes) + " bytes exceeds " +
                        std::to_string(run.limits.reply_bytes_max) + " bytes: ask for fewer keys at once");
   reply.array(names.size());
-  for (const auto name : names) reply_value(run.read(name), reply);
+  for (const auto name : names) {
+    const auto* found = run.read(name);
+    reply_value(found && !found->elements() ? found : nullptr, reply);
+  }
 }
 
 void put_pairs(execution& run, arguments_view pairs) {
-  for (std::size_t at = 0; at + 1 < pairs.size(); at += 2) run.keys().put(pairs[at], pairs[at + 1]);
+  for (std::size_t at = 0; at + 1 < pairs.size(); at += 2) put_string(run, pairs[at], pairs[at + 1]);
 }
 
 void mset(execution& run, arguments_view pairs, reply_builder& reply) {
@@ -148,16 +158,19 @@ void msetnx(execution& run, arguments_view pairs, reply_builder& reply) {
 
 void cas(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto* old = run.look(arguments[0]);
-  const bool equal = old != nullptr && old->value() == arguments[1];
-  if (equal) run.keys().put(arguments[0], arguments[2], old->deadline());
+  const bool equal = as_string(old) && old->value() == arguments[1];
+  if (equal) put_string(run, arguments[0], arguments[2], old->deadline());
   reply.integer(equal);
 }
 
 }  // namespace
 
-bool needs_extension(const command_spec& spec, arguments_view arguments) {
-  return spec.has(trait::extended) || spec.kind == command_kind::local ||
-         (spec.id == command_id::set && read_set_options(arguments.subspan(2), true).unit);
+batch_version version_for(const command_spec& spec, arguments_view arguments) {
+  if (spec.has(trait::typed) || (spec.id == command_id::select && arguments[0] != "0"))
+    return batch_version::typed;
+  const bool is_extended = spec.has(trait::extended) || spec.kind == command_kind::local ||
+                           (spec.id == command_id::set && read_set_options(arguments.subspan(2), true).unit);
+  return is_extended ? batch_version::extended : batch_version::plain;
 }
 
 bool has_unknown_option(const command_spec& spec, arguments_view arguments) {

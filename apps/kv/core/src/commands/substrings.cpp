@@ -14,10 +14,11 @@ void length(execution& run, arguments_view arguments, reply_builder& reply) {
 }
 
 void append(execution& run, arguments_view arguments, reply_builder& reply) {
-  const auto* old = run.look(arguments[0]);
+  const auto* old = as_string(run.look(arguments[0]));
   if (old != nullptr && old->value().size() + arguments[1].size() > run.limits.value_bytes_max)
     return reply.error(run.too_long());
   reply.integer(static_cast<std::int64_t>(run.keys().append(arguments[0], arguments[1])));
+  run.notify('$', "append", arguments[0]);
 }
 
 void getrange(execution& run, arguments_view arguments, reply_builder& reply) {
@@ -46,6 +47,7 @@ void setrange(execution& run, arguments_view arguments, reply_builder& reply) {
   if (at + arguments[2].size() > run.limits.value_bytes_max) return reply.error(run.too_long());
   if (!admits_generated_bytes(run, padding_for(old, at))) return reply.error(out_of_memory);
   reply.integer(static_cast<std::int64_t>(run.keys().overwrite(arguments[0], at, arguments[2])));
+  run.notify('$', "setrange", arguments[0]);
 }
 
 struct bit_position {
@@ -80,8 +82,10 @@ void setbit(execution& run, arguments_view arguments, reply_builder& reply) {
   if (!admits_generated_bytes(run, padding_for(old, bit->byte))) return reply.error(out_of_memory);
   const auto before = bit->byte_of(old);
   const auto after = arguments[2] == "1" ? before | bit->mask : before & ~bit->mask;
-  if (after != before || bit->byte >= old.size())
+  if (after != before || bit->byte >= old.size()) {
     run.keys().overwrite(arguments[0], bit->byte, std::string(1, static_cast<char>(after)));
+    run.notify('$', "setbit", arguments[0]);
+  }
   reply.integer((before & bit->mask) != 0);
 }
 

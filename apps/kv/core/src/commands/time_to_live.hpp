@@ -30,4 +30,7 @@ struct time_unit {
 /// @pre The key exists.
 void expire_at(execution& run, std::string_view key, std::int64_t deadline);
 
+/// @pre The key exists.
+void remove_deadline(execution& run, std::string_view key);
+
 }  // namespace bulwark::kv

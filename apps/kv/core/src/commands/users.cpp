@@ -103,7 +103,7 @@ void dry_run(execution& run, arguments_view arguments, reply_builder& reply) {
   if (found == run.state.settings->users.end())
     return reply.error("ERR User '" + quotable(arguments[0]) + "' not found");
   const auto words = arguments.subspan(1);
-  const auto* spec = find_command(words);
+  const auto* spec = run.command_in(words);
   if (!spec) return reply.error("ERR Command '" + quotable(words[0]) + "' not found");
   if (!arity_fits(*spec, words.size())) return reply.error(wrong_arity(*spec));
   const auto denied = run.denial_for(found->second, *spec, words.subspan(spec->name_words()));

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "blocking.hpp"
 #include "eviction.hpp"
 #include "execution.hpp"
 #include "rows.hpp"
@@ -43,6 +44,7 @@ std::string refusal(verdict decision, std::string_view client, std::uint64_t num
 /// A plain batch may only contain commands of release 0.1.0, including nested ones. Returns an error, or an
 /// empty string if the command is allowed.
 std::string fault_of_version(const execution& run, const command_spec& spec, arguments_view words) {
+  if (spec.has(trait::typed) && !run.header.is_typed) return unknown_command(words);
   if (run.header.is_extended) return {};
   if (spec.kind == command_kind::local)
     return "ERR MULTI runs commands on keys, not '" + std::string{spec.name} + "'";
@@ -69,10 +71,11 @@ void run_transaction(execution& run, arguments_view arguments, reply_builder& re
   for (const auto& [spec, command_words] : words.commands)
     if (const auto fault = fault_of_version(run, *spec, command_words); !fault.empty())
       return reply.error(fault);
-  transaction_needs needs{run.state.keys};
+  transaction_needs needs{run.selected()};
   for (const auto& command : words.commands) needs.add(command);
   if (run.header.is_extended) make_room(run, needs.memory_bytes());
   const auto is_unchanged = [&](const watched_key& watched) {
+    const database_scope scope{run, watched.database.value_or(run.database)};
     const auto* found = run.look(watched.key);
     return (found != nullptr ? found->revision() : 0) == watched.revision;
   };
@@ -82,7 +85,7 @@ void run_transaction(execution& run, arguments_view arguments, reply_builder& re
   reply.array(words.commands.size());
   for (const auto& [spec, command_words] : words.commands) {
     const auto before = reply.size();
-    spec->run(run, command_words.subspan(spec->name_words()), reply);
+    run.invoke(*spec, command_words.subspan(spec->name_words()), reply, before - from);
     // The reply sizes of scripts and scans are not known in advance.
     if (!run.header.is_extended || reply.size() - from <= run.limits.reply_bytes_max ||
         reply.size() - before < 128)
@@ -98,8 +101,18 @@ void run_inner(execution& run, arguments_view words, reply_builder& reply) {
   if (const auto fault = fault_of_inner(spec, words); !fault.empty()) return reply.error(fault);
   if (const auto fault = fault_of_version(run, *spec, words); !fault.empty()) return reply.error(fault);
   const auto arguments = words.subspan(spec->name_words());
-  if (run.header.is_extended && spec->may_need_room()) make_room(run, bytes_in(arguments));
+  if (run.changes && run.header.is_extended && spec->may_need_room()) make_room(run, bytes_in(arguments));
   run.execute(*spec, arguments, reply);
+}
+
+/// Runs a blocking command of a session as a query. Only the log can decide any outcome other than waiting.
+void probe_numbered(execution& run, bool is_new, arguments_view words, reply_builder& reply) {
+  const auto* spec = find_command(words);
+  std::string inner;
+  reply_builder inner_reply{inner};
+  if (is_new && spec && spec->has(trait::blocking)) run_inner(run, words, inner_reply);
+  run.is_overdue |= !is_wait_reply(inner);
+  reply.copy(inner);
 }
 
 void run_numbered(execution& run, arguments_view arguments, reply_builder& reply) {
@@ -111,6 +124,10 @@ void run_numbered(execution& run, arguments_view arguments, reply_builder& reply
   const auto client =
       is_default ? std::string{arguments[0]}
                  : std::string{arguments[0]}.append(session_name_bytes_max, ' ').append(run.acting_name);
+  if (!run.changes) {
+    const auto latest = run.state.sessions.latest_of(client);
+    return probe_numbered(run, latest == 0 ? *number == 1 : *number > latest, words, reply);
+  }
   auto& sessions = run.changes->sessions;
   const auto decision = sessions.begin(client, *number);
   if (decision == verdict::repeated) return reply.copy(sessions.reply_of(client));
@@ -120,7 +137,7 @@ void run_numbered(execution& run, arguments_view arguments, reply_builder& reply
   reply_builder inner_reply{inner};
   run_inner(run, words, inner_reply);
   reply.copy(inner);
-  sessions.finish(client, *number, std::move(inner));
+  if (!is_wait_reply(inner)) sessions.finish(client, *number, std::move(inner));
 }
 
 void never_logged(execution&, arguments_view, reply_builder& reply) { reply.error("ERR not a read"); }

@@ -35,8 +35,10 @@ void publish(execution& run, arguments_view arguments, reply_builder& reply) {
     return reply.error("ERR that channel is kept for the events of Sentinel");
   run.published.push_back(
       {++run.changes->messages, IsSharded, std::string{arguments[0]}, std::string{arguments[1]}});
-  if (!run.counts_subscribers || !run.around->receptions_of) return reply.integer(0);
-  reply.integer(static_cast<std::int64_t>(run.around->receptions_of(arguments[0], IsSharded)));
+  reply.integer(0);
+  if (run.counts_subscribers && run.around->receptions_of)
+    run.subscriber_counts.emplace_back(reply.size() - sizeof(std::uint64_t),
+                                       run.around->receptions_of(arguments[0], IsSharded));
 }
 
 void count_messages(execution& run, arguments_view, reply_builder& reply) {

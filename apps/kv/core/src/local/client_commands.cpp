@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "local_call.hpp"
+#include "src/commands/arguments.hpp"
 #include "src/commands/rows.hpp"
 
 namespace bulwark::kv {
@@ -132,6 +133,18 @@ void list_clients(local_call& call, arguments_view arguments, reply_builder& rep
   reply.bulk(lines);
 }
 
+void unblock_client(local_call& call, arguments_view arguments, reply_builder& reply) {
+  if (arguments.size() > 2) fail(syntax_error);
+  const auto reason = arguments.size() == 2 ? lowered(arguments[1]) : "timeout";
+  if (reason != "timeout" && reason != "error") fail("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+  const auto client = integer_in(arguments[0]);
+  const auto signal = reason == "error" ? blocked_clients::signal::fail : blocked_clients::signal::time_out;
+  bool was_blocked = false;
+  call.server.with_blocked_clients(
+      [&](blocked_clients& blocked) { was_blocked = blocked.interrupt(client, signal); });
+  reply.integer(was_blocked);
+}
+
 const char* client_flags(const client_record& client) {
   if (client.monitors) return "O";
   return client.subscriptions() > 0 ? "P" : "N";
@@ -148,8 +161,9 @@ std::string fault_of_name(std::string_view name) {
 /// values.
 std::string describe_client(const client_record& client) {
   return "id=" + std::to_string(client.id) + " addr=" + client.address + " laddr=" + client.local_address +
-         " name=" + client.name + " db=0 resp=" + std::to_string(static_cast<int>(client.spoken)) +
-         " lib-name=" + client.library_name + " lib-ver=" + client.library_version +
+         " name=" + client.name + " db=" + std::to_string(client.database) +
+         " resp=" + std::to_string(static_cast<int>(client.spoken)) + " lib-name=" + client.library_name +
+         " lib-ver=" + client.library_version +
          " age=0 idle=0 sub=" + std::to_string(client.channels.size()) +
          " psub=" + std::to_string(client.patterns.size()) + " ssub=" + std::to_string(client.shards.size()) +
          " multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0 flags=" +
@@ -169,6 +183,7 @@ command_rows client_rows() {
       {"client|info",    other,      local, 2,  0, 0, 0, false, false, "Describes this connection", on_connection, nullptr, client_info},
       {"client|list",    other,      local, -2, 0, 0, 0, false, false, "Lists the connections to this node, optionally by TYPE or ID", on_connection | admin | dangerous, nullptr, list_clients},
       {"client|kill",    other,      local, -3, 0, 0, 0, false, false, "Closes connections to this node by ID, ADDR, LADDR, USER or TYPE", on_connection | admin | dangerous, nullptr, kill_clients},
+    {"client|unblock", other,      local, -3, 0, 0, 0, false, false, "Ends the wait of a blocked client of this node", typed | on_connection | admin | dangerous, nullptr, unblock_client},
   });
   // clang-format on
   return rows;

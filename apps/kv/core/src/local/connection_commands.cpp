@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "local_call.hpp"
+#include "src/commands/databases.hpp"
 #include "src/commands/rows.hpp"
 
 namespace bulwark::kv {
@@ -16,17 +17,41 @@ void ping(Context&, arguments_view arguments, reply_builder& reply) {
   }
 }
 
-template <class Context>
-void select_database(Context&, arguments_view arguments, reply_builder& reply) {
-  const auto number = to_integer(arguments[0]);
-  if (!number) return reply.error(not_an_integer);
-  if (*number != static_cast<std::int32_t>(*number))
-    return reply.error("ERR value is out of range, value must between -2147483648 and 2147483647");
-  if (*number == 0) {
-    reply.status("OK");
-  } else {
-    reply.error("ERR DB index is out of range");
-  }
+std::int64_t number_to_select(std::string_view word) {
+  return integer_between(word, std::numeric_limits<std::int32_t>::min(),
+                         std::numeric_limits<std::int32_t>::max());
+}
+
+void select_database(execution& run, arguments_view arguments, reply_builder& reply) {
+  run.database = database_in(run, number_to_select(arguments[0]));
+  reply.status("OK");
+}
+
+void select_locally(local_call& call, arguments_view arguments, reply_builder& reply) {
+  const auto number = number_to_select(arguments[0]);
+  if (number < 0 || number >= database_count) fail(no_such_database);
+  call.client.database = static_cast<std::uint8_t>(number);
+  call.client.lacks_database = false;
+  call.server.update(call.client);
+  reply.status("OK");
+}
+
+void check_wait_arguments(arguments_view arguments) {
+  integer_in(arguments[0]);
+  if (integer_in(arguments[1], "ERR timeout is not an integer or out of range") < 0)
+    fail("ERR timeout is negative");
+}
+
+/// There is nothing to wait for, because a quorum has stored every acknowledged write.
+void wait_locally(local_call& call, arguments_view arguments, reply_builder& reply) {
+  check_wait_arguments(arguments);
+  reply.integer(std::ssize(call.server.peers_up()));
+}
+
+/// All replicas must compute the same reply to a transaction.
+void wait_in_transaction(execution&, arguments_view arguments, reply_builder& reply) {
+  check_wait_arguments(arguments);
+  reply.integer(0);
 }
 
 void ping_locally(local_call& call, arguments_view arguments, reply_builder& reply) {
@@ -47,6 +72,7 @@ void reset_connection(local_call& call, arguments_view, reply_builder& reply) {
   client.name = client.user = {};
   client.channels = client.patterns = client.shards = {};
   client.monitors = client.wants_dump = client.lacks_database = false;
+  client.database = 0;
   call.server.update(client);
   reply.status("RESET");
 }
@@ -136,7 +162,8 @@ command_rows connection_rows() {
   static constexpr auto rows = std::to_array<command_spec>({
       {"ping",   id::ping,   local, -1, 0, 0, 0, false, false, "Checks the connection", on_connection | fast, ping, ping_locally},
       {"echo",   id::echo,   local, 2,  0, 0, 0, false, false, "Returns its argument", on_connection | fast, ping, ping},
-      {"select", id::select, local, 2,  0, 0, 0, false, false, "Selects database 0, the only database", on_connection | fast, select_database, select_database},
+      {"select", id::select, local, 2,  0, 0, 0, false, false, "Selects a database", on_connection | fast, select_database, select_locally},
+    {"wait",   other,      local, 3,  0, 0, 0, false, false, "Counts the other nodes that are up", typed | on_connection | no_script, wait_in_transaction, wait_locally},
       {"quit",   id::quit,   local, -1, 0, 0, 0, false, false, "Closes the connection", on_connection | fast | for_anybody, nullptr, quit},
       {"reset",  id::reset,  local, 1,  0, 0, 0, false, false, "Resets the connection", on_connection | fast | for_anybody, nullptr, reset_connection},
       {"auth",   id::auth,   local, -2, 0, 0, 0, false, false, "Authenticates the connection", on_connection | fast | for_anybody, nullptr, auth},

@@ -30,30 +30,53 @@ void reply_key_search(std::string_view type, std::initializer_list<std::pair<std
   }
 }
 
+void describe_key_range(int first, int further_keys, int step, reply_builder& reply) {
+  reply_key_search("index", {{"index", first}}, reply);
+  reply.bulk("find_keys");
+  reply_key_search("range", {{"lastkey", further_keys}, {"keystep", step}, {"limit", 0}}, reply);
+}
+
+void describe_movable_keys(const command_spec& spec, reply_builder& reply) {
+  if (spec.more_keys == movable_keys::sort_target) {
+    reply_key_search("unknown", {}, reply);
+    reply.bulk("find_keys");
+    reply_key_search("unknown", {}, reply);
+  } else if (spec.more_keys == movable_keys::after_streams) {
+    reply.map(2);
+    for (const auto* word : {"type", "keyword", "spec"}) reply.bulk(word);
+    reply.map(2);
+    for (const auto* word : {"keyword", "STREAMS", "startfrom"}) reply.bulk(word);
+    reply.integer(-spec.arity - 3);
+    reply.bulk("find_keys");
+    reply_key_search("range", {{"lastkey", -1}, {"keystep", 1}, {"limit", 2}}, reply);
+  } else {
+    reply_key_search("index", {{"index", spec.more_keys == movable_keys::counted_by_first ? 1 : 2}}, reply);
+    reply.bulk("find_keys");
+    reply_key_search("keynum", {{"keynumidx", 0}, {"firstkey", 1}, {"keystep", 1}}, reply);
+  }
+}
+
 void describe_keys(const command_spec& spec, reply_builder& reply) {
-  const auto by_key = key_flags_of_command(spec.name);
-  int position = spec.counts_its_keys() ? 2 : spec.first_key;
-  int further_keys = spec.last_key < 0 ? -1 : spec.last_key - spec.first_key;
-  if (spec.has_source_and_target()) further_keys = 0;
+  const auto by_key = key_flags_of_command(spec);
+  int position = spec.first_key;
   reply.set(by_key.size());
   for (const auto& flags : by_key) {
     reply.map(3);
     reply.bulk("flags");
     reply_flags(flags, reply);
     reply.bulk("begin_search");
-    reply_key_search("index", {{"index", position++}}, reply);
-    reply.bulk("find_keys");
-    if (spec.counts_its_keys())
-      reply_key_search("keynum", {{"keynumidx", 0}, {"firstkey", 1}, {"keystep", 1}}, reply);
+    const int further_keys = spec.last_key < 0 ? spec.last_key : spec.last_key - position;
+    if (position == 0 || (spec.last_key > 0 && position > spec.last_key))
+      describe_movable_keys(spec, reply);
     else
-      reply_key_search("range", {{"lastkey", further_keys}, {"keystep", spec.key_step}, {"limit", 0}}, reply);
+      describe_key_range(position++, &flags == &by_key.back() ? further_keys : 0, spec.key_step, reply);
   }
 }
 
 /// Writes one row of COMMAND, with the ten fields of Redis 7.
 void describe(command_spec spec, reply_builder& reply) {
   if (spec.has(trait::pubsub) &&
-      !key_flags_of_command(spec.name).empty()) {  // Clients route shard channels like keys.
+      !key_flags_of_command(spec).empty()) {  // Clients route shard channels like keys.
     spec.first_key = spec.key_step = 1;
     spec.last_key = spec.arity < 0 ? -1 : 1;
   }
@@ -63,7 +86,7 @@ void describe(command_spec spec, reply_builder& reply) {
   reply.array(10);
   reply.bulk(spec.name);
   reply.integer(spec.arity);
-  reply_flags(flags_of_command(spec.name), reply);
+  reply_flags(flags_of_command(spec), reply);
   for (const int number : {spec.first_key, spec.last_key, spec.key_step}) reply.integer(number);
   reply_flags(categories, reply);
   const auto tips = tips_of_command(spec.name);
@@ -79,7 +102,14 @@ std::string_view group_of(const command_spec& spec) {
   if (spec.has(trait::scripting)) return "scripting";
   if (spec.has(trait::pubsub)) return "pubsub";
   if (spec.has(trait::on_strings)) return "string";
-  if (spec.has(trait::on_keys)) return "generic";
+  if (spec.has(trait::on_keys) || spec.more_keys == movable_keys::sort_target) return "generic";
+  for (const auto& [category, group] : {std::pair{trait::on_bits, "bitmap"},
+                                        {trait::on_hashes, "hash"},
+                                        {trait::on_lists, "list"},
+                                        {trait::on_sets, "set"},
+                                        {trait::on_sorted_sets, "sorted-set"},
+                                        {trait::on_streams, "stream"}})
+    if (spec.has(category)) return group;
   return spec.has(trait::on_connection) ? "connection" : "server";
 }
 
@@ -184,6 +214,7 @@ command_spec help_row(std::string_view name) {
   if (name == "client|help" || name == "command|help") category = trait::on_connection;
   if (name == "function|help" || name == "script|help") category = trait::scripting;
   if (name == "object|help") category = trait::on_keys;
+  if (name == "xgroup|help" || name == "xinfo|help") category = trait::on_streams | trait::typed;
   return {.name = name,
           .id = command_id::other_local,
           .kind = command_kind::local,

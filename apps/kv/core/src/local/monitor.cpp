@@ -4,26 +4,11 @@
 
 #include "local_call.hpp"
 #include "src/commands/rows.hpp"
+#include "src/words.hpp"
 
 namespace bulwark::kv {
 
 namespace {
-
-/// Quotes the word in the syntax that redis-cli reads.
-void append_quoted(std::string& line, std::string_view word) {
-  constexpr std::string_view escaped = "\\\"\n\r\t\a\b", letters = "\\\"nrtab", digits = "0123456789abcdef";
-  line += " \"";
-  for (const char character : word) {
-    const auto byte = static_cast<unsigned char>(character);
-    if (const auto at = escaped.find(character); at != std::string_view::npos)
-      line += {'\\', letters[at]};
-    else if (byte < ' ' || byte > '~')
-      line += {'\\', 'x', digits[byte >> 4], digits[byte & 15]};
-    else
-      line += character;
-  }
-  line += '"';
-}
 
 void begin_monitoring(local_call& call, arguments_view, reply_builder& reply) {
   call.client.monitors = true;
@@ -40,7 +25,7 @@ std::string monitor_line(const client_record& from, const command_spec& spec, ar
   auto shown = words.size();
   if (spec.id == command_id::auth) shown = 1;
   if (spec.id == command_id::hello) shown = 2;
-  auto line = "[0 " + from.address + ']';
+  auto line = '[' + std::to_string(from.database) + ' ' + from.address + ']';
   for (std::size_t at = 0; at < words.size(); ++at)
     append_quoted(line, at < shown ? words[at] : "(redacted)");
   return line;

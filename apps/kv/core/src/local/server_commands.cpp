@@ -96,6 +96,15 @@ void stats_section(info_text& info, const server_counts& counts, const server_vi
   info.line("total_error_replies", errors);
 }
 
+void keyspace_section(info_text& info, const server_counts& counts) {
+  auto databases = counts.databases;
+  if (databases.empty()) databases.push_back({0, counts.keys, counts.ending});
+  for (const auto& [database, keys, expiring] : databases)
+    if (keys > 0)
+      info.line("db" + std::to_string(database),
+                "keys=" + std::to_string(keys) + ",expires=" + std::to_string(expiring) + ",avg_ttl=0");
+}
+
 void answer_info(local_call& call, arguments_view sections, reply_builder& reply) {
   const auto facts = call.server.facts();
   const auto counts = call.server.counts();
@@ -111,7 +120,9 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
   if (info.section("Clients")) {
     info.line("connected_clients", counts.connections);
     info.line("maxclients", facts.connections_max);
-    info.line("blocked_clients", "0");  // No command blocks.
+    std::size_t blocked = 0;
+    call.server.with_blocked_clients([&](blocked_clients& clients) { blocked = clients.count(); });
+    info.line("blocked_clients", blocked);
   }
   if (info.section("Memory")) memory_section(info, call, facts, counts);
   if (info.section("Persistence")) {
@@ -135,9 +146,7 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
       info.line("errorstat_" + code, "count=" + std::to_string(count));
   // Some clients send CLUSTER SLOTS only if this field is set.
   if (info.section("Cluster")) info.line("cluster_enabled", "1");
-  if (info.section("Keyspace") && counts.keys > 0)
-    info.line("db0", "keys=" + std::to_string(counts.keys) + ",expires=" + std::to_string(counts.ending) +
-                         ",avg_ttl=0");
+  if (info.section("Keyspace")) keyspace_section(info, counts);
   if (info.section("Bulwark")) bulwark_section(info, facts, counts, call.status);
   reply.bulk(info.text());
 }

@@ -5,37 +5,50 @@
 
 namespace bulwark::kv {
 
-dump::dump(const store_state& state)
-    : clock_{state.clock}, version_{version_of(state.keys)}, keys_{state.keys.begin_walk()} {
-  for (const auto& [name, library] : state.scripts.libraries()) file_.add_library(library.code);
-  std::string revision_and_count;
-  (void)keys_->next(2 * sizeof(std::uint64_t), revision_and_count);
+dump::dump(const store_state& state) : clock_{state.clock} {
+  state.for_each_database(
+      [this](std::uint8_t number, const keyspace& keys) { databases_[number] = keys.begin_walk(); });
+  for (const auto& [name, library] : state.scripts.libraries()) {
+    wire_writer{ready_}.write(rdb::opcode::library);
+    rdb::append_string(ready_, library.code);
+  }
 }
 
 std::optional<std::string> dump::next(std::size_t bytes_max) {
-  if (keys_ && file_.ready() < bytes_max) write_more_keys(bytes_max);
-  if (!keys_ && file_.ready() == 0) return std::nullopt;
-  auto piece = file_.take(bytes_max);
+  // Keys that were created meanwhile take time but add no bytes, so the steps are limited too.
+  for (auto steps = bytes_max / 16 + 1; steps > 0 && !databases_.empty() && ready_.size() < bytes_max;
+       --steps)
+    write_more();
+  if (databases_.empty() && ready_.empty()) return std::nullopt;
+  auto piece = ready_.substr(0, bytes_max);
+  ready_.erase(0, piece.size());
+  checksum_ = rdb::checksum(piece, checksum_);
   offset_ += piece.size();
   return piece;
 }
 
 /// Expired keys are included, with an expiry time in the past.
-void dump::write_more_keys(std::size_t bytes_max) {
-  const bool has_more = keys_->next(bytes_max, saved_);
-  wire_reader in{saved_};
-  auto left = in.left();
-  std::string_view key;
-  for (keyspace::entry entry; get_entry(in, version_, key, entry); left = in.left()) {
-    const auto end = entry.deadline == 0 ? std::nullopt : std::optional{clock_.to_wall(entry.deadline)};
-    switch (entry.kind) {
-      case value_kind::string: file_.add_string(key, entry.value, end); break;
-    }
+void dump::write_more() {
+  if (value_) {
+    if (!value_->append_next(ready_)) value_.reset();
+    return;
   }
-  saved_.erase(0, saved_.size() - left);
-  if (has_more) return;
-  keys_.reset();
-  file_.finish();
+  wire_writer out{ready_};
+  auto found = databases_.begin()->second->next_entry();
+  if (!found) {
+    databases_.erase(databases_.begin());
+    is_selected_ = false;
+    if (!databases_.empty()) return;
+    out.write(rdb::opcode::end);
+    return out.put(rdb::checksum(ready_, checksum_));
+  }
+  auto& [key, entry] = *found;
+  if (!entry) return;
+  if (!std::exchange(is_selected_, true)) out.write(rdb::opcode::database, databases_.begin()->first);
+  if (entry->deadline != 0)
+    out.write(rdb::opcode::expiry_ms, static_cast<std::uint64_t>(clock_.to_wall(entry->deadline)));
+  out.write(value_.emplace(std::move(*entry)).type());
+  rdb::append_string(ready_, key);
 }
 
 dump* dumps::begin(std::string_view name, const store_state& state, instant now) {

@@ -11,7 +11,7 @@
 
 #include "bulwark/kv/core/keyspace_walk.hpp"
 #include "bulwark/kv/core/machine.hpp"
-#include "rdb_format.hpp"
+#include "src/rdb/value_writer.hpp"
 
 namespace bulwark::kv {
 
@@ -26,13 +26,15 @@ class dump {
   [[nodiscard]] std::uint64_t offset() const { return offset_; }
 
  private:
-  void write_more_keys(std::size_t bytes_max);
+  void write_more();
 
   log_clock clock_;
-  std::uint8_t version_;
-  std::shared_ptr<keyspace_walk> keys_;  ///< It is null once all keys are written.
-  std::string saved_;                    ///< The output of the walk that is not written yet.
-  rdb_writer file_;
+  std::map<std::uint8_t, std::shared_ptr<keyspace_walk>>
+      databases_;                           ///< Those that are not written completely.
+  bool is_selected_ = false;                ///< The number of the first of them is written.
+  std::optional<rdb::value_writer> value_;  ///< It is set while a value is incomplete.
+  std::string ready_ = "REDIS0010";
+  std::uint64_t checksum_ = 0;  ///< It covers the bytes that next() has returned.
   std::uint64_t offset_ = 0;
 };
 

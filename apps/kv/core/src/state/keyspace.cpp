@@ -98,6 +98,7 @@ void keyspace::about_to_change(std::string_view key, const record* old) {
 }
 
 void keyspace::write(record& item, std::size_t at, std::string_view bytes, bool keeps_rest) {
+  if (item.elements()) drop_value(item);
   const auto before = item.value().size();
   item.write(at, bytes, keeps_rest);
   it_.bytes = it_.bytes - before + item.value().size();
@@ -137,7 +138,8 @@ bool keyspace::erase(std::string_view key) {
   auto* erased = seek(key, hash);
   if (!erased) return false;
   about_to_change(key, erased);
-  it_.bytes -= key.size() + erased->value().size() + overhead_bytes;
+  drop_value(*erased);
+  it_.bytes -= key.size() + overhead_bytes;
   move_deadline(*erased, 0);
   it_.by_hash.erase(hash, [erased](const record* item) { return item == erased; });
   it_.by_key.erase(erased);
@@ -147,16 +149,25 @@ bool keyspace::erase(std::string_view key) {
 }
 
 void keyspace::clear() {
-  if (!it_.walks.empty())
-    each_from({}, [this](const record& item) {
-      about_to_change(item.key(), &item);
-      return true;
-    });
+  each_from({}, [this](const record& item) {
+    about_to_change(item.key(), &item);
+    if (item.elements()) discard_elements(item);
+    return true;
+  });
   keyspace empty;
   empty.it_.walks = std::move(it_.walks);
+  empty.it_.garbage = std::move(it_.garbage);
+  empty.it_.dropped_streams = std::move(it_.dropped_streams);
   empty.it_.revision = it_.revision + size();
   empty.it_.is_extended = it_.is_extended;
   *this = std::move(empty);
+}
+
+void keyspace::swap(keyspace& other) noexcept {
+  std::swap(it_, other.it_);
+  for (const auto* keys : {this, &other})
+    for (const auto& weak_walk : keys->it_.walks)
+      if (const auto walk = weak_walk.lock()) walk->of_ = keys;
 }
 
 void keyspace::each_from(std::string_view from, const std::function<bool(const record&)>& visit) const {

@@ -16,7 +16,7 @@ constexpr std::size_t passed_over_bytes = 64;
 
 }  // namespace
 
-keyspace_walk::keyspace_walk(const keyspace& of) : of_{of}, version_{version_of(of)} {
+keyspace_walk::keyspace_walk(const keyspace& of) : of_{&of}, version_{version_of(of)} {
   wire_writer{ready_}.write(of.revision(), static_cast<std::uint64_t>(of.size()));
 }
 
@@ -29,23 +29,28 @@ void keyspace_walk::set_aside(std::string_view key, const keyspace::entry* old) 
 }
 
 void keyspace_walk::write_ready(std::size_t enough) {
-  const auto& entries = of_.it_.by_key;
+  const auto& entries = of_->it_.by_key;
   auto where = entries.seek([this](const record& one) { return position_ && one.key() <= *position_; });
   std::size_t passed_over = 0;
   for (; ready_.size() + passed_over < enough && !at_end_;) {
     const auto* now = entries.at(where);
-    if (aside_.empty() && !now) {
+    if (unfinished_) {
+      write_elements(enough);
+    } else if (aside_.empty() && !now) {
       at_end_ = true;
     } else if (!aside_.empty() && (!now || aside_.begin()->first <= now->key())) {
       auto old = aside_.extract(aside_.begin());
       if (now && old.key() == now->key()) where = entries.after(where);
       if (old.mapped())
-        put_entry(ready_, version_, old.key(), *old.mapped());
+        begin_entry(old.key(), *old.mapped());
       else
         passed_over += passed_over_bytes;
       position_ = std::move(old.key());
     } else {
-      put_entry(ready_, version_, *now);
+      if (now->elements())
+        begin_entry(now->key(), copy_of(*now));
+      else
+        put_entry(ready_, version_, *now);
       position_ = now->key();
       where = entries.after(where);
     }
@@ -64,6 +69,40 @@ bool keyspace_walk::next(std::size_t bytes_max, std::string& out) {
   out.append(ready_, given_, size);
   given_ += size;
   return !at_end_ || given_ < ready_.size();
+}
+
+void keyspace_walk::begin_entry(std::string_view key, const keyspace::entry& entry) {
+  put_entry(ready_, version_, key, entry);
+  unfinished_ = entry.elements;
+  elements_written_ = 0;
+}
+
+void keyspace_walk::write_elements(std::size_t enough) {
+  std::size_t preceding = 0;
+  for (const auto* sequence : {&unfinished_->ordered, &unfinished_->index}) {
+    for (const auto element : sequence->slice(sequence->ranks().skip(elements_written_ - preceding))) {
+      if (ready_.size() >= enough) return;
+      wire_writer{ready_}.put_bytes(element);
+      ++elements_written_;
+    }
+    preceding += sequence->size();
+  }
+  unfinished_.reset();
+}
+
+std::optional<std::pair<std::string, std::optional<keyspace::entry>>> keyspace_walk::next_entry() {
+  const auto& entries = of_->it_.by_key;
+  const auto* current =
+      entries.at(entries.seek([this](const record& item) { return position_ && item.key() <= *position_; }));
+  at_end_ |= aside_.empty() && !current;
+  if (at_end_) return std::nullopt;
+  if (current && (aside_.empty() || current->key() < aside_.begin()->first)) {
+    position_ = current->key();
+    return std::pair{*position_, copy_of(*current)};
+  }
+  auto old = aside_.extract(aside_.begin());
+  position_ = old.key();
+  return std::pair{*position_, std::move(old.mapped())};
 }
 
 }  // namespace bulwark::kv

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/kv/core/record.hpp"
+#include "src/types/collection.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -15,7 +16,7 @@ record* record::make(std::string_view key) {
 }
 
 void record::destroy(record* item) {
-  std::free(item->value_);
+  item->clear();
   item->~record();
   ::operator delete(item);
 }
@@ -28,9 +29,27 @@ void record::write(std::size_t at, std::string_view bytes, bool keeps_rest) {
     if (!moved) throw std::bad_alloc{};
     value_ = moved;
   }
-  if (at > value_size_) std::fill(value_ + value_size_, value_ + at, '\0');
-  bytes.copy(value_ + at, bytes.size());
+  auto* const text = static_cast<char*>(value_);
+  if (at > value_size_) std::fill(text + value_size_, text + at, '\0');
+  bytes.copy(text + at, bytes.size());
   value_size_ = static_cast<std::uint32_t>(size);
 }
+
+void record::clear() {
+  if (elements())
+    delete elements();
+  else
+    std::free(value_);
+  value_ = nullptr;
+  value_size_ = 0;
+  kind_ = 0;
+}
+
+void record::hold(value_kind kind, const collection& content) {
+  value_ = new collection{content};
+  kind_ = static_cast<std::uint32_t>(kind);
+}
+
+std::size_t record::value_bytes() const { return elements() ? elements()->bytes() : value_size_; }
 
 }  // namespace bulwark::kv

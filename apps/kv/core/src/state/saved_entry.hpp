@@ -7,6 +7,8 @@
 
 #include "bulwark/actors/core/wire.hpp"
 #include "bulwark/kv/core/keyspace.hpp"
+#include "src/types/collection.hpp"
+#include "src/types/value_types.hpp"
 
 /// Only this file defines how a key and its entry are saved.
 namespace bulwark::kv {
@@ -16,13 +18,22 @@ namespace bulwark::kv {
 /// before the sessions, and more fields in each entry.
 inline constexpr std::uint8_t plain_version = 2;
 inline constexpr std::uint8_t extended_version = 3;
+/// Version 4 adds collections, further databases and cached answers. The value in the entry of a collection
+/// is the sizes of its two sequences, whose elements follow the entry.
+inline constexpr std::uint8_t typed_version = 4;
 
 inline std::uint8_t version_of(const keyspace& keys) {
   return keys.is_extended() ? extended_version : plain_version;
 }
 
 inline keyspace::entry copy_of(const record& item) {
-  return {std::string{item.value()}, item.revision(), item.deadline(), item.kind()};
+  keyspace::entry copy{std::string{item.value()}, item.revision(), item.deadline(), item.kind()};
+  if (item.elements()) copy.elements = std::make_shared<const collection>(*item.elements());
+  return copy;
+}
+
+inline std::string sizes_of(const collection& elements) {
+  return big_endian(elements.ordered.size()) + big_endian(elements.index.size());
 }
 
 inline void put_entry(std::string& out, std::uint8_t version, std::string_view key, std::string_view value,
@@ -30,12 +41,14 @@ inline void put_entry(std::string& out, std::uint8_t version, std::string_view k
   wire_writer{out}.write(key, value, revision);
   if (version >= extended_version) wire_writer{out}.write(static_cast<std::uint64_t>(deadline), kind);
 }
+/// @pre The value is a string.
 inline void put_entry(std::string& out, std::uint8_t version, const record& item) {
   put_entry(out, version, item.key(), item.value(), item.revision(), item.deadline(), item.kind());
 }
 inline void put_entry(std::string& out, std::uint8_t version, std::string_view key,
                       const keyspace::entry& item) {
-  put_entry(out, version, key, item.value, item.revision, item.deadline, item.kind);
+  const auto sizes = item.elements ? sizes_of(*item.elements) : "";
+  put_entry(out, version, key, item.elements ? sizes : item.value, item.revision, item.deadline, item.kind);
 }
 
 /// Returns false if the entry is incomplete. The key points into the input.
@@ -47,7 +60,9 @@ inline bool get_entry(wire_reader& in, std::uint8_t version, std::string_view& k
 }
 
 inline bool is_valid_entry(const keyspace::entry& entry) {
-  return entry.deadline >= 0 && entry.kind == value_kind::string;
+  if (entry.deadline < 0 || static_cast<std::size_t>(entry.kind) >= value_types.size()) return false;
+  return entry.kind == value_kind::string ||
+         (entry.value.size() == collection::header_bytes && entry.value != sizes_of({}));
 }
 
 /// Returns the number of bytes that put_entry() appends in addition to key and value.

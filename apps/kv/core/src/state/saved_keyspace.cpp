@@ -4,6 +4,7 @@
 
 #include "bulwark/kv/core/keyspace.hpp"
 #include "bulwark/kv/core/keyspace_walk.hpp"
+#include "entry_restorer.hpp"
 #include "key_hash.hpp"
 #include "saved_entry.hpp"
 
@@ -38,11 +39,8 @@ class digest {
 }  // namespace
 
 void keyspace::save(std::string& out) const {
-  wire_writer{out}.write(revision(), static_cast<std::uint64_t>(size()));
-  each_from({}, [&](const record& item) {
-    put_entry(out, version_of(*this), item);
-    return true;
-  });
+  keyspace_walk walk{*this};
+  while (walk.next(1u << 16, out)) continue;
 }
 
 std::uint64_t keyspace::saved_bytes() const {
@@ -68,7 +66,10 @@ bool keyspace::restore_entry(std::string_view key, std::string_view value, std::
 bool keyspace::restore_entry(std::string_view key, const entry& saved) {
   if (size() > 0 && key <= it_.by_key.last()->key()) return false;
   auto& item = add(key, hash_of(key));
-  write(item, 0, saved.value, false);
+  if (saved.elements)
+    hold(item, saved.kind, *saved.elements);
+  else
+    write(item, 0, saved.value, false);
   item.revision_ = saved.revision;
   move_deadline(item, saved.deadline);
   return true;
@@ -80,14 +81,15 @@ bool keyspace::restore(std::string_view saved) {
   std::uint64_t count = 0;
   if (!in.read(restored.it_.revision, count)) return false;
   restored.it_.is_extended = is_extended();
-  for (; count > 0; --count) {
-    std::string_view key;
-    entry item;
-    if (!get_entry(in, version_of(restored), key, item) || !is_valid_entry(item) ||
-        !restored.restore_entry(key, item))
+  auto rest = saved.substr(saved.size() - in.left());
+  for (entry_restorer entries; count > 0;) {
+    const auto result = entries.read(rest, restored);
+    if (result == entry_restorer::result::has_restored_key)
+      --count;
+    else if (result != entry_restorer::result::has_progressed)
       return false;
   }
-  if (!in.complete()) return false;
+  if (!rest.empty()) return false;
   *this = std::move(restored);
   return true;
 }
@@ -102,6 +104,11 @@ std::uint64_t keyspace::hash() const {
     item_digest.add(item.value());
     item_digest.add(item.revision());
     if (item.deadline() != 0) item_digest.add(static_cast<std::uint64_t>(item.deadline()));
+    if (const auto* elements = item.elements()) {
+      item_digest.add(static_cast<std::uint64_t>(item.kind()));
+      for (const auto* sequence : {&elements->ordered, &elements->index})
+        for (const auto element : sequence->all()) item_digest.add(element);
+    }
     sum += item_digest.finish();
     return true;
   });

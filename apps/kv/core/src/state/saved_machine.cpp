@@ -12,13 +12,16 @@ namespace bulwark::kv {
 
 namespace {
 
-std::string ahead_of(const keyspace& keys) {
+/// The first byte is the version before database 0, and the number before any other database.
+std::string ahead_of(const store_state& state, std::uint8_t database) {
+  const auto version = state.settings->is_typed ? typed_version : version_of(state.keys);
   std::string ahead;
-  consensus::wire_writer{ahead}.write(version_of(keys), keys.saved_bytes());
+  wire_writer{ahead}.write(database == 0 ? version : database, state.database(database).saved_bytes());
   return ahead;
 }
 
 void save_behind_keys(const store_state& of, std::string& out) {
+  if (of.settings->is_typed) out += '\0';  // No further database follows.
   if (of.keys.is_extended()) {
     const auto& clock = of.clock;
     wire_writer{out}.write(clock.life, clock.epoch, static_cast<std::uint64_t>(clock.time),
@@ -26,6 +29,10 @@ void save_behind_keys(const store_state& of, std::string& out) {
     of.settings->save(out);
     of.scripts.save(out);
     wire_writer{out}.put(of.messages);
+  }
+  if (of.settings->is_typed) {
+    wire_writer{out}.put(of.batches);
+    of.answers.save(out);
   }
   of.sessions.save(out);
 }
@@ -46,12 +53,19 @@ bool read_behind_keys(std::string_view saved, store_state& into) {
     if (!in.good()) return false;
     into.settings = std::make_shared<const store_settings>(*std::move(settings));
   }
+  if (into.settings->is_typed) {
+    if (!in.get(into.batches) || !into.answers.read(in)) return false;
+    into.keep_large_replies();
+  }
   return into.sessions.restore(saved.substr(saved.size() - in.left()));
 }
 
 }  // namespace
 
-machine_cursor::machine_cursor(store_state& of) : ahead_{ahead_of(of.keys)}, keys_{of.keys.begin_walk()} {
+machine_cursor::machine_cursor(const store_state& of) {
+  of.for_each_database([&](std::uint8_t number, const keyspace& keys) {
+    databases_.push_back({ahead_of(of, number), keys.begin_walk()});
+  });
   save_behind_keys(of, rest_);
 }
 
@@ -62,14 +76,19 @@ bool machine_cursor::next(std::size_t bytes_max, consensus::bytes& piece) {
     bytes_max -= size;
     return size;
   };
-  ahead_.erase(0, take(ahead_, 0));
-  if (bytes_max > 0 && keys_) {
+  if (!databases_.empty()) {
+    auto& [ahead, keys] = databases_.front();
+    ahead.erase(0, take(ahead, 0));
     const auto before = piece.size();
-    if (!keys_->next(bytes_max, piece)) keys_.reset();
+    if (bytes_max > 0 && !keys->next(bytes_max, piece)) databases_.pop_front();
     bytes_max -= piece.size() - before;
   }
-  if (!keys_) given_ += take(rest_, given_);
-  return keys_ || given_ < rest_.size();
+  if (databases_.empty()) given_ += take(rest_, given_);
+  return !databases_.empty() || given_ < rest_.size();
+}
+
+keyspace& machine_restorer::current_database() {
+  return database_ == 0 ? to_.state_.keys : to_.state_.other_databases[database_];
 }
 
 bool machine_restorer::take(std::string_view piece) {
@@ -91,7 +110,7 @@ bool machine_restorer::read(std::string_view& from) {
   switch (next_) {
     case part::version:
       if (!in.get(version_)) return false;
-      good_ = version_ >= 1 && version_ <= extended_version;
+      good_ = version_ >= 1 && version_ <= typed_version;
       keys_bytes_ = std::numeric_limits<std::uint64_t>::max();
       return advance(has_sessions() ? part::size : part::beginning);
     case part::size: return in.get(keys_bytes_) && advance(part::beginning);
@@ -100,15 +119,21 @@ bool machine_restorer::read(std::string_view& from) {
       if (!in.get(revision) || !in.get(keys_)) return false;
       good_ = keys_bytes_ >= 2 * sizeof(std::uint64_t);
       keys_bytes_ -= 2 * sizeof(std::uint64_t);
-      to_.replace_state(store_state());
-      to_.state_.keys.begin_restore(revision);
-      if (version_ >= extended_version) to_.state_.keys.extend();
+      if (database_ == 0) to_.replace_state(store_state());
+      current_database().begin_restore(revision);
+      if (version_ >= extended_version) current_database().extend();
       return advance(part::keys);
     }
     case part::keys:
       if (keys_ > 0) return read_key(from);
       good_ = !has_sessions() || keys_bytes_ == 0;
-      return advance(part::rest);
+      return advance(version_ >= typed_version ? part::next_database : part::rest);
+    case part::next_database: {
+      const auto previous = database_;
+      if (!in.get(database_)) return false;
+      good_ = database_ == 0 || (database_ > previous && database_ < database_count);
+      return advance(database_ == 0 ? part::rest : part::size);
+    }
     case part::rest: break;
   }
   if (has_sessions())
@@ -119,25 +144,26 @@ bool machine_restorer::read(std::string_view& from) {
 }
 
 bool machine_restorer::read_key(std::string_view& from) {
-  consensus::wire_reader in{from};
-  std::string_view key;
-  keyspace::entry entry;
-  if (!get_entry(in, version_, key, entry)) {
+  const auto before = from.size();
+  const auto result = entries_.read(from, current_database());
+  if (result == entry_restorer::result::needs_input) {
     good_ = from.size() < keys_bytes_;
     return false;
   }
-  const auto size = from.size() - in.left();
-  good_ = size <= keys_bytes_ && is_valid_entry(entry) && to_.state_.keys.restore_entry(key, entry);
+  const auto size = before - from.size();
+  const bool is_allowed = result == entry_restorer::result::has_restored_key || version_ >= typed_version;
+  good_ = size <= keys_bytes_ && result != entry_restorer::result::invalid && is_allowed;
   keys_bytes_ -= std::min<std::uint64_t>(size, keys_bytes_);
-  --keys_;
-  from.remove_prefix(size);
+  if (result == entry_restorer::result::has_restored_key) --keys_;
   return true;
 }
 
 bool machine_restorer::finish() {
   if (!good_ || next_ != part::rest || !left_.empty()) return false;
   if (has_sessions() && !read_behind_keys(rest_, to_.state_)) return false;
+  if (to_.state_.settings->is_typed != (version_ >= typed_version)) return false;
   to_.publish();
+  if (to_.around_.on_ready) to_.around_.on_ready({.includes_all = true});
   return true;
 }
 
@@ -147,8 +173,11 @@ void machine::replace_state(store_state by) {
 }
 
 std::optional<consensus::bytes> machine::save() const {
-  auto saved = ahead_of(state_.keys);
-  state_.keys.save(saved);
+  consensus::bytes saved;
+  state_.for_each_database([&](std::uint8_t number, const keyspace& keys) {
+    saved += ahead_of(state_, number);
+    keys.save(saved);
+  });
   save_behind_keys(state_, saved);
   return saved;
 }
@@ -162,6 +191,7 @@ bool machine::restore(std::string_view saved) {
   if (!restorer.finish()) return false;
   replace_state(std::move(made.state_));
   publish();
+  if (around_.on_ready) around_.on_ready({.includes_all = true});
   return true;
 }
 

@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::string_view rule_syntax_error = "Syntax error";
 
-/// Rules written for Redis may name these commands, without effect. Any other unknown name is rejected as a
-/// likely typo.
+/// Rules may name these commands under all rules of the store, even if a release lacks them. Any other
+/// unknown name is rejected as a likely typo.
 constexpr std::string_view absent_commands =
     " asking bgrewriteaof bgsave bitcount bitfield bitop bitpos blmove blmpop blpop brpop brpoplpush"
     " bzmpop bzpopmax bzpopmin debug dump failover geoadd geodist geohash geopos georadius"
@@ -90,7 +90,7 @@ bool names_commands(std::string_view rule) {
   if (subject.starts_with('@')) return subject == "@all" || category_named(subject.substr(1));
   const auto bar = subject.find('|');
   const auto* named = find_command(subject.substr(0, bar));
-  if (!named)
+  if (!named || named->has(trait::typed))
     return absent_commands.find(' ' + std::string{subject.substr(0, bar)} + ' ') != std::string_view::npos;
   if (bar == std::string_view::npos) return true;
   const std::array words{subject.substr(0, bar), subject.substr(bar + 1)};
@@ -101,7 +101,8 @@ bool names_commands(std::string_view rule) {
 std::string apply_command_rule(user& account, const std::string& rule) {
   if (const auto bar = rule.rfind('|'); bar != rule.find('|')) {
     const auto* named = find_command(std::string_view{rule}.substr(1, rule.find('|') - 1));
-    if (named && named->has(trait::container)) return "Allowing first-arg of a subcommand is not supported";
+    if (named && named->has(trait::container) && !named->has(trait::typed))
+      return "Allowing first-arg of a subcommand is not supported";
   }
   if (!names_commands(rule) && !needs_third_rules(rule)) return "Unknown command or category name in ACL";
   const auto subject = rule.substr(1);
@@ -139,6 +140,22 @@ std::optional<denial> denial_of_key(const user& acting, std::string_view key, bo
   };
   if (std::ranges::any_of(acting.keys, permits)) return std::nullopt;
   return denial{denial::cause::key, std::string{key}};
+}
+
+std::optional<denial> denial_by_key_flags(const user& acting, const command_spec& spec,
+                                          arguments_view arguments) {
+  const auto by_key = split(spec.key_flags, ",");
+  const bool only_gets = spec.name == "bitfield" && !has_word(arguments.subspan(1), "set") &&
+                         !has_word(arguments.subspan(1), "incrby");
+  auto flags = only_gets ? "RO access" : by_key.front();
+  std::optional<denial> found;
+  for_each_key_argument(spec, arguments, [&](std::string_view key) {
+    if (!found)
+      found = denial_of_key(acting, key, flags.find("access") != std::string_view::npos,
+                            !flags.starts_with("RO"));
+    flags = by_key.back();
+  });
+  return found;
 }
 
 }  // namespace
@@ -266,6 +283,7 @@ std::optional<denial> user::objection_to(const command_spec& spec, arguments_vie
     if (auto denied = denial_of_key(*this, arguments[0], true, spec.name != "copy")) return denied;
     return denial_of_key(*this, arguments[1], false, true);
   }
+  if (!spec.key_flags.empty()) return denial_by_key_flags(*this, spec, arguments);
   const bool is_blind =
       spec.has(trait::blind) && (spec.id != command_id::set || !has_word(arguments.subspan(2), "get"));
   std::optional<denial> found;

@@ -84,6 +84,9 @@ struct front_options {
   /// If `host` is a wildcard, Sentinel and Cluster clients are sent to this one. Empty: to the address that
   /// they have reached.
   std::string announced_host{};
+  /// It is called in the thread of the replica when its store turns out to be typed; see batch_header. It
+  /// must not throw.
+  std::function<void()> on_typed{};
 
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;
@@ -119,7 +122,8 @@ class service {
   [[nodiscard]] std::function<std::unique_ptr<consensus::state_machine>()> machine_factory() const;
   /// One of them, for a group in which older programs may run: see machine_surroundings::obstacle.
   [[nodiscard]] std::unique_ptr<consensus::state_machine> make_machine(
-      std::function<std::string()> obstacle, std::function<store_rules()> rules = {}) const;
+      std::function<std::string()> obstacle, std::function<store_rules()> rules = {},
+      std::function<std::string()> obstacle_to_types = {}) const;
 
   /// Takes what the service of another node gave to `send_to_peer`. Returns false for any other packet.
   bool receive_from_peer(std::uint32_t peer, std::string_view packet) const;

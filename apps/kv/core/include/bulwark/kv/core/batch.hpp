@@ -27,6 +27,23 @@ struct batch_limits {
   friend bool operator==(const batch_limits&, const batch_limits&) = default;
 };
 
+/// The numbers are stored in the log. See batch_header.
+enum class batch_version : std::uint8_t { plain = 1, extended = 2, typed = 3 };
+
+inline constexpr std::uint8_t database_count = 16;
+
+/// Identifies a batch, so that the client's node can resend it if its outcome is unknown. See answer_cache.
+struct batch_identity {
+  std::uint64_t connection = 0;  ///< A random number, or 0 if the batch is never resent.
+  std::uint64_t number = 0;      ///< It increases with each batch of the connection.
+  std::uint64_t sent_after =
+      0;  ///< The value of store_state::batches at the client's node before the first attempt.
+  bool is_resent = false;
+};
+
+/// Says whether the only command of a batch may block, and whether it has already waited.
+enum class blocking_mode : std::uint8_t { never, first_attempt, after_waiting };
+
 /// A plain batch has what 0.1.0 knows, and means what it meant there. An extended one may have all commands,
 /// and says when it came and from whom. The first extended one in the log extends the store, after which
 /// 0.1.0 cannot follow it any more; it is refused as long as such a node is a member.
@@ -35,6 +52,12 @@ struct batch_header {
   std::string_view user{};  ///< empty: it has not logged in
   protocol spoken = protocol::resp2;
   time_stamp stamp{};
+  /// A typed batch is an extended batch that may use collections and the following fields. The first one in
+  /// the log upgrades the store again, and is refused while a member does not know such batches.
+  bool is_typed = false;
+  std::uint8_t database = 0;
+  blocking_mode blocking = blocking_mode::never;
+  batch_identity identity{};
 };
 
 [[nodiscard]] bool is_extended_batch(std::string_view payload);
@@ -42,6 +65,8 @@ struct batch_header {
 [[nodiscard]] bool is_plain_batch(std::string_view payload);
 /// @pre is_extended_batch(payload)
 void put_stamp(std::string& payload, const time_stamp& stamp);
+/// @pre The payload is a typed batch.
+void put_identity(std::string& payload, const batch_identity& identity);
 
 /// Collects commands of one connection into the payload of one request to the replicated state machine.
 class batch_writer {
@@ -97,5 +122,8 @@ inline constexpr std::uint32_t rest_by_log = 1u << 31;
 
 /// The beginning of the error for a batch that is extended too early.
 inline constexpr std::string_view lacks_upgrade = "ERR this takes an upgrade of all nodes; nothing was done";
+
+/// The answer to a resent batch whose earlier outcome the store no longer knows. The batch is not executed.
+inline constexpr std::string_view forgotten_answer{"\0\0\0\0?", 5};
 
 }  // namespace bulwark::kv

@@ -64,12 +64,13 @@ enum class command_id : std::uint8_t {
   watchat,
   unwatch,
   sync,
+  // 220 to 254 are reads and writes again
   other_local = 255,
 };
 
 /// What log entries mean where releases differ: the limits of scripts, and ACL. All replicas must apply an
 /// entry by the same rules. See docs/protocol.md#rules-of-the-store.
-enum class store_rules : std::uint8_t { second = 2, third = 3 };
+enum class store_rules : std::uint8_t { second = 2, third = 3, fourth = 4 };
 
 enum class command_kind : std::uint8_t {
   read,   ///< looks at the keys: linearizable, without a log entry
@@ -82,6 +83,10 @@ namespace trait {
 inline constexpr std::uint32_t on_keys = 1u << 0, on_strings = 1u << 1, on_bits = 1u << 2, fast = 1u << 3,
                                admin = 1u << 4, dangerous = 1u << 5, on_connection = 1u << 6,
                                on_transaction = 1u << 7, scripting = 1u << 8, pubsub = 1u << 9;
+inline constexpr std::uint32_t on_sets = 1u << 13, on_sorted_sets = 1u << 14, on_lists = 1u << 15,
+                               on_hashes = 1u << 27, on_streams = 1u << 28, blocking = 1u << 29;
+inline constexpr std::uint32_t on_collections = on_sets | on_sorted_sets | on_lists | on_hashes | on_streams;
+inline constexpr std::uint32_t typed = 1u << 30;      ///< it needs a typed batch, see batch_header
 inline constexpr std::uint32_t extended = 1u << 16;   ///< 0.1.0 does not know it, see batch_header
 inline constexpr std::uint32_t blind = 1u << 17;      ///< it tells nothing of the values of its keys
 inline constexpr std::uint32_t no_script = 1u << 18;  ///< scripts cannot call it
@@ -102,6 +107,15 @@ class reply_builder;
 /// Of the reply to a write that returns no values; errors are the longest.
 inline constexpr std::size_t short_reply_bytes_max = 1024;
 
+/// Where a command has further keys, whose positions depend on its arguments.
+enum class movable_keys : std::uint8_t {
+  none,
+  counted_by_first,
+  counted_by_second,
+  after_streams,
+  sort_target
+};
+
 /// One row of the table of commands.
 struct command_spec {
   std::string_view name;  ///< lower case
@@ -109,7 +123,7 @@ struct command_spec {
   command_kind kind;
   int arity;                    ///< number of arguments with the name; -n means at least n
   int first_key = 0;            ///< position of the first key; 0 if there are no keys
-  int last_key = 0;             ///< of the last key; -1 means the last argument
+  int last_key = 0;             ///< of the last key; -1 means the last argument, and -2 the one before
   int key_step = 0;             ///< distance between keys
   bool grows = false;           ///< may use more memory: refused when memory is used up
   bool returns_values = false;  ///< its reply may be large
@@ -119,6 +133,10 @@ struct command_spec {
   /// where an error means that nothing was changed, unless by a script; the second at the client's node.
   void (*run)(execution&, arguments_view, reply_builder&) = nullptr;
   void (*answer)(local_call&, arguments_view, reply_builder&) = nullptr;
+  /// What a typed command does with its keys, in the terms of COMMAND INFO. ACL follows from it. If the first
+  /// key differs from the others, a comma separates the two.
+  std::string_view key_flags{};
+  movable_keys more_keys = movable_keys::none;
 
   [[nodiscard]] bool has(std::uint32_t any_of_traits) const { return (traits & any_of_traits) != 0; }
   [[nodiscard]] bool may_need_room() const {
@@ -130,7 +148,7 @@ struct command_spec {
   }
   /// COPY and RENAME read their first key and write their second.
   [[nodiscard]] bool has_source_and_target() const {
-    return kind == command_kind::write && first_key == 1 && last_key == 2;
+    return kind == command_kind::write && first_key == 1 && last_key == 2 && !has(trait::typed);
   }
   /// Its traits, with those categories that follow from the rest.
   [[nodiscard]] std::uint32_t categories() const;
@@ -167,25 +185,29 @@ std::string wrong_arity(const command_spec& spec);
 /// "ERR unknown command 'x', with args beginning with: ...", cut as Redis does. @pre !arguments.empty()
 std::string unknown_command(std::span<const std::string_view> arguments);
 
-/// Calls `what(position)` for each key among the words of a command. @pre the arity fits
-template <class What>
-void for_each_key(const command_spec& spec, std::span<const std::string_view> words, What what) {
-  if (spec.first_key == 0) return;
-  const auto last = spec.last_key < 0 ? words.size() - 1 : static_cast<std::size_t>(spec.last_key);
-  for (auto i = static_cast<std::size_t>(spec.first_key); i <= last;
-       i += static_cast<std::size_t>(spec.key_step))
-    what(i);
-}
+/// Returns the part of the arguments that command_spec::more_keys describes. It is empty if they are
+/// malformed. @pre the arity fits
+arguments_view movable_keys_in(const command_spec& spec, arguments_view arguments);
 
 /// Calls `what(key)` for each key among the arguments behind the name. @pre the arity fits
 template <class What>
 void for_each_key_argument(const command_spec& spec, arguments_view arguments, What what) {
-  if (spec.first_key == 0) return;
-  const auto ahead = spec.name_words();
-  const auto end = spec.last_key < 0 ? arguments.size() : static_cast<std::size_t>(spec.last_key) + 1 - ahead;
-  for (auto at = static_cast<std::size_t>(spec.first_key) - ahead; at < end;
-       at += static_cast<std::size_t>(spec.key_step))
-    what(arguments[at]);
+  if (spec.first_key != 0) {
+    const auto ahead = static_cast<std::ptrdiff_t>(spec.name_words());
+    const auto last = spec.last_key < 0 ? std::ssize(arguments) + spec.last_key : spec.last_key - ahead;
+    for (auto at = spec.first_key - ahead; at <= last; at += spec.key_step)
+      what(arguments[static_cast<std::size_t>(at)]);
+  }
+  if (spec.more_keys != movable_keys::none)
+    for (const auto& key : movable_keys_in(spec, arguments)) what(key);
+}
+
+/// Calls `what(position)` for each key among the words of a command. @pre the arity fits
+template <class What>
+void for_each_key(const command_spec& spec, std::span<const std::string_view> words, What what) {
+  for_each_key_argument(spec, words.subspan(spec.name_words()), [&](const std::string_view& key) {
+    what(static_cast<std::size_t>(&key - words.data()));
+  });
 }
 
 /// Returns the keys that a script declares. `arguments` are those behind the name. @pre counts_its_keys()

@@ -68,6 +68,7 @@ class conversation {
 
   /// `server` must outlive the conversation.
   conversation(const conversation_limits& limits, client_record client, server_view& server);
+  ~conversation() { end_blocking(); }
 
   void received(std::string_view data) { parser_.feed(data); }
 
@@ -100,6 +101,17 @@ class conversation {
   /// How long a login or a reply has to wait until `turn_came` is called; nothing if none begins to wait now.
   [[nodiscard]] std::optional<duration> take_wait() { return std::exchange(wait_, std::nullopt); }
   void turn_came();
+
+  /// Whether a blocking command is under way. `advance` must then be called even if the client reads nothing,
+  /// because other clients may be waiting behind it.
+  [[nodiscard]] bool is_blocked() const { return blocked_.has_value(); }
+  /// How long after its first attempt `blocking_timed_out` wants to be called, or zero for never. Nothing if
+  /// no command begins to wait now.
+  [[nodiscard]] std::optional<duration> take_blocking_timeout() {
+    return std::exchange(blocking_timeout_, std::nullopt);
+  }
+  /// Ignored if no command waits.
+  void blocking_timed_out();
 
   /// For a client that has subscribed: tells it if another node leads than before, and finishes if it waits
   /// for messages at a node without a quorum. To be called five times a second.
@@ -140,6 +152,14 @@ class conversation {
     std::size_t commands = 0;  ///< refused so far
   };
 
+  struct blocked_command {
+    command_id id{};
+    std::vector<std::string> arguments{};  ///< As the log has them.
+    std::size_t held_bytes = 0;            ///< They count as client buffers.
+    bool has_waited = false;
+    blocked_clients::signal next = blocked_clients::signal::retry;
+  };
+
   /// The reply to SYNC, while it is under way.
   struct dump_progress {
     std::string mark;
@@ -152,9 +172,10 @@ class conversation {
   bool add_to_batch(const command_spec& spec, arguments_view arguments);
   bool add_stale(arguments_view arguments);
   void add_alone(const command_spec& spec, arguments_view arguments);
-  [[nodiscard]] bool fits_into_batch(arguments_view arguments, bool extended) const;
-  void begin_batch(consensus::request_kind kind, std::chrono::milliseconds at_most, bool extended);
-  [[nodiscard]] batch_header header(bool extended) const;
+  [[nodiscard]] bool fits_into_batch(arguments_view arguments, batch_version needed) const;
+  void begin_batch(consensus::request_kind kind, std::chrono::milliseconds at_most, batch_version needed);
+  [[nodiscard]] batch_version version_with(batch_version needed) const;
+  [[nodiscard]] batch_header header(batch_version needed) const;
   [[nodiscard]] bool goes_on_by_log(std::string_view answer, std::chrono::milliseconds age);
   void say(std::string_view neutral);
   need answer_locally(const command_spec* spec, arguments_view arguments);
@@ -178,6 +199,19 @@ class conversation {
   void take_settings(std::string_view saved);
   void hold_until_applied();
   void count_error(std::string_view neutral);
+
+  // conversation_blocking.cpp
+  need begin_blocking(const command_spec& spec, arguments_view words);
+  [[nodiscard]] static bool may_block(const command_spec& spec, arguments_view words);
+  need go_on_blocking();
+  need submit_blocked_command(blocking_mode mode);
+  bool stays_blocked(consensus::outcome result, std::string_view answer);
+  void end_blocking();
+
+  // conversation_resending.cpp
+  void prepare_for_resending(std::string& payload);
+  bool resends(consensus::outcome& result, std::string_view answer);
+  void back_off();
 
   // conversation_channels.cpp
   need begin_listening();
@@ -208,6 +242,7 @@ class conversation {
   void submit_transaction(arguments_view session);
   need watch(arguments_view keys);
   void watch_at(arguments_view pairs);
+  void follow_queued_selection(consensus::outcome result, std::string_view answer);
   void revisions_answered(consensus::outcome result, std::string_view reply);
 
   const conversation_limits& limits_;
@@ -228,11 +263,11 @@ class conversation {
   std::string kept_;     // the submission, if its replies may come in parts, or if it may be repeated
   std::string resumed_;  // what is left of it
   transaction transaction_;
-  std::vector<std::string> watching_;               // keys whose revisions are awaited
-  bool is_extended_ = false;                        // the batch, or the submission
-  bool is_alone_ = false;                           // it concerns the settings
-  bool by_log_ = false;                             // it only reads, and is submitted as a write
-  bool queues_extended_ = false;                    // the transaction
+  std::vector<std::string> watching_;                    // keys whose revisions are awaited
+  batch_version version_ = batch_version::plain;         // the batch, or the submission
+  bool is_alone_ = false;                                // it concerns the settings
+  bool by_log_ = false;                                  // it only reads, and is submitted as a write
+  batch_version queued_version_ = batch_version::plain;  // the transaction
   std::shared_ptr<const store_settings> settings_;  // the later of the node's and of what an answer has told
   login_step login_step_ = login_step::none;
   std::string login_name_;
@@ -250,6 +285,12 @@ class conversation {
   /// For each PUBLISH its place in the batch and its subscribers. Once submitted, both run from the end.
   std::vector<std::pair<std::size_t, std::size_t>> receptions_;
   std::optional<dump_progress> dump_;
+  std::optional<blocked_command> blocked_;
+  std::optional<duration> blocking_timeout_;
+  batch_identity identity_;  // of the latest typed write
+  int resends_left_ = 0;
+  std::optional<std::uint8_t> queued_database_;     // by the last SELECT in the transaction
+  std::optional<std::uint8_t> submitted_database_;  // the same, once EXEC is in the batch
   bool status_asked_ = false;
   std::optional<replica_view> status_;
   bool input_ended_ = false;

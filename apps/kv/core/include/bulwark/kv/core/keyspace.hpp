@@ -35,6 +35,7 @@ class keyspace {
     std::uint64_t revision = 0;  ///< of the last change of this key
     std::int64_t deadline = 0;
     value_kind kind = value_kind::string;
+    std::shared_ptr<const collection> elements{};  ///< It replaces `value` for the other kinds.
   };
 
   /// Counted for each key besides its bytes: roughly what its record and its places in the indexes cost.
@@ -70,6 +71,25 @@ class keyspace {
   /// Whether there was such a key.
   bool erase(std::string_view key);
   void clear();
+
+  /// Replaces the value of the key. @pre The collection is not empty, and is not the old value.
+  void put_collection(std::string_view key, value_kind kind, const collection& elements,
+                      std::int64_t deadline = 0);
+  /// Calls `change`, which returns whether it has changed anything. Creates the key if needed, and erases it
+  /// if it becomes empty. @pre The key is missing or has that kind.
+  void edit(std::string_view key, value_kind kind, const std::function<bool(collection&)>& change);
+  /// Walks stay with the keys that they started on.
+  void swap(keyspace& other) noexcept;
+  /// Lets several keyspaces share one sequence of revisions.
+  void raise_revision(std::uint64_t revision) { it_.revision = std::max(it_.revision, revision); }
+
+  /// Large collections are not freed when they are erased. Each call frees a piece of them.
+  void free_some_garbage();
+  [[nodiscard]] bool has_garbage() const { return !it_.garbage.empty(); }
+  /// Returns the keys of the streams that were erased or replaced since the last call.
+  [[nodiscard]] std::vector<std::string> take_dropped_streams() {
+    return std::exchange(it_.dropped_streams, {});
+  }
 
   /// Calls `what` in the order of the keys, from the first that is not before `from`, until it returns false.
   void each_from(std::string_view from, const std::function<bool(const record&)>& what) const;
@@ -129,6 +149,8 @@ class keyspace {
     hash_index<record*> by_hash;
     mutable std::vector<std::weak_ptr<keyspace_walk>> walks;
     mutable std::map<const record*, entry> copies;  ///< that find() has given
+    std::vector<std::shared_ptr<collection>> garbage;
+    std::vector<std::string> dropped_streams;
     std::uint64_t bytes = 0;
     std::uint64_t revision = 0;
     bool is_extended = false;
@@ -139,6 +161,10 @@ class keyspace {
   record& touch(std::string_view key);
   void write(record& one, std::size_t at, std::string_view bytes, bool keeps_rest);
   void move_deadline(record& one, std::int64_t deadline);
+  void hold(record& item, value_kind kind, const collection& elements);
+  /// Leaves an empty string.
+  void drop_value(record& item);
+  void discard_elements(const record& item);
   /// Tells all walks how the key is, before it changes; null if it is not there.
   void about_to_change(std::string_view key, const record* old);
 

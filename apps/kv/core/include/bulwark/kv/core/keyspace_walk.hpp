@@ -33,17 +33,28 @@ class keyspace_walk {
   /// The key is about to change; `old` is null if it is not there.
   void set_aside(std::string_view key, const keyspace::entry* old);
 
+  /// Returns the next key, or nullopt at the end. The entry is missing if the key was created after the walk
+  /// began. Use either this function or next().
+  [[nodiscard]] std::optional<std::pair<std::string, std::optional<keyspace::entry>>> next_entry();
+
  private:
+  friend class keyspace;
+
+  void begin_entry(std::string_view key, const keyspace::entry& entry);
+  void write_elements(std::size_t enough);
   /// Writes the next keys until enough are ready, or none is left.
   void write_ready(std::size_t enough);
 
-  const keyspace& of_;
+  const keyspace* of_;
   const std::uint8_t version_;
   std::optional<std::string> position_;  ///< the last key that was passed; none at the beginning
   std::map<std::string, std::optional<keyspace::entry>, std::less<>> aside_;  ///< none: was not there
   std::string ready_;
   std::size_t given_ = 0;  ///< of what is ready
   bool at_end_ = false;
+  std::shared_ptr<const collection>
+      unfinished_;  ///< The collection at the position, until all of it is written.
+  std::size_t elements_written_ = 0;
 };
 
 }  // namespace bulwark::kv

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,6 +11,9 @@
 
 #include "bulwark/consensus/core/session_table.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
+#include "bulwark/kv/core/answer_cache.hpp"
+#include "bulwark/kv/core/blocked_clients.hpp"
+#include "bulwark/kv/core/database_size.hpp"
 #include "bulwark/kv/core/inbox.hpp"
 #include "bulwark/kv/core/keyspace.hpp"
 #include "bulwark/kv/core/log_clock.hpp"
@@ -31,16 +35,39 @@ struct machine_totals {
   std::uint64_t evicted = 0;
   instant tick_due = instant::max();  ///< from then on keys wait for a tick to be erased, see machine::tick()
   bool asks_the_time = false;         ///< it wants a tick of its own, whoever leads
+  std::uint64_t batches = 0;          ///< See store_state::batches.
+  std::vector<database_size> databases{};  ///< It is empty if only database 0 was ever used.
 };
 
 /// All that replicas have in common.
 struct store_state {
-  keyspace keys;
+  keyspace keys;  ///< Database 0.
   consensus::session_table sessions;
   log_clock clock;
   std::shared_ptr<const store_settings> settings = std::make_shared<const store_settings>();
   script_cache scripts;
-  std::uint64_t messages = 0;  ///< that were ever published
+  std::uint64_t messages = 0;                          ///< that were ever published
+  std::map<std::uint8_t, keyspace> other_databases{};  ///< Each is created by its first change.
+  std::uint64_t batches = 0;  ///< The number of batches since the store became typed.
+  answer_cache answers{};
+
+  [[nodiscard]] const keyspace& database(std::uint8_t number) const;
+  /// Prepares the database for a change. Call it again after another database has changed.
+  [[nodiscard]] keyspace& writable_database(std::uint8_t number);
+  /// Calls `visit(number, keys)` for the databases that exist, in ascending order.
+  template <class Visit>
+  void for_each_database(Visit visit) const {
+    visit(std::uint8_t{0}, keys);
+    for (const auto& [number, other] : other_databases) visit(number, other);
+  }
+
+  // These cover all databases.
+  [[nodiscard]] std::uint64_t revision() const;
+  [[nodiscard]] std::uint64_t bytes() const;
+  [[nodiscard]] bool has_deadlines() const;
+
+  /// Lets sessions keep replies of any permitted size, so that a retried pop does not lose a large element.
+  void keep_large_replies();
 };
 
 /// What a machine has from its node. Each may be empty; all are called in the thread of the machine.
@@ -59,6 +86,10 @@ struct machine_surroundings {
   /// Counts subscribers for the reply to a PUBLISH within EXEC. That number is never stored, and may differ
   /// between replicas.
   std::function<std::size_t(std::string_view channel, bool is_sharded)> receptions_of{};
+  /// Works like `obstacle`, for the first typed batch.
+  std::function<std::string()> obstacle_to_types{};
+  /// It is called after the observer has received the new totals.
+  std::function<void(const ready_keys&)> on_ready{};
 };
 
 /// The replicated key-value machine. A command or question is a batch (batch.hpp); the answer is the number
@@ -95,10 +126,15 @@ class machine final : public consensus::state_machine {
   [[nodiscard]] std::unique_ptr<consensus::state_cursor> begin_save() override;
   [[nodiscard]] std::unique_ptr<consensus::state_restorer> begin_restore() override;
 
+  /// Loads the keys and functions of an RDB file. `next_piece` returns an empty string at its end. Throws
+  /// std::runtime_error with the cause and the key, after which the machine must be discarded. @pre The
+  /// machine is new and has a clock.
+  void import_rdb(const std::function<std::string()>& next_piece);
+
   [[nodiscard]] machine_totals totals() const;
 
   /// Equal on replicas that applied the same batches; of the keys, not of the sessions.
-  [[nodiscard]] std::uint64_t hash() const { return state_.keys.hash(); }
+  [[nodiscard]] std::uint64_t hash() const;
 
   [[nodiscard]] const keyspace& keys() const { return state_.keys; }
   [[nodiscard]] const consensus::session_table& sessions() const { return state_.sessions; }
@@ -109,6 +145,10 @@ class machine final : public consensus::state_machine {
 
   /// Tells what has become of the state.
   void publish();
+  /// Upgrades the store as the batch requires. Returns the reason if that is not possible yet.
+  std::string upgrade_for(execution& run);
+  consensus::bytes execute_batch(execution& run, batch_reader& in);
+  void report_effects(execution& run);
   /// The state is another from now on.
   void replace_state(store_state by);
 

@@ -22,6 +22,8 @@ class script_host {
   virtual std::size_t call(arguments_view words, reply_builder& reply) = 0;
   /// Returns whether the user may run the command, or nullopt if the words are not a valid command.
   [[nodiscard]] virtual std::optional<bool> permits(arguments_view words) const = 0;
+  /// Selects the shape of the replies to later calls. At first, it is that of RESP2.
+  virtual void set_protocol(protocol /*spoken*/) {}
 };
 
 struct script_run {

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -10,6 +11,8 @@
 #include <vector>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/kv/core/blocked_clients.hpp"
+#include "bulwark/kv/core/database_size.hpp"
 #include "bulwark/kv/core/reply.hpp"
 #include "bulwark/kv/core/settings.hpp"
 #include "bulwark/kv/core/subscription_kind.hpp"
@@ -39,8 +42,9 @@ struct client_record {
   std::vector<std::string> channels{}, patterns{}, shards{};  ///< that it has subscribed to; sorted
   bool monitors = false;                                      ///< it has said MONITOR
   bool wants_dump = false;                                    ///< it has said REPLCONF RDB-ONLY 1
-  bool lacks_database = false;   ///< Its last SELECT named another database than 0.
+  bool lacks_database = false;                                ///< Its last SELECT has failed.
   std::string announced_host{};  ///< Where it is told to find this node; empty: at `local_address`.
+  std::uint8_t database = 0;
 
   [[nodiscard]] std::string_view user_name() const { return user.empty() ? default_user : user; }
   [[nodiscard]] std::size_t subscriptions() const {
@@ -110,6 +114,7 @@ struct server_counts {
   std::uint64_t unix_seconds = 0;
   double user_seconds = 0, system_seconds = 0;  ///< of the process
   bool knows_the_time = true;                   ///< see machine_totals::asks_the_time
+  std::vector<database_size> databases{};       ///< see machine_totals
 };
 
 /// What a conversation with a client may ask of its surroundings. Implementations are thread-safe and do not
@@ -139,6 +144,12 @@ class server_view {
   [[nodiscard]] virtual std::vector<std::uint32_t> peers_up() const { return {}; }
   virtual void note_command(std::uint64_t /*client*/, std::string_view /*name in the table*/) {}
   virtual void reset_counts() {}
+
+  /// Returns store_state::batches of this node's replica.
+  [[nodiscard]] virtual std::uint64_t applied_batches() const { return 0; }
+  /// Calls `use` with the blocked clients of this node, and then has the conversations of signalled clients
+  /// advance. Without it, a blocked client waits until its timeout.
+  virtual void with_blocked_clients(const std::function<void(blocked_clients&)>& /*use*/) {}
   /// Like update(), if only its subscriptions to these names have changed.
   virtual void update_subscriptions(const client_record& client, subscription_kind /*kind*/,
                                     arguments_view /*names*/) {

@@ -97,6 +97,13 @@ struct store_settings {
   std::map<std::string, user, std::less<>> users{
       {std::string{default_user}, {true, true, {}, {"+@all"}, {{"*"}}, {"*"}}}};
 
+  /// The store has executed a typed batch (see batch_header), or a command that needs one. The next two
+  /// settings require it.
+  bool is_typed = false;
+  std::string keyspace_events{};  ///< The letters of `notify-keyspace-events`, with `A` expanded.
+  /// The settings that tune the encodings of Redis, if they were changed.
+  std::map<std::string, std::int64_t, std::less<>> encodings{};
+
   /// Returns the user of a connection that logged in as `name`, which is empty if it has not logged in.
   /// Returns null if the connection has no access.
   [[nodiscard]] const user* acting_as(std::string_view name) const;

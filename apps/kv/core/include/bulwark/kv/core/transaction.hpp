@@ -39,6 +39,9 @@ class transaction {
   ~transaction() { forget(); }
 
   void begin() { open_ = true; }
+  /// Keys are watched in this database from now on, and the transaction starts in it.
+  void select(std::uint8_t database) { database_ = database; }
+  [[nodiscard]] bool watches_other_databases() const;
   /// Forgets commands and watched keys.
   void forget();
   /// Between MULTI and EXEC.
@@ -72,10 +75,11 @@ class transaction {
   const transaction_limits& limits_;
   const std::size_t bytes_max_;
   server_view& server_;
-  std::set<std::pair<std::string, std::uint64_t>> watched_;
-  std::set<std::string, std::less<>> unknown_;  ///< watched, and the revision not learned
-  std::size_t watched_bytes_ = 0;               ///< of both
-  std::string queued_;                          ///< each word with its length in front
+  std::uint8_t database_ = 0;
+  std::set<std::pair<database_key, std::uint64_t>> watched_;
+  std::set<database_key> unknown_;  ///< watched, and the revision not learned
+  std::size_t watched_bytes_ = 0;   ///< of both
+  std::string queued_;              ///< each word with its length in front
   std::size_t commands_ = 0;
   std::size_t taken_ = 0;            ///< bytes, of the server
   std::vector<std::string> digits_;  ///< to which arguments() points
