@@ -53,7 +53,7 @@ class LikeRedis(StoreTest):
         theirs, _ = self.start_redis()
         expected, found = command_table(theirs), command_table(self.ours)
         common = sorted(expected.keys() & found.keys())
-        self.assertGreater(len(common), 140)
+        self.assertGreater(len(common), 270)
         for name in common:
             self.assertEqual(comparable(found[name]), comparable(expected[name], EXTRA_CATEGORIES.get(name, ())))
         self.assertCountEqual(self.ours("COMMAND", "LIST"), found)
@@ -65,7 +65,7 @@ class LikeRedis(StoreTest):
             for name in common:
                 if not expected[name][9] and name not in NEED_ALL_KEYS:
                     count = abs(expected[name][1]) + ("movablekeys" in expected[name][2])
-                    words = [*name.split("|"), "2", "1", "2", "1"][:count]
+                    words = [*name.split("|"), *["2", "1"] * 4][:count]
                     self.assertEqual(self.ours("ACL", "DRYRUN", "user", *words), theirs("ACL", "DRYRUN", "user", *words), (first, second, words))
 
     def test_sentinel_replies_have_all_fields(self):

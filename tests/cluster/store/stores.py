@@ -183,6 +183,14 @@ class StoreTest(unittest.TestCase):
     def scratch(self):
         return pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="bulwark-store-")))
 
+    def redis_server(self, folder):
+        """Starts a real Redis that keeps its files in the folder, and returns its port."""
+        port = free_base() + CLIENTS + 1
+        line = ["redis-server", "--port", str(port), "--bind", "127.0.0.1", "--dir", folder, "--save", ""]
+        self.addCleanup(self.enterContext(subprocess.Popen(line, stdout=subprocess.DEVNULL)).kill)
+        served(redis.Redis("127.0.0.1", port).ping)
+        return port
+
 
 def main():
     unittest.main(warnings="ignore")  # redis-py leaves connections to the garbage collector, which warns about them.

@@ -82,6 +82,9 @@ class Upgrade(StoreTest):
         self.install(PROGRAM)
         self.store.run("up", "--detach")
         self.expect_upgraded(self.store)
+        self.store.run("partition")
+        self.assertEqual(self.store.client(1).hset("hash", "field", 1), 1)
+        self.expect_upgraded(self.store)
 
     def test_a_backup_opens_whole(self):
         self.store.run("snapshot save", self.folder / "backup")
