@@ -10,8 +10,9 @@ void group_table::add(const std::string& name, group_id id, child group) {
   for (const auto& [other, entry] : groups_) {
     if (other == name) throw std::invalid_argument{"there is a group \"" + name + "\" here already"};
     if (entry.id == id)
-      throw std::invalid_argument{"group \"" + name + "\" has the same number as group \"" + other + "\", " +
-                                  std::to_string(number(id)) + "; expected another name, or an explicit id"};
+      throw std::invalid_argument{("group \"" + name + "\" has the same number as group \"").append(other) +
+                                  "\", " + std::to_string(number(id)) +
+                                  "; expected another name, or an explicit id"};
   }
   groups_.emplace(name, hosted{id, std::move(group)});
 }

@@ -110,7 +110,8 @@ std::uint32_t find_key_host(const cluster_state& cluster, const std::string& ser
   for (const auto* process : cluster.running_processes()) {
     const auto shard = consensus::keys::shard_of(key);
     const auto serves = [&](const std::string& host) {
-      return consensus::keys::served_shards(process->find("app/keyed-" + service + '/' + host)).test(shard);
+      return consensus::keys::served_shards(process->find(("app/keyed-" + service + '/').append(host)))
+          .test(shard);
     };
     const auto count = process->partitions().overview().count;
     if (serves("host") || (count > 0 && serves("host-p" + std::to_string(shard % count))))
