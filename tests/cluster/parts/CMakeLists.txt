@@ -9,7 +9,7 @@ bulwark_tests_need(bulwark-parts)
 
 bulwark_program(deploy_app DEPENDS bulwark::program SOURCES deploy_app.cpp PCH <caf/all.hpp>)
 bulwark_unittest_cases(parts.deploys deploys.py TIMEOUT 600 SLOTS 2 ENVIRONMENT ${programs} DEPLOY_APP=$<TARGET_FILE:deploy_app>
-  TUTORIAL_6=$<TARGET_FILE:tutorial_6_front> TUTORIAL_7=$<TARGET_FILE:tutorial_7_upgrade>)
+  TUTORIAL_6=$<TARGET_FILE:tutorial_6_front> TUTORIAL_7=$<TARGET_FILE:tutorial_7_upgrade> CLOCK_SHIM=$<TARGET_FILE:bulwark_clock_shim>)
 
 set(BULWARK_SCHEMA_SEED 1 CACHE STRING "The seed of the generated types in the tests parts.schemas")
 mark_as_advanced(BULWARK_SCHEMA_SEED)

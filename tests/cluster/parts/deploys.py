@@ -7,8 +7,10 @@ import os
 import pathlib
 import shutil
 import signal
+import struct
 import time
 import unittest
+import unittest.mock
 
 from deployed import Deployed, call, call_any, load
 from islands import NamespacePort, Islands
@@ -193,11 +195,15 @@ class Deploys(unittest.TestCase):
 
     def check_old_backup(self, nodes, *commands):
         backup = pathlib.Path(__file__).with_name("f0f0d71.backup")  # earlier_release.py writes it.
-        cluster = self.enterContext(Deployed(os.environ["PARTS"], nodes, backup=backup))
+        saved_at = 1798630531  # Its idempotency keys and finished jobs expire a day later, so the nodes' clocks are set back.
+        cluster = Deployed(os.environ["PARTS"], nodes, backup=backup)
+        (cluster.home / "clock").write_bytes(struct.pack("q", saved_at * 10**9 - time.time_ns()))
+        with unittest.mock.patch.dict(os.environ, LD_PRELOAD=os.environ["CLOCK_SHIM"], MOVED_CLOCK=str(cluster.home / "clock")):
+            self.enterContext(cluster)
         for command in commands:
             cluster.must(command)
         for path in ("/keyed/sum/kept/add", "/states/ledger/add", "/services/echo/add"):
-            self.assertEqual(cluster.post(path, {"amount": 1}, f"before {path}"), 5, "the request is remembered")
+            self.assertEqual(cluster.post(path, {"amount": 1}, f"before {path}"), 5, f"{path} remembers the request")
         self.assertEqual(cluster.post("/keyed/sum/kept/add", {"amount": 1}, "after"), 6)
         cluster.must("jobs retry", "waiting")
         for job_id in ("done", "waiting"):
