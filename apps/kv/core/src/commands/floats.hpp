@@ -25,6 +25,9 @@ std::optional<Float> to_float(std::string_view text) {
   text.remove_prefix(is_hex ? 2 : 0);
   if (text.starts_with('-') || (is_hex && text.find_first_of("iI") != std::string_view::npos))
     return std::nullopt;
+  // For "inf", libstdc++ 12 reads on until it finds a zero byte.
+  const std::string terminated{text};
+  text = terminated;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number,
                                            is_hex ? std::chars_format::hex : std::chars_format::general);
   if (code != std::errc{} || end != text.data() + text.size() || std::isnan(number)) return std::nullopt;
