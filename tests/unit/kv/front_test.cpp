@@ -371,7 +371,7 @@ TEST(front, client_commands_name_and_list_connections) {
   EXPECT_THAT(client.ask("client list"), HasSubstr("name=a-name db=0 resp=2 lib-name=test"));
   EXPECT_EQ(client.ask("client id"), ":1\r\n");
   EXPECT_EQ(client.ask("select 0"), "+OK\r\n");
-  EXPECT_EQ(client.ask("select 1"), "-ERR DB index is out of range\r\n");
+  EXPECT_EQ(client.ask("select 16"), "-ERR DB index is out of range\r\n");
 }
 
 }  // namespace
