@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "bulwark/actors/unix_time.hpp"
 #include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/lua_engine.hpp"
 #include "cli/store_commands.hpp"
@@ -14,10 +15,7 @@ namespace bulwark::cluster {
 
 namespace {
 
-kv::clock_reading read_clocks() {
-  return {std::chrono::steady_clock::now(),
-          std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1}};
-}
+kv::clock_reading read_clocks() { return {std::chrono::steady_clock::now(), unix_ms()}; }
 
 std::unique_ptr<consensus::state_machine> import_rdb_file(const std::string& path) {
   std::ifstream file{path, std::ios::binary};

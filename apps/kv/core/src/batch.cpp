@@ -5,9 +5,9 @@ namespace bulwark::kv {
 
 namespace {
 
-constexpr std::uint8_t plain_batch = 1;
-constexpr std::uint8_t extended_batch = 2;
-constexpr std::uint8_t typed_batch = 3;
+constexpr auto plain_batch = static_cast<std::uint8_t>(batch_version::plain);
+constexpr auto extended_batch = static_cast<std::uint8_t>(batch_version::extended);
+constexpr auto typed_batch = static_cast<std::uint8_t>(batch_version::typed);
 
 /// Behind the version and the limits.
 constexpr std::size_t stamp_at = 21;

@@ -21,8 +21,7 @@ struct sort_options {
 std::string_view permitted_pattern(const execution& run, std::string_view pattern,
                                    const std::string& option) {
   const auto* account = run.state.settings->acting_as(run.acting_name);
-  const auto reads_all = [](const user::key_rule& rule) { return rule.pattern == "*" && rule.reads; };
-  if (!account || std::ranges::none_of(account->keys, reads_all))
+  if (!account || !account->reads_all_keys())
     fail("ERR " + option + " option of SORT denied due to insufficient ACL permissions.");
   return pattern;
 }

@@ -256,6 +256,10 @@ bool user::takes(std::string_view password_hash) const {
   return is_on && (takes_any_password || std::ranges::count(passwords, password_hash) > 0);
 }
 
+bool user::reads_all_keys() const {
+  return std::ranges::any_of(keys, [](const key_rule& rule) { return rule.pattern == "*" && rule.reads; });
+}
+
 bool user::has_channel(std::string_view name, bool is_pattern) const {
   return std::ranges::any_of(channels, [&](const std::string& rule) {
     return rule == "*" || (is_pattern ? rule == name : matches(rule, name));
@@ -268,9 +272,7 @@ std::optional<denial> user::objection_to(const command_spec& spec, arguments_vie
   if (has_all_keys && commands.size() == 1 && commands.front() == "+@all" && !spec.has(trait::on_channels))
     return std::nullopt;
   if (!may_run(*this, spec, arguments)) return denial{denial::cause::command, std::string{spec.name}};
-  const auto reads_all = [](const key_rule& rule) { return rule.pattern == "*" && rule.reads; };
-  if (spec.has(trait::shows_all) && std::ranges::none_of(keys, reads_all))
-    return denial{denial::cause::key, "*"};
+  if (spec.has(trait::shows_all) && !reads_all_keys()) return denial{denial::cause::key, "*"};
   const bool writes = spec.kind == command_kind::write;
   if (spec.has(trait::on_channels))
     for (const auto name : writes ? arguments.first(1) : arguments)

@@ -57,6 +57,7 @@ struct user {
   [[nodiscard]] std::vector<std::string> key_rules() const;
 
   [[nodiscard]] bool takes(std::string_view password_hash) const;
+  [[nodiscard]] bool reads_all_keys() const;
   /// Returns whether the user may access the channel. A pattern must equal one of the user's patterns
   /// exactly.
   [[nodiscard]] bool has_channel(std::string_view name, bool is_pattern) const;
