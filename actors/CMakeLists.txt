@@ -131,6 +131,7 @@ bulwark_library(actors
     asking/refuse.cpp
     diagnostics/complaints.cpp
     diagnostics/error_names.cpp
+    diagnostics/load_shedding.cpp
     diagnostics/node_warnings.cpp
     diagnostics/part_metrics.cpp
     diagnostics/request_meter.cpp
@@ -143,8 +144,12 @@ bulwark_library(actors
     links/link.cpp
     links/link_failure_log.cpp
     links/link_traffic.cpp
+    links/pacing/frame_pacer.cpp
+    links/pacing/paced_scribe.cpp
+    links/pacing/pacing_frames.cpp
     links/packet_frames.cpp
     links/packet_lane.cpp
+    links/published_link.cpp
     links/tcp/shared_output.cpp
     links/tcp/tcp_addresses.cpp
     links/tcp/tcp_dial.cpp

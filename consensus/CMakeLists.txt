@@ -108,6 +108,7 @@ bulwark_library(consensus
     replica/disk_notes.cpp
     replica/machine_work.cpp
     replica/messages.cpp
+    replica/node_health.cpp
     replica/packet_inbox.cpp
     replica/replica_actor.cpp
     replica/report.cpp

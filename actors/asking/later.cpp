@@ -38,6 +38,7 @@ struct retry_loop : std::enable_shared_from_this<retry_loop> {
     const bool may_help = outcome == request_outcome::not_done ||
                           (outcome == request_outcome::unknown && options.is_repeatable);
     const auto remaining = detail::time_for_step(context, duration::max());
+    if (options.is_final && options.is_final(latest)) return give_up(error);
     if (!may_help || ++attempts >= options.tries || !remaining || *remaining <= delay) return give_up(error);
     detail::wait_then(context.self, delay, [self = shared_from_this()] { self->next(); });
   }

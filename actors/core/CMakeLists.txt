@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 bulwark_library(actors_core
   HEADERS
+    include/bulwark/actors/core/admission_control.hpp
     include/bulwark/actors/core/backoff.hpp
     include/bulwark/actors/core/choosers.hpp
     include/bulwark/actors/core/complaint_log.hpp
@@ -27,6 +28,7 @@ bulwark_library(actors_core
     include/bulwark/actors/core/routing_table.hpp
     include/bulwark/actors/core/schema_builder.hpp
     include/bulwark/actors/core/schema_changes.hpp
+    include/bulwark/actors/core/send_window.hpp
     include/bulwark/actors/core/stable_hash.hpp
     include/bulwark/actors/core/enum_table.hpp
     include/bulwark/actors/core/rfc3339.hpp
@@ -39,6 +41,7 @@ bulwark_library(actors_core
     include/bulwark/actors/core/wire.hpp
     include/bulwark/actors/core/worker_chooser.hpp
   SOURCES
+    src/admission_control.cpp
     src/backoff.cpp
     src/choosers.cpp
     src/event.cpp
@@ -53,4 +56,5 @@ bulwark_library(actors_core
     src/routing_policy.cpp
     src/routing_table.cpp
     src/schema_builder.cpp
-    src/schema_changes.cpp)
+    src/schema_changes.cpp
+    src/send_window.cpp)

@@ -19,6 +19,7 @@
 #include "link_traffic.hpp"
 #include "packet_lane.hpp"
 #include "packets_taken.hpp"
+#include "published_link.hpp"
 
 namespace bulwark {
 
@@ -105,25 +106,24 @@ class link final : public system_actor {
     });
     tell_subscribers();  // an earlier life of this link may have told them that the peer is connected
     find_peer();
-    return {
-        [this](wire::packet& in) { take(in); },
-        [this](const wire::credit& back) { reject(back.session); },
-        [this](const settle_due& due) { settle(due.channel); },
-        [this](const door_found& found) { greet(found.door); },
-        [this](connector_ready) {
-          if (dials() && !report_.up) ask_for_door();
-        },
-        [this](const wire::hello& from_peer) { accept(from_peer); },
-        [this](const wire::welcome& from_peer) { welcomed(from_peer); },
-        [this](const wire::refusal& no) { refused(no); },
-        [this](const wire::restatement& update) { check(update); },
-        [this](const wire::reset& unknown) { was_reset(unknown.session); },
-        [this](const wire::introduction& of_peer) { meet(of_peer); },
-        [this](lane_found& found) { traffic_.go(found.session, std::move(found.lane), caf::actor{this}); },
-        [this](const hello_overdue& late) { retry_greeting(late.session); },
-        [this](const peer_overdue& since) { look_for_peer(since.losses); },
-        [this](const session_tick& tick) { on_tick(tick.session); },
-        [this](const get_link_report&) { return report(); }};
+    return {[this](wire::packet& in) { take(in); },
+            [this](const wire::credit& back) { reject(back.session); },
+            [this](const settle_due& due) { settle(due.channel); },
+            [this](const door_found& found) { greet(found.door); },
+            [this](connector_ready) {
+              if (dials() && !report_.up) ask_for_door();
+            },
+            [this](const wire::hello& from_peer) { accept(from_peer); },
+            [this](const wire::welcome& from_peer) { welcomed(from_peer); },
+            [this](const wire::refusal& no) { refused(no); },
+            [this](const wire::restatement& update) { check(update); },
+            [this](const wire::reset& unknown) { was_reset(unknown.session); },
+            [this](const wire::introduction& of_peer) { meet(of_peer); },
+            [this](lane_found& found) { use_lane(found); },
+            [this](const hello_overdue& late) { retry_greeting(late.session); },
+            [this](const peer_overdue& since) { look_for_peer(since.losses); },
+            [this](const session_tick& tick) { on_tick(tick.session); },
+            [this](const get_link_report&) { return report(); }};
   }
 
   void on_exit() override {
@@ -167,7 +167,7 @@ class link final : public system_actor {
     while (session_ == 0);
     const auto& self = options_.self;
     send(door, wire::hello{wire::protocol_version, self.cluster, self.node, options_.peer, self.incarnation,
-                           session_, offered_windows(), caf::actor{this}, guard_.statement()});
+                           session_, offered_windows(), caf::actor{this}, guard_.statement(), true});
     delayed_send(this, options_.hello_timeout, hello_overdue{session_});
   }
 
@@ -184,8 +184,8 @@ class link final : public system_actor {
     if (report_.up) lost("the peer started a new session");
     session_ = from_peer.session;
     send(from_peer.link, wire::welcome{session_, options_.self.node, options_.self.incarnation,
-                                       offered_windows(), caf::actor{this}, guard_.statement()});
-    establish(from_peer.link, from_peer.incarnation, from_peer.windows, from_peer.statement);
+                                       offered_windows(), caf::actor{this}, guard_.statement(), true});
+    establish(from_peer);
   }
 
   void welcomed(const wire::welcome& from_peer) {
@@ -196,7 +196,7 @@ class link final : public system_actor {
     if (from_peer.from != options_.peer) return;  // the next greeting may find the right one
     if (auto reason = guard_.check(from_peer.statement); !reason.empty())
       return ask_for_door(std::move(reason));
-    establish(from_peer.link, from_peer.incarnation, from_peer.windows, from_peer.statement);
+    establish(from_peer);
   }
 
   void refused(const wire::refusal& no) {
@@ -207,24 +207,36 @@ class link final : public system_actor {
     ask_for_door("it refuses this node: " + no.reason);
   }
 
-  void establish(const caf::actor& remote, std::uint64_t incarnation,
-                 const std::vector<wire::window>& granted, const std::string& statement) {
-    remote_ = remote;
+  /// `Greeting` is a hello or a welcome.
+  template <class Greeting>
+  void establish(const Greeting& greeting) {
+    const auto incarnation = greeting.incarnation;
+    peer_knows_pacing_ = greeting.knows_pacing;
+    remote_ = greeting.link;
     monitor(remote_);
     send(options_.connector, dial_succeeded{options_.peer});
     const auto before = std::exchange(report_.peer_incarnation, incarnation);
     const bool new_process = before != 0 && before != incarnation;
     spdlog::info("link n{}: up{}", options_.peer, new_process ? ", with a new process" : "");
     report_.up = true;
+    published_.is_silent = false;
     ++report_.sessions;
     report_.refusal.clear();
     ticked_ = kept_alive_ = now();
     scheduled_send(this, next_tick(system(), tick_every), session_tick{session_});
-    traffic_.open(session_, remote_, granted, now(), [this] { tell_subscribers(); });
+    traffic_.open(session_, remote_, greeting.windows, now(), [this] { tell_subscribers(); });
     find_lane(caf::actor{this}, remote_, session_);
     if (options_.envoy) send(remote_, wire::introduction{session_, options_.envoy});
-    guard_.begin_session(statement);
+    guard_.begin_session(greeting.statement);
     restate_if_changed();
+  }
+
+  void use_lane(lane_found& found) {
+    if (found.lane && report_.up && found.session == session_) {
+      if (peer_knows_pacing_) found.lane->pacer()->enable();
+      published_.set_pacer(found.lane->pacer());
+    }
+    traffic_.go(found.session, std::move(found.lane), caf::actor{this}, now());
   }
 
   void restate_if_changed() {
@@ -279,6 +291,7 @@ class link final : public system_actor {
     const auto late = now() - std::exchange(ticked_, now()) > keepalive_every;
     if (late)
       traffic_.hear(now());  // it is this process that stood still: what the peer said meanwhile waits
+    published_.is_silent = now() - traffic_.heard_at() > keepalive_every * 3 / 2;
     if (now() - traffic_.heard_at() > silence_max) return lost("the peer is silent");
     const bool keeps_alive = now() - kept_alive_ >= keepalive_every;
     for (std::size_t i = 0; i < link_channels; ++i)
@@ -348,6 +361,8 @@ class link final : public system_actor {
   link_report report_;         ///< `up` is the state of this link; without what traffic_ counts
   std::uint64_t session_ = 0;  ///< agreed on if up, else the one that was proposed last
   caf::actor remote_;          ///< meaningful if up
+  bool peer_knows_pacing_ = false;
+  published_link& published_ = published_link::of(options_.self.node, options_.peer);
 
   instant ticked_{};          ///< when the last tick came
   instant kept_alive_{};      ///< when this side sent something just to be heard

@@ -14,9 +14,12 @@ class outgoing_credit {
  public:
   explicit outgoing_credit(credit_window window = {}) : window_{window} {}
 
-  /// Takes credit for a packet; false if there is not enough.
-  [[nodiscard]] bool take(std::size_t bytes) {
-    const bool fits = messages_ < window_.messages && (bytes_ + bytes <= window_.bytes || messages_ == 0);
+  /// Takes credit for a packet; false if there is not enough. An urgent packet may overdraw a full window by
+  /// a quarter, so that bulk data cannot use up the credit for heartbeats.
+  [[nodiscard]] bool take(std::size_t bytes, bool is_urgent = false) {
+    const auto limit = [is_urgent](std::uint64_t granted) { return granted + (is_urgent ? granted / 4 : 0); };
+    const bool fits =
+        messages_ < limit(window_.messages) && (bytes_ + bytes <= limit(window_.bytes) || messages_ == 0);
     if (!fits) return false;
     ++messages_;
     bytes_ += bytes;

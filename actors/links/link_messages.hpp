@@ -30,8 +30,9 @@ struct hello {
   std::uint64_t incarnation = 0;  ///< of the process
   std::uint64_t session = 0;      ///< random: of this attempt
   std::vector<window> windows;
-  caf::actor link;          ///< takes everything of this session
-  std::string statement{};  ///< See link_guard. Older releases neither send nor read it.
+  caf::actor link;            ///< takes everything of this session
+  std::string statement{};    ///< See link_guard. Older releases neither send nor read it.
+  bool knows_pacing = false;  ///< The sender understands pacing frames.
 };
 
 /// "You are taken, so am I." The answer of the link to a hello.
@@ -42,6 +43,7 @@ struct welcome {
   std::vector<window> windows;
   caf::actor link;
   std::string statement{};
+  bool knows_pacing = false;
 };
 
 /// "You are not taken." The answer of the connector to a hello.
@@ -86,9 +88,10 @@ struct introduction {
 BULWARK_OBJECT(window, BULWARK_FIELD(messages), BULWARK_FIELD(bytes))
 BULWARK_OBJECT(hello, BULWARK_FIELD(protocol), BULWARK_FIELD(cluster), BULWARK_FIELD(from), BULWARK_FIELD(to),
                BULWARK_FIELD(incarnation), BULWARK_FIELD(session), BULWARK_FIELD(windows),
-               BULWARK_FIELD(link), BULWARK_FIELD(statement))
+               BULWARK_FIELD(link), BULWARK_FIELD(statement), BULWARK_FIELD(knows_pacing))
 BULWARK_OBJECT(welcome, BULWARK_FIELD(session), BULWARK_FIELD(from), BULWARK_FIELD(incarnation),
-               BULWARK_FIELD(windows), BULWARK_FIELD(link), BULWARK_FIELD(statement))
+               BULWARK_FIELD(windows), BULWARK_FIELD(link), BULWARK_FIELD(statement),
+               BULWARK_FIELD(knows_pacing))
 BULWARK_OBJECT(refusal, BULWARK_FIELD(session), BULWARK_FIELD(reason), BULWARK_FIELD(statement))
 BULWARK_OBJECT(restatement, BULWARK_FIELD(session), BULWARK_FIELD(statement))
 BULWARK_OBJECT(packet, BULWARK_FIELD(session), BULWARK_FIELD(channel), BULWARK_FIELD(bytes))

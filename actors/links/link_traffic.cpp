@@ -28,7 +28,10 @@ link_traffic::link_traffic(const link_options& options)
 
 link_traffic::result link_traffic::take(caf::mailbox_element& element, const caf::actor& self, instant now) {
   const auto& content = std::as_const(element).content();
-  if (content.match_elements<peer_packet>()) return send_out(content_of<peer_packet>(element), self);
+  if (content.match_elements<peer_packet>()) {
+    send_out(content_of<peer_packet>(element), self, now);
+    return {verdict::done};
+  }
   if (content.match_elements<wire::credit>())
     return {take_back(content.get_as<wire::credit>(0), now) ? verdict::done : verdict::not_mine};
   if (!content.match_elements<wire::packet>()) return {};
@@ -39,45 +42,45 @@ link_traffic::result link_traffic::take(caf::mailbox_element& element, const caf
   return take_in(element.content().get_mutable_as<wire::packet>(0), now);
 }
 
-link_traffic::result link_traffic::send_out(peer_packet&& out, const caf::actor& self) {
-  constexpr result done{verdict::done};
-  if (out.channel >= link_channels || out.peer != peer_) return done;
+void link_traffic::send_out(peer_packet&& out, const caf::actor& self, instant now) {
+  if (out.channel >= link_channels || out.peer != peer_) return;
   std::unique_lock guard{mutex_};
   if (session_ == 0) {
     ++dropped_closed_;
-    return done;
+    return;
   }
-  if (!out_[out.channel].take(out.bytes.size())) {
-    ++dropped_credit_;
-    return done;
-  }
-  ++packets_sent_;
+  auto& credit = out_[out.channel];
+  const bool has_credit = credit.take(out.bytes.size(), out.is_urgent);
+  ++(has_credit ? packets_sent_ : dropped_credit_);
   wire::packet packet{session_, out.channel, std::move(out.bytes)};
-  if (is_held_) {
-    held_.push_back(std::move(packet));
-  } else if (!lane_) {
-    transmit(std::move(packet), self);
-  } else {
-    const auto lane = lane_;
-    guard.unlock();
-    lane->send(packet);
+  if (is_held_ || !lane_) {
+    if (!has_credit) return;
+    if (is_held_) return held_.push_back(std::move(packet));
+    return transmit(std::move(packet), self, now);
   }
-  return done;
+  const auto lane = lane_;
+  const bool sends_copy = !out.urgent_copy.empty() &&
+                          (!has_credit || lane->pacer()->would_delay(packet.bytes.size(), now)) &&
+                          credit.take(out.urgent_copy.size(), true);
+  guard.unlock();
+  if (sends_copy) lane->send({packet.session, out.channel, std::move(out.urgent_copy)}, true, now);
+  const bool is_for_failure_detection = out.channel == heartbeat_channel || out.channel == membership_channel;
+  if (has_credit) lane->send(packet, out.is_urgent || is_for_failure_detection, now);
 }
 
-void link_traffic::go(std::uint64_t session, std::shared_ptr<const packet_lane> lane,
-                      const caf::actor& self) {
+void link_traffic::go(std::uint64_t session, std::shared_ptr<const packet_lane> lane, const caf::actor& self,
+                      instant now) {
   std::lock_guard guard{mutex_};
   if (!is_held_ || session != session_) return;
   is_held_ = false;
   lane_ = std::move(lane);
-  for (auto& packet : std::exchange(held_, {})) transmit(std::move(packet), self);
+  for (auto& packet : std::exchange(held_, {})) transmit(std::move(packet), self, now);
 }
 
 /// A lane that does not take it is that of a session that is over, of which the link is about to hear.
-void link_traffic::transmit(wire::packet&& out, const caf::actor& self) const {
+void link_traffic::transmit(wire::packet&& out, const caf::actor& self, instant now) const {
   if (lane_)
-    lane_->send(out);
+    lane_->send(out, false, now);
   else
     send_from(self, remote_, std::move(out));
 }

@@ -57,7 +57,8 @@ class link_traffic {
 
   /// Packets of this session go out from now on, by the lane if there is one, else by CAF's way. `self` is
   /// the link.
-  void go(std::uint64_t session, std::shared_ptr<const packet_lane> lane, const caf::actor& self);
+  void go(std::uint64_t session, std::shared_ptr<const packet_lane> lane, const caf::actor& self,
+          instant now);
 
   /// Ends it. No packet passes once `tell` runs.
   void close(const std::function<void()>& tell);
@@ -74,12 +75,12 @@ class link_traffic {
   void add_to(link_report& report) const;
 
  private:
-  result send_out(peer_packet&& out, const caf::actor& self);
+  void send_out(peer_packet&& out, const caf::actor& self, instant now);
   result take_in(wire::packet& in, instant now);
   bool take_back(const wire::credit& back, instant now);
   bool deliver(wire::packet& in, instant now);
   void note_sign_of_life(instant now);
-  void transmit(wire::packet&& out, const caf::actor& self) const;
+  void transmit(wire::packet&& out, const caf::actor& self, instant now) const;
 
   const std::uint32_t peer_;
   const std::array<caf::actor, link_channels> subscribers_;

@@ -5,7 +5,9 @@
 #include <caf/io/all.hpp>
 #include <utility>
 
-#include "links/tcp/tcp_stream.hpp"
+#include "bulwark/actors/actor_as.hpp"
+#include "bulwark/actors/simulated_process.hpp"
+#include "links/pacing/paced_scribe.hpp"
 #include "runtime/basp.hpp"
 #include "runtime/elements.hpp"
 
@@ -42,8 +44,16 @@ class packet_interceptor final : public frame_interceptor {
   const packet_frames frames_;
 };
 
+/// A simulation runs the broker and the network's other work in any order.
+bool is_broker_busy(caf::actor_system& system) {
+  const auto broker = basp_of(system);
+  auto& mailbox = actor_as<caf::scheduled_actor>(broker)->mailbox();
+  return !mailbox.closed() && !mailbox.blocked();
+}
+
 /// In the network's thread.
 void tell_lane(const caf::actor& link, const caf::actor& remote, std::uint64_t session) {
+  if (is_simulated() && is_broker_busy(link->home_system())) return find_lane(link, remote, session);
   lane_found found{session, nullptr};
   if (const auto connection = connection_to(remote.node(), basp_of(link->home_system())))
     if (const auto ways = ways_of(*connection)) {

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "link_messages.hpp"
-#include "links/tcp/shared_output.hpp"
+#include "links/pacing/frame_pacer.hpp"
 #include "packet_frames.hpp"
 
 namespace bulwark {
@@ -18,19 +18,23 @@ namespace bulwark {
 /// Thread-safe.
 class packet_lane {
  public:
-  packet_lane(std::shared_ptr<shared_output> output, const caf::actor& from, const caf::actor& to)
+  packet_lane(std::shared_ptr<frame_pacer> output, const caf::actor& from, const caf::actor& to)
       : output_{std::move(output)}, frames_{from->home_system(), from.id(), to.id()} {}
 
   /// False: the connection is over, and nothing was sent.
-  bool send(const wire::packet& packet) const { return output_->write(frames_.frame_of(packet)); }
+  bool send(const wire::packet& packet, bool is_urgent, instant now) const {
+    return output_->write(is_urgent ? traffic_class::urgent : traffic_class::packets,
+                          frames_.frame_of(packet), now);
+  }
+
+  [[nodiscard]] const std::shared_ptr<frame_pacer>& pacer() const { return output_; }
 
  private:
-  const std::shared_ptr<shared_output> output_;
+  const std::shared_ptr<frame_pacer> output_;
   const packet_frames frames_;
 };
 
-/// To the link that looked for one. None: there is no connection, or it belongs to one thread alone, as with
-/// TLS.
+/// To the link that looked for one. None: there is no connection, or it is one of CAF's own.
 struct lane_found {
   std::uint64_t session = 0;
   std::shared_ptr<const packet_lane> lane;

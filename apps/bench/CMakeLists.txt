@@ -55,6 +55,7 @@ bulwark_use_jemalloc(bulwark-bank)
 find_package(Boost 1.81 REQUIRED)
 bulwark_program(bulwark-plain-http DEPENDS Boost::headers SOURCES parts/plain_http.cpp)
 bulwark_use_jemalloc(bulwark-plain-http)
+bulwark_program(bulwark-open-loop DEPENDS Boost::headers CLI11::CLI11 nlohmann_json::nlohmann_json SOURCES parts/open_loop.cpp)
 
 if(BULWARK_BUILD_TESTS)
   bulwark_program(bulwark-test-cluster-bench DEPENDS bulwark::test_cluster SOURCES src/test_cluster_main.cpp PCH <caf/all.hpp>)

@@ -200,6 +200,8 @@ bulwark_library(platform COLD
     node/application_metrics.cpp
     node/architecture.cpp
     node/branch_options.cpp
+    node/crash_history.cpp
+    node/memory_limits.cpp
     node/control.cpp
     node/control_socket.cpp
     node/end_cause.cpp

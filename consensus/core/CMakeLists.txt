@@ -28,6 +28,7 @@ bulwark_library(consensus_core
     src/catch_up.cpp
     src/codec.cpp
     src/configuration.cpp
+    src/delivery_probes.cpp
     src/disk_history.cpp
     src/disks.cpp
     src/election.cpp
@@ -39,6 +40,7 @@ bulwark_library(consensus_core
     src/named_snapshot.cpp
     src/options.cpp
     src/packet.cpp
+    src/peer_stream.cpp
     src/phase_one.cpp
     src/quiet.cpp
     src/reads.cpp
@@ -46,6 +48,7 @@ bulwark_library(consensus_core
     src/replica.cpp
     src/replica_messages.cpp
     src/replica_requests.cpp
+    src/request_flow.cpp
     src/requests.cpp
     src/roster.cpp
     src/saved_header.cpp

@@ -57,6 +57,7 @@ bulwark_library(durable
     keyed/key_duties.cpp
     keyed/key_host.cpp
     keyed/key_outbox.cpp
+    keyed/key_relays.cpp
     keyed/key_routing.cpp
     keyed/key_status.cpp
     keyed/key_transactions.cpp

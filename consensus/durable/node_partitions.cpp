@@ -184,6 +184,13 @@ caf::actor node_partitions::replica_of(std::uint32_t partition) const {
   return context_->directory->find_local(partition, {});
 }
 
+std::string node_partitions::critical_zone(const std::vector<std::uint32_t>& voters) const {
+  std::vector<node_id> nodes;
+  nodes.reserve(voters.size());
+  for (const auto voter : voters) nodes.push_back(node_id{voter});
+  return placement::critical_zone(nodes, partitions::current_view(*context_));
+}
+
 std::vector<std::uint32_t> node_partitions::needed_nodes() const {
   std::set<std::uint32_t> nodes;
   // A node that is down adds nothing to a partition that works without it.

@@ -11,6 +11,7 @@
 #include "bulwark/consensus/core/codec.hpp"
 #include "bulwark/supervision/core/failure_detector.hpp"
 #include "replica/actor_base.hpp"
+#include "replica/packet_builder.hpp"
 
 namespace bulwark::consensus {
 namespace {
@@ -94,9 +95,9 @@ class group_exchange final : public actor_base {
 
  private:
   struct peer_state {
-    std::string gathered;  ///< in this turn
-    bool down = false;     ///< its link said so
-    bool sent = false;     ///< something, since the last pulse
+    packet_builder gathered;  ///< in this turn
+    bool down = false;        ///< its link said so
+    bool sent = false;        ///< something, since the last pulse
   };
   /// What a replica was handed, and is not known to have taken.
   struct handed_over {
@@ -121,10 +122,9 @@ class group_exchange final : public actor_base {
     if (peer == peers_.end()) return;
     ++report_.frames_sent;
     auto& gathered = peer->second.gathered;
-    if (gathered.empty())
-      gathered = std::move(out.bytes);
-    else
-      gathered += out.bytes;
+    gathered.add({.bytes = std::move(out.bytes),
+                  .is_urgent = out.is_urgent,
+                  .urgent_copy = std::move(out.urgent_copy)});
     if (gathered.size() >= options_.packet_bytes) return send_gathered(out.peer, peer->second);
     if (!std::exchange(turn_open_, true)) send(this, exchange_now{});
   }
@@ -138,8 +138,7 @@ class group_exchange final : public actor_base {
   void send_gathered(node_id peer, peer_state& state) {
     state.sent = true;
     ++report_.packets_sent;
-    send(options_.links.at(peer),
-         peer_packet{number(peer), options_.channel, std::exchange(state.gathered, {})});
+    send(options_.links.at(peer), state.gathered.take(peer, options_.channel));
   }
 
   // -- in

@@ -15,6 +15,7 @@
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/messages.hpp"
+#include "bulwark/consensus/node_health.hpp"
 #include "bulwark/supervision/core/suspicion.hpp"
 #include "bulwark/supervision/core/suspicion_codec.hpp"
 #include "vantage_actor.hpp"
@@ -109,6 +110,7 @@ class membership_actor final : public system_actor {
     options_.board->begin_life(known.life.incarnation + 1);
     spdlog::warn("membership: the group has declared incarnation {} dead; this node rejoins as {}",
                  to_string(known.life), to_string(life()));
+    node_health::of(options_.self).on_outage(now());
     begin_life();
     say_what_is_due();
   }

@@ -18,6 +18,7 @@
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/group_member.hpp"
 #include "bulwark/consensus/group_speaker.hpp"
+#include "bulwark/consensus/node_health.hpp"
 #include "bulwark/consensus/own_status.hpp"
 #include "bulwark/consensus/own_watch.hpp"
 #include "bulwark/consensus/voter_keeper_actor.hpp"
@@ -184,6 +185,7 @@ struct node_branches::impl {
   child consensus_part() const {
     replica_actor_options settings;
     settings.core = options.core;
+    settings.health = &node_health::of(options.self.node);
     settings.prompt = options.prompt && options.states.empty();
     if (options.prompt) {
       settings.spare_pause = std::chrono::milliseconds{2};

@@ -15,6 +15,12 @@ void census::expire(instant now) {
                 [now](const auto& known) { return now - known.second.received_at > summary_lifetime; });
 }
 
+std::set<std::uint32_t> census::nodes() const {
+  std::set<std::uint32_t> known;
+  for (const auto& [node, heard] : summaries_) known.insert(node);
+  return known;
+}
+
 const node_summary* census::find(std::uint32_t node) const {
   const auto found = summaries_.find(node);
   return found == summaries_.end() ? nullptr : &found->second.summary;

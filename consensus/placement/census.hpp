@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "bulwark/consensus/core/replica_options.hpp"
@@ -14,6 +15,10 @@ struct replica_summary {
   bool votes = false;
   std::uint64_t applied = 0;
   std::uint64_t applied_earlier = 0;  ///< A follower has caught up if it has reached this slot of its leader.
+  std::uint64_t snapshot_bytes = 0;   ///< This much of a snapshot has arrived.
+  // Only the leader reports these two.
+  std::uint64_t data_bytes = 0;
+  std::uint64_t requests_per_second = 0;
 };
 
 /// Each node sends this to all others, periodically and when a leader changes.
@@ -35,6 +40,7 @@ class census {
   void expire(instant now);
   void forget(std::uint32_t node) { summaries_.erase(node); }
 
+  [[nodiscard]] std::set<std::uint32_t> nodes() const;
   /// Both return null unless there is a recent summary.
   [[nodiscard]] const node_summary* find(std::uint32_t node) const;
   [[nodiscard]] const replica_summary* find(std::uint32_t node, std::uint32_t partition) const;

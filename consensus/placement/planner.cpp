@@ -28,12 +28,12 @@ class planner {
     }
   }
 
-  [[nodiscard]] std::optional<map_command> next() const {
+  [[nodiscard]] std::optional<map_command> next(const std::set<std::uint32_t>& overdue) const {
     if (auto command = replace_leader()) return command;
     for (std::uint32_t index = 0; index < map_.partitions.size(); ++index) {
       const auto& entry = map_.partitions[index];
       if (!entry.active_move()) continue;
-      if (can_complete(index, *entry.active_move())) return std::nullopt;
+      if (can_complete(index, *entry.active_move()) && !overdue.contains(index)) return std::nullopt;
       return cancel_move{map_.version, index};
     }
     if (const auto move = next_move())
@@ -138,17 +138,18 @@ class planner {
 
   /// Returns the best node to take the place of `source`, or none. A hash breaks ties, so that the partitions
   /// of one node have many different peers.
-  [[nodiscard]] node_id best_target(std::uint32_t index, const partition& entry, node_id source) const {
+  [[nodiscard]] node_id best_target(std::uint32_t index, const partition& entry, node_id source,
+                                    bool may_be_avoided = false) const {
     std::vector<std::tuple<std::ptrdiff_t, std::size_t, std::uint64_t, node_id>> candidates;
     for (const auto& [node, partitions] : stored_)
-      if (!entry.find(node))
+      if (!entry.find(node) && (may_be_avoided || !nodes_.at(node).is_avoided))
         candidates.emplace_back(replicas_in(nodes_.at(node).zone, entry, source), partitions.size(),
                                 random_stream::at(std::uint64_t{index} << 32 | number(node)), node);
     return candidates.empty() ? node_id::none : std::get<node_id>(std::ranges::min(candidates));
   }
 
   /// Moves a replica off a node in this condition, from the partition that has most such replicas.
-  [[nodiscard]] std::optional<handover> evacuate(node_condition condition) const {
+  [[nodiscard]] std::optional<handover> evacuate(node_condition condition, bool may_use_avoided) const {
     const auto is_affected = [&](const assignment& replica) {
       return condition_of(replica.node) == condition;
     };
@@ -159,7 +160,7 @@ class planner {
       const auto affected = std::ranges::count_if(entry.replicas, is_affected);
       if (entry.move || affected <= most_affected) continue;
       const auto source = std::ranges::find_if(entry.replicas, is_affected)->node;
-      const auto target = best_target(index, entry, source);
+      const auto target = best_target(index, entry, source, may_use_avoided);
       if (target == node_id::none) continue;
       chosen = handover{index, source, target};
       most_affected = affected;
@@ -191,12 +192,14 @@ class planner {
   }
 
   [[nodiscard]] std::optional<handover> next_move() const {
-    if (const auto move = evacuate(node_condition::failed)) return move;
-    if (const auto move = evacuate(node_condition::retiring)) return move;
+    for (const bool may_use_avoided : {false, true})
+      for (const auto condition : {node_condition::failed, node_condition::retiring})
+        if (const auto move = evacuate(condition, may_use_avoided)) return move;
     if (const auto move = spread_over_zones()) return move;
     return next_handover(stored_, [this](const handover& candidate) {
       const auto& entry = map_.partitions[candidate.partition];
       return !entry.find(candidate.target) && is_healthy(entry) && is_available(candidate.partition) &&
+             !nodes_.at(candidate.target).is_avoided &&
              zone_gain(entry, candidate.source, nodes_.at(candidate.target).zone) >= 0;
     });
   }
@@ -223,8 +226,22 @@ std::optional<create_partitions> plan_partitions(const cluster_view& nodes, std:
 }
 
 std::optional<map_command> plan_next(const partition_map& map, const cluster_view& nodes,
-                                     const std::set<std::uint32_t>& leaderless) {
-  return planner{map, nodes, leaderless}.next();
+                                     const std::set<std::uint32_t>& leaderless,
+                                     const std::set<std::uint32_t>& overdue) {
+  return planner{map, nodes, leaderless}.next(overdue);
+}
+
+std::string critical_zone(const std::vector<node_id>& voters, const cluster_view& nodes) {
+  std::set<std::string> zones;
+  for (const auto& [id, node] : nodes)
+    if (!node.zone.empty()) zones.insert(node.zone);
+  if (zones.size() < 2) return {};
+  for (const auto& zone : zones) {
+    const auto in_zone = std::ranges::count_if(
+        voters, [&](node_id voter) { return nodes.contains(voter) && nodes.at(voter).zone == zone; });
+    if (in_zone > 1 && 2 * in_zone >= std::ssize(voters)) return zone;
+  }
+  return {};
 }
 
 }  // namespace bulwark::consensus::placement

@@ -22,6 +22,8 @@ enum class node_condition : std::uint8_t {
 struct node_info {
   node_condition condition = node_condition::up;
   std::string zone{};
+  /// The node has recently failed to take a replica. It gets one only if a repair has no other target.
+  bool is_avoided = false;
 };
 
 /// A node that is not listed counts as failed.
@@ -38,8 +40,14 @@ using cluster_view = std::map<node_id, node_info>;
 /// nodes, empties retiring nodes, spreads replicas over zones, and evens out the numbers of replicas and of
 /// leaders. At most one move is active at a time. A partition without a majority is left alone and delays no
 /// other.
-/// The same applies to one that is `leaderless` although its nodes are up.
+/// The same applies to one that is `leaderless` although its nodes are up. The moves of the partitions in
+/// `overdue` are cancelled.
 [[nodiscard]] std::optional<map_command> plan_next(const partition_map& map, const cluster_view& nodes,
-                                                   const std::set<std::uint32_t>& leaderless = {});
+                                                   const std::set<std::uint32_t>& leaderless = {},
+                                                   const std::set<std::uint32_t>& overdue = {});
+
+/// Returns the zone whose loss would leave these nodes without a majority. Returns an empty string if there
+/// is none, or if the cluster is not spread over zones.
+[[nodiscard]] std::string critical_zone(const std::vector<node_id>& voters, const cluster_view& nodes);
 
 }  // namespace bulwark::consensus::placement

@@ -11,14 +11,14 @@
 #include <vector>
 
 #include "bulwark/actors/core/time.hpp"
-#include "bulwark/consensus/core/codec.hpp"
+#include "bulwark/actors/link.hpp"
 #include "bulwark/consensus/core/ids.hpp"
 #include "bulwark/consensus/core/messages.hpp"
+#include "packet_builder.hpp"
 
 namespace bulwark::consensus {
 
-/// Batches the messages of one turn into one packet per peer. `Sink` is called as sink(node_id, std::string
-/// packet).
+/// Batches the messages of one turn into one packet per peer. `Sink` is called as sink(peer_packet).
 ///
 /// A peer is "spare" if its latest vote arrived after the others had already formed a quorum. It receives
 /// vote requests only once in 4 * `spare_pause`, so that it wakes up and syncs once for many of them. It
@@ -34,12 +34,12 @@ class packet_outbox {
   template <class Sink>
   void add(const envelope& outgoing, Sink&& sink) {
     auto& buffer = peers_[outgoing.to];
-    encode(group_, outgoing, buffer.packet);
+    buffer.packet.add(group_, outgoing);
     if (auto vote = expected_vote(outgoing.what))
       buffer.vote_requests.push_back({*std::move(vote), instant::max()});
     else if (!std::holds_alternative<chosen_up_to>(outgoing.what))
       buffer.due = {};
-    if (buffer.packet.size() >= packet_bytes_) sink(outgoing.to, buffer.take_packet());
+    if (buffer.packet.size() >= packet_bytes_) sink(buffer.take_packet(outgoing.to));
   }
 
   /// Records whether the sender is spare and has clients. `is_awaited` is the result of replica::awaits().
@@ -62,7 +62,7 @@ class packet_outbox {
         next = std::min(next, due);
       } else {
         buffer.due = now + 4 * spare_pause_;
-        sink(peer, buffer.take_packet());
+        sink(buffer.take_packet(peer));
       }
     }
     return next;
@@ -75,7 +75,7 @@ class packet_outbox {
   };
 
   struct peer_buffer {
-    std::string packet;
+    packet_builder packet;
     /// These are the requests in the packet that are not known to be decided.
     std::vector<vote_request> vote_requests;
     bool is_spare = false;
@@ -83,9 +83,9 @@ class packet_outbox {
     /// Packets are not delayed before this time, because the peer's clients wait for it to apply the log.
     instant has_clients_until{};
 
-    std::string take_packet() {
+    peer_packet take_packet(node_id peer) {
       vote_requests.clear();
-      return std::exchange(packet, {});
+      return packet.take(peer, consensus_channel);
     }
   };
 

@@ -2,11 +2,9 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <utility>
 #include <vector>
 
-#include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "bulwark/consensus/log_store.hpp"
 
@@ -31,26 +29,23 @@ class persist_queue {
   [[nodiscard]] bool can_start() const { return !started_ && !gathered_.empty(); }
 
   /// The records of the next append, which is under way from now on. @pre can_start()
-  std::vector<group_record> start(instant now) {
-    started_ = now;
+  std::vector<group_record> start() {
+    started_ = true;
     in_flight_ = std::exchange(gathered_, {});
     return std::exchange(gathered_records_, {});
   }
 
   /// The append is durable: what waited for it, in order.
   std::vector<pending> finish() {
-    started_.reset();
+    started_ = false;
     return std::exchange(in_flight_, {});
   }
-
-  /// When the append that is under way began; none if there is none.
-  [[nodiscard]] std::optional<instant> started() const { return started_; }
 
  private:
   std::vector<pending> gathered_;
   std::vector<group_record> gathered_records_;
   std::vector<pending> in_flight_;
-  std::optional<instant> started_;
+  bool started_ = false;
 };
 
 }  // namespace bulwark::consensus

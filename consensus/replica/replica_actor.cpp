@@ -9,6 +9,7 @@
 
 #include "actor_base.hpp"
 #include "apply_queue.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/group_exchange.hpp"
@@ -16,6 +17,7 @@
 #include "bulwark/consensus/messages.hpp"
 #include "change_log.hpp"
 #include "disk_notes.hpp"
+#include "log/bytes_to_write.hpp"
 #include "log/random_not_zero.hpp"
 #include "machine_work.hpp"
 #include "open_requests.hpp"
@@ -23,6 +25,7 @@
 #include "packet_outbox.hpp"
 #include "persist_queue.hpp"
 #include "report.hpp"
+#include "storage_watch.hpp"
 #include "submit_rules.hpp"
 #include "vote_warning.hpp"
 
@@ -176,7 +179,9 @@ class replica_actor final : public actor_base {
     };
     const bool has_room = queue_.try_reserve(packet.bytes.size());
     inbox_.unpack(packet, came, [&](envelope& message) {
-      if (std::holds_alternative<beat>(message.what) || std::holds_alternative<beat_ack>(message.what))
+      const bool is_beat =
+          std::holds_alternative<beat>(message.what) || std::holds_alternative<beat_ack>(message.what);
+      if (is_beat && is_urgent(message.what))
         take_message(message);
       else if (has_room)
         queue_.enqueue(message, take_message);
@@ -225,7 +230,10 @@ class replica_actor final : public actor_base {
     machine_.perform(what);
   }
 
-  void perform(answer& what) { open_.finish(what, what.as_of ? now() : instant{}); }
+  void perform(answer& what) {
+    if (what.result == outcome::overloaded) ++process_shedding().refused_requests;
+    open_.finish(what, what.as_of ? now() : instant{});
+  }
 
   void perform(fetch& what) {
     request(options_.log, caf::infinite, log_read{options_.core.group, what.first, what.last, what.bytes_max})
@@ -272,18 +280,20 @@ class replica_actor final : public actor_base {
 
   void post(envelope message) {
     if (message.to == options_.core.self) return step(received{std::move(message)});
-    outbox_.add(message, [this](node_id peer, std::string packet) { send_packet(peer, std::move(packet)); });
+    outbox_.add(message, [this](peer_packet packet) { send_packet(std::move(packet)); });
   }
 
-  void send_packet(node_id peer, std::string packet) {
+  void send_packet(peer_packet packet) {
+    const node_id peer{packet.peer};
     if (options_.exchange)
-      return caf::event_based_actor::send(options_.exchange, group_packet{peer, std::move(packet)});
+      return caf::event_based_actor::send(
+          options_.exchange,
+          group_packet{peer, std::move(packet.bytes), packet.is_urgent, std::move(packet.urgent_copy)});
     auto link = options_.links.find(peer);
     if (link == options_.links.end() && options_.book)
       if (auto later = options_.book->link_to(number(peer)))
         link = options_.links.emplace(peer, std::move(later)).first;
-    if (link != options_.links.end())
-      caf::event_based_actor::send(link->second, peer_packet{number(peer), 0, std::move(packet)});
+    if (link != options_.links.end()) caf::event_based_actor::send(link->second, std::move(packet));
   }
 
   // -- the end of a turn
@@ -294,7 +304,7 @@ class replica_actor final : public actor_base {
     turn_open_ = false;
     const auto held_until = outbox_.flush(
         now(), [this](const message& vote) { return core_->awaits(vote); },
-        [this](node_id peer, std::string packet) { send_packet(peer, std::move(packet)); });
+        [this](peer_packet packet) { send_packet(std::move(packet)); });
     start_append();
     if (!turn_open_) machine_.apply_deferred();
     set_timer(std::min(held_until, core_->next_wakeup()));
@@ -302,15 +312,17 @@ class replica_actor final : public actor_base {
 
   void start_append() {
     if (!persists_.can_start()) return;
-    auto records = persists_.start(now());
+    auto records = persists_.start();
     const auto self = options_.core.incarnation;
     if (records.empty() || (quick_log_ && quick_log_->append_quickly(records, self))) return appended();
+    storage_.on_append_started(bytes_to_write(records), now());
     request(options_.log, caf::infinite, log_append{std::move(records), self})
         .then([this](log_appended) { appended(); }, [this](caf::error& why) { log_lost(std::move(why)); });
   }
 
   void appended() {
     auto durable = persists_.finish();
+    storage_.on_append_finished(now());
     if (options_.disk) options_.disk->note_log_write();
     set_writable(true);
     for (auto& one : durable) {
@@ -339,8 +351,7 @@ class replica_actor final : public actor_base {
   /// Keeps at most one timer that matters. One that comes too early does no harm, so an earlier one is never
   /// replaced by a later.
   void set_timer(instant due) {
-    const auto append = persists_.started();
-    if (append && writable_) due = std::min(due, *append + options_.stall_after);
+    due = std::min(due, storage_.next_deadline());
     if (due == instant::max() || (timer_due_ && *timer_due_ <= due)) return;
     timer_due_ = due;
     scheduled_send(this, std::max(due, now()), timer_fired{++timer_generation_});
@@ -348,9 +359,8 @@ class replica_actor final : public actor_base {
 
   void wake_up(std::uint64_t generation) {
     if (generation != timer_generation_) return;
-    timer_due_.reset();
-    const auto append = persists_.started();
-    if (append && now() - *append >= options_.stall_after) set_writable(false);
+    storage_.on_timer(*std::exchange(timer_due_, std::nullopt), *core_, writable_, now());
+    if (storage_.is_stalled()) set_writable(false);
     step(tick{});
     if (options_.disk && !options_.derive_disk) vote_warning_.update(core_->status(), now());
     if (options_.observe) options_.observe(*core_);
@@ -374,6 +384,7 @@ class replica_actor final : public actor_base {
   persist_queue persists_;
   std::shared_ptr<shared_log_store> quick_log_;  ///< none: each append is a message to the log
   bool writable_ = true;
+  storage_watch storage_{options_.stall_after, options_.health, options_.name.empty()};
 
   vote_warning vote_warning_{options_.core.self, options_.core.group};
 

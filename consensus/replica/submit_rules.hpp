@@ -31,7 +31,8 @@ inline caf::error validate_submit(const submit& request) {
 inline client_request to_request(std::uint64_t number, submit request) {
   const std::chrono::milliseconds staleness_max{
       std::min<std::uint64_t>(request.at_most_ms, age_limit_max.count())};
-  return {number, request_kind{request.kind}, std::move(request.payload), staleness_max};
+  return {number,        request_kind{request.kind}, std::move(request.payload),
+          staleness_max, request.is_new_work,        request.deadline};
 }
 
 }  // namespace bulwark::consensus

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/request_context.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "log/random_not_zero.hpp"
@@ -108,6 +109,8 @@ bool replicated_front::takes(caf::mailbox_element& element) {
   } else if (content.match_elements<negotiation_timer>()) {
     if (negotiator_) negotiator_->handle(content.get_as<negotiation_timer>(0));
   } else {
+    const auto context = element.mid.is_request() ? errand_of(element.sender, element.mid) : nullptr;
+    caller_deadline_ = context ? context->deadline : instant::max();
     return false;
   }
   return true;
@@ -183,6 +186,7 @@ std::optional<std::string> replicated_front::payload_of(const pending_request& p
 void replicated_front::submit_request(pending_request pending) {
   const auto number = ++request_count_;
   pending.deadline = clock().now() + deferral_timeout;
+  pending.caller_deadline = std::exchange(caller_deadline_, instant::max());
   pending_.emplace(number, std::move(pending));
   dispatch(number);
 }
@@ -201,7 +205,8 @@ void replicated_front::dispatch(std::uint64_t number) {
 
 void replicated_front::send_to_replica(std::uint64_t number, std::string payload) {
   const auto& pending = pending_.at(number);
-  submit request_to_replica{pending.access, std::move(payload), pending.age_ms};
+  submit request_to_replica{pending.access, std::move(payload), pending.age_ms, pending.content.is_new_work,
+                            pending.caller_deadline};
   if (!state_.empty()) request_to_replica.payload = addressed_to(state_, request_to_replica.payload);
   request(replica_, caf::infinite, std::move(request_to_replica))
       .then(

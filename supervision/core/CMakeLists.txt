@@ -26,6 +26,7 @@ bulwark_library(supervision_core
     include/bulwark/supervision/core/placement_word.hpp
     include/bulwark/supervision/core/plan_events.hpp
     include/bulwark/supervision/core/pool_plan.hpp
+    include/bulwark/supervision/core/probation.hpp
     include/bulwark/supervision/core/recovery_points.hpp
     include/bulwark/supervision/core/register_keeper.hpp
     include/bulwark/supervision/core/registry.hpp
@@ -54,6 +55,7 @@ bulwark_library(supervision_core
     detection/mailbox_age.cpp
     detection/node_condition.cpp
     detection/observer_ring.cpp
+    detection/probation.cpp
     detection/suspicion.cpp
     detection/suspicion_codec.cpp
     detection/watch_list.cpp

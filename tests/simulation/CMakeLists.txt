@@ -4,6 +4,7 @@ add_subdirectory(membership)
 add_library(bulwark_simulated_group STATIC
   agreement_checker.cpp
   ballot_checker.cpp
+  bottleneck.cpp
   chaos.cpp
   cluster_clients.cpp
   cluster_counts.cpp
@@ -24,7 +25,7 @@ target_link_libraries(bulwark_simulated_group PUBLIC bulwark::consensus_core)
 bulwark_program(consensus_soak DEPENDS bulwark_simulated_group SOURCES shrink.cpp soak.cpp)
 bulwark_test(consensus_simulation_test TIMEOUT 300
   DEPENDS bulwark_simulated_group
-  SOURCES copied_disks_test.cpp linearizability_test.cpp planned_changes_test.cpp simulation_test.cpp)
+  SOURCES copied_disks_test.cpp linearizability_test.cpp overload_test.cpp planned_changes_test.cpp simulation_test.cpp)
 add_subdirectory(long)
 add_subdirectory(placement)
 if(BULWARK_BUILD_APPS AND NOT BULWARK_CORES_ONLY)

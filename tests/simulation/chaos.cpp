@@ -30,6 +30,7 @@ class chaos {
       plan_requests(when, dice);
     plan_stale_reads(end);
     plan_lost_disks(end);
+    plan_slowdowns(end);
     if (parameters_.rebuilds) plan_rebuilds(end);
     if (!calm_) cluster_.sessions().start();
     cluster_.run(end);
@@ -212,6 +213,32 @@ class chaos {
         if (one.id == cluster_.id_of(*leader) || dice.below(3) > 0) change.voters.push_back(one.id);
     }
     cluster_.change_group(*leader, change);
+  }
+
+  // -- parts that are slow
+
+  /// This happens in every third world. It has its own dice, so that the other worlds stay the same.
+  void plan_slowdowns(duration end) {
+    random_stream dice{random_stream::at(parameters_.seed ^ 0x736c6f77)};
+    if (dice.below(3) > 0) return;
+    for (auto left = 1 + dice.below(4); left > 0; --left) {
+      const auto when = some(dice, end);
+      const auto number = faults_++;
+      random_stream own{dice()};
+      if (is_wanted(number)) cluster_.at(when, [this, own]() mutable { slow_down(own); });
+    }
+  }
+
+  void slow_down(random_stream& dice) {
+    const auto node = any(dice);
+    const auto peer = any(dice);
+    const auto length = some(dice, 2s);
+    switch (dice.below(4)) {
+      case 0: return cluster_.slow_link(node, peer, std::uint64_t{2000} << dice.below(6), length);
+      case 1: return cluster_.slow_disk(node, some(dice, 1s), length);
+      case 2: return cluster_.slow_node(node, some(dice, 20ms), length);
+      default: return cluster_.flap_node(node, length / 6, 3);
+    }
   }
 
   // -- disks that are emptied behind the back of everybody

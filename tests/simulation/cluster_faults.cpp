@@ -195,6 +195,7 @@ bool simulated_cluster::rebuild(std::size_t which) {
     bound = {std::max(bound.no_vote_up_to, word.no_vote_up_to),
              std::max(bound.no_round_up_to, word.no_round_up_to)};
     members_[which]->lose_log(next_disk(disk_standing::forgot));
+    spoke_.insert(which);
     ballots_.on_lost(id_of(which));
     ++rebuilds_;
     return true;
@@ -329,6 +330,39 @@ void simulated_cluster::lose_unnoticed(std::size_t which, duration how_long) {
 
 // -- the end of all faults -------------------------------------------------------------------------------
 
+void simulated_cluster::slow_link(std::size_t node, std::size_t peer, std::uint64_t bytes_per_second,
+                                  duration length) {
+  if (node == peer) return;
+  say("the link between " + to_string(id_of(node)) + " and " + to_string(id_of(peer)) + " is slow");
+  statistics_.count(happening::slow_link);
+  for (auto* link : {&capacities_.link(node, peer), &capacities_.link(peer, node)}) {
+    link->set_speed({bytes_per_second});
+    at(length, [this, link] { link->set_speed(capacities_.normal().link); });
+  }
+}
+
+void simulated_cluster::slow_disk(std::size_t node, duration sync_time, duration length) {
+  say("the disk of " + to_string(id_of(node)) + " is slow");
+  statistics_.count(happening::slow_disk);
+  capacities_.disk(node).set_speed({capacities_.normal().disk.bytes_per_second, sync_time});
+  at(length, [this, node] { capacities_.disk(node).set_speed(capacities_.normal().disk); });
+}
+
+void simulated_cluster::slow_node(std::size_t node, duration message_time, duration length) {
+  say(to_string(id_of(node)) + " is slow");
+  statistics_.count(happening::slow_node);
+  capacities_.processor(node).set_speed({.time_per_item = message_time});
+  at(length, [this, node] { capacities_.processor(node).set_speed(capacities_.normal().processor); });
+}
+
+void simulated_cluster::flap_node(std::size_t node, duration period, std::size_t times) {
+  statistics_.count(happening::flapping_node);
+  for (std::size_t round = 0; round < times; ++round)
+    at(2 * period * static_cast<duration::rep>(round), [this, node, period] {
+      if (!healed_) pause(node, period);
+    });
+}
+
 void simulated_cluster::calm_network() {
   options_.loss = 0;
   options_.doubling = 0;
@@ -340,6 +374,7 @@ void simulated_cluster::heal() {
   say("heal");
   healed_ = true;
   calm_network();
+  capacities_.restore_normal_speeds();
   cuts_.clear();
   for (std::size_t i = 0; i < size(); ++i) {
     if (!around_[i].frozen) around_[i].paused_until = now_;

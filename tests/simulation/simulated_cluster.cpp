@@ -63,12 +63,21 @@ world_options world_options::draw(random_stream& random) {
 
 simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace, machine_wrapper wrapper,
                                      std::optional<growth_ties> growth)
+    : simulated_cluster{seed, trace, std::move(wrapper), std::move(growth), std::nullopt} {}
+
+simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace, const world_options& world)
+    : simulated_cluster{seed, trace, {}, {}, world} {}
+
+simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace, machine_wrapper wrapper,
+                                     std::optional<growth_ties> growth,
+                                     const std::optional<world_options>& given)
     : trace_{trace},
       wrapper_{std::move(wrapper)},
       growth_{std::move(growth)},
       random_{seed},
-      options_{growth_ ? for_growth(world_options::draw(random_), growth_->nodes_max, random_)
-                       : world_options::draw(random_)},
+      options_{given     ? *given
+               : growth_ ? for_growth(world_options::draw(random_), growth_->nodes_max, random_)
+                         : world_options::draw(random_)},
       agreement_{options_.replica.members, options_.replica.accept_quorum, violations_},
       ballots_{violations_},
       history_{agreement_, violations_},
@@ -89,8 +98,8 @@ simulated_cluster::simulated_cluster(std::uint64_t seed, bool trace, machine_wra
   }
   // Drawn apart, so that the other worlds stay what they are.
   random_stream apart{random_stream::at(seed ^ 0x71)};
-  options_.replica.quiet_after = pick<duration>(apart, {0ms, 0ms, 30ms, 200ms});
-  const bool is_upgraded = apart.below(4) == 0;
+  if (!given) options_.replica.quiet_after = pick<duration>(apart, {0ms, 0ms, 30ms, 200ms});
+  const bool is_upgraded = !given && apart.below(4) == 0;
   options_.replica.gather_max = pick<duration>(apart, {0ms, 3ms, 20ms});
   for (std::size_t i = 0; i < size(); ++i) {
     if (is_upgraded)
@@ -205,6 +214,14 @@ instant simulated_cluster::when_clock_says(const member& one, instant there) con
 // -- disks -------------------------------------------------------------------------------------------
 
 void simulated_cluster::on_write(member& by, const persist& what) {
+  for (const auto& written : what.records) {
+    const auto* entry = std::get_if<accepted_entry>(&written);
+    if (!entry) continue;
+    for (const auto& logged : entry->what.commands) {
+      around_[index_of(by.id())].unsynced_bytes += logged.payload.size();
+      bytes_logged_ += logged.payload.size();
+    }
+  }
   if (!trace_) return;
   for (const auto& one : what.records) say(to_string(by.id()) + " writes " + describe(one));
 }
@@ -216,11 +233,15 @@ void simulated_cluster::start_sync(std::size_t which) {
   if (around.syncing || count == 0 || around.stalled_until > now_) return;
   if (around.full_until > now_) return refuse_write(which);
   around.syncing = true;
-  in_life(which, draw(options_.sync_max), [this, which, count](member& m) {
-    around_[which].syncing = false;
-    if (around_[which].breaking) return lose_disk(which);
-    m.sync(count, clock_of(m));
-  });
+  const auto on_written = [this, which, count, life = members_[which]->life()] {
+    if (members_[which]->life() != life) return;
+    in_life(which, draw(options_.sync_max), [this, which, count](member& m) {
+      around_[which].syncing = false;
+      if (around_[which].breaking) return lose_disk(which);
+      m.sync(count, clock_of(m));
+    });
+  };
+  capacities_.disk(which).add(std::exchange(around.unsynced_bytes, 0), false, on_written);
 }
 
 /// As a log store actor does: tells its replica once, and tries again until there is room.
@@ -273,26 +294,39 @@ void simulated_cluster::on_send(member& by, envelope what) {
   count_message(what);
   check_version(what);
   if (what.from == what.to) return violations_.add("a message to itself was sent over the network");
-  const bool cut_off = cuts_.count({index_of(what.from), index_of(what.to)}) > 0;
-  if (cut_off || random_.next01() < options_.loss) return statistics_.count(happening::message_lost);
-  if (random_.next01() < options_.doubling) {
-    statistics_.count(happening::message_doubled);
-    at(draw(10 * options_.delay_max), [this, what] { deliver(what); });
-  }
-  at(draw(options_.delay_max), [this, what = std::move(what)] { deliver(what); });
-}
-
-void simulated_cluster::deliver(const envelope& what) {
+  if (cuts_.contains({index_of(what.from), index_of(what.to)}))
+    return statistics_.count(happening::message_lost);
   std::string packet;
   encode(group_id{7}, what, packet);
+  const auto bytes = packet.size();
+  bytes_sent_ += bytes;
+  auto& link = capacities_.link(index_of(what.from), index_of(what.to));
+  const bool overtakes = is_urgent(what.what);
+  link.add(bytes, overtakes,
+           [this, what = std::move(what), packet = std::move(packet)] { propagate(what, packet); });
+}
+
+void simulated_cluster::propagate(const envelope& what, const std::string& packet) {
+  if (random_.next01() < options_.loss) return statistics_.count(happening::message_lost);
+  const auto arrive = [this, what, packet] { deliver(what, packet); };
+  if (random_.next01() < options_.doubling) {
+    statistics_.count(happening::message_doubled);
+    at(draw(10 * options_.delay_max), arrive);
+  }
+  at(options_.keeps_order ? options_.delay_max : draw(options_.delay_max), arrive);
+}
+
+void simulated_cluster::deliver(const envelope& what, const std::string& packet) {
   std::vector<std::pair<group_id, envelope>> decoded;
   const auto error = decode_packet(packet, decoded);
   if (!error.empty() || decoded.size() != 1 || decoded.front().second != what)
     return violations_.add("the codec lost something of: " + describe(what) + " " + error);
   const auto to = index_of(what.to);
-  run_or_defer(to, members_[to]->life(), [this, message = std::move(decoded.front().second)](member& m) {
+  const auto receive = [this, message = std::move(decoded.front().second)](member& m) {
     m.step(received{message}, clock_of(m));
-  });
+  };
+  capacities_.processor(to).add(
+      0, false, [this, to, life = members_[to]->life(), receive] { run_or_defer(to, life, receive); });
 }
 
 void simulated_cluster::tell_link(std::size_t which, std::size_t peer, bool up) {

@@ -15,6 +15,7 @@
 #include "agreement_checker.hpp"
 #include "ballot_checker.hpp"
 #include "bulwark/actors/core/random.hpp"
+#include "capacities.hpp"
 #include "history_checker.hpp"
 #include "linearizability_checker.hpp"
 #include "member.hpp"
@@ -36,6 +37,9 @@ struct world_options {
   std::vector<double> clock_rates;  ///< of each member
   double freezes = 0;               ///< how many of the reads freeze their node right before them
   consensus::replica_options replica;
+  world_capacity capacity;
+  /// Messages arrive in the order in which their link transmits them, as with TCP.
+  bool keeps_order = false;
 
   static world_options draw(random_stream& random);
 };
@@ -57,6 +61,8 @@ class simulated_cluster final : public member_observer {
  public:
   simulated_cluster(std::uint64_t seed, bool trace, machine_wrapper wrapper = {},
                     std::optional<growth_ties> growth = {});
+  /// Builds exactly this world, instead of drawing one.
+  simulated_cluster(std::uint64_t seed, bool trace, const world_options& world);
   ~simulated_cluster() override;
 
   // Faults; each is a no-op where it makes no sense.
@@ -94,6 +100,12 @@ class simulated_cluster final : public member_observer {
   void lose_unnoticed(std::size_t which, duration how_long);
   /// Both ways; both ends notice.
   void set_link(std::size_t a, std::size_t b, bool up);
+  /// These slow down both directions of a link, a disk or a processor for a while.
+  void slow_link(std::size_t node, std::size_t peer, std::uint64_t bytes_per_second, duration length);
+  void slow_disk(std::size_t node, duration sync_time, duration length);
+  void slow_node(std::size_t node, duration message_time, duration length);
+  /// The node freezes and runs in turns, each for `period`.
+  void flap_node(std::size_t node, duration period, std::size_t times);
   /// No more loss, and short delays.
   void calm_network();
   /// All nodes up, all ways open, no more loss.
@@ -160,6 +172,9 @@ class simulated_cluster final : public member_observer {
   statistics& seen() { return statistics_; }
   [[nodiscard]] std::uint64_t events() const { return events_; }
   [[nodiscard]] std::uint64_t rebuilds() const { return rebuilds_; }
+  /// These count the bytes of all nodes together.
+  [[nodiscard]] std::uint64_t bytes_sent() const { return bytes_sent_; }
+  [[nodiscard]] std::uint64_t bytes_logged() const { return bytes_logged_; }
 
   /// Printed if it is traced.
   void say(const std::string& text);
@@ -182,6 +197,9 @@ class simulated_cluster final : public member_observer {
   bool on_query(member& by, std::function<void(member&, instant)> go_on) override;
 
  private:
+  simulated_cluster(std::uint64_t seed, bool trace, machine_wrapper wrapper,
+                    std::optional<growth_ties> growth, const std::optional<world_options>& given);
+
   struct scheduled {
     instant at;
     std::uint64_t order;
@@ -198,6 +216,7 @@ class simulated_cluster final : public member_observer {
     bool refusing = false;  ///< it was told that the disk is full
     bool breaking = false;  ///< the next write fails
     bool syncing = false;
+    std::size_t unsynced_bytes = 0;
     instant wake_at = instant::max();
     duration clock_ahead{};
     bool frozen = false;             ///< paused in the middle of a step
@@ -227,7 +246,8 @@ class simulated_cluster final : public member_observer {
   void start_sync(std::size_t which);
   void refuse_write(std::size_t which);
   void lose_disk(std::size_t which);
-  void deliver(const consensus::envelope& what);
+  void propagate(const consensus::envelope& what, const std::string& packet);
+  void deliver(const consensus::envelope& what, const std::string& packet);
   void tell_link(std::size_t at, std::size_t peer, bool up);
   /// What a process does for its quiet groups: lets others hear of it, and notices who is silent.
   void start_pulses();
@@ -262,6 +282,11 @@ class simulated_cluster final : public member_observer {
   history_checker history_;
   linearizability_checker clients_saw_;
   staleness_checker ages_;
+
+  capacities capacities_{
+      [this](duration delay, std::function<void()> action) { at(delay, std::move(action)); },
+      options_.capacity};
+  std::uint64_t bytes_sent_ = 0, bytes_logged_ = 0;
 
   instant now_{};
   std::priority_queue<scheduled, std::vector<scheduled>, std::greater<>> queue_;

@@ -12,6 +12,7 @@
 
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "links/pacing/paced_scribe.hpp"
 #include "runtime/basp.hpp"
 #include "tcp_dial.hpp"
 
@@ -24,13 +25,13 @@ inline caf::io::network::default_multiplexer& backend_of(caf::actor_system& syst
 
 /// A connection of CAF over a `Stream`, which is a stream_impl of CAF. Belongs to the thread of the network.
 template <class Stream>
-class stream_scribe : public caf::io::scribe {
+class stream_scribe : public paced_scribe {
  public:
   /// `socket` is closed by this.
   template <class... Args>
   stream_scribe(caf::io::network::default_multiplexer& backend, caf::io::network::native_socket socket,
                 Args&&... args)
-      : scribe{caf::io::network::conn_hdl_from_socket(socket)},
+      : paced_scribe{backend, caf::io::network::conn_hdl_from_socket(socket)},
         address_{peer_host(socket)},
         stream_{backend, socket, std::forward<Args>(args)...} {}
 
@@ -38,6 +39,7 @@ class stream_scribe : public caf::io::scribe {
     stream_.configure_read(config);
     if (std::exchange(launched_, true)) return;
     stream_.start(this);
+    register_ways();
     launched();
   }
 
@@ -45,9 +47,9 @@ class stream_scribe : public caf::io::scribe {
   void object_into(std::shared_ptr<std::string> objection) { objection_ = std::move(objection); }
 
   bool consume(detail::host_of_caf* host, const void* bytes, std::size_t size) override {
-    if (std::exchange(is_greeted_, true)) return scribe::consume(host, bytes, size);
+    if (std::exchange(is_greeted_, true)) return paced_scribe::consume(host, bytes, size);
     auto problem = objection_to_greeting({static_cast<const char*>(bytes), size});
-    if (problem.empty()) return scribe::consume(host, bytes, size);
+    if (problem.empty()) return paced_scribe::consume(host, bytes, size);
     if (objection_)
       *objection_ = std::move(problem);
     else
@@ -57,10 +59,9 @@ class stream_scribe : public caf::io::scribe {
   }
 
   void ack_writes(bool enable) override { stream_.ack_writes(enable); }
-  network_bytes& wr_buf() override { return stream_.wr_buf(); }
-  network_bytes& rd_buf() override { return stream_.rd_buf(); }
-  void flush() override { stream_.flush(this); }
   void graceful_shutdown() override {
+    flush_all();
+    write_out();
     stream_.graceful_shutdown();
     detach(&stream_.backend(), false);
   }
@@ -75,6 +76,9 @@ class stream_scribe : public caf::io::scribe {
  protected:
   /// Reading has begun.
   virtual void launched() {}
+  /// Passes what the sink has taken to the socket, or to the stream.
+  virtual void write_out() = 0;
+  network_bytes& read_buffer() override { return stream_.rd_buf(); }
 
   Stream& stream() { return stream_; }
 

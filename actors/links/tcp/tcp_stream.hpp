@@ -4,8 +4,7 @@
 #include <caf/io/all.hpp>
 #include <memory>
 
-#include "frame_interceptor.hpp"
-#include "shared_output.hpp"
+#include "links/pacing/paced_scribe.hpp"
 #include "tcp_dial.hpp"
 #include "tcp_listener.hpp"
 
@@ -19,14 +18,5 @@ namespace bulwark {
 
 /// A door of CAF to such connections.
 [[nodiscard]] caf::io::doorman_ptr make_tcp_doorman(caf::actor_system& system, tcp_listener listener);
-
-/// How frames leave and come by such a connection without CAF's actor for connections.
-struct ways_past_caf {
-  std::shared_ptr<shared_output> output;
-  std::shared_ptr<const frame_interceptor> taker;  ///< to be set by who has one
-};
-
-/// None if the connection is of another kind, or over. For the network's thread.
-[[nodiscard]] std::shared_ptr<ways_past_caf> ways_of(caf::io::connection_handle connection);
 
 }  // namespace bulwark

@@ -4,6 +4,7 @@
 #include <caf/all.hpp>
 #include <caf/io/network/default_multiplexer.hpp>
 #include <caf/io/network/stream_impl.hpp>
+#include <mutex>
 #include <utility>
 
 #include "links/tcp/stream_scribe.hpp"
@@ -57,10 +58,14 @@ class tls_policy {
 
 class tls_scribe final : public stream_scribe<caf::io::network::stream_impl<tls_policy>> {
  public:
-  using stream_scribe::stream_scribe;
+  tls_scribe(default_multiplexer& backend, native_socket socket, std::unique_ptr<tls_session> session)
+      : stream_scribe{backend, socket, std::move(session)} {
+    open_output([this](std::string_view frames) { return hand_over(frames); });
+  }
 
   /// Before its descriptor is closed, which another connection may get at once.
   ~tls_scribe() override {
+    close_output();
     if (guests_) guests_->leave(hdl().id(), guest_);
   }
 
@@ -70,6 +75,34 @@ class tls_scribe final : public stream_scribe<caf::io::network::stream_impl<tls_
   }
 
  private:
+  /// A TLS session belongs to the network's thread, so other threads leave their frames here.
+  struct handed_over {
+    std::mutex mutex;
+    network_bytes frames;
+  };
+
+  bool hand_over(std::string_view frames) {
+    const std::lock_guard guard{handed_over_->mutex};
+    auto& waiting = handed_over_->frames;
+    if (waiting.empty())
+      stream().backend().post([this, alive = std::weak_ptr{handed_over_}] {
+        if (!alive.expired()) write_out();
+      });
+    const auto* const first = reinterpret_cast<const network_bytes::value_type*>(frames.data());
+    waiting.insert(waiting.end(), first, first + frames.size());
+    return true;
+  }
+
+  void write_out() override {
+    std::unique_lock guard{handed_over_->mutex};
+    auto& waiting = handed_over_->frames;
+    if (waiting.empty()) return;
+    stream().wr_buf().insert(stream().wr_buf().end(), waiting.begin(), waiting.end());
+    waiting.clear();
+    guard.unlock();
+    stream().flush(this);
+  }
+
   /// The handshake may have brought bytes along, of which the socket will not tell.
   void launched() override {
     stream().backend().post([self = caf::intrusive_ptr<tls_scribe>{this}] {
@@ -77,6 +110,7 @@ class tls_scribe final : public stream_scribe<caf::io::network::stream_impl<tls_
     });
   }
 
+  const std::shared_ptr<handed_over> handed_over_ = std::make_shared<handed_over>();
   std::shared_ptr<tls_guests> guests_;
   std::uint64_t guest_ = 0;
 };

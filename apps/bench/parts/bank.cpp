@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // The nodes for the benchmarks of transactions and workflows.
+#include <sstream>
+
 #include "bulwark/parts.hpp"
 #include "bulwark/parts/durable_workflows.hpp"
 
@@ -98,6 +100,16 @@ int run_checkout(workflow& flow, const checkout& input) {
   return amount;
 }
 
+/// "T NAME FROM TO" transfers a cent, and "W NAME" starts a workflow.
+later<std::string> handle_line(const services& names, const std::string& line) {
+  std::string verb;
+  transfer request;
+  std::istringstream{line} >> verb >> request.name >> request.from >> request.to;
+  const auto as_text = [](std::int64_t number) { return std::to_string(number); };
+  if (verb == "T") return run_transfer(names, request).then(as_text);
+  return workflow_client{names}.start(request.name, checkout{1}).then(as_text);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -106,6 +118,7 @@ int main(int argc, char** argv) {
       {.name = "bulwark-bank",
        .parts = {keyed_service("checking", banking), keyed_service("savings", banking), transactions(),
                  service("teller", serving), durable_workflows({workflow_for<checkout>(run_checkout)}),
+                 line_front(handle_line),
                  http_front({offer<transfer, smallbank>("teller"), offer_keyed<change>("checking"),
                              offer_workflow<checkout>()})}});
 }

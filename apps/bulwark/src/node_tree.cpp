@@ -86,13 +86,14 @@ struct node_tree::impl {
       settings.announced = to_string(parts.options->address);
       settings.has_chosen_voters = [this] { return has_chosen_voters(); };
     }
-    for (const auto* role : {extended_store_role, third_rules_role, typed_store_role}) {
+    for (const auto* role :
+         {extended_store_role, third_rules_role, typed_store_role, cancel_retirement_role}) {
       if (settings.roles.size() < roles_max)
         settings.roles.emplace_back(role);
       else
         spdlog::warn(
             "this node has too many roles to announce its release ({}), so newer features stay off; give it "
-            "at most 11 roles",
+            "at most 10 roles",
             role);
     }
     settings.lookout = collector;
@@ -187,7 +188,7 @@ struct node_tree::impl {
     parts.facts->admin = to_string(cluster::admin_address_of({0, to_string(options.address)}));
     open_slow_port(
         {options.listen.host, static_cast<std::uint16_t>(options.listen.port + cluster::admin_above)},
-        [shared](cluster::unique_fd socket) { serve_admin(shared, std::move(socket)); });
+        std::bind_front(serve_admin, shared));
     return {member_child("reconciler", {},
                          [shared](caf::actor_system& sys, const caf::actor&) {
                            return spawn_reconciler(sys, shared);

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "bulwark/actors/core/one_line.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/actors/node_warnings.hpp"
@@ -30,6 +31,7 @@
 #include "enrollment/enrol.hpp"
 #include "enrollment/local_registry.hpp"
 #include "node/architecture.hpp"
+#include "node/crash_history.hpp"
 #include "node/drain_times.hpp"
 #include "node/logging.hpp"
 #include "node/option_parser.hpp"
@@ -161,7 +163,9 @@ class node_run {
         spdlog::critical("the root supervisor gave up; the process exits so that it can be restarted");
         return exit_gave_up;
       }
-      if (is_stop(got)) return stop(got);
+      if (!is_stop(got)) continue;
+      crashes_.on_orderly_stop();
+      return stop(got);
     }
   }
 
@@ -267,6 +271,7 @@ class node_run {
   caf::actor parent_;
   std::unique_ptr<node::node_tree> tree_;
   node::resource_watch resources_;
+  const node::crash_history crashes_{options_.data, options_.id};
   std::set<std::string> told_;  ///< what it has said that it waits for
   bool has_ended_ = false;      ///< the tree, while it was to drain
   const bool is_watched_ = std::getenv("WATCHDOG_USEC") != nullptr;
@@ -282,6 +287,7 @@ int run(const node::primary_service_factory& primary, node::node_options options
       options.is_supervised || std::getenv("NOTIFY_SOCKET") || cluster::launcher_link::of_process().exists();
   const auto signals = block_signals();
   node::set_up_logging(options);
+  process_shedding().queue_time = options.queue_time;
   std::unique_ptr<consensus::data_directory> data;
   bool is_restart = false;
   try {

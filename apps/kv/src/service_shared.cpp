@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "service_shared.hpp"
 
+#include "bulwark/actors/load_shedding.hpp"
+
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -156,6 +158,8 @@ std::size_t service::shared::connections() const {
   const std::lock_guard lock{mutex_};
   return clients_.size();
 }
+
+bool service::shared::is_short_of_memory() const { return is_memory_short(); }
 
 server_facts service::shared::facts() const {
   return {.node = options.node,

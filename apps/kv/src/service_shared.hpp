@@ -63,6 +63,7 @@ struct service::shared final : server_view {
   [[nodiscard]] std::vector<std::uint32_t> peers_up() const override;
   void note_command(std::uint64_t client, std::string_view name) override;
   void reset_counts() override;
+  [[nodiscard]] bool is_short_of_memory() const override;
   [[nodiscard]] std::uint64_t applied_batches() const override { return applied_batches_; }
   void with_blocked_clients(const std::function<void(blocked_clients&)>& use) override;
   void count_error(std::string_view code) override;

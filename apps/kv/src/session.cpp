@@ -228,6 +228,7 @@ class session : public prompt_actor {
     const asker who{it.talk.client().id, ++it.question};
     consensus::submit what{static_cast<std::uint8_t>(taken.kind), std::move(taken.payload),
                            static_cast<std::uint64_t>(taken.at_most.count())};
+    what.is_new_work = true;
     // One stale read may need the leader where the next does not.
     if (!service_->options.replica_takes_several || clients_.size() == 1 ||
         taken.kind == request_kind::stale_read)

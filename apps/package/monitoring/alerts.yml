@@ -79,3 +79,27 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "The partition {{ $labels.partition }} of {{ $labels.job }} is not repaired. Start or add a node."}
+      - alert: PartitionMoveIsStuck
+        expr: max by (job, partition) (bulwark_partition_move_stuck_seconds) > 60
+        labels: {severity: warning}
+        annotations: {summary: "A replica of the partition {{ $labels.partition }} of {{ $labels.job }} has been moving for {{ $value }} s, and is stuck. See `bulwark status`."}
+      - alert: CopiesShareAZone
+        expr: min by (job, partition) (bulwark_partition_shares_zone) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations: {summary: "The loss of one zone would stop the partition {{ $labels.partition }} of {{ $labels.job }}. Add a node in another zone."}
+      - alert: DiskHangs
+        expr: bulwark_warning{about="hung-disk"}
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "The disk of {{ $labels.node }} does not complete writes. Check the kernel log, and repair or replace the disk."}
+      - alert: NodeShedsLoad
+        expr: rate(bulwark_requests_shed_total[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} refuses requests because it is overloaded. Reduce the load, or add capacity."}
+      - alert: NodeIsOnProbation
+        expr: bulwark_warning{about="probation"}
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} keeps failing or has a slow disk, so other nodes do its work. See `bulwark status`."}

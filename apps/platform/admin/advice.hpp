@@ -11,6 +11,9 @@ namespace bulwark::cluster {
 
 [[nodiscard]] std::string advice_on_node(const cluster_view& view, const node_view& node, bool has_quorum);
 [[nodiscard]] std::string advice_without_quorum(const cluster_view& view);
+/// Says how to save the data if a majority of some group is lost for good. It is empty if no node can do
+/// that.
+[[nodiscard]] std::string advice_on_rescue(const cluster_view& view);
 [[nodiscard]] std::string advice_to_start(bool has_launcher);
 
 }  // namespace bulwark::cluster

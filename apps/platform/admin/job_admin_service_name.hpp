@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <string_view>
+
 namespace bulwark {
 
 /// The service that answers the command `jobs` and the dashboard. Its JSON is not a public interface.
@@ -11,5 +13,10 @@ inline constexpr const char* reminder_admin_name = "reminder-admin";
 inline constexpr const char* schedule_admin_name = "schedule-admin";
 inline constexpr const char* transaction_admin_name = "transaction-admin";
 inline constexpr const char* workflow_admin_name = "workflow-admin";
+
+[[nodiscard]] inline bool is_admin_service(std::string_view name) {
+  return name == job_admin_service_name || name == key_admin_name || name == reminder_admin_name ||
+         name == schedule_admin_name || name == transaction_admin_name || name == workflow_admin_name;
+}
 
 }  // namespace bulwark

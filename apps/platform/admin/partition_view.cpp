@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "admin/advice.hpp"
 #include "admin/json_fields.hpp"
+#include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/table.hpp"
 
@@ -47,6 +49,41 @@ void suggest_partitions(const cluster_view& view, verdict& result) {
         std::to_string(view.nodes.size()) + " of them");
 }
 
+std::string size_text(std::uint64_t size) {
+  constexpr std::uint64_t kib = 1024, mib = kib * kib;
+  return size < 10 * mib ? std::to_string((size + kib - 1) / kib) + " KiB"
+                         : std::to_string(size / mib) + " MiB";
+}
+
+void note_move(const partition_row& partition, verdict& result) {
+  if (partition.moving_to.empty()) return;
+  const auto route = " from " + partition.moving_from + " to " + partition.moving_to;
+  const auto age = std::to_string(partition.moving_for_s) + " s";
+  if (!partition.move_is_stuck)
+    return result.notes.push_back("the partition " + partition.name + " is moving" + route + ", for " + age +
+                                  " so far");
+  result.problems.push_back("the move of the partition " + partition.name + route + " is stuck; it began " +
+                            age + " ago");
+  result.advice[result.problems.back()] = "Check the disk and the network of " + partition.moving_to +
+                                          ". The cluster tries another node by itself, if there is one.";
+}
+
+void note_zones(const cluster_view& view, const partition_view& partitions, verdict& result) {
+  std::map<std::string, std::string> groups_by_zone;
+  for (const auto& node : view.nodes)
+    if (const auto zone = field<std::string>(parse_object(node.status_line), "critical_zone");
+        zone && node.leader == node.id)
+      groups_by_zone[*zone] = " the cluster's voters";
+  for (const auto& partition : partitions.list)
+    if (!partition.critical_zone.empty()) {
+      auto& groups = groups_by_zone[partition.critical_zone];
+      groups += (groups.empty() ? " " : ", ") + partition.name;
+    }
+  for (const auto& [zone, groups] : groups_by_zone)
+    result.notes.push_back("these have most of their copies in the zone " + one_line(zone) +
+                           ", and stop if it fails:" + groups + "; add a node in another zone");
+}
+
 }  // namespace
 
 partition_view partitions_in(const cluster_view& view) {
@@ -70,6 +107,7 @@ partition_view partitions_in(const cluster_view& view) {
 
 void judge_partitions(const cluster_view& view, verdict& result) {
   const auto partitions = partitions_in(view);
+  note_zones(view, partitions, result);
   if (partitions.count == 0) return suggest_partitions(view, result);
   std::string unavailable, degraded;
   for (const auto& partition : partitions.list) {
@@ -77,14 +115,13 @@ void judge_partitions(const cluster_view& view, verdict& result) {
       unavailable += ' ' + partition.name;
     else if (voters_in_sync(partition, {}) < partitions.copies)
       degraded += ' ' + partition.name;
-    if (!partition.moving_to.empty())
-      result.notes.push_back("the partition " + partition.name + " is moving from " + partition.moving_from +
-                             " to " + partition.moving_to);
+    note_move(partition, result);
   }
   if (!unavailable.empty()) {
     result.problems.push_back("these partitions have no leader, so their requests fail:" + unavailable);
     result.advice[result.problems.back()] =
-        "Start the nodes that `bulwark partitions` shows as down. The other partitions keep serving.";
+        "Start the nodes that `bulwark partitions` shows as down. The other partitions keep serving. " +
+        advice_on_rescue(view);
   }
   if (!degraded.empty())
     result.notes.push_back("these partitions have a replica that is down or catching up:" + degraded);
@@ -98,6 +135,17 @@ std::string find_degraded_partition(const partition_view& partitions) {
     if (voters_in_sync(partition, {}) < partitions.copies)
       return "a replica of the partition " + partition.name + " is down or catching up";
   }
+  return {};
+}
+
+std::string find_stopped_partition(const partition_view& partitions, const std::string& node) {
+  const auto is_down = [](const auto& replica) { return replica.second == "down"; };
+  for (const auto& partition : partitions.list)
+    if (partition.replicas.contains(node) &&
+        2 * static_cast<std::uint32_t>(std::ranges::count_if(partition.replicas, is_down)) >=
+            partitions.copies &&
+        partition.leader.empty())
+      return partition.name;
   return {};
 }
 
@@ -123,10 +171,15 @@ std::pair<std::size_t, std::size_t> replicas_and_leaders(const partition_view& p
 std::string partitions_table(const cluster_view& view, bool colour) {
   std::vector<table::column> columns{{"PARTITION"}};
   for (const auto& node : view.nodes) columns.push_back({node.id});
+  columns.push_back({"SIZE", table::align::right});
+  columns.push_back({"REQUESTS/S", table::align::right});
   table output{std::move(columns)};
   for (const auto& partition : partitions_in(view).list) {
     std::vector<table::cell> cells{{partition.name}};
     for (const auto& node : view.nodes) cells.push_back(replica_cell(partition, node.id));
+    const bool is_known = !partition.leader.empty();
+    cells.push_back({is_known ? size_text(partition.bytes) : "-"});
+    cells.push_back({is_known ? std::to_string(partition.requests_per_s) : "-"});
     output.add(std::move(cells));
   }
   return output.render(colour);

@@ -17,6 +17,11 @@ struct partition_row {
   std::map<std::string, std::string> replicas{};  ///< Maps nodes to "in_sync", "catching_up" or "down".
   std::string moving_from{};
   std::string moving_to{};
+  std::uint64_t moving_for_s = 0;
+  bool move_is_stuck = false;
+  std::string critical_zone{};  ///< The partition stops if this zone is lost.
+  std::uint64_t bytes = 0;
+  std::uint64_t requests_per_s = 0;
 };
 
 struct partition_view {
@@ -27,7 +32,9 @@ struct partition_view {
   std::vector<partition_row> list{};
 };
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(partition_row, name, leader, replicas, moving_from, moving_to)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(partition_row, name, leader, replicas, moving_from, moving_to,
+                                                moving_for_s, move_is_stuck, critical_zone, bytes,
+                                                requests_per_s)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(partition_view, count, copies, balanced, migrating, list)
 
 /// Returns the partitions as the best informed node sees them.
@@ -38,6 +45,10 @@ void judge_partitions(const cluster_view& view, verdict& result);
 
 /// Returns a sentence about a partition that lacks a leader or a replica, or else an empty string.
 [[nodiscard]] std::string find_degraded_partition(const partition_view& partitions);
+
+/// Returns a partition that has lost a majority of its replicas, this node's among them, or else an empty
+/// string.
+[[nodiscard]] std::string find_stopped_partition(const partition_view& partitions, const std::string& node);
 
 /// Throws failure (no_quorum) if a partition would have no majority without the node.
 void require_partitions_without(const cluster_view& view, const std::string& node);

@@ -31,7 +31,7 @@ std::string leader_of(const cluster_view& view) {
 std::vector<warning_view> problems_of(const cluster_view& view, const std::string& id) {
   const auto node = std::ranges::find(view.nodes, id, &node_view::id);
   auto problems = node == view.nodes.end() ? std::vector<warning_view>{} : node->warnings;
-  std::erase_if(problems, [](const warning_view& one) { return !one.is_problem; });
+  std::erase_if(problems, [](const warning_view& one) { return !one.is_problem && !one.bars_leading; });
   return problems;
 }
 

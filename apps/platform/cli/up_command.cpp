@@ -232,6 +232,8 @@ void add_forwarded_options(CLI::App& up, std::vector<std::string>& forwarded, bo
   forward("--lease-ms", "Length of the lease that lets the leader read locally (default 0: no leases)");
   forward("--replace-after-s",
           "How long a voter may be down before a non-voter replaces it (default 30; 0: never)");
+  forward("--queue-time-ms",
+          "How long new requests may wait under lasting overload (default 400; 0: no limit)");
   auto* sessions = forward("--sessions", "Number of workers that serve Redis connections");
   if (!has_store) sessions->group("");  // This hides the option. run_up() explains why it is rejected.
   up.add_flag_callback(

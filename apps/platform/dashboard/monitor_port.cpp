@@ -4,8 +4,10 @@
 #include <fstream>
 #include <functional>
 #include <optional>
+#include <set>
 
 #include "admin/json_fields.hpp"
+#include "admin/warnings_in.hpp"
 #include "bulwark/cluster/control_client.hpp"
 #include "bulwark/cluster/metrics_view.hpp"
 #include "net/web_port.hpp"
@@ -14,6 +16,14 @@
 namespace bulwark::node {
 
 namespace {
+
+/// Returns one line for each of the node's warnings about these subjects.
+std::string warnings_about(const nlohmann::json& status, const std::set<std::string>& subjects) {
+  std::string lines;
+  for (const auto& warning : cluster::warnings_in(status))
+    if (subjects.contains(warning.about)) lines += warning.text + '\n';
+  return lines;
+}
 
 /// Answers a probe or a metrics request through the control socket. Returns nothing for other paths.
 std::optional<web_answer> answer_probe(const monitor_options& options, const std::string& path) {
@@ -28,7 +38,12 @@ std::optional<web_answer> answer_probe(const monitor_options& options, const std
   const auto status = cluster::parse_object(query("status"));
   const auto state = cluster::field<std::string>(status, "state");
   if (!state) return web_answer{503, "the node does not respond\n"};
-  if (path == "/livez" || status.value("ready", false)) return web_answer{200, "ok\n"};
+  if (path == "/livez") return web_answer{200, "ok\n"};
+  // A node that sheds load stays ready. Otherwise its clients would overload the next one.
+  if (status.value("ready", false))
+    return web_answer{200, "ok\n" + warnings_about(status, {"overload", "memory", "probation"})};
+  if (auto disk = warnings_about(status, {"hung-disk"}); !disk.empty())
+    return web_answer{503, std::move(disk)};
   if (*state != "up") return web_answer{503, "the node is " + *state + '\n'};
   if (status.at("leader").is_null()) return web_answer{503, "the node knows no leader\n"};
   return web_answer{503, "the node is catching up\n"};

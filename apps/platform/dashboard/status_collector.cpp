@@ -293,8 +293,10 @@ class status_collector final : public service_actor {
   }
 
   void send_to(std::uint32_t node, const json& query) {
-    if (const auto link = options_.peers->link_to(node))
-      caf::anon_send(link, peer_packet{node, lookout_channel, cluster::compact(query)});
+    constexpr std::size_t urgent_bytes_max = 32u << 10;
+    peer_packet packet{node, lookout_channel, cluster::compact(query)};
+    packet.is_urgent = packet.bytes.size() <= urgent_bytes_max;
+    if (const auto link = options_.peers->link_to(node)) caf::anon_send(link, std::move(packet));
   }
 
   void receive_packet(const peer_packet& packet) {

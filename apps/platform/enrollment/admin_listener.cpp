@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <algorithm>
 
+#include "admin/job_admin_service_name.hpp"
 #include "admin/json_fields.hpp"
 #include "admin_requests.hpp"
 #include "bulwark/actors/complaints.hpp"
@@ -80,14 +81,23 @@ json forward_to_node(const enrollment_context& context, std::uint32_t node, json
   }
 }
 
+std::string describe_fields(const json& request, std::initializer_list<const char*> names) {
+  std::string text;
+  for (const auto* name : names)
+    if (request.contains(name) && request.at(name) != "")
+      text += std::string{" "} + name + '=' + cluster::compact(request.at(name)).substr(0, 300);
+  return text;
+}
+
 /// Writes the audit log line. It omits tokens, message texts and the individual chunks of a backup transfer.
 void log_change(const admin_caller& caller, const json& request) {
   if (request.contains("offset")) return;
-  std::string arguments;
-  for (const auto* name :
-       {"node", "to", "by", "change", "actor", "service", "person", "may", "count", "uses", "force"})
-    if (request.contains(name))
-      arguments += std::string{" "} + name + '=' + cluster::compact(request.at(name)).substr(0, 200);
+  auto arguments = describe_fields(
+      request, {"node", "to", "by", "change", "actor", "service", "person", "may", "count", "uses", "force"});
+  // Commands such as `keys delete` are messages to one of bulwark's own services.
+  if (is_admin_service(cluster::field<std::string>(request, "service").value_or("")))
+    arguments += describe_fields(read_shallow(cluster::field<std::string>(request, "text").value_or("")),
+                                 {"action", "what", "service", "key", "name", "id", "whom"});
   spdlog::info("admin: {} asks for {}{}", caller.name, request.value("do", ""), arguments);
 }
 
@@ -139,11 +149,14 @@ json ask_control_socket(const enrollment_context& context, const json& request,
              : unreachable_error(answer.how == cluster::control_answer::outcome::absent, answer.error);
 }
 
-void serve_admin(const enrollment_context& context, cluster::unique_fd socket) try {
+void serve_admin(const enrollment_context& context, cluster::unique_fd socket,
+                 const std::function<void()>& on_request) try {
   auto connection =
       cluster::tls_connection::accept(std::move(socket), context.registry->options().tls, handshake_timeout);
   const bool is_known = authenticate(context, connection, json::object()).permission != right::none;
+  if (is_known) on_request();
   auto envelope = read_shallow(connection.receive(is_known ? 20 * handshake_timeout : 2 * handshake_timeout));
+  on_request();
   if (!envelope.is_object()) envelope = json::object();
   json response;
   try {

@@ -137,6 +137,19 @@ json retire(const enrollment_context& context, const json& request) {
   return response_for(context, submit_to_registry(context, leave));
 }
 
+json cancel_retirement(const enrollment_context& context, const json& request) {
+  const std::uint32_t node = request.at("node");
+  const auto group = context.branches->board()->latest();
+  if (!group) return no_quorum_error();
+  if (const auto reason = member_without(cancel_retirement_role, *group); !reason.empty())
+    return failure("cancelling a retirement requires an upgrade of all nodes: " + reason);
+  auto response =
+      response_for(context, submit_to_registry(context, {.what = command::kind::stay, .number = node}));
+  if (response.value("ok", false) && catch_up(context) && context.registry->applied().has_ended(node))
+    return failure(cluster::name_of_node(node) + " is retired already; join its machine as a new node");
+  return response;
+}
+
 json drain_or_restart(const enrollment_context& context, const json& request) {
   const bool restarts = request.at("do") == "restart";
   if (restarts && !context.registry->options().is_supervised)
@@ -284,6 +297,7 @@ std::vector<admin_operation> enrollment_operations(const enrollment_context& con
       row("invite", right::operate, invite),
       row("revoke", right::operate, revoke_access),
       row("retire", right::operate, retire),
+      row("cancel_retire", right::operate, cancel_retirement),
       row("voters", right::operate, set_voter_count),
       row("drain", right::operate, drain_or_restart),
       row("restart", right::operate, drain_or_restart),

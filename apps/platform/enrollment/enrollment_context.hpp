@@ -43,7 +43,8 @@ struct enrollment_context {
 [[nodiscard]] caf::actor spawn_peer_discovery(caf::actor_system& system, enrollment_context context);
 
 /// Serves the single request of a connection to the admin port. It blocks.
-void serve_admin(const enrollment_context& context, cluster::unique_fd socket);
+void serve_admin(const enrollment_context& context, cluster::unique_fd socket,
+                 const std::function<void()>& on_request);
 
 /// Returns why no node or user can be admitted yet, or an empty string once all initial nodes support the
 /// node registry.

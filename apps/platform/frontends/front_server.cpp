@@ -140,6 +140,16 @@ std::shared_ptr<net::connection> server::make_connection(net::tcp::socket socket
   return factory_(std::static_pointer_cast<server>(shared_from_this()), std::move(socket));
 }
 
+bool server::admits_request() {
+  const auto now = std::chrono::steady_clock::now();
+  const auto started = started_requests_.exchange(0, std::memory_order_relaxed);
+  waiting_requests_ -= started;
+  admission_.on_served(started, waiting_requests_, now);
+  if (!admission_.admits(waiting_requests_, process_shedding().queue_time.load() / 2, now)) return false;
+  ++waiting_requests_;
+  return true;
+}
+
 void server::run_in_actor(std::function<void(service_actor*)> task) {
   actor_tasks_.push_back(std::move(task));
   if (actor_tasks_.size() > 1) return;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "bulwark/actors/later.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/parts/front_options.hpp"
 #include "net/server.hpp"
@@ -51,6 +53,8 @@ class server final : public net::server {
   bool should_drain() const override { return node_.is_draining(); }
   void on_drained() override { drain_hold_.reset(); }
 
+  /// Returns whether a new request would reach the actor in time.
+  [[nodiscard]] bool admits_request();
   /// Batches tasks that arrive together, so that the actor is woken only once.
   void run_in_actor(std::function<void(service_actor*)> task);
 
@@ -60,14 +64,22 @@ class server final : public net::server {
   caf::actor_addr actor_;
   std::vector<std::function<void(service_actor*)>> actor_tasks_;
   std::shared_ptr<const void> drain_hold_;
+  admission_control admission_;
+  std::size_t waiting_requests_ = 0;
+  std::atomic<std::size_t> started_requests_{0};  ///< The actor has started these since the last admission.
 };
 
 template <class T, class Handler, class Callback>
 void server::dispatch(net::connection& client, Handler handler, Callback callback) {
-  client.deadline = instant::max();
+  client.begin_work();
+  if (!admits_request())
+    return post([requester = client.shared_from_this(), callback = std::move(callback)] {
+      if (requester->is_open()) requester->guarded([&] { callback(shed_request("the frontend")); });
+    });
   // The connection keeps this server alive.
   run_in_actor([this, requester = client.shared_from_this(), handler = std::move(handler),
                 callback = std::move(callback)](service_actor* actor) {
+    started_requests_.fetch_add(1, std::memory_order_relaxed);
     guarded_answer<T>(handler, options).start(actor, [this, requester, callback](caf::expected<T> result) {
       post([requester, callback, result = std::move(result)]() mutable {
         if (requester->is_open()) requester->guarded([&] { callback(std::move(result)); });

@@ -9,6 +9,7 @@
 #include "cors.hpp"
 #include "front_server.hpp"
 #include "http_header.hpp"
+#include "json_text.hpp"
 #include "net/http_connection.hpp"
 #include "streams/stream_hub.hpp"
 #include "url_text.hpp"
@@ -67,6 +68,12 @@ class routing_connection final : public net::http_connection {
     return true;
   }
 
+  /// A request that is too large for the limit may still run alone.
+  [[nodiscard]] std::size_t bytes_to_handle(std::string_view body) const override {
+    constexpr std::size_t copies = 2;
+    return std::min(body.size() + copies * parsed_size_of(body), frontend_.options.buffered_bytes_max);
+  }
+
   void on_request(parsed_request parsed) override {
     http_request request{std::string{parsed.method_string()}, std::string{parsed.target()},
                          std::move(parsed.body()), std::string{headers_.value_of("Idempotency-Key")},
@@ -84,6 +91,7 @@ class routing_connection final : public net::http_connection {
   void begin_stream(const http_answer& answer) {
     if (!frontend_.streams) frontend_.streams = std::make_shared<fronts::stream_hub>(frontend_);
     set_buffered_bytes(0);
+    stream_.limit_unsent_bytes();
     source_id_ = answer.stream->id;
     if (const auto upgrade = std::move(upgrade_)) {
       events_ = fronts::start_websocket(*this, stream_, *upgrade);
@@ -104,9 +112,7 @@ class routing_connection final : public net::http_connection {
 
   void on_bad_request(boost::system::error_code error) override { send(refusal_for(error), false); }
 
-  void on_overload() override {
-    send(http_routes::failure(caf::make_error(service_error::overloaded)), false);
-  }
+  void on_overload() override { send(http_routes::failure(shed_request("the frontend's memory")), false); }
 
   [[nodiscard]] http_answer refusal_for(boost::system::error_code error) const {
     const auto too_large = [](const std::string& subject, std::size_t limit) {

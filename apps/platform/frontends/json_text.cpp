@@ -67,6 +67,20 @@ json_value read_json(std::string_view text) {
   return take_json_value(parsed, 0);
 }
 
+std::size_t parsed_size_of(std::string_view text) {
+  const auto first = text.find_first_of("[{");
+  if (first == std::string_view::npos) return 0;
+  std::size_t values = 0;
+  bool is_in_string = false;
+  for (auto index = first; index < text.size(); ++index) {
+    const char character = text[index];
+    if (character == '"') is_in_string = !is_in_string;
+    if (character == '\\') ++index;
+    if (!is_in_string && (character == ',' || character == ':' || character == '[')) ++values;
+  }
+  return values * sizeof(json_value);
+}
+
 std::string json_text_of(const json_value& value) {
   return to_ordered_json(value).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }

@@ -102,7 +102,8 @@ class line_connection final : public fronts::connection {
     }
     input_.erase(0, input_.size() - remaining.size());
     if (input_.empty()) std::string{}.swap(input_);
-    if (!set_buffered_bytes(input_.size() + pending_bytes_) && !is_finishing_)
+    if (!set_buffered_bytes(input_.size() + pending_bytes_ + unwritten_.size() + output_.size()) &&
+        !is_finishing_)
       refuse(service_error::overloaded, "the frontend's request buffers are full");
     is_finishing_ = is_finishing_ || (is_input_closed_ && has_room());
     return has_room();
@@ -124,6 +125,8 @@ class line_connection final : public fronts::connection {
                       [this, pending = &pending_.emplace_back(pending_line{line.size()})](
                           caf::expected<std::string> result) {
                         pending->answer = response_line(std::move(result));
+                        pending_bytes_ +=
+                            pending->answer->size() - std::exchange(pending->bytes, pending->answer->size());
                         advance();
                       });
   }

@@ -45,6 +45,7 @@ struct given_answer {
 /// Claims a key for an attempt. The reply is the key's entry, which names another attempt if that came first.
 struct begin_once {
   using answer = given_answer;
+  static constexpr bool is_new_work = true;
   std::string key{};
   std::uint64_t attempt = 0;
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "client_stream.hpp"
 
+#include <netinet/tcp.h>
+
 #include <boost/asio/ssl/stream.hpp>
 #include <new>
 
@@ -21,6 +23,12 @@ struct client_stream::session {
   ssl::stream<tcp::socket&> stream;
   bool was_truncated = false;
 };
+
+void client_stream::limit_unsent_bytes() {
+  constexpr int unsent_bytes_max = 64 << 10;
+  ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_bytes_max,
+               sizeof unsent_bytes_max);
+}
 
 void client_stream::begin_tls(SSL_CTX& context, completion_handler handler) {
   tls_ = std::make_shared<session>(socket, context);

@@ -35,6 +35,11 @@ class client_stream {
   /// Sends the TLS close notification. @pre has_tls()
   void end_tls(completion_handler handler);
 
+  /// Makes a write complete as soon as the client reads a little. The kernel would otherwise take megabytes,
+  /// and then nothing until a third of them is gone, so that a slow client would look like one that has
+  /// stalled.
+  void limit_unsent_bytes();
+
   template <class Buffers, class Handler>
   void async_read_some(const Buffers& destination, Handler&& handler) {
     if (!tls_) return socket.async_read_some(destination, std::forward<Handler>(handler));

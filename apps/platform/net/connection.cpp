@@ -59,11 +59,12 @@ void connection::discard_input() {
 bool connection::set_buffered_bytes(std::size_t bytes) {
   const bool grows = bytes > buffered_bytes_;
   server_->buffered_bytes_ += bytes - std::exchange(buffered_bytes_, bytes);
-  return !grows || server_->buffered_bytes_ <= server_->settings_.buffered_bytes_max;
+  return !grows || server_->make_room_for(*this);
 }
 
 void connection::restart_idle_timeout() {
-  deadline = std::chrono::steady_clock::now() + server_->settings_.idle_timeout;
+  waits_for_client_since = std::chrono::steady_clock::now();
+  deadline = waits_for_client_since + server_->settings_.idle_timeout;
 }
 
 }  // namespace bulwark::net

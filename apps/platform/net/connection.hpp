@@ -34,6 +34,9 @@ class connection : public std::enable_shared_from_this<connection> {
   /// The server calls this repeatedly while `deadline` is in the past.
   virtual void on_deadline() { close(); }
 
+  /// Stops the timeouts while the server works on a request.
+  void begin_work() { deadline = waits_for_client_since = instant::max(); }
+
   /// Runs the action. An exception is logged, and closes only this connection.
   template <class Action>
   void guarded(Action action) {
@@ -41,6 +44,9 @@ class connection : public std::enable_shared_from_this<connection> {
   }
 
   instant deadline = instant::max();  ///< The server closes the connection after this time.
+  /// Since this time, it is the client's turn: to send a request, or to read a response. A server that runs
+  /// out of connections or memory closes the connections that have waited longest.
+  instant waits_for_client_since = std::chrono::steady_clock::now();
 
  protected:
   virtual void start() = 0;
@@ -52,15 +58,18 @@ class connection : public std::enable_shared_from_this<connection> {
   void close_gracefully();
   [[nodiscard]] bool is_closing() const { return is_closing_ || !is_open(); }
 
-  /// Records how many bytes of requests this connection buffers. Returns false if the number has grown and
-  /// the server's total exceeds its limit.
+  /// Records how much memory the requests and responses of this connection take. Returns false if the number
+  /// has grown and the server's total exceeds its limit.
   bool set_buffered_bytes(std::size_t bytes);
+  /// Makes it the client's turn.
   void restart_idle_timeout();
 
   const std::shared_ptr<server> server_;
   client_stream stream_;
 
  private:
+  friend class server;
+
   void shut_down_output();
   void discard_input();
 

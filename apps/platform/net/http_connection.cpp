@@ -86,8 +86,8 @@ void http_connection::on_deadline() {
 }
 
 void http_connection::read() {
+  if (request_began_ == instant{}) waits_for_client_since = request_began_ = std::chrono::steady_clock::now();
   if (settings_.read_timeout > duration::zero()) {
-    if (request_began_ == instant{}) request_began_ = std::chrono::steady_clock::now();
     const std::chrono::seconds extension{parser_->get().body().size() / body_bytes_per_second_min};
     deadline = std::min(idle_deadline_, request_began_ + settings_.read_timeout + extension);
   }
@@ -120,11 +120,16 @@ void http_connection::continue_parsing() {
   if (has_header_ && !parser_->is_done() && input_.size() > 0)
     input_.consume(parser_->put(input_.data(), error));
   if (error && error != http::error::need_more) return fail(error);
-  if (!set_buffered_bytes(parser_->get().body().capacity() + input_.capacity())) return on_overload();
+  // Beast reserves what the header announces, but only what has arrived may take memory from others.
+  auto& body = parser_->get().body();
+  if (body.capacity() > 2 * body.size()) body.shrink_to_fit();
+  const auto handling_bytes = parser_->is_done() ? bytes_to_handle(body) : 0;
+  if (!set_buffered_bytes(std::max(body.capacity() + input_.capacity(), handling_bytes)))
+    return on_overload();
   if (!parser_->is_done()) return read();
   auto request = parser_->release();
   parser_.reset();
-  deadline = instant::max();
+  begin_work();
   on_request(std::move(request));
 }
 
@@ -143,7 +148,9 @@ void http_connection::respond(response_header header, std::string_view body, boo
   parser_.reset();
   output_ = std::move(header).finish();
   if (!std::exchange(is_head_, false)) output_ += body;
-  restart_idle_timeout();  // The client may never read the response.
+  // The client may never read the response.
+  restart_idle_timeout();
+  set_buffered_bytes(output_.capacity());
   write([this, keeps_alive] {
     if (output_.capacity() > idle_buffer_bytes_max) std::string{}.swap(output_);
     if (input_.capacity() > idle_buffer_bytes_max) input_.shrink_to_fit();

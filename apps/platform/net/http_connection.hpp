@@ -53,6 +53,8 @@ class http_connection : public connection {
 
   /// Runs before the body is read or given memory. Returns false if it has rejected the request.
   virtual bool on_header(http::request_header<>&) { return true; }
+  /// Estimates the memory that a request with this body takes while it is handled.
+  [[nodiscard]] virtual std::size_t bytes_to_handle(std::string_view /*body*/) const { return 0; }
   /// Handles a complete request. No timeout applies until the response is sent.
   virtual void on_request(parsed_request request) = 0;
   /// Handles a request that is malformed, too large, too slow or cut off.

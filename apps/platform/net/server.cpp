@@ -29,6 +29,13 @@ tcp protocol_of(const cluster::unique_fd& socket) {
   return family == AF_INET6 ? tcp::v6() : tcp::v4();
 }
 
+void take_lowest_descriptor(tcp::socket& socket) {
+  cluster::unique_fd copy{::fcntl(socket.native_handle(), F_DUPFD_CLOEXEC, 0)};
+  if (!copy) return;
+  socket = tcp::socket{socket.get_executor(), protocol_of(copy), copy.get()};
+  static_cast<void>(copy.release());
+}
+
 }  // namespace
 
 server::server(server_settings settings) : settings_{std::move(settings)} {
@@ -103,7 +110,8 @@ void server::post(std::function<void()> task) {
 
 /// Accepting pauses after an error, and while clients have to wait in the backlog. tick() resumes it.
 void server::accept(listening_socket& listener) {
-  listener.is_accepting = listener.acceptor.is_open() && (settings_.closes_excess_connections || !is_full());
+  listener.is_accepting = listener.acceptor.is_open() &&
+                          (settings_.closes_excess_connections || !is_full() || idlest_connection());
   if (!listener.is_accepting) return;
   listener.acceptor.async_accept([this, &listener](error_code error, tcp::socket socket) {
     listener.is_accepting = false;
@@ -117,8 +125,13 @@ void server::accept(listening_socket& listener) {
 }
 
 void server::add_connection(tcp::socket socket) {
+  const auto lacks_descriptor = [&] { return socket.native_handle() >= settings_.descriptors_max; };
+  if (const auto idlest = is_full() || lacks_descriptor() ? idlest_connection() : nullptr) {
+    idlest->close();
+    if (lacks_descriptor()) take_lowest_descriptor(socket);
+  }
   if (settings_.closes_excess_connections && is_full()) return;
-  if (socket.native_handle() >= settings_.descriptors_max)
+  if (lacks_descriptor())
     return complain(settings_.name, settings_.name +
                                         " is closing new connections because the process is short of file "
                                         "descriptors; raise the open file limit");
@@ -128,6 +141,41 @@ void server::add_connection(tcp::socket socket) {
   const auto client = make_connection(std::move(socket));
   connections_.insert(client);
   client->open();
+}
+
+std::shared_ptr<connection> server::idlest_connection() {
+  const auto idle_before = std::chrono::steady_clock::now() - settings_.eviction_age;
+  const auto is_idle = [idle_before](const std::shared_ptr<connection>& client) {
+    return client && client->is_open() && client->waits_for_client_since <= idle_before;
+  };
+  while (!idlest_.empty() && !is_idle(idlest_.back().lock())) idlest_.pop_back();
+  if (idlest_.empty()) {
+    std::vector<std::shared_ptr<connection>> idle;
+    std::ranges::copy_if(connections_, std::back_inserter(idle), is_idle);
+    std::ranges::sort(idle, std::greater{}, &connection::waits_for_client_since);
+    idlest_.assign(idle.begin(), idle.end());
+  }
+  return idlest_.empty() ? nullptr : idlest_.back().lock();
+}
+
+bool server::make_room_for(const connection& growing) {
+  const auto has_room = [this] { return buffered_bytes_ <= settings_.buffered_bytes_max; };
+  if (has_room()) return true;
+  const auto now = std::chrono::steady_clock::now();
+  if (now < searched_buffers_at_ + tick_interval || growing.buffered_bytes_ > settings_.buffered_bytes_max)
+    return false;
+  searched_buffers_at_ = now;
+  std::vector<std::shared_ptr<connection>> stalled;
+  std::ranges::copy_if(connections_, std::back_inserter(stalled), [&](const auto& client) {
+    return client.get() != &growing && client->buffered_bytes_ > 0 &&
+           client->waits_for_client_since <= now - settings_.eviction_age;
+  });
+  std::ranges::sort(stalled, {}, &connection::waits_for_client_since);
+  // Some spare room saves the next requests from waiting for another search.
+  const auto wanted = settings_.buffered_bytes_max - settings_.buffered_bytes_max / 8;
+  for (auto next = stalled.begin(); next != stalled.end() && buffered_bytes_ > wanted; ++next)
+    (*next)->close();
+  return has_room();
 }
 
 /// Closing a listener would reset the connections in its backlog, so they are accepted first.

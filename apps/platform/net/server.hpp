@@ -26,11 +26,13 @@ struct server_settings {
   std::string name;  ///< Starts the server's log lines, as in "a frontend".
   tls_files tls{};   ///< A certificate enables TLS. With a CA, clients must present a certificate, too.
   std::size_t connections_max = 0;
-  /// Closes connections beyond the limit. By default, they wait in the kernel's backlog.
+  /// At a limit, a connection makes room for others if it has waited this long for its client.
+  duration eviction_age = std::chrono::seconds{1};
+  /// Closes new connections for which no room can be made. By default, they wait in the kernel's backlog.
   bool closes_excess_connections = false;
   /// A connection is closed if its file descriptor has this number or a higher one.
   int descriptors_max = INT_MAX;
-  std::size_t buffered_bytes_max = SIZE_MAX;  ///< Limits the buffered requests of all connections together.
+  std::size_t buffered_bytes_max = SIZE_MAX;  ///< Limits the requests and responses of all connections.
   duration idle_timeout{};  ///< Limits the time to receive a complete request, and to send a response.
   duration sweep_interval = std::chrono::seconds{1};  ///< Deadlines and TLS files are checked this often.
   /// Stops the timer while there are no connections. This suits only a server without TLS that never drains.
@@ -83,6 +85,10 @@ class server : public std::enable_shared_from_this<server> {
   void accept(listening_socket& listener);
   void add_connection(tcp::socket socket);
   [[nodiscard]] bool is_full() const { return connections_.size() >= settings_.connections_max; }
+  /// Returns the connection that has waited longest for its client, or null if none may be closed.
+  [[nodiscard]] std::shared_ptr<connection> idlest_connection();
+  /// Closes other connections if the buffers are full. Returns false if that does not suffice.
+  [[nodiscard]] bool make_room_for(const connection& growing);
   void begin_drain();
   void schedule_tick();
   void tick();
@@ -101,6 +107,9 @@ class server : public std::enable_shared_from_this<server> {
   std::array<char, 16'384> discarded_input_{};  ///< All closing connections read into this buffer.
   instant drain_started_at_ = instant::max();
   instant swept_at_{};
+  instant searched_buffers_at_{};
+  std::vector<std::weak_ptr<connection>>
+      idlest_;  ///< This is from the last search, with the idlest at the end.
   bool is_tick_scheduled_ = false;
   bool is_stopping_ = false;
 };

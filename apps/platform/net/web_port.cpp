@@ -43,7 +43,7 @@ class web_connection final : public http_connection {
     const bool is_cut_off =
         error == http::error::partial_message || error.category() == boost::system::system_category();
     if (is_cut_off) return close();
-    deadline = instant::max();
+    begin_work();
     run_handler({});
   }
 
@@ -76,6 +76,7 @@ class web_server final : public server {
   web_server(std::string name, web_handler handler)
       : server{server_settings{.name = std::move(name),
                                .connections_max = 64,
+                               .eviction_age = duration::zero(),
                                .closes_excess_connections = true,
                                .idle_timeout = std::chrono::seconds{2},
                                .sweep_interval = std::chrono::milliseconds{100},

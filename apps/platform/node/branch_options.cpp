@@ -30,6 +30,7 @@ consensus::replica_options to_replica_options(const node_options& options,
   core.interval = options.interval;
   core.timeout = options.leader_silence();
   core.lease = options.lease;
+  core.queue_time = options.queue_time;
   core.snapshot_bytes = snapshot_bytes;
   core.cheap_snapshot_bytes = cheap_snapshot_bytes;
   return core;

@@ -84,6 +84,8 @@ void handle_status(control_actor& self, operation_call& call) {
       .then(
           [&self, out, is_brief, reply](const consensus::replica_report& report) {
             add_replica(*out, report);
+            if (auto zone = self.options().partitions->critical_zone(report.voters); !zone.empty())
+              (*out)["critical_zone"] = std::move(zone);
             add_peers(self, out, is_brief, reply);
           },
           [&self, out, is_brief, reply](caf::error&) {

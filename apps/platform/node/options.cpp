@@ -145,6 +145,9 @@ std::string node_options::validate() const {
     return "--drain-ms is " + std::to_string(drain.count()) + "; expected 0 to 600000";
   if (replace_after < 0s || replace_after > 24h)
     return "--replace-after-s is " + std::to_string(replace_after.count()) + "; expected 0 (never) to 86400";
+  if (queue_time != 0ms && (queue_time < 100ms || queue_time > 1min))
+    return "--queue-time-ms is " + std::to_string(queue_time.count()) +
+           "; expected 0 (no limit) or 100 to 60000";
   if (sessions < 1 || sessions > 256)
     return "--sessions is " + std::to_string(sessions) + "; expected 1 to 256";
   if (tls.any() && !tls.complete())
@@ -189,6 +192,7 @@ node_options parse_node_options(int argc, char** argv, const std::string& progra
   std::int64_t election_timeout = options.election_timeout.count();
   std::int64_t lease = options.lease.count();
   std::int64_t drain = options.drain.count();
+  std::int64_t queue_time = options.queue_time.count();
   std::int64_t replace_after = options.replace_after.count();
   std::uint32_t priority = options.priority;  // a byte would be shown as the character that it stands for
 
@@ -225,6 +229,9 @@ node_options parse_node_options(int argc, char** argv, const std::string& progra
   app.add_option("--replace-after-s", replace_after,
                  "replace a voter that is down for this long with a learner, if one is up; 0: never");
   app.add_option("--drain-ms", drain, "how long requests in flight may take after SIGTERM");
+  app.add_option(
+      "--queue-time-ms", queue_time,
+      "under lasting overload, refuse new requests that would wait longer in a queue; 0: no limit");
   app.add_option("--sessions", options.sessions, "number of workers that serve Redis connections");
   app.add_option(
       "--tls-cert", options.tls.certificate,
@@ -272,6 +279,7 @@ node_options parse_node_options(int argc, char** argv, const std::string& progra
   options.election_timeout = std::chrono::milliseconds{election_timeout};
   options.lease = std::chrono::milliseconds{lease};
   options.drain = std::chrono::milliseconds{drain};
+  options.queue_time = std::chrono::milliseconds{queue_time};
   options.replace_after = std::chrono::seconds{replace_after};
   options.format = format == "json" ? log_format::json_lines : log_format::text;
   if (const auto problem = options.validate(); !problem.empty()) throw options_exit{usage, problem};

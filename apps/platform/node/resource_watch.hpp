@@ -15,6 +15,9 @@ namespace bulwark::node {
 /// Warns when memory nears a limit, or when fsync is slow. The log itself warns about disk space.
 class resource_watch {
  public:
+  /// From now on, the process refuses to grow near its memory limit.
+  resource_watch();
+
   /// Call it about once a second.
   void check(instant now);
 

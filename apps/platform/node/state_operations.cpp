@@ -136,7 +136,12 @@ void add_partitions(nlohmann::json& status, const consensus::node_partitions& pa
                          node_name_or_empty(partition.leader),
                          {},
                          node_name_or_empty(partition.move_source),
-                         node_name_or_empty(partition.move_target)});
+                         node_name_or_empty(partition.move_target),
+                         static_cast<std::uint64_t>(partition.move_age.count()),
+                         partition.is_move_stuck,
+                         partition.critical_zone,
+                         partition.data_bytes,
+                         partition.requests_per_second});
     for (const auto& [node, health] : partition.replicas)
       view.list.back().replicas[cluster::name_of_node(node)] = health_name(health);
   }

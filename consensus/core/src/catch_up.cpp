@@ -6,6 +6,13 @@
 
 namespace bulwark::consensus {
 
+namespace {
+
+/// A replica whose disk is slower than its network holds at most this many answers in memory.
+constexpr std::size_t unwritten_answers_max = 16;
+
+}  // namespace
+
 void learner::hint(std::size_t member, slot chosen, bool urgent) {
   known_[member] = std::max(known_[member], chosen);
   target_ = std::max(target_, chosen);
@@ -18,8 +25,9 @@ void learner::on_learned(std::size_t from, const learned& what) {
   for (const auto& entry : what.entries)
     if (entry.at == next(log_.chosen())) acceptor_.learn_chosen(entry);
   // One that brings nothing new is a double of an earlier answer; the right one is still to come.
-  if (from == source_ && (log_.chosen() > before || what.entries.empty())) asked_at_.reset();
+  if (from == source_ && (log_.chosen() > before || what.entries.empty())) question_.reset();
   if (log_.chosen() > before) {
+    unwritten_.push_back(out_.write_number());
     urgent_ = std::max(urgent_, what.chosen);  // there is more where this came from
   } else if (what.entries.empty() && from == source_) {
     known_[from] = std::min(known_[from], log_.chosen());  // it has nothing for us: ask another
@@ -28,12 +36,12 @@ void learner::on_learned(std::size_t from, const learned& what) {
 
 void learner::on_snapshot(std::size_t from, slot chosen) {
   hint(from, chosen, true);
-  if (from == source_) asked_at_.reset();
+  if (from == source_) question_.reset();
 }
 
 void learner::ask_another() {
   source_ = (source_ + 1) % roster_.size();
-  asked_at_.reset();
+  question_.reset();
 }
 
 std::optional<std::size_t> learner::choose_source(const node_set& alive) const {
@@ -44,20 +52,27 @@ std::optional<std::size_t> learner::choose_source(const node_set& alive) const {
   return std::nullopt;
 }
 
-void learner::advance(const node_set& alive, instant now) {
+/// Heartbeats overtake the log, so the slots that they announce may still be on their way from the leader.
+bool learner::has_missed_slots(std::optional<std::size_t> leader, instant now) {
+  if (urgent_ > log_.chosen()) return true;
+  if (!lag_ || lag_->target <= log_.chosen()) lag_ = {target_, now, probes_.take_mark()};
+  return now - lag_->since >= options_.interval && (!leader || probes_.check(*leader, lag_->mark, now));
+}
+
+void learner::advance(const node_set& alive, std::optional<std::size_t> leader, instant now) {
+  while (!unwritten_.empty() && unwritten_.front() <= out_.durable()) unwritten_.pop_front();
   if (target_ <= log_.chosen()) {
-    behind_since_.reset();
-    asked_at_.reset();
+    lag_.reset();
+    question_.reset();
     return;
   }
-  if (!behind_since_) behind_since_ = now;
-  if (asked_at_ && alive.has(source_) && now - *asked_at_ < 2 * options_.interval) return;
-  if (urgent_ <= log_.chosen() && now - *behind_since_ < options_.interval) return;
-  if (asked_at_) ask_another();  // it did not answer
+  if (question_ && alive.has(source_) && !question_->is_lost(probes_, options_.interval, now)) return;
+  if (question_) ask_another();  // it did not answer
+  if (unwritten_.size() >= unwritten_answers_max || !has_missed_slots(leader, now)) return;
   const auto source = choose_source(alive);
   if (!source) return;
   source_ = *source;
-  asked_at_ = now;
+  question_.emplace(source_, probes_, now);
   out_.post(roster_.at(source_), learn{next(log_.chosen())});
 }
 

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstddef>
+#include <deque>
 #include <optional>
 #include <vector>
 
 #include "acceptor.hpp"
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/replica.hpp"
+#include "open_question.hpp"
 #include "output.hpp"
 #include "roster.hpp"
 #include "slot_log.hpp"
@@ -18,11 +20,18 @@ namespace bulwark::consensus {
 /// Asks those who know more of the log for it, one at a time and piece by piece.
 class learner {
  public:
-  learner(const replica_options& options, const roster& group, slot_log& log, acceptor& own, output& out)
-      : options_{options}, roster_{group}, log_{log}, acceptor_{own}, out_{out}, known_(node_set::capacity) {}
+  learner(const replica_options& options, const roster& group, slot_log& log, acceptor& own,
+          delivery_probes& probes, output& out)
+      : options_{options},
+        roster_{group},
+        log_{log},
+        acceptor_{own},
+        probes_{probes},
+        out_{out},
+        known_(node_set::capacity) {}
 
   /// The member knows the log up to there. It is asked at once if it is `urgent`, else if this replica does
-  /// not get there on its own within an interval.
+  /// not get there with what its leader has sent so far.
   void hint(std::size_t member, slot chosen, bool urgent);
   void on_learned(std::size_t from, const learned& what);
   /// It has no log that far back: a snapshot is on its way instead.
@@ -31,26 +40,38 @@ class learner {
   void ask_another();
   /// Somebody knows more of the log.
   [[nodiscard]] bool is_behind() const { return target_ > log_.chosen(); }
-  /// Asks, if there is something to ask and somebody alive to be asked.
-  void advance(const node_set& alive, instant now);
+  /// A member was asked, and its answer is not known to be lost.
+  [[nodiscard]] bool awaits_answer() const { return question_.has_value(); }
+  /// Asks, if there is something to ask and somebody alive to be asked. `leader` is the one that is followed.
+  void advance(const node_set& alive, std::optional<std::size_t> leader, instant now);
   /// The index means another node from now on.
   void forget(std::size_t index) { known_[index] = {}; }
 
  private:
+  /// The log was known to be chosen up to `target` at some time.
+  struct lag {
+    slot target;
+    instant since;
+    delivery_probes::mark mark;
+  };
+
+  [[nodiscard]] bool has_missed_slots(std::optional<std::size_t> leader, instant now);
   [[nodiscard]] std::optional<std::size_t> choose_source(const node_set& alive) const;
 
   const replica_options& options_;
   const roster& roster_;
   slot_log& log_;
   acceptor& acceptor_;
+  delivery_probes& probes_;
   output& out_;
 
   std::vector<slot> known_;  ///< by member: how far it knows the log
   slot target_{};            ///< the highest of them
   slot urgent_{};            ///< up to here there is no point in waiting
-  std::optional<instant> behind_since_;
-  std::size_t source_ = 0;           ///< asked last
-  std::optional<instant> asked_at_;  ///< of the question that is open
+  std::optional<lag> lag_;
+  std::size_t source_ = 0;  ///< asked last
+  std::optional<open_question> question_;
+  std::deque<std::uint64_t> unwritten_;  ///< The numbers of the writes of recent answers.
 };
 
 /// Answers those who lag: from memory, from the store, or with a snapshot.
@@ -67,6 +88,7 @@ class teacher {
 
   void on_learn(std::size_t from, const learn& what);
   void on_fetched(std::size_t peer, std::vector<chosen_entry> entries);
+  [[nodiscard]] bool is_fetching_for(std::size_t peer) const { return fetching_[peer]; }
   /// The index means another node from now on.
   void forget(std::size_t index) { fetching_[index] = false; }
 

@@ -212,6 +212,12 @@ bool election::sees_content_peer() const {
   return false;
 }
 
+bool election::has_willing_peer() const {
+  for (std::size_t i = 0; i < roster_.size(); ++i)
+    if (is_other_voter(i) && alive_.has(i) && !peers_[i].avoids_leading) return true;
+  return false;
+}
+
 /// Somebody follows a higher ballot, and reaches its leader.
 bool election::sees_rival() const {
   for (std::size_t i = 0; i < roster_.size(); ++i)
@@ -230,7 +236,7 @@ duration election::patience(slot chosen) {
   };
   const auto step = times_.interval / 25;
   const auto mine = rank(roster_.self(), times_.priority, chosen);
-  duration wait{0};
+  auto wait = avoids_leading_ && has_willing_peer() ? 2 * times_.interval : duration{0};
   for (std::size_t i = 0; i < roster_.size(); ++i)
     if (is_other_voter(i) && alive_.has(i) && rank(i, peers_[i].priority, peers_[i].chosen) > mine)
       wait += step;

@@ -69,6 +69,14 @@ class election {
   void hurry();
   /// This replica, which had a vote that it could not give, gives it from now on.
   void speak_up(slot chosen, instant now);
+  /// A replica that avoids leading lets the others go first, and tells them so with its beats.
+  void avoid_leading(bool avoids) { avoids_leading_ = avoids; }
+  void on_preference(std::size_t index, bool avoids) { peers_[index].avoids_leading = avoids; }
+  [[nodiscard]] bool avoids_leading(std::size_t index) const {
+    return index == roster_.self() ? avoids_leading_ : peers_[index].avoids_leading;
+  }
+  /// Another voter is alive, and does not avoid leading.
+  [[nodiscard]] bool has_willing_peer() const;
   /// Something else changed that the next decision is to take into account.
   void reconsider() { changed_ = true; }
   /// Asks a peer at once how far it is, not with the next round.
@@ -128,10 +136,13 @@ class election {
     bool content = false;
     slot chosen{};
     std::uint8_t priority = 0;
+    bool avoids_leading = false;
   };
 
   void begin_round(instant now);
-  [[nodiscard]] beat next_beat() const { return {round_ | times_.beat_bits}; }
+  [[nodiscard]] beat next_beat() const {
+    return {round_ | times_.beat_bits | (avoids_leading_ ? consensus::avoids_leading : 0)};
+  }
   [[nodiscard]] bool is_other_voter(std::size_t index) const {
     return index != roster_.self() && roster_.is_voter(index);
   }
@@ -167,6 +178,7 @@ class election {
   bool changed_ = false;  ///< something happened since the last decision
   bool round_over_ = false;
   bool quiet_ = false;
+  bool avoids_leading_ = false;
   node_set left_alone_;
   bool hurried_ = false;  ///< the next decision is to take over
   std::optional<instant> take_over_at_;

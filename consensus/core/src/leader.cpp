@@ -14,6 +14,8 @@ void leader::take_over(ballot under, instant now) {
   promises_.begin();
   recovered_.clear();
   flying_.clear();
+  asked_.clear();
+  streams_.clear();
   closed_ = false;
   progress_since_ = now;
   acceptor_.promise_own(under);
@@ -55,7 +57,12 @@ bool leader::submit(command&& what, instant now) {
 
 void leader::on_promise(std::size_t from, promise what) {
   if (phase_ != phase::preparing || what.under != under_) return;
-  if (!promises_.take(from, std::move(what)) || !roster_.may_elect(promises_.complete())) return;
+  if (!promises_.take(from, std::move(what))) return;
+  // The questions left together with the own promise.
+  if (from == roster_.self())
+    for (std::size_t i = 0; i < roster_.size(); ++i)
+      if (i != from && roster_.is_voter(i)) asked_[i] = probes_.take_mark();
+  if (!roster_.may_elect(promises_.complete())) return;
   phase_ = phase::catching_up;
   catch_up_to_ = std::max(promises_.chosen_max(), log_.chosen());
   recovered_ = promises_.take_accepted(catch_up_to_);
@@ -133,40 +140,69 @@ void leader::advance(const election& links, instant now,
   if (flying_.empty()) gathering_.on_idle(waiting_.size(), now);
 
   const auto first = next_;
-  const auto governing = roster_.current().at;
-  accept run{under_, first, {}, log_.chosen(), governing, {}};
-  std::size_t run_bytes = 0;
   while (flying_.size() < options_.window && !closed_) {
-    auto what = next_value(now, still_wanted);
+    const auto what = next_value(now, still_wanted);
     if (!what) break;
     acceptor_.accept_own(next_, under_, *what);
-    flying_.push_back({{}, now});
+    flying_.emplace_back();
     next_ = next(next_);
     closed_ = is_configuration(*what);
-    run_bytes += bytes_of(*what);
-    run.values.push_back(*std::move(what));
-    if (run_bytes >= options_.batch_bytes) {
-      send_run(links, std::exchange(run, {under_, next_, {}, log_.chosen(), governing, {}}));
-      run_bytes = 0;
-    }
   }
-  if (!run.values.empty()) send_run(links, std::move(run));
+  for (std::size_t i = 0; i < roster_.size() && !flying_.empty(); ++i)
+    if (roster_.is_peer(i) && links.is_linked(i)) send_slots(i, now);
   if (next_ > first)
     out_.post_when_durable(roster_.at(roster_.self()), accepted{under_, first, previous(next_)});
 }
 
-void leader::send_run(const election& links, accept run) {
-  for (std::size_t i = 0; i < roster_.size(); ++i)
-    if (roster_.is_peer(i) && links.is_linked(i)) send_run_to(i, run);
+peer_stream& leader::stream_to(std::size_t peer) {
+  return streams_.try_emplace(peer, options_).first->second;
 }
 
-void leader::send_run_to(std::size_t peer, accept run) {
-  run.disk = roster_.disk_of(peer);
-  out_.post(roster_.at(peer), std::move(run));
+void leader::send_slots(std::size_t peer, instant now) {
+  auto& stream = stream_to(peer);
+  slot run_first{};
+  std::vector<value> run;
+  std::size_t run_bytes = 0;
+  const auto flush = [&] {
+    if (run.empty()) return;
+    out_.post(roster_.at(peer), accept{under_, run_first, std::exchange(run, {}), log_.chosen(),
+                                       roster_.current().at, roster_.disk_of(peer)});
+    run_bytes = 0;
+  };
+  for (auto at = stream.next_slot(log_.chosen(), now); at && *at < next_;
+       at = stream.next_slot(log_.chosen(), now)) {
+    if (flying_[number(*at) - number(next(log_.chosen()))].accepted_by.has(peer) ||
+        stream.is_in_flight(*at)) {
+      stream.skip(*at);
+      flush();
+      continue;
+    }
+    const auto* held = log_.find(*at);
+    stream.on_sent(*at, held->bytes, probes_.take_mark(), now);
+    if (run.empty()) run_first = *at;
+    run.push_back(held->what);
+    run_bytes += held->bytes;
+    if (run_bytes >= options_.batch_bytes) flush();
+  }
+  flush();
 }
 
-void leader::on_accepted(std::size_t from, const accepted& what) {
+void leader::ask_for_promise(std::size_t peer) {
+  asked_[peer] = probes_.take_mark();
+  out_.post(roster_.at(peer), question_to(peer));
+}
+
+void leader::on_probe_returned(std::size_t peer, instant now) {
+  const auto has_returned = [&](delivery_probes::mark sent) { return probes_.has_returned(peer, sent); };
+  if (phase_ == phase::proposing) stream_to(peer).drop_lost(has_returned, now);
+  if (phase_ == phase::preparing && asked_.contains(peer) && !promises_.complete().has(peer) &&
+      has_returned(asked_[peer]))
+    ask_for_promise(peer);
+}
+
+void leader::on_accepted(std::size_t from, const accepted& what, instant now) {
   if (phase_ != phase::proposing || what.under != under_) return;
+  if (from != roster_.self()) stream_to(from).on_accepted(what.first, what.last, now);
   const auto begin = next(log_.chosen());
   for (auto at = std::max(what.first, begin); at <= what.last && at < next_; at = next(at))
     flying_[number(at) - number(begin)].accepted_by.add(from);
@@ -185,44 +221,16 @@ void leader::tell_chosen(const election& links) {
 }
 
 void leader::on_interval(const election& links, instant now) {
-  if (phase_ == phase::preparing) {
-    // Not before the own promise is durable: a restart must never use this ballot again.
-    if (!promises_.complete().has(roster_.self())) return;
-    for (std::size_t i = 0; i < roster_.size(); ++i)
-      if (i != roster_.self() && roster_.is_voter(i) && !promises_.complete().has(i))
-        out_.post(roster_.at(i), question_to(i));
-  }
+  // Nobody counts as asked before the own promise is durable: a restart must never use this ballot again.
+  if (phase_ == phase::preparing)
+    for (const auto& [peer, sent] : asked_)
+      if (!promises_.complete().has(peer)) probes_.check(peer, sent, now);
   if (phase_ != phase::proposing) return;
   for (std::size_t i = 0; i < roster_.size(); ++i) {
     if (!roster_.is_peer(i) || !links.is_linked(i)) continue;
-    resend_to(i, now);
     out_.post(roster_.at(i), chosen_up_to{under_, log_.chosen()});
+    if (const auto sent = stream_to(i).overdue(now)) probes_.check(i, *sent, now);
   }
-  for (auto& one : flying_)
-    if (now - one.sent_at >= options_.interval) one.sent_at = now;
-}
-
-/// In runs, and about learn_bytes at a time, lest a peer that is slow gets ever more to do.
-void leader::resend_to(std::size_t peer, instant now) {
-  std::size_t sent_bytes = 0;
-  const accept none{under_, {}, {}, log_.chosen(), roster_.current().at, {}};
-  accept run = none;
-  const auto flush = [&] {
-    if (!run.values.empty()) send_run_to(peer, std::exchange(run, none));
-  };
-  auto at = next(log_.chosen());
-  for (auto one = flying_.begin(); one != flying_.end() && sent_bytes < options_.learn_bytes;
-       ++one, at = next(at)) {
-    if (one->accepted_by.has(peer) || now - one->sent_at < options_.interval) {
-      flush();
-      continue;
-    }
-    if (run.values.empty()) run.first = at;
-    const auto* held = log_.find(at);
-    sent_bytes += held->bytes;
-    run.values.push_back(held->what);
-  }
-  flush();
 }
 
 }  // namespace bulwark::consensus

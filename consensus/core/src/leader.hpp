@@ -14,9 +14,11 @@
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/messages.hpp"
 #include "bulwark/consensus/core/replica.hpp"
+#include "delivery_probes.hpp"
 #include "election.hpp"
 #include "gathering.hpp"
 #include "output.hpp"
+#include "peer_stream.hpp"
 #include "phase_one.hpp"
 #include "roster.hpp"
 #include "slot_log.hpp"
@@ -47,11 +49,12 @@ class leader {
   };
 
   leader(const replica_options& options, const roster& group, slot_log& log, acceptor& own_acceptor,
-         output& out)
+         delivery_probes& probes, output& out)
       : options_{options},
         roster_{group},
         log_{log},
         acceptor_{own_acceptor},
+        probes_{probes},
         out_{out},
         gathering_{options.gather_max} {}
 
@@ -79,17 +82,23 @@ class leader {
   void pause(bool paused) { paused_ = paused; }
 
   void on_promise(std::size_t from, promise what);
-  void on_accepted(std::size_t from, const accepted& what);
+  void on_accepted(std::size_t from, const accepted& what, instant now);
+  /// A probe has returned from the peer, so what it has not answered is lost.
+  void on_probe_returned(std::size_t peer, instant now);
+  /// The connection to the peer is a new one, or the index means another node.
+  void restart_stream(std::size_t peer) { streams_.erase(peer); }
 
   /// Goes on where it can: from catching up to proposing, and from waiting commands to slots.
   /// `still_wanted` is asked about each command of this node, and told by that that it is proposed now.
   void advance(const election& links, instant now, const std::function<bool(const command&)>& still_wanted);
-  /// Once per interval: sends again what was not answered, and how far the log is chosen.
+  /// Once per interval: probes for what was not answered, and tells how far the log is chosen.
   void on_interval(const election& links, instant now);
   /// Tells everybody that is reached how far the log is chosen under the own ballot, also who left the group.
   void tell_chosen(const election& links);
   /// The source of what it must learn is gone: only a new ballot helps.
   [[nodiscard]] bool is_stuck(instant now) const;
+  /// Something that it must learn is on its way, which may take long.
+  void on_still_learning(instant now) { progress_since_ = now; }
   /// When advance() is due; instant::max() if nothing waits for a time.
   [[nodiscard]] instant next_deadline() const;
 
@@ -97,7 +106,6 @@ class leader {
   /// A slot in flight: proposed, not chosen.
   struct flight {
     node_set accepted_by;
-    instant sent_at;
   };
 
   struct waiting_command {
@@ -111,14 +119,16 @@ class leader {
   [[nodiscard]] std::optional<value> next_value(instant now,
                                                 const std::function<bool(const command&)>& still_wanted);
   value next_batch(instant now, const std::function<bool(const command&)>& still_wanted);
-  void send_run(const election& links, accept run);
-  void send_run_to(std::size_t peer, accept run);
-  void resend_to(std::size_t peer, instant now);
+  void ask_for_promise(std::size_t peer);
+  [[nodiscard]] peer_stream& stream_to(std::size_t peer);
+  /// Sends the peer the slots in flight that it lacks, as far as its stream allows.
+  void send_slots(std::size_t peer, instant now);
 
   const replica_options& options_;
   const roster& roster_;
   slot_log& log_;
   acceptor& acceptor_;
+  delivery_probes& probes_;
   output& out_;
   gathering gathering_;
 
@@ -128,6 +138,8 @@ class leader {
   bool closed_ = false;                 ///< a configuration is in flight, so nothing else may follow
   ballot under_;
   prepare question_;  ///< repeated as it was: parts of answers to different ones may not fit together
+  std::map<std::size_t, delivery_probes::mark> asked_;  ///< preparing: when each voter was last asked
+  std::map<std::size_t, peer_stream> streams_;
   phase_one promises_;
   slot catch_up_to_{};                        ///< catching_up: everything up to here is chosen
   slot progress_at_{};                        ///< catching_up: how far it had come

@@ -67,6 +67,7 @@ std::string replica_options::validate() const {
            expect_positive(snapshot_bytes_max, "snapshot_bytes_max"),
            check_lease(*this),
            expect_not_negative(gather_max, "gather_max"),
+           expect_not_negative(queue_time, "queue_time"),
            expect_not_negative(quiet_after, "quiet_after"),
        })
     if (!error.empty()) return error;

@@ -18,6 +18,10 @@ std::size_t seen_window(const replica_options& options) {
   return std::max<std::size_t>(1u << 16, 4 * options.waiting_commands);
 }
 
+std::uint64_t beat_bits_of(const replica_options& options) {
+  return options.disk.id == disk_id::none ? 0 : shows_disks;
+}
+
 ballot highest_promise(const recovered_state& recovered) {
   auto highest = recovered.promised;
   for (const auto& entry : recovered.entries) highest = std::max(highest, entry.under);
@@ -48,23 +52,27 @@ replica::state::state(replica_options wanted, recovered_state recovered, instant
       log{recovered.chosen, options.cached_bytes},
       memory{highest_promise(recovered), {4 * options.window, options.batch_bytes}, log, out},
       storage{options, group, out},
+      probes{group, options.interval, beat_bits_of(options), out},
       ballots{group,
-              {options.interval, options.timeout, options.seed, options.priority,
-               options.disk.id == disk_id::none ? 0 : shows_disks},
+              {options.interval, options.timeout, options.seed, options.priority, beat_bits_of(options)},
               memory.promised(),
               out,
               start},
-      proposer{options, group, log, memory, out},
+      proposer{options, group, log, memory, probes, out},
       reading{group, options.waiting_commands, options.lease, out},
       aging{options.incarnation},
       given{options.lease, is_first_life(options, group, memory) ? start : start + options.lease},
-      own_requests{options, out,
+      own_requests{options,
+                   group,
+                   probes,
+                   out,
+                   now,
                    [this](request_kind kind, command&& what) { return submit(kind, std::move(what)); },
                    [this](node_id member) { return is_reached(member); }},
       seen{seen_window(options)},
       snapshots{options, group, recovered.snapshot, recovered.kept, out},
-      incoming{options, group, log, out},
-      learning{options, group, log, memory, out},
+      incoming{options, group, log, probes, out},
+      learning{options, group, log, memory, probes, out},
       teaching{options, group, log, snapshots, out},
       moving{options, group, out},
       changing{options, group, storage, out},
@@ -105,6 +113,7 @@ void replica::state::settle() {
                  [this] { reading.give_lease_back(proposer.under(), log.chosen(), now); });
   if (!moving.pauses()) reading.lease_again();
   proposer.pause(moving.pauses());
+  own_requests.release_held(now);
   // A snapshot that is about to become the state moves the watermark, which a proposing leader must do alone.
   if (!incoming.is_installing())
     proposer.advance(ballots, now,
@@ -112,10 +121,10 @@ void replica::state::settle() {
   replay_and_apply();
   changing.advance(proposer, ballots, now);
   serve_reads();
-  incoming.advance(ballots.alive(), now);
-  const bool wants_to_learn = proposer.now_in() != leader::phase::proposing;
-  if (wants_to_learn && !storage.holds_back(now) && !incoming.is_receiving() && !incoming.is_installing())
-    learning.advance(ballots.alive(), now);
+  catch_up();
+  probes.answer_probes(writable, [this](std::size_t peer) {
+    return teaching.is_fetching_for(peer) || snapshots.is_fetching_for(peer);
+  });
   write_watermark();
   log.evict(out.durable());
   tell_leader_change();
@@ -171,7 +180,17 @@ void replica::state::tell_leader_change() {
 void replica::state::take_watermark(std::size_t from, ballot under, slot chosen) {
   if (proposer.now_in() == leader::phase::proposing) return;
   log.choose_accepted(chosen, under);
+  if (chosen >= last_watermark.chosen) last_watermark = {under, chosen};
   learning.hint(from, chosen, true);
+}
+
+void replica::state::catch_up() {
+  incoming.advance(ballots.alive(), now);
+  const bool wants_to_learn = proposer.now_in() != leader::phase::proposing && writable;
+  if (wants_to_learn && !storage.holds_back(now) && !incoming.is_receiving() && !incoming.is_installing())
+    learning.advance(ballots.alive(),
+                     ballots.leads() ? std::nullopt : group.index_of(ballots.followed().node), now);
+  if (learning.awaits_answer() || incoming.is_receiving()) proposer.on_still_learning(now);
 }
 
 void replica::state::replay_and_apply() {
@@ -212,6 +231,8 @@ void replica::state::apply_configurations() {
 }
 
 void replica::state::forget(std::size_t index) {
+  probes.forget(index);
+  proposer.restart_stream(index);
   learning.forget(index);
   teaching.forget(index);
   snapshots.forget(index);
@@ -314,6 +335,8 @@ replica_status replica::state::status() const {
   s.lapsed_reads = lapsed_reads;
   s.stale_reads = stale_reads;
   s.passed_reads = passed_reads;
+  s.has_willing_peer = ballots.has_willing_peer();
+  s.snapshot_bytes_received = incoming.received_bytes();
   s.disk = storage.vote(now);
   if (s.disk == disk_vote::founding) s.awaited = storage.awaited();
   return s;
@@ -332,6 +355,8 @@ void replica::step(event what, instant now, std::vector<effect>& effects) {
 }
 
 void replica::renew_snapshots() { state_->snapshots.renew(); }
+
+void replica::avoid_leading(bool avoids) { state_->ballots.avoid_leading(avoids); }
 
 instant replica::next_wakeup() const {
   return std::min({state_->ballots.next_wakeup(), state_->own_requests.next_deadline(),

@@ -61,7 +61,10 @@ void replica::state::on(received& what) {
 
 void replica::state::on(link_state& what) {
   // What it showed may have been the disk of a life that is over.
-  if (const auto peer = group.index_of(what.peer)) storage.forget(*peer);
+  if (const auto peer = group.index_of(what.peer)) {
+    storage.forget(*peer);
+    if (!what.up) proposer.restart_stream(*peer);
+  }
   ballots.on_link(what.peer, what.up, now);
   if (!what.up) own_requests.give_up_doubts();
 }
@@ -88,6 +91,7 @@ void replica::state::on_interval() {
   reading.on_interval();
   own_requests.on_interval(now);
   moving.on_interval();
+  if (!changing.is_running()) moving.step_aside(ballots, now);
   storage.on_interval(ballots.followed().node, log.chosen(), now);
   changing.take_in_disks(ballots, proposer, log.chosen(), moving.pauses(), now);
   if (!quiet.is_enabled()) return;
@@ -101,14 +105,21 @@ bool replica::state::is_from_leader(std::size_t from, ballot under) const {
 }
 
 void replica::state::on(std::size_t from, beat& what) {
+  if ((what.round & probes_delivery) != 0) return probes.on_probe(from, what.round);
   storage.on_beat(from, (what.round & shows_disks) != 0, log.chosen());
-  what.round &= ~shows_disks;
+  ballots.on_preference(from, (what.round & avoids_leading) != 0);
+  what.round &= ~beat_flags;
   ballots.on_beat(group.at(from), what, log.chosen());
 }
 
 void replica::state::on(std::size_t from, beat_ack& what) {
+  const bool answers_probe = (what.round & probes_delivery) != 0;
+  what.round &= ~beat_flags;
+  if (answers_probe) {
+    probes.on_answer(from, what.round);
+    return proposer.on_probe_returned(from, now);
+  }
   if (quiet.is_quiet()) return;  // it says nothing new, else it had ended the quiet
-  what.round &= ~shows_disks;
   ballots.on_beat_ack(group.at(from), what, now);
   learning.hint(from, what.chosen, proposer.now_in() == leader::phase::catching_up);
 }
@@ -151,6 +162,8 @@ void replica::state::on(std::size_t from, learned& what) {
   // A leader that proposes lets chosen move by its own accepts only; see leader, invariant (3).
   if (proposer.now_in() == leader::phase::proposing || !writable) return;
   learning.on_learned(from, what);
+  // The slots behind the gap may be here already, and need not be asked for.
+  log.choose_accepted(last_watermark.chosen, last_watermark.under);
 }
 
 void replica::state::on(std::size_t from, snapshot_chunk& what) {

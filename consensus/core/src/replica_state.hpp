@@ -9,6 +9,7 @@
 #include "acceptor.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "catch_up.hpp"
+#include "delivery_probes.hpp"
 #include "disks.hpp"
 #include "election.hpp"
 #include "leader.hpp"
@@ -65,7 +66,7 @@ struct replica::state {
   void on(std::size_t from, prepare& what);
   void on(std::size_t from, promise& what) { proposer.on_promise(from, std::move(what)); }
   void on(std::size_t from, accept& what);
-  void on(std::size_t from, accepted& what) { proposer.on_accepted(from, what); }
+  void on(std::size_t from, accepted& what) { proposer.on_accepted(from, what, now); }
   void on(std::size_t from, refused& what);
   void on(std::size_t from, chosen_up_to& what);
   void on(std::size_t from, learn& what) { teaching.on_learn(from, what); }
@@ -124,6 +125,7 @@ struct replica::state {
   /// Lets happen what a lease that was given held up, if it is over.
   void end_given_lease();
   [[nodiscard]] instant given_lease_ends() const { return waits_for_lease ? given.until() : instant::max(); }
+  void catch_up();
   void write_watermark();
   void tell_leader_change();
 
@@ -162,6 +164,7 @@ struct replica::state {
   slot_log log;
   acceptor memory;
   disks storage;
+  delivery_probes probes;
   election ballots;
   leader proposer;
   reads reading;
@@ -188,7 +191,8 @@ struct replica::state {
   bool watermark_due = false;  ///< it is to be written at once
   std::uint64_t effects_numbered = 0;
   std::deque<awaited_replies> awaited;
-  ballot followed;  ///< as told by the last leader_changed
+  chosen_up_to last_watermark;  ///< the highest that a leader has told
+  ballot followed;              ///< as told by the last leader_changed
   std::uint64_t elections = 0;
   bool waits_for_lease = true;  ///< end_given_lease() is still due
   std::uint64_t leased_reads = 0;

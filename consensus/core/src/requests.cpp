@@ -2,23 +2,31 @@
 #include "requests.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace bulwark::consensus {
 
+namespace {
+
+/// A write is sent again only if this many of its size fit into a batch.
+constexpr std::size_t resent_writes_per_batch = 64;
+constexpr std::size_t resent_bytes_min = 1024;
+
+}  // namespace
+
 void requests::add(client_request what, instant now) {
-  const bool too_many = open_.size() >= options_.waiting_commands;
-  if (too_many || (open_bytes_ + what.payload.size() > options_.waiting_bytes && !open_.empty()))
-    return out_.emit(answer{what.request, outcome::overloaded, {}});
+  if (open_.contains(what.request)) return;
+  if (!flow_.admit(what, now)) return out_.emit(answer{what.request, outcome::overloaded, {}});
   const auto payload_bytes = what.payload.size();
   open_request fresh{what.kind, stage::parked, std::move(what.payload), payload_bytes, {}, 0};
   if (what.kind == request_kind::stale_read) {
     fresh.kind = request_kind::read;
     fresh.as_of = now;
   }
-  const auto [which, added] = open_.emplace(what.request, std::move(fresh));
-  if (!added) return;
-  open_bytes_ += payload_bytes;
+  fresh.is_new_work = what.is_new_work;
+  fresh.deadline = what.deadline;
+  const auto which = open_.emplace(what.request, std::move(fresh)).first;
   deadlines_.push_back({now + options_.request_timeout, what.request, 0});
   if (leader_ == ballot{})
     park(which, now);
@@ -32,6 +40,7 @@ command requests::command_of(entry which, bytes payload) const {
 
 void requests::park(entry which, instant now) {
   auto& request = which->second;
+  end_departure(request, false);
   request.now_in = stage::parked;
   ++request.attempt;
   parked_.push_back(which->first);
@@ -40,7 +49,40 @@ void requests::park(entry which, instant now) {
 
 void requests::dispatch(entry which, instant now) {
   auto& request = which->second;
+  end_departure(request, false);
+  const bool must_wait = request.kind == request_kind::write && request.is_new_work &&
+                         (!held_.empty() || !flow_.may_send_write(now));
+  if (!must_wait) return send_to_leader(which, now);
+  request.now_in = stage::held;
   ++request.attempt;
+  held_.push_back(which->first);
+}
+
+void requests::release_held(instant now) {
+  while (!held_.empty() && (leader_ == ballot{} || flow_.may_send_write(now))) {
+    const auto which = open_.find(held_.front());
+    held_.pop_front();
+    if (which == open_.end()) continue;
+    if (leader_ == ballot{}) {
+      park(which, now);
+    } else {
+      send_to_leader(which, now);
+    }
+  }
+}
+
+void requests::end_departure(open_request& request, bool is_done) {
+  if (const auto sent = std::exchange(request.departure, std::nullopt))
+    flow_.on_write_returned(*sent, request.payload_bytes, is_done, now_);
+}
+
+void requests::send_to_leader(entry which, instant now) {
+  auto& request = which->second;
+  if (now >= request.deadline) return finish(which, outcome::not_done, {});
+  if (request.kind == request_kind::write)
+    request.departure = flow_.on_write_sent(request.payload_bytes, now);
+  ++request.attempt;
+  request.resend_checks = 0;
   if (leader_.node != options_.self) {
     request.now_in = stage::forwarded;
     request.under = leader_;
@@ -52,8 +94,21 @@ void requests::dispatch(entry which, instant now) {
 }
 
 void requests::send_forward(entry which, instant now) {
-  const auto& request = which->second;
+  auto& request = which->second;
+  request.forwarded = probes_.take_mark();
   out_.post(request.under.node, forward{request.under, request.kind, command_of(which, request.payload)});
+  resends_.push_back({now + options_.interval + options_.timeout, which->first, request.attempt});
+}
+
+/// Even after a probe, the request may be in the leader's queue instead of lost. So the pauses double, and a
+/// large write is never repeated: only a leader that is overloaded drops one while the link stays up.
+void requests::resend_if_lost(entry which, instant now) {
+  auto& request = which->second;
+  const auto leader = roster_.index_of(request.under.node);
+  const auto bytes_max = std::max(options_.batch_bytes / resent_writes_per_batch, resent_bytes_min);
+  if (!leader || request.payload_bytes > bytes_max || now >= request.deadline) return;
+  if (probes_.check(*leader, request.forwarded, now) && std::has_single_bit(++request.resend_checks))
+    return send_forward(which, now);
   resends_.push_back({now + options_.interval + options_.timeout, which->first, request.attempt});
 }
 
@@ -124,6 +179,10 @@ void requests::on_reply(node_id from, forward_reply what, instant now) {
 bool requests::propose(const command& what) {
   const auto which = open_.find(what.request);
   if (which == open_.end()) return false;
+  if (now_ >= which->second.deadline) {
+    finish(which, outcome::not_done, {});
+    return false;
+  }
   which->second.now_in = stage::proposed;
   return true;
 }
@@ -143,12 +202,14 @@ void requests::finish(std::uint64_t request, outcome result, bytes reply) {
 void requests::finish(entry which, outcome result, bytes reply) {
   const auto as_of = result == outcome::done ? which->second.as_of : std::nullopt;
   out_.emit(answer{which->first, result, std::move(reply), as_of});
-  open_bytes_ -= which->second.payload_bytes;
+  end_departure(which->second, result == outcome::done);
+  flow_.finish(which->second.kind, which->second.payload_bytes, result == outcome::done, now_);
   open_.erase(which);
 }
 
 void requests::expire(entry which) {
   const auto& request = which->second;
+  if (request.now_in == stage::held) return finish(which, outcome::overloaded, {});
   const bool certain = request.kind == request_kind::read || request.now_in == stage::parked ||
                        request.now_in == stage::queued;
   finish(which, certain ? outcome::no_leader : outcome::unknown, {});
@@ -166,7 +227,7 @@ void requests::on_tick(instant now) {
     const auto which = open_.find(resends_.front().request);
     const auto attempt = resends_.front().attempt;
     resends_.pop_front();
-    if (which != open_.end() && which->second.attempt == attempt) send_forward(which, now);
+    if (which != open_.end() && which->second.attempt == attempt) resend_if_lost(which, now);
   }
   // Without a leader nobody else looks there, and clients go on asking.
   while (!parked_.empty() && !is_parked(parked_.front())) parked_.pop_front();

@@ -12,7 +12,9 @@
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/messages.hpp"
 #include "bulwark/consensus/core/replica.hpp"
+#include "delivery_probes.hpp"
 #include "output.hpp"
+#include "request_flow.hpp"
 
 namespace bulwark::consensus {
 
@@ -26,7 +28,8 @@ namespace bulwark::consensus {
 ///     '--leader elsewhere--> forwarded --reply--> answered
 ///        ^------not_done--------'     '--leader lost--> unknown (a read: parked)
 /// A leader that is deposed but still heard of knows best what became of a write: its reply is awaited for
-/// `no_leader_patience`.
+/// `no_leader_patience`. A write that is new work is *held* before it goes to a leader, until the flow has
+/// room.
 class requests {
  public:
   /// Gives a command to the own leader. False if it has no room.
@@ -34,14 +37,24 @@ class requests {
   /// Says whether a member is heard of.
   using reach = std::function<bool(node_id)>;
 
-  requests(const replica_options& options, output& out, submit_own submit, reach is_reached)
-      : options_{options}, out_{out}, submit_own_{std::move(submit)}, is_reached_{std::move(is_reached)} {}
+  /// `now` is the time of the replica's current step.
+  requests(const replica_options& options, const roster& group, delivery_probes& probes, output& out,
+           const instant& now, submit_own submit, reach is_reached)
+      : options_{options},
+        roster_{group},
+        probes_{probes},
+        out_{out},
+        now_{now},
+        submit_own_{std::move(submit)},
+        is_reached_{std::move(is_reached)} {}
 
   void add(client_request what, instant now);
   /// Who leads, as far as this replica can reach them; {} if nobody.
   void follow(ballot leader, instant now);
   void on_reply(node_id from, forward_reply what, instant now);
   void on_tick(instant now);
+  /// Sends the held writes for which there is room.
+  void release_held(instant now);
   /// Tries parked requests again.
   void on_interval(instant now) {
     give_up_doubts();
@@ -54,7 +67,8 @@ class requests {
 
   // What the own leader says of a command that it was given.
 
-  /// It goes into a slot now. False if the request was answered meanwhile: then it must not.
+  /// It goes into a slot now. False if the request was answered meanwhile, or is past its deadline: then it
+  /// must not.
   bool propose(const command& what);
   void finish(std::uint64_t request, outcome result, bytes reply);
   /// It was not proposed, and never will be.
@@ -65,7 +79,7 @@ class requests {
   [[nodiscard]] std::size_t parked() const { return parked_.size(); }
 
  private:
-  enum class stage : std::uint8_t { parked, queued, proposed, forwarded };
+  enum class stage : std::uint8_t { parked, held, queued, proposed, forwarded };
 
   struct open_request {
     request_kind kind;
@@ -75,6 +89,11 @@ class requests {
     ballot under;                                 ///< forwarded: to whom
     std::uint64_t attempt = 0;                    ///< tells timers of earlier stages from those of this
     std::optional<instant> as_of = std::nullopt;  ///< of a stale_read: when it came
+    bool is_new_work = false;
+    instant deadline = instant::max();
+    std::optional<request_flow::departure> departure = std::nullopt;  ///< of a write that is at a leader
+    delivery_probes::mark forwarded{};
+    std::uint32_t resend_checks = 0;
   };
   using entry = std::unordered_map<std::uint64_t, open_request>::iterator;
 
@@ -87,7 +106,10 @@ class requests {
   void park(entry which, instant now);
   void dispatch(entry which, instant now);
   void dispatch_parked(instant now);
+  void send_to_leader(entry which, instant now);
   void send_forward(entry which, instant now);
+  void resend_if_lost(entry which, instant now);
+  void end_departure(open_request& request, bool is_done);
   void finish(entry which, outcome result, bytes reply);
   void expire(entry which);
   void prune(std::deque<timer>& timers, bool any_attempt);
@@ -95,14 +117,18 @@ class requests {
   [[nodiscard]] command command_of(entry which, bytes payload) const;
 
   const replica_options& options_;
+  const roster& roster_;
+  delivery_probes& probes_;
   output& out_;
+  const instant& now_;
   submit_own submit_own_;
   reach is_reached_;
   std::unordered_map<std::uint64_t, open_request> open_;
-  std::size_t open_bytes_ = 0;
+  request_flow flow_{options_};
   ballot leader_;
   std::vector<std::uint64_t> doubtful_;  ///< may hold requests that were answered meanwhile
   std::deque<std::uint64_t> parked_;     ///< may hold requests that are not parked any more
+  std::deque<std::uint64_t> held_;       ///< may hold requests that were answered meanwhile
   // Each has one length of time, so that its timers are in order.
   std::deque<timer> deadlines_;
   std::deque<timer> patience_;

@@ -75,7 +75,7 @@ void snapshot_giver::on_fetched(std::size_t peer, snapshot_part part, slot chose
 void snapshot_receiver::begin(const snapshot_id& which) {
   wanted_ = which;
   stored_ = {};
-  asked_at_.reset();
+  question_.reset();
 }
 
 void snapshot_receiver::drop() {
@@ -85,7 +85,7 @@ void snapshot_receiver::drop() {
 
 void snapshot_receiver::ask(std::size_t whom, instant now) {
   source_ = whom;
-  asked_at_ = now;
+  question_.emplace(whom, probes_, now);
   out_.post(roster_.at(whom), snapshot_ask{wanted_.at, stored_.size()});
 }
 
@@ -120,7 +120,7 @@ bool snapshot_receiver::on_stored(const snapshot_piece_stored& what, bool wanted
   } else if (is_lost) {
     drop();
   } else if (!had_room) {
-    asked_at_ = now;  // it is asked for again after a while
+    question_.emplace(source_, probes_, now);  // it is asked for again after a while
   } else {
     stored_ = with_next_;
     return go_on(now);
@@ -148,8 +148,8 @@ void snapshot_receiver::advance(const node_set& alive, instant now) {
   if (wanted_.at <= log_.chosen()) return drop();
   if (!is_receiving()) return;
   if (!alive.has(source_))
-    asked_at_.reset();  // whoever answers the next question goes on from here
-  else if (now - *asked_at_ >= 2 * options_.interval)
+    question_.reset();  // whoever answers the next question goes on from here
+  else if (question_->is_lost(probes_, options_.interval, now))
     ask(source_, now);
 }
 

@@ -8,6 +8,7 @@
 
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/replica.hpp"
+#include "open_question.hpp"
 #include "output.hpp"
 #include "roster.hpp"
 #include "slot_log.hpp"
@@ -40,6 +41,7 @@ class snapshot_giver {
 
   void on_ask(std::size_t from, const snapshot_ask& what);
   void on_fetched(std::size_t peer, snapshot_part part, slot chosen);
+  [[nodiscard]] bool is_fetching_for(std::size_t peer) const { return fetching_[peer]; }
   /// The index means another node from now on.
   void forget(std::size_t index) { fetching_[index] = false; }
 
@@ -68,8 +70,9 @@ class snapshot_giver {
 ///           '--hash wrong, or not needed any more--> idle
 class snapshot_receiver {
  public:
-  snapshot_receiver(const replica_options& options, const roster& group, const slot_log& log, output& out)
-      : options_{options}, roster_{group}, log_{log}, out_{out} {}
+  snapshot_receiver(const replica_options& options, const roster& group, const slot_log& log,
+                    delivery_probes& probes, output& out)
+      : options_{options}, roster_{group}, log_{log}, probes_{probes}, out_{out} {}
 
   void on_chunk(std::size_t from, snapshot_chunk& what, instant now);
   /// `wanted`: the state may become that of a snapshot. False if the pieces of this source do not give the
@@ -80,7 +83,9 @@ class snapshot_receiver {
   void on_restored();
 
   /// A piece is on its way, from a member or to the disk.
-  [[nodiscard]] bool is_receiving() const { return storing_ || asked_at_.has_value(); }
+  [[nodiscard]] bool is_receiving() const { return storing_ || question_.has_value(); }
+  /// So much of the snapshot that is wanted has come.
+  [[nodiscard]] std::uint64_t received_bytes() const { return stored_.size(); }
   /// The whole is being made durable: until then nothing may be applied.
   [[nodiscard]] bool is_installing() const { return installing_; }
 
@@ -95,6 +100,7 @@ class snapshot_receiver {
   const replica_options& options_;
   const roster& roster_;
   const slot_log& log_;
+  delivery_probes& probes_;
   output& out_;
   snapshot_id wanted_;
   snapshot_hasher stored_;     ///< of what is stored
@@ -102,7 +108,7 @@ class snapshot_receiver {
   bool storing_ = false;
   bool installing_ = false;
   std::size_t source_ = 0;
-  std::optional<instant> asked_at_;
+  std::optional<open_question> question_;
 };
 
 }  // namespace bulwark::consensus

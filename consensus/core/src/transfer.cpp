@@ -2,6 +2,7 @@
 #include "transfer.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace bulwark::consensus {
@@ -34,12 +35,25 @@ void leadership_transfer::begin(const transfer& what, const election& ballots, i
       what.number, *wanted, ballots.own(), now + options_.interval + options_.timeout, std::nullopt, false};
 }
 
+void leadership_transfer::step_aside(const election& ballots, instant now) {
+  constexpr unsigned doublings_max = 6;
+  if (!ballots.leads() || !ballots.avoids_leading(roster_.self())) {
+    attempts_to_step_aside_ = 0;
+    return;
+  }
+  if (running_ || now < next_attempt_ || !ballots.has_willing_peer()) return;
+  const auto limit = options_.interval + options_.timeout;
+  next_attempt_ = now + 2 * limit * (1 << std::min(attempts_to_step_aside_++, doublings_max));
+  running_ = running_transfer{std::nullopt, *choose_target(ballots), ballots.own(), now + limit, std::nullopt,
+                              false};
+}
+
 /// The one that knows most of the log has least to learn. But one that cannot lead does not say so: who did
 /// not take over comes after the others, in turn.
 std::optional<std::size_t> leadership_transfer::choose_target(const election& ballots) const {
   const auto rank = [&](std::size_t index) {
     const auto asked_ago = std::ranges::find(asked_in_vain_, roster_.at(index)) - asked_in_vain_.begin();
-    return std::pair{asked_ago, ballots.chosen_of(index)};
+    return std::tuple{!ballots.avoids_leading(index), asked_ago, ballots.chosen_of(index)};
   };
   std::optional<std::size_t> best;
   for (std::size_t i = 0; i < roster_.size(); ++i) {
@@ -88,7 +102,7 @@ void leadership_transfer::finish(transfer_outcome result, ballot leader) {
   const auto target = roster_.at(running_->to);
   std::erase_if(asked_in_vain_, [&](node_id one) { return one == target || !roster_.index_of(one); });
   if (result == transfer_outcome::timed_out) asked_in_vain_.insert(asked_in_vain_.begin(), target);
-  out_.emit(transferred{running_->number, result, leader.node});
+  if (running_->number) out_.emit(transferred{*running_->number, result, leader.node});
   running_.reset();
 }
 

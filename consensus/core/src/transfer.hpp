@@ -35,6 +35,8 @@ class leadership_transfer {
 
   /// Takes a request, or answers at once why not.
   void begin(const transfer& what, const election& ballots, instant now);
+  /// Begins a transfer that nobody asked for, if this replica leads and avoids it. The attempts back off.
+  void step_aside(const election& ballots, instant now);
   /// Goes on where it can, and answers once it is over.
   /// `before_asking` is called before the target is asked to take over.
   void advance(const leader& proposer, election& ballots, slot chosen, instant now,
@@ -51,9 +53,9 @@ class leadership_transfer {
 
  private:
   struct running_transfer {
-    std::uint64_t number;
-    std::size_t to;  ///< index of the target
-    ballot under;    ///< the leadership that is handed over
+    std::optional<std::uint64_t> number;  ///< none: nobody asked for it
+    std::size_t to;                       ///< index of the target
+    ballot under;                         ///< the leadership that is handed over
     instant until;
     std::optional<slot> told;  ///< the target was told of this watermark, and asked for its own
     bool asked = false;        ///< the target was asked to take over, in this interval
@@ -68,6 +70,8 @@ class leadership_transfer {
   output& out_;
   std::optional<running_transfer> running_;
   std::vector<node_id> asked_in_vain_;  ///< whose last transfer timed out, the latest first
+  unsigned attempts_to_step_aside_ = 0;
+  instant next_attempt_{};
 };
 
 }  // namespace bulwark::consensus

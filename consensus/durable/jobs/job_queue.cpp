@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/consensus/replicated_error.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "job_runner.hpp"
 #include "lease/lease_holder.hpp"
@@ -30,8 +32,13 @@ void add_job_messages(caf::actor_system_config& config) {
 /// Sends a request to the job table with retries. The caller must say if the request is not idempotent.
 template <class Message>
 auto ask_job_table(const caf::actor& table, Message message, bool is_repeatable = true) {
+  const auto is_overload = [](const caf::error& error) {
+    return error == consensus::replicated_error::overloaded;
+  };
   return ask(table, job_table_timeout, std::move(message))
-      .retry({.tries = 100, .is_repeatable = is_repeatable})
+      .retry({.tries = 100,
+              .is_repeatable = is_repeatable,
+              .is_final = std::is_same_v<Message, jobs::submit> ? +is_overload : nullptr})
       .within(job_table_timeout);
 }
 
@@ -85,6 +92,7 @@ later<jobs::submitted> submit_under_any_name(const caf::actor& table, const jobs
 
 /// Notifies `runner`, which may be null, if the job is new.
 later<bool> submit_to(const caf::actor& table, const jobs::submit& command, const caf::actor& runner) {
+  if (is_memory_short()) return caf::make_error(service_error::overloaded, std::string{memory_shortage_text});
   // A submission only ensures that the job exists, so a rejected one is never reported as partly done.
   return submit_under_any_name(table, command)
       .then([id = command.id, runner](jobs::submitted reply) -> caf::expected<bool> {

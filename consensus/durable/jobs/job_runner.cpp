@@ -45,6 +45,12 @@ std::set<std::string> kinds_with_workers(const std::vector<worker_pool>& pools) 
   return kinds;
 }
 
+exchange follow_up_of(exchange command) {
+  ++command.runner.turn;
+  command.reports = {};
+  return command;
+}
+
 class job_runner final : public lease_holder {
  public:
   job_runner(caf::actor_config& config, node_context node, std::vector<worker_pool> pools,
@@ -169,19 +175,23 @@ class job_runner final : public lease_holder {
     const bool must_renew = !running_.empty() && is_renewal_due();
     const bool may_leave = stop_reason_ && (running_.empty() || clock().now() >= stop_deadline_);
     if (!std::exchange(may_have_work_, false) && reports_.empty() && !must_renew && !may_leave) return;
-    jobs::exchange command{next_turn(), time_of_day_ms(home_system()), {}, wants(), lost_holders()};
-    for (std::size_t bytes = 0; !reports_.empty() && bytes < batch_bytes_max; reports_.pop_front()) {
+    jobs::exchange command{next_turn(), time_of_day_ms(home_system()), {}, {}, lost_holders()};
+    std::size_t size = 0;
+    for (const auto limit = exchange_bytes_max(); !reports_.empty() && size < limit; reports_.pop_front()) {
       const auto& result = command.reports.emplace_back(std::move(reports_.front()));
-      bytes += result.id.size() + result.output.size() + result.problem.size();
+      size += result.id.size() + result.output.size() + result.problem.size();
       add_schema_of(result.output, command.schemas);
     }
+    // The reply to a large exchange may be lost, so it must not hand out jobs.
+    may_have_work_ = size >= large_exchange_bytes;
+    if (!may_have_work_) command.wants = wants();
     command.leaves = may_leave && reports_.empty();
     command.awaits_exit = !running_.empty() && node_context_.is_draining();
     command.bytes_max = storage_.bytes_max;
     command.failures_max = failures_kept;
     command.may_isolate = has_suspects_ && suspect_token_ == 0 && begin_isolation();
     is_fetching_ = true;
-    exchange(std::move(command), [this](handout& reply) {
+    exchange(std::move(command), size, &follow_up_of, [this](handout& reply) {
       is_fetching_ = false;
       if (reply.is_dismissed) {
         stop_attempts();

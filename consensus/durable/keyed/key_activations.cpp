@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "lease/lease_holder.hpp"
@@ -25,6 +26,17 @@ constexpr duration agreement_time = std::chrono::seconds{10};
 
 caf::error unknown_outcome_error(const std::string& cause) {
   return caf::make_error(caf::sec::request_receiver_down, cause);
+}
+
+/// An `abort` overtakes the `acquire` of its attempt, which would then lock the key for nobody.
+void drop_aborted_acquire(std::list<pending_request>& waiting, const key_control::lock_request& step) {
+  if (step.step != key_control::lock_step::abort) return;
+  waiting.remove_if([&](const pending_request& queued) {
+    const auto* earlier = queued.as<key_control::lock_request>();
+    if (!earlier || queued.passes_lock() || earlier->attempt != step.attempt) return false;
+    queued.fail(caf::make_error(service_error::expired));
+    return true;
+  });
 }
 
 }  // namespace
@@ -91,9 +103,10 @@ void key_activations::admit(pending_request incoming, std::uint64_t token) {
   auto& waiting = activation.waiting;
   if (incoming.is_reminder && std::exchange(activation.expects_reminder, true)) return;
   const bool passes_lock = incoming.passes_lock();
-  if (!incoming.is_reminder && !passes_lock && waiting.size() >= kind_.options.waiting_for_key_max)
-    return incoming.answer(caf::make_message(caf::make_error(service_error::overloaded)));
+  if (!incoming.is_reminder && !passes_lock)
+    if (auto refusal = check_key_queue(activation, incoming)) return incoming.fail(std::move(refusal));
   incoming.number = ++last_request_number_;
+  if (passes_lock) drop_aborted_acquire(waiting, *incoming.as<key_control::lock_request>());
 
   if (named) incoming.request = requests_.open(incoming.key, scoped_name(incoming.key, named->request));
   if (const auto* delivered = incoming.as<key_control::delivery>(); delivered && !delivered->sender.empty())
@@ -104,6 +117,23 @@ void key_activations::admit(pending_request incoming, std::uint64_t token) {
       passes_lock ? std::ranges::find_if_not(waiting, &pending_request::passes_lock) : waiting.end();
   waiting.insert(position, std::move(incoming));
   advance(activation);
+}
+
+caf::error key_activations::check_key_queue(key_activation& activation,
+                                            const pending_request& request) const {
+  const auto length = activation.waiting.size();
+  if (length >= kind_.options.waiting_for_key_max) return caf::make_error(service_error::overloaded);
+  if (!activation.admission && length < admission_control::overloaded_length_min) return {};
+  if (!activation.admission) activation.admission = std::make_unique<admission_control>();
+  const auto now = host_.clock().now();
+  // The handler needs some of the time, too.
+  const auto limit = std::min(request.worth_lock_until - now, (request.start_by - now) / 4 * 3);
+  if (process_shedding().queue_time.load() == duration::zero() ||
+      activation.admission->admits_within(length, limit, now))
+    return {};
+  ++process_shedding().refused_requests;
+  return caf::make_error(service_error::overloaded,
+                         std::string{"too many requests wait for this key; retry later"});
 }
 
 const char* key_activations::reason_to_wait(key_activation& activation,
@@ -158,6 +188,15 @@ bool key_activations::run_waiting(key_activation& activation) {
     }
     auto next = std::move(waiting.front());
     waiting.pop_front();
+    const auto now = host_.clock().now();
+    // A lock that goes to an attempt which is about to expire is wasted for all who wait behind it.
+    const bool is_too_late = now > next.worth_lock_until && !waiting.empty();
+    if (activation.admission && !next.passes_lock())
+      activation.admission->on_served(is_too_late || now > next.start_by ? 0 : 1, waiting.size(), now);
+    if (is_too_late) {
+      next.fail(caf::make_error(service_error::expired));
+      continue;
+    }
     begin_turn(activation, std::move(next));
   }
   return false;
@@ -197,6 +236,7 @@ void key_activations::reply_when_saved(key_activation& activation, pending_reque
   if (is_safe && stored == *activation.kept) return finished.answer(std::move(answer));
   finished.timeline.enter("save", "on a majority of the nodes");
   activation.held.push_back({std::move(finished), std::move(answer)});
+  ++held_answers_;
   save(activation, std::move(stored));
 }
 
@@ -257,9 +297,10 @@ void key_activations::vacate(std::uint32_t shard) {
   for (auto next = shards_[shard].begin(); next != shards_[shard].end();) advance(next++->second);
 }
 
-void key_activations::fill(exchange& command) {
+std::size_t key_activations::fill(exchange& command, std::size_t bytes_max) {
   ++exchanges_sent_;
-  for (std::size_t bytes = 0; !unsaved_.empty() && bytes < batch_bytes_max; unsaved_.pop_front()) {
+  std::size_t bytes = 0;
+  for (; !unsaved_.empty() && bytes < bytes_max; unsaved_.pop_front()) {
     auto& activation = *saving_.emplace_back(unsaved_.front());
     activation.is_unsaved = false;
     activation.is_saving = true;
@@ -270,13 +311,14 @@ void key_activations::fill(exchange& command) {
     for (auto& handled : std::exchange(activation.handled, {})) command.handled.push_back(std::move(handled));
     for (auto& held : std::exchange(activation.held, {})) answers_.push_back(std::move(held));
   }
-  for (std::size_t index = 0; index < std::min(unloaded_.size(), loads_max); ++index)
-    command.loads.push_back(*unloaded_[index]->key);
+  const auto loads = std::min({unloaded_.size(), loads_max, 1 + bytes_max / (load_bytes_ + 1)});
+  for (std::size_t index = 0; index < loads; ++index) command.loads.push_back(*unloaded_[index]->key);
   command.retention_ms = whole_ms(kind_.options.request_retention);
   command.receipt_retention_ms = whole_ms(kind_.options.receipt_retention);
   command.needs_room = are_requests_full_;
   requests_.fill(command);
   versions_.fill(command);
+  return bytes;
 }
 
 void key_activations::publish() {
@@ -301,13 +343,16 @@ void key_activations::settle(view& reply) {
   status_.usage = reply.usage;
   versions_.update(reply);
   publish();
+  held_answers_ -= answers_.size();
   for (auto& held : std::exchange(answers_, {})) held.request.answer(std::move(held.answer));
   for (auto* activation : std::exchange(saving_, {})) {
     activation->is_saving = false;
     activation->saved_serial = activation->saving_serial;
     advance(*activation);
   }
+  if (!reply.loaded.empty()) load_bytes_ = 0;
   for (auto& kept : reply.loaded) {
+    load_bytes_ += kept.size() / reply.loaded.size();
     auto& activation = *unloaded_.front();
     unloaded_.pop_front();
     activation.kept = std::move(kept);

@@ -14,6 +14,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "bulwark/actors/core/admission_control.hpp"
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/actors/request_context.hpp"
 #include "bulwark/consensus/core/key_lock.hpp"
@@ -69,6 +70,9 @@ struct pending_request {
   std::shared_ptr<request_lookups::slot> request{};  ///< This is null without an idempotency key.
   std::optional<instant> watch_until{};  ///< This is set once a when_finished request has started to wait.
   request_timeline timeline{};
+  bool may_relay = false;                     ///< See key_call::may_relay.
+  bool is_new_work = false;                   ///< An overloaded host or key may refuse the request.
+  instant worth_lock_until = instant::max();  ///< After this, an `acquire` has too little time left.
 
   /// Returns the content if it has this type, and otherwise null.
   template <class T>
@@ -132,9 +136,15 @@ class key_activations {
   [[nodiscard]] bool needs_exchange() const {
     return !unsaved_.empty() || !unloaded_.empty() || requests_.needs_exchange();
   }
-  /// Adds saves and loads to an exchange. The host must pass the reply to settle() after it has renewed its
-  /// lease.
-  void fill(exchange& command);
+  /// Counts the requests that wait for a load or a save.
+  [[nodiscard]] std::size_t waiting_for_storage() const { return unloaded_.size() + held_answers_; }
+  /// Counts the requests that this reply to the current exchange lets go on.
+  [[nodiscard]] std::size_t served_by(const view& reply) const {
+    return reply.loaded.size() + answers_.size();
+  }
+  /// Adds saves and loads of about `bytes_max` to an exchange, and returns the size of the saves. The host
+  /// must pass the reply to settle() after it has renewed its lease.
+  std::size_t fill(exchange& command, std::size_t bytes_max);
   void settle(view& reply);
 
   [[nodiscard]] const keyed_kind& kind() const { return kind_; }
@@ -169,6 +179,7 @@ class key_activations {
     std::optional<kept_key> kept;  ///< The record after the last turn. It is empty during loading.
     caf::actor actor;
     std::list<pending_request> waiting;
+    std::unique_ptr<admission_control> admission;  ///< This exists once many requests have waited.
     std::unique_ptr<pending_request> turn;
     std::vector<held_answer> held;         ///< These replies wait for a save that is not sent yet.
     std::vector<handled_request> handled;  ///< These records are sent with the next save.
@@ -193,6 +204,8 @@ class key_activations {
   key_activation& activate(const std::string& key, std::uint64_t token);
   /// Returns null if the request can run at once.
   [[nodiscard]] const char* reason_to_wait(key_activation& activation, const pending_request& request) const;
+  /// Returns an error if the request would wait for its key until it is too late.
+  [[nodiscard]] caf::error check_key_queue(key_activation& activation, const pending_request& request) const;
   void reroute_waiting(key_activation& activation);
   /// Returns false if the activation now waits for something other than a lock.
   bool run_waiting(key_activation& activation);
@@ -292,6 +305,8 @@ class key_activations {
   std::vector<key_activation*> saving_;
   std::vector<held_answer> answers_;  ///< These replies wait for the exchange in flight.
   std::size_t active_actors_ = 0;     ///< The number of actors that are not being stopped.
+  std::size_t held_answers_ = 0;      ///< This counts answers_, and the held replies of all activations.
+  std::size_t load_bytes_ = 0;        ///< The keys that were loaded last had this size on average.
   std::size_t awake_max_ = kind_.options.awake_max;
   std::uint64_t last_request_number_;
   std::uint64_t exchanges_sent_ = 0, exchanges_settled_ = 0;

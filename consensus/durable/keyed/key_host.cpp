@@ -22,6 +22,14 @@ constexpr duration first_view_timeout = std::chrono::seconds{5};
 /// A node that was cut off is killed no later than when its leases expire.
 constexpr duration contact_grace = holder_lease - 2 * holder_renewal;
 
+exchange follow_up_of(exchange command) {
+  ++command.host.turn;
+  command.saves = {};
+  command.handled = {};
+  command.given_up = {};
+  return command;
+}
+
 }  // namespace
 
 key_host::key_host(caf::actor_config& config, node_context node, keyed_kind kind, host_finder host_on,
@@ -75,6 +83,7 @@ shard_set key_host::served_shards() {
 
 void key_host::on_tick() {
   const auto now = clock().now();
+  admission_.on_tick(mailbox_delay(), now);
   if (partition_count() > 0) follow_partitions();
   if (watchdog_ && watchdog_->is_overdue(now))
     complain("keyed overdue",
@@ -127,8 +136,10 @@ void key_host::flush() {
     if (stop_reason_) quit(*stop_reason_);
     return;
   }
-  if (is_deposed() && !owns_any_shard()) return leave_partition();
-  const bool hands_over = scope_.partition ? is_deposed() : node_context_.is_draining();
+  if (prepares_rejoin() && !owns_any_shard()) return rejoin();
+  // The host of a partition follows the leadership, which a probation moves away by itself.
+  if (!scope_.partition && identity_.turn > 0 && health_.should_yield()) has_yielded_ = true;
+  const bool hands_over = scope_.partition ? is_deposed() : node_context_.is_draining() || has_yielded_;
   keys::exchange command{.known_version = version_, .drains = stop_reason_ || hands_over};
   command.leaves = stop_reason_.has_value();
   for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
@@ -148,21 +159,34 @@ void key_host::flush() {
   command.silent = lost_holders();
   command.may_isolate = has_isolation();
   command.keeps_receipts = partition_count() > 0 && scope_.hosts->directory().count_led_by(0) > 0;
-  activations_->fill(command);
+  const auto size = activations_->fill(command, exchange_bytes_max());
   set_reminder_timers(command);
   const auto given_up = command.given_up;
-  exchange(std::move(command), [this, given_up](view& reply) { apply_view(reply, given_up); });
+  exchange(std::move(command), size, &follow_up_of,
+           [this, given_up](view& reply) { apply_view(reply, given_up); });
 }
 
-void key_host::leave_partition() {
+/// The root's table never assigns shards to a host that has once been draining.
+bool key_host::prepares_rejoin() {
+  if (!has_yielded_ || stop_reason_ || node_context_.is_draining()) return is_deposed();
+  const bool is_needed = partition_count() == 0 && std::ranges::count(grants_, 0, &grant::host) > 0;
+  if (health_.should_yield() && !is_needed) return false;
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    if (owns(shard)) activations_->vacate(shard);
+  return true;
+}
+
+void key_host::rejoin() {
   end_isolation();
-  exchange(keys::exchange{.host = next_turn(), .drains = true, .leaves = true}, [this](const view&) {
-    reset_identity();
-    grants_.assign(shard_count, {});
-    version_ = 0;
-    is_exchange_due_ = true;
-    activations_->withdraw_status();
-  });
+  exchange(keys::exchange{.host = next_turn(), .drains = true, .leaves = true}, 0, &follow_up_of,
+           [this](const view&) {
+             has_yielded_ = false;
+             reset_identity();
+             grants_.assign(shard_count, {});
+             version_ = 0;
+             is_exchange_due_ = true;
+             activations_->withdraw_status();
+           });
 }
 
 /// The reply to an exchange names the reminders that are due. A new one that is due before the next lease
@@ -214,6 +238,11 @@ void key_host::apply_view(view& reply, const std::vector<std::uint32_t>& given_u
   if (!reply.grants.empty()) grants_ = std::move(reply.grants);
   if (!stop_reason_)
     for (const auto shard : given_up) activations_->reopen(shard);
+  admission_.storage.set_service_time(exchange_base_time());
+  const auto served = activations_->served_by(reply);
+  admission_.storage.on_served(served, activations_->waiting_for_storage() - served, clock().now());
+  if (scope_.partition)
+    scope_.hosts->note_size(*scope_.partition, reply.usage.key_bytes + reply.usage.request_bytes);
   activations_->settle(reply);
   for (const auto shard : reply.to_give_up) activations_->vacate(shard);
   if (reply.is_version_3) resume_new_shards(reply.unfinished_shards);
@@ -221,7 +250,8 @@ void key_host::apply_view(view& reply, const std::vector<std::uint32_t>& given_u
     if (const auto shard = shard_of(key); !activations_->is_vacating(shard))
       activations_->admit({.key = std::move(key), .is_reminder = true}, grants_[shard].token);
   if (reroutes_) reroute_parked();
-  if (drains_ && reply.to_give_up.empty() && !drained_at_ && !scope_.partition) {
+  const bool is_stopping = stop_reason_ || node_context_.is_draining();
+  if (drains_ && is_stopping && reply.to_give_up.empty() && !drained_at_ && !scope_.partition) {
     const bool is_last =
         std::ranges::none_of(grants_, [&](const grant& owner) { return owner.node != node_context_.node; });
     drained_at_ = clock().now() + (is_last ? duration::zero() : propagation_time);

@@ -4,7 +4,10 @@
 #include <list>
 #include <set>
 
+#include "bulwark/consensus/node_health.hpp"
+#include "host_admission.hpp"
 #include "key_activations.hpp"
+#include "key_relays.hpp"
 #include "lease/lease_holder.hpp"
 #include "lease_watchdog.hpp"
 #include "partition_hosts.hpp"
@@ -45,10 +48,18 @@ class key_host final : public lease_holder {
   bool takes(caf::mailbox_element& element) override;
   void accept_request(pending_request pending);
   [[nodiscard]] bool is_overloaded(std::uint32_t partition) const;
+  [[nodiscard]] bool is_new_work(const pending_request& pending) const;
+  [[nodiscard]] caf::error shed() const;
   void route(pending_request pending);
   void route_to_partition(pending_request pending, std::uint32_t shard);
   void forward(pending_request pending, std::uint32_t node);
-  void send_call(pending_request pending, std::uint32_t node, const caf::actor& host);
+  /// Returns the root's host on another node, or null if the link to that node does not work.
+  [[nodiscard]] caf::actor reachable_host(std::uint32_t node) const;
+  /// Returns the node through which to send the request, or 0. Without a direct link, it searches for one.
+  [[nodiscard]] std::uint32_t choose_relay(const pending_request& pending, key_relays::destination target,
+                                           bool is_reachable);
+  void send_call(pending_request pending, std::uint32_t node, const caf::actor& host,
+                 bool is_relayed = false);
   void wait_for_view(pending_request pending);
   void reroute_parked();
   void refuse_unsupported_requests();
@@ -59,7 +70,9 @@ class key_host final : public lease_holder {
   void postpone_watchdog(instant until);
   void on_stop() override;
   void flush() override;
-  void leave_partition();
+  /// Returns whether the host has to start again under a new identity, and releases its shards for that.
+  [[nodiscard]] bool prepares_rejoin();
+  void rejoin();
   void set_reminder_timers(const keys::exchange& outgoing);
   void apply_view(view& reply, const std::vector<std::uint32_t>& given_up);
   void resume_new_shards(std::uint64_t unfinished_shards);
@@ -89,6 +102,12 @@ class key_host final : public lease_holder {
   std::ptrdiff_t rerouted_ = 0;
   bool drains_ = false;  ///< The last exchange announced that this host is draining.
   std::optional<instant> drained_at_;
+  const node_health& health_ = node_health::of(node_context_.node);
+  bool has_yielded_ = false;  ///< The table lists this host as draining, because of a probation.
+  host_admission admission_;
+  key_relays relays_;
+  instant parked_since_{};  ///< Requests have been waiting for a view since this time.
+  instant last_parked_at_{};
 
   const host_scope scope_;
   /// Requests for these partitions are parked, as those for unreachable_nodes_ are.

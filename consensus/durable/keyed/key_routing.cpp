@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/supervision/keyed_letter.hpp"
@@ -11,9 +12,13 @@ namespace bulwark::consensus::keys {
 namespace {
 
 /// The pause between two lookups of the shard owners. It grows with the number of requests that the last
-/// lookup rerouted.
+/// lookup rerouted, and with the time for which requests have been waiting.
 constexpr duration view_pause = std::chrono::milliseconds{10};
 constexpr duration view_pause_per_request = std::chrono::microseconds{10};
+constexpr duration view_backoff_max = std::chrono::milliseconds{100};
+constexpr int view_backoff_divisor = 32;
+constexpr duration relay_probe_timeout = std::chrono::seconds{1};
+
 caf::message unwrap(key_answer answer) {
   if (answer.schema.empty() || !answer.content.match_elements<once::kept_answer>())
     return std::move(answer.content);
@@ -38,7 +43,8 @@ bool key_host::takes(caf::mailbox_element& element) {
     accept_request({.key = call.key,
                     .envelope = {element.sender, element.mid, call.content},
                     .is_forwarded = true,
-                    .caller = call.caller});
+                    .caller = call.caller,
+                    .may_relay = call.may_relay && !scope_.partition});
   } else {
     return lease_holder::takes(element);
   }
@@ -54,18 +60,36 @@ void key_host::accept_request(pending_request pending) {
       partition_count() > 0 && !scope_.partition ? shard_of(pending.key) % partition_count() : 0;
   while (waiting_.size() <= partition) waiting_.push_back(std::make_shared<bool>());
   // The requests that fill the host may be waiting for a transaction, so that must be able to end.
-  if (is_overloaded(partition) && !pending.passes_lock())
-    return pending.refuse(caf::make_error(service_error::overloaded));
+  if (is_overloaded(partition) && !pending.passes_lock()) return pending.fail(shed());
   pending.above = errand_of(pending.envelope.sender, pending.envelope.id);
   for (const auto* context = pending.above.get(); context && pending.caller.number == 0;
        context = context->above.get())
     if (context->keyed_turn)
       pending.caller = *static_cast<const key_control::turn_id*>(context->keyed_turn.get());
-  pending.start_by = std::min(clock().now() + options_.patience, deadline_of(pending));
+  const auto now = clock().now();
+  pending.is_new_work = is_new_work(pending);
+  if (pending.is_new_work &&
+      !admission_.admits_from_mailbox(mailbox_delay(), process_shedding().queue_time, now))
+    return pending.fail(shed());
+  pending.start_by = std::min(now + options_.patience, deadline_of(pending));
+  if (pending.as<key_control::lock_request>() && !pending.passes_lock())
+    pending.worth_lock_until = now + (pending.start_by - now) / 2;
   pending.quota = waiting_[partition];
   if (pending.above) pending.timeline.trace = pending.above->trace;
   route(std::move(pending));
 }
+
+/// A transaction that writes is admitted by its arbiter, and a call from a keyed handler with that handler.
+bool key_host::is_new_work(const pending_request& pending) const {
+  if (const auto* step = pending.as<key_control::lock_request>())
+    return !pending.passes_lock() && step->attempt.name.empty();
+  const auto continues_work = activations_->kind().continues_work;
+  return pending.caller.number == 0 && !pending.as<key_control::delivery>() &&
+         !pending.as<key_control::deadlock_probe>() &&
+         !(continues_work && continues_work(pending.envelope.content));
+}
+
+caf::error key_host::shed() const { return shed_request("the keyed service " + activations_->kind().name); }
 
 /// Half of the limit is divided among the partitions, so one that is down leaves room for the others.
 bool key_host::is_overloaded(std::uint32_t partition) const {
@@ -83,15 +107,21 @@ bool key_host::is_overloaded(std::uint32_t partition) const {
 void key_host::route(pending_request pending) {
   const auto shard = shard_of(pending.key);
   const auto& owner = grants_[shard];
+  const bool may_forward = !pending.is_forwarded || pending.may_relay;
   if (owns(shard) && activations_->accepts(pending, shard)) {
+    const auto queue_time = process_shedding().queue_time.load() / activations_->kind().saves_per_request;
+    if (pending.is_new_work &&
+        !admission_.storage.admits(activations_->waiting_for_storage(), queue_time, clock().now()))
+      return pending.fail(shed());
+    if (scope_.partition) scope_.hosts->count_request(*scope_.partition);
     activations_->admit(std::move(pending), owner.token);
     if (activations_->needs_exchange()) flush_soon();
   } else if (scope_.partition && scope_.hosts->is_handing_over(owner.node, *scope_.partition)) {
     // The previous leader keeps a shard until the handlers in it have finished.
     send_call(std::move(pending), owner.node, scope_.hosts->find(owner.node, *scope_.partition));
-  } else if (owner.host == 0 && !pending.is_forwarded && partition_count() > 0) {
+  } else if (owner.host == 0 && may_forward && partition_count() > 0) {
     route_to_partition(std::move(pending), shard);
-  } else if (pending.is_forwarded || owner.host == 0 || owner.node == node_context_.node) {
+  } else if (!may_forward || owner.host == 0 || owner.node == node_context_.node) {
     if (owner.host != 0 && !owns(shard) && !pending.is_forwarded) {
       pending.timeline.enter("wait", "has restarted, and its previous lease on the key has not ended yet",
                              owner.node);
@@ -109,7 +139,13 @@ void key_host::route_to_partition(pending_request pending, std::uint32_t shard) 
   const auto partition = shard % partition_count();
   const auto leader = scope_.hosts->directory().leader_of(partition);
   const auto host = scope_.hosts->find(leader, partition);
-  if (!host) unreachable_partitions_.set(partition);
+  const bool is_reachable = host && !is_link_silent(node_context_.node, leader);
+  // A partition that is led here lacks its host only for a moment.
+  const auto relay =
+      choose_relay(pending, key_relays::partition(partition), is_reachable || leader == node_context_.node);
+  if (!is_reachable && relay == 0) unreachable_partitions_.set(partition);
+  if (!unreachable_partitions_[partition] && relay != 0)
+    return send_call(std::move(pending), relay, reachable_host(relay), true);
   if (!unreachable_partitions_[partition]) return send_call(std::move(pending), leader, host);
   pending.timeline.enter("wait", "for a leader of the key's partition");
   wait_for_view(std::move(pending));
@@ -118,25 +154,63 @@ void key_host::route_to_partition(pending_request pending, std::uint32_t shard) 
 void key_host::forward(pending_request pending, std::uint32_t node) {
   // Such a request must not be forwarded to a node that cannot decode it.
   if (auto unsupported = activations_->check_support(pending)) return pending.refuse(std::move(unsupported));
-  const auto host = host_on_(node);
-  if (!host) unreachable_nodes_.insert(node);
+  const auto host = reachable_host(node);
+  const auto relay = choose_relay(pending, key_relays::node(node), host != nullptr);
+  if (!host && relay == 0) unreachable_nodes_.insert(node);
   if (unreachable_nodes_.contains(node)) {
     pending.timeline.enter("wait", "is unreachable, and its lease on the key has not expired yet", node);
     return wait_for_view(std::move(pending));
   }
-  send_call(std::move(pending), node, *host);
+  if (relay != 0) return send_call(std::move(pending), relay, reachable_host(relay), true);
+  send_call(std::move(pending), node, host);
 }
 
-void key_host::send_call(pending_request pending, std::uint32_t node, const caf::actor& host) {
+caf::actor key_host::reachable_host(std::uint32_t node) const {
+  if (is_link_silent(node_context_.node, node)) return {};
+  const auto host = host_on_(node);
+  return host ? *host : caf::actor{};
+}
+
+std::uint32_t key_host::choose_relay(const pending_request& pending, key_relays::destination target,
+                                     bool is_reachable) {
+  if (pending.is_forwarded) return 0;
+  if (const auto relay = relays_.relay_of(pending.key); relay != 0 && reachable_host(relay)) return relay;
+  if (is_reachable) return 0;
+  if (const auto relay = relays_.relay_to(target); relay != 0 && reachable_host(relay)) return relay;
+  if (!relays_.is_probe_due(target, clock().now())) return 0;
+  std::set<std::uint32_t> nodes;
+  for (const auto& owner : grants_) nodes.insert(owner.node);
+  if (partition_count() > 0) nodes.merge(scope_.hosts->directory().census()->nodes());
+  std::vector<std::uint32_t> candidates;
+  for (const auto node : nodes)
+    if (node != 0 && node != node_context_.node && reachable_host(node)) candidates.push_back(node);
+  const auto candidate = relays_.begin_probe(target, candidates, clock().now());
+  if (candidate == 0) return 0;
+  // The key's host answers an empty deadlock probe at once.
+  const key_call probe{pending.key, caf::make_message(key_control::deadlock_probe{}), {}, true};
+  ask(reachable_host(candidate), relay_probe_timeout, probe)
+      .start(this, [this, target, candidate](const caf::expected<key_answer>& reply) {
+        relays_.end_probe(target, reply ? candidate : 0, clock().now());
+      });
+  return 0;
+}
+
+void key_host::send_call(pending_request pending, std::uint32_t node, const caf::actor& host,
+                         bool is_relayed) {
   if (!host) return wait_for_view(std::move(pending));
-  pending.timeline.enter("forward", "has the key", node);
+  if (pending.is_new_work && node != node_context_.node && !link_admits_request(node_context_.node, node))
+    return pending.fail(shed_request("the link to " + to_string(node_id{node})));
+  pending.timeline.enter("forward", is_relayed ? "relays to the key's node" : "has the key", node);
+  if (is_relayed) relays_.on_relayed(pending.key, node);
   const auto call = ask(host, options_.patience + options_.turn_limit + holder_lease,
-                        key_call{pending.key, pending.envelope.content, pending.caller});
+                        key_call{pending.key, pending.envelope.content, pending.caller, is_relayed});
   const auto position = forwarded_.insert(forwarded_.end(), std::move(pending));
   const asking context{this, deadline_of(*position), {}, position->timeline.trace};
-  call.start(context, [this, position](caf::expected<key_answer> reply) {
+  call.start(context, [this, position, node, is_relayed](caf::expected<key_answer> reply) {
     auto returned = std::move(*position);
     forwarded_.erase(position);
+    if (is_relayed) relays_.on_returned(returned.key);
+    if (is_relayed && !reply) relays_.distrust(node);
     if (reply)
       returned.answer(unwrap(std::move(*reply)));
     else if (outcome_of(reply.error()) == request_outcome::not_done)
@@ -153,15 +227,18 @@ void key_host::wait_for_view(pending_request pending) {
     pending.refuse(caf::make_error(service_error::not_handled));
   else
     parked_.push_back(std::move(pending));
-  if (!std::exchange(wants_view_, true))
-    bulwark::detail::wait_then(this, view_pause + rerouted_ * view_pause_per_request, [this] {
-      is_view_due_ = true;
-      flush_soon();
-      if (partition_count() == 0) return;
-      // No view arrives while the root has no majority.
-      wants_view_ = false;
-      reroute_parked();
-    });
+  if (std::exchange(wants_view_, true)) return;
+  const auto now = clock().now();
+  if (now - std::exchange(last_parked_at_, now) > 4 * view_backoff_max) parked_since_ = now;
+  const auto extra_pause = std::min((now - parked_since_) / view_backoff_divisor, view_backoff_max);
+  bulwark::detail::wait_then(this, view_pause + extra_pause + rerouted_ * view_pause_per_request, [this] {
+    is_view_due_ = true;
+    flush_soon();
+    if (partition_count() == 0) return;
+    // No view arrives while the root has no majority.
+    wants_view_ = false;
+    reroute_parked();
+  });
 }
 
 void key_host::reroute_parked() {

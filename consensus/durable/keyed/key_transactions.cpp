@@ -40,7 +40,10 @@ bool key_activations::run_lock_step(key_activation& activation, pending_request&
   caf::message answer;
   switch (step.step) {
     case lock_step::acquire:
-      lock.acquire(step.attempt, host_.clock().now() + std::chrono::milliseconds{step.timeout_ms}, stored);
+      lock.acquire(step.attempt,
+                   std::min(host_.clock().now() + std::chrono::milliseconds{step.timeout_ms},
+                            request.above ? request.above->deadline : instant::max()),
+                   stored);
       check_again_at(activation, lock.deadline());
       break;
     case lock_step::call: answer = caf::make_message(lost_hold_error()); break;

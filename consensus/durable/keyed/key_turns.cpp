@@ -9,6 +9,7 @@
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
@@ -255,9 +256,12 @@ void key_activations::require_room(const key_activation& activation, std::size_t
                limit);
   if (is_delivery && status_.usage.key_bytes / 2 < kind_.options.bytes_max) return;
   // A key with a label is a workflow, which must be able to finish so that its space is freed.
-  if (is_full_ && activation.kept->extension().label.empty())
+  if (!activation.kept->extension().label.empty()) return;
+  if (is_full_)
     throw std::length_error{"the keyed service " + kind_.name + " is full; delete keys, or raise " +
                             kind_.size_option};
+  const bool must_finish = kind_.continues_work && kind_.continues_work(activation.turn->envelope.content);
+  if (!must_finish && is_memory_short()) throw std::length_error{std::string{memory_shortage_text}};
 }
 
 void key_activations::commit_turn(key_activation& activation, turn_report& report) {

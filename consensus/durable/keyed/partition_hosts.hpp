@@ -16,6 +16,12 @@ class partition_hosts : public std::enable_shared_from_this<partition_hosts> {
 
   [[nodiscard]] const partitions::partition_directory& directory() const { return *directory_; }
 
+  /// These two report the load of a partition that this node leads.
+  void count_request(std::uint32_t partition) const { directory_->loads.count_request(partition); }
+  void note_size(std::uint32_t partition, std::uint64_t size) const {
+    directory_->loads.note_size(partition, table_, size);
+  }
+
   /// Starts a host for each partition that this node leads and that has received shards, unless there is one.
   void start_missing(const caf::actor& supervisor, const node_context& node, const keyed_kind& kind);
 

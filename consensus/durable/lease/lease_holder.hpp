@@ -2,7 +2,6 @@
 #pragma once
 
 #include <functional>
-#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,9 +9,11 @@
 #include <vector>
 
 #include "bulwark/actors/ask.hpp"
+#include "bulwark/actors/core/send_window.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/node_context.hpp"
 #include "bulwark/supervision/supervisor.hpp"
+#include "large_exchange.hpp"
 
 namespace bulwark::consensus {
 
@@ -44,6 +45,9 @@ class lease_holder : public system_actor {
   /// Calls exchange() if there is something to send. It is called only while no exchange is in flight.
   virtual void flush() = 0;
 
+  /// Returns how long the current message has at least waited in the mailbox.
+  [[nodiscard]] duration mailbox_delay() { return std::max(clock().now() - tick_due_, duration::zero()); }
+
   /// Schedules a call of flush(). If an exchange is in flight, the call follows its reply.
   void flush_soon();
   [[nodiscard]] holder next_turn();
@@ -59,25 +63,38 @@ class lease_holder : public system_actor {
   void end_isolation();
   [[nodiscard]] bool has_isolation() const { return has_isolation_; }
 
+  /// Returns how much an exchange may carry, so that it renews the lease in time over a slow link.
+  [[nodiscard]] std::size_t exchange_bytes_max() { return window_.bytes(clock().now()); }
+  /// Returns how long an exchange takes without a queue.
+  [[nodiscard]] duration exchange_base_time() const { return window_.base_time(); }
+
   /// Resends the command until it is answered, and passes the reply to `on_reply`. If the command is
-  /// rejected, this actor exits.
+  /// rejected, this actor exits. `size` counts the bytes that `make_follow_up` removes; see large_exchange.
   template <class Exchange, class Callback>
-  void exchange(Exchange command, Callback on_reply) {
+  void exchange(Exchange command, std::size_t size, Exchange (*make_follow_up)(Exchange), Callback on_reply) {
     is_exchanging_ = true;
     last_sent_at_ = clock().now();
-    const bool leaves = command.leaves;
-    ask(node_context_.state, holder_lease, std::move(command))
-        .retry(retry_forever)
-        .start(this, [this, on_reply, leaves](auto reply) {
-          is_exchanging_ = false;
-          if (leaves && stop_reason_) {
-            quit(*stop_reason_);
-          } else if (!reply) {
-            quit(reply.error());
-          }
-          if (reply) on_reply(*reply);
-          flush_soon();
-        });
+    const auto finish = [this, on_reply, size, leaves = command.leaves](auto reply,
+                                                                        bool is_followed_up = false) {
+      is_exchanging_ = false;
+      if (is_followed_up) ++identity_.turn;
+      if (leaves && stop_reason_) {
+        quit(*stop_reason_);
+      } else if (!reply) {
+        quit(reply.error());
+      }
+      window_.on_acknowledged(std::max(size, reply ? loaded_bytes_in(*reply) : 0), last_sent_at_,
+                              clock().now());
+      if (reply) on_reply(*reply);
+      flush_soon();
+    };
+    if (size < large_exchange_bytes)
+      return ask(node_context_.state, holder_lease, std::move(command))
+          .retry(repeat_until_answered)
+          .start(this, finish);
+    std::make_shared<large_exchange<Exchange>>(this, node_context_.state, std::move(command), make_follow_up,
+                                               finish)
+        ->send();
   }
 
   node_context node_context_;
@@ -87,12 +104,19 @@ class lease_holder : public system_actor {
   std::optional<caf::error> stop_reason_;
 
  private:
-  static constexpr retry_options retry_forever{.tries = std::numeric_limits<std::uint32_t>::max(),
-                                               .delays = {.initial = tick_length / 5, .max = 4 * tick_length},
-                                               .is_repeatable = true};
+  template <class Reply>
+  static std::size_t loaded_bytes_in([[maybe_unused]] const Reply& reply) {
+    std::size_t size = 0;
+    if constexpr (requires { reply.loaded; })
+      for (const auto& loaded : reply.loaded) size += loaded.size();
+    return size;
+  }
 
+  send_window window_{
+      {.bytes_min = 64u << 10, .bytes_max = batch_bytes_max, .queue_time = std::chrono::milliseconds{300}}};
   silence_watch others_;
   std::vector<holder> dead_predecessors_;
+  instant tick_due_ = clock().now();  ///< The next tick is in the mailbox from this time on.
   bool has_isolation_ = false;
   bool is_exchanging_ = false;
   bool is_flush_scheduled_ = false;

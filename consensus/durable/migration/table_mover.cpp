@@ -18,8 +18,10 @@ constexpr duration progress_poll_period = 50ms;
 constexpr duration release_poll_period = 5ms;
 /// After this time, a shard whose handler is slow no longer delays the other shards.
 constexpr duration release_wait_max = 1s;
-/// A partition that has failed a step is left alone for this long, so that the others go on.
+/// A partition that has failed a step is left alone for this long, so that the others go on. The time doubles
+/// with each further failure, because the page may still be on its way.
 constexpr duration partition_backoff = 300ms;
+constexpr unsigned backoff_doublings_max = 4;
 
 class table_mover final : public system_actor {
  public:
@@ -72,8 +74,10 @@ class table_mover final : public system_actor {
     const auto partition = partition_of(*chosen);
     return ask(table_in(partition), migration_step_timeout, migration::read_progress{})
         .then([=, this](const migration::progress& target) { return take_step(root, target, *chosen); })
+        .then([this, partition] { failures_[partition] = 0; })
         .otherwise([this, partition](const caf::error&) {
-          retry_at_[partition] = clock().now() + partition_backoff;
+          retry_at_[partition] = clock().now() + partition_backoff * (1 << std::min(failures_[partition]++,
+                                                                                    backoff_doublings_max));
           return bulwark::done{};
         });
   }
@@ -104,6 +108,7 @@ class table_mover final : public system_actor {
   const context_ptr context_;
   const movable_table table_;
   std::array<instant, root_index> retry_at_{};
+  std::array<unsigned, root_index> failures_{};
   instant last_freeze_{};
   bool is_finished_ = false;
 };

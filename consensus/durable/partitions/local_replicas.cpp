@@ -8,6 +8,7 @@
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/log_store_actor.hpp"
+#include "bulwark/consensus/node_health.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "log/disk_identity_store.hpp"
 #include "log/random_not_zero.hpp"
@@ -106,7 +107,8 @@ void local_replicas::observe(std::uint32_t partition, const replica& core) {
       .leader = status.has_quorum ? number(status.leader.node) : 0,
       .round = status.leader.round,
       .votes = core.group().is_voter(self) && status.disk == disk_vote::given,
-      .applied = number(status.applied)};
+      .applied = number(status.applied),
+      .snapshot_bytes = status.snapshot_bytes_received};
   std::unique_lock guard{mutex_};
   if (!file_.replicas.contains(partition)) return;
   auto& known = observed_[partition];
@@ -130,6 +132,7 @@ replica_actor_options local_replicas::replica_settings(std::uint32_t partition, 
   settings.log = context_->log;
   settings.exchange = context_->exchange;
   settings.disk = context_->disk;
+  settings.health = &node_health::of(directory->self());
   if (context_->node.prompt) settings.spare_pause = std::chrono::milliseconds{2};
   settings.derive_disk = [stored](disk_id node_disk) { return stored.disk_under(node_disk); };
   settings.on_ready = [exchange = context_->exchange, partition] {

@@ -44,6 +44,7 @@ later<done> submit_first_map(const partition_context& context, const partition_r
 
 placement::cluster_view current_view(const partition_context& context) {
   const auto census = context.directory->census();
+  const auto moves = context.directory->moves();
   placement::cluster_view view;
   for (const auto node : context.nodes()) {
     const auto place = context.options.placement_of(node);
@@ -54,7 +55,7 @@ placement::cluster_view current_view(const partition_context& context) {
       condition = node_condition::retiring;
     else if (!summary->is_ready)
       condition = node_condition::draining;
-    view[node_id{node}] = {condition, place.zone};
+    view[node_id{node}] = {condition, place.zone, moves.should_avoid(node_id{node})};
   }
   return view;
 }
@@ -87,7 +88,7 @@ std::optional<placement::map_command> map_planner::next(const partition_context&
       last_led = now;
     if (now - last_led >= leaderless_after) leaderless.insert(index);
   }
-  return placement::plan_next(layout->map, view, leaderless);
+  return placement::plan_next(layout->map, view, leaderless, context.directory->moves().overdue());
 }
 
 }  // namespace bulwark::consensus::partitions

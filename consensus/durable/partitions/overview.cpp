@@ -23,7 +23,9 @@ partition_overview overview_of(const partition_context& context) {
   const auto& map = layout->map;
   if (map.partitions.empty()) return overview;
   const auto census = context.directory->census();
-  overview.is_balanced = !placement::plan_next(map, current_view(context));
+  const auto view = current_view(context);
+  const auto moves = context.directory->moves();
+  overview.is_balanced = !placement::plan_next(map, view);
   for (std::uint32_t index = 0; index < map.partitions.size(); ++index) {
     const auto& entry = map.partitions[index];
     partition_status status{partition_name(index, overview.count), census->leader_of(index)};
@@ -32,6 +34,13 @@ partition_overview overview_of(const partition_context& context) {
     if (entry.move) {
       status.move_source = number(entry.move->source);
       status.move_target = number(entry.move->target);
+      status.move_age = std::chrono::floor<std::chrono::seconds>(moves.age_of(index));
+      status.is_move_stuck = moves.is_stuck(index);
+    }
+    status.critical_zone = placement::critical_zone(entry.reported.voters, view);
+    if (const auto* leader = census->find(status.leader, index)) {
+      status.data_bytes = leader->data_bytes;
+      status.requests_per_second = leader->requests_per_second;
     }
     overview.copies = static_cast<std::uint32_t>(entry.replicas.size()) - (entry.move ? 1 : 0);
     if (entry.move || status.leader != number(entry.preferred_leader)) overview.is_balanced = false;
@@ -56,6 +65,17 @@ void publish_metrics(const partition_overview& overview, std::uint32_t self) {
         std::max<std::ptrdiff_t>(overview.copies - in_sync, 0));
     add("bulwark_partition_moving", "1 while a replica of the partition moves to another node.",
         partition.move_target != 0);
+    add("bulwark_partition_move_stuck_seconds",
+        "The age of the partition's move while it is stuck, or else 0.",
+        partition.is_move_stuck ? partition.move_age.count() : 0);
+    add("bulwark_partition_shares_zone", "1 if the loss of one zone would stop the partition.",
+        !partition.critical_zone.empty());
+    if (partition.leader == self) {
+      add("bulwark_partition_data_bytes", "Size of the partition's keys or unfinished jobs.",
+          partition.data_bytes);
+      add("bulwark_partition_requests_per_second", "Recent rate of requests to the partition.",
+          partition.requests_per_second);
+    }
     if (partition.replicas.contains(self))
       add("bulwark_partition_leader", "1 if this node's replica leads the partition.",
           partition.leader == self);

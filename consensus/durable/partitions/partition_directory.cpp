@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "partitions/partition_directory.hpp"
 
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/core/key_messages.hpp"
+#include "bulwark/consensus/replicated_jobs.hpp"
 #include "partitions/partition_messages.hpp"
 
 namespace bulwark::consensus::partitions {
@@ -73,6 +75,16 @@ std::uint32_t partition_directory::count_led_by(std::uint32_t node) const {
   return static_cast<std::uint32_t>(std::count(leaders_.begin(), leaders_.begin() + count_, node));
 }
 
+placement::move_watch partition_directory::moves() const {
+  const std::lock_guard guard{mutex_};
+  return moves_;
+}
+
+void partition_directory::observe_moves(instant now) {
+  const std::lock_guard guard{mutex_};
+  moves_.observe(layout_->map, *census_, now);
+}
+
 void partition_directory::add_local(std::uint32_t partition, local_actors actors) {
   const std::lock_guard guard{mutex_};
   local_[partition].merge(actors);
@@ -99,14 +111,28 @@ void partition_directory::refuse(std::uint32_t partition, const letter& message)
 
 void partition_directory::send_local(std::uint32_t partition, const std::string& table,
                                      letter message) const {
+  if (partition < root_index && message.content.match_elements<jobs::submit>())
+    loads.count_request(partition);
   if (const auto receiver = find_local(partition, table)) return post_letter(receiver, std::move(message));
   refuse(partition, message);
+}
+
+caf::actor partition_directory::gate_to(std::uint32_t partition) const {
+  const auto find_gate = [this](std::uint32_t node) {
+    return is_link_silent(self_, node) ? caf::actor{} : endpoints_->find(node, partition_endpoint);
+  };
+  if (auto gate = find_gate(leader_of(partition))) return gate;
+  const auto known = census();
+  for (const auto node : known->nodes())
+    if (const auto* replica = known->find(node, partition); replica && replica->leader != 0 && node != self_)
+      if (auto gate = find_gate(node)) return gate;
+  return {};
 }
 
 void partition_directory::send_to_leader(std::uint32_t partition, const std::string& table,
                                          letter message) const {
   if (partition == root_index || leads(partition)) return send_local(partition, table, std::move(message));
-  const auto gate = endpoints_->find(leader_of(partition), partition_endpoint);
+  const auto gate = gate_to(partition);
   if (!gate) return refuse(partition, message);
   message.content = caf::make_message(partition_call{partition, table, std::move(message.content)});
   post_letter(gate, std::move(message));

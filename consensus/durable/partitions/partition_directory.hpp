@@ -8,8 +8,10 @@
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/consensus/core/migration.hpp"
 #include "bulwark/supervision/node_endpoints.hpp"
+#include "partitions/partition_loads.hpp"
 #include "placement/census.hpp"
 #include "placement/control_machine.hpp"
+#include "placement/move_watch.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -72,6 +74,10 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
   std::atomic<instant> last_contact{};
   /// The cut that each local replica is in; see placement::cut_observer.
   std::array<std::atomic<std::uint64_t>, root_index + 1> cuts{};
+  mutable partition_loads<root_index> loads;
+
+  [[nodiscard]] placement::move_watch moves() const;
+  void observe_moves(instant now);
 
   // -- the actors
 
@@ -88,6 +94,8 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
                                     const std::string& table) const;
 
  private:
+  /// Returns the endpoint of the leader, or else that of a replica which reaches the leader, or null.
+  [[nodiscard]] caf::actor gate_to(std::uint32_t partition) const;
   void refuse(std::uint32_t partition, const letter& message) const;
 
   const std::uint32_t self_;
@@ -98,6 +106,7 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
   mutable std::mutex mutex_;
   std::shared_ptr<const placement::cluster_layout> layout_ = std::make_shared<placement::cluster_layout>();
   std::shared_ptr<const placement::census> census_ = std::make_shared<placement::census>();
+  placement::move_watch moves_;
   std::map<std::string, migration::shard_mask> moved_;
   std::map<std::uint32_t, local_actors> local_;
 };

@@ -5,6 +5,7 @@
 
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/system_actor.hpp"
+#include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/consensus/status_notes.hpp"
 #include "partitions/map_planning.hpp"
 #include "partitions/overview.hpp"
@@ -101,6 +102,7 @@ class partition_manager final : public system_actor {
     announce(observed);
     for (const auto& [partition, replica] : observed)
       if (directory().leads(partition)) lead(partition, replica, layout->map);
+    directory().observe_moves(clock().now());
     plan();
     hold_drain();
     if (directory().is_recovering && has_recovered()) directory().is_recovering = false;
@@ -147,6 +149,10 @@ class partition_manager final : public system_actor {
         continue;  // It has stopped.
       auto& listed = summary.replicas[partition] = replica.summary;
       listed.applied_earlier = earlier_summaries_.front().replicas[partition].applied;
+      if (listed.leader == summary.node) {
+        listed.data_bytes = directory().loads.size_of(partition);
+        listed.requests_per_second = directory().loads.rate_of(partition, now);
+      }
       summary.is_serving = summary.is_serving || listed.leader != 0;
     }
     const bool is_due = now >= next_summary_;
@@ -162,6 +168,21 @@ class partition_manager final : public system_actor {
     earlier_summaries_.push_back(std::move(summary));
     directory().endpoints().expire(now);
     publish_metrics(overview_of(*context_), directory().self());
+    measure_jobs();
+  }
+
+  /// The key hosts report the sizes of the other partitions.
+  void measure_jobs() {
+    const auto partition = directory().count();
+    if (!directory().leads(partition)) return;
+    for (const auto& table : context_->tables)
+      if (const auto local = directory().find_local(partition, table.name))
+        request(local, replica_timeout, at_most{1s}, jobs::count{})
+            .then(
+                [this, partition, name = table.name](const jobs::counts& counted, const at_most&) {
+                  directory().loads.note_size(partition, name, counted.unfinished_bytes);
+                },
+                [](const caf::error&) {});
   }
 
   // -- this node's replicas

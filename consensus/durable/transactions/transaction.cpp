@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "bulwark/actors/core/random.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/tracing.hpp"
 #include "bulwark/consensus/transaction_service.hpp"
@@ -40,6 +41,7 @@ struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
     if (outcome_of(result.error()) == request_outcome::unknown)
       context.deadline = std::min(context.deadline, attempt_began + detail::name_retention_min / 2);
     error = detail::graver_of(std::move(error), result.error());
+    if (is_shed(error)) return callback(error);
     const auto delay = delays.next(random_stream{random_bits()}.next01());
     if (const auto remaining = detail::time_for_step(context, duration::max());
         !remaining || *remaining <= delay) {

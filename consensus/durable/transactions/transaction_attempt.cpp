@@ -3,6 +3,7 @@
 
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
@@ -237,6 +238,7 @@ void transaction_attempt::accept(const decision& decided) {
 
 void transaction_attempt::abort(const caf::error& cause) {
   release_keys();
+  if (is_shed(cause)) return finish(cause);
   finish(
       caf::make_error(service_error::not_handled, "the transaction was aborted: " + error_sentence(cause)));
 }

@@ -47,6 +47,10 @@ application_part transaction_service(const transaction_storage_options& options)
   auto kind = keyed_kind_of(arbitration::arbiter_service, settings, arbitrate, options.retention);
   kind.size_option = "transaction_storage_options::bytes_max";
   kind.needs_version_3 = true;
+  kind.continues_work = [](const caf::message& content) {
+    return !content.match_elements<arbitration::open_attempt>();
+  };
+  kind.saves_per_request = 4;
   return keyed_part(arbitration::arbiter_service, [kind](const services&) { return kind; });
 }
 

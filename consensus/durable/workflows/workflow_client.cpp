@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/workflow_client.hpp"
 
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/ask_once.hpp"
@@ -79,7 +80,9 @@ later<bool> workflow_client::start_packed(const std::string& id, const std::stri
                                           const packed& input) const {
   const workflows::start_workflow request{kind, with_schema(input)};
   if (const auto problem = check_start(id, request); !problem.empty()) return invalid_workflow(problem);
-  return with_retries(ask(instances_[id], workflow_request_timeout, request));
+  return ask(instances_[id], workflow_request_timeout, request)
+      .retry({.tries = 100, .is_repeatable = true, .is_final = is_shed})
+      .within(workflow_request_timeout);
 }
 
 void workflow_client::start_packed_when_saved(keyed_actor_base* self, const std::string& id,

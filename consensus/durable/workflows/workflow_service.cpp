@@ -182,6 +182,10 @@ application_part workflow_service(const std::vector<workflow_kind>& kinds,
       .bytes_max = options.bytes_max,
       .request_retention = std::min<duration>(options.retention, std::chrono::hours{24})};
   auto instances = keyed_kind_of(instance_service, settings, keep_instance, options.retention);
+  instances.continues_work = [](const caf::message& content) {
+    return content.match_elements<workflows::claim_run>() || content.match_elements<workflows::update_run>();
+  };
+  instances.saves_per_request = 4;
   instances.needs_version_3 = true;
   instances.key_bytes_max = instance_bytes_max;
   instances.size_option = "workflow_storage_options::bytes_max";

@@ -76,6 +76,10 @@ verdict change_node(node_registry& registry, const command& request) {
       if (enrolled.is == standing::joining) enrolled.is = standing::in;
       return {};
     case command::kind::leave: return leave(registry, enrolled, request.is_forced);
+    case command::kind::stay:
+      if (enrolled.is == standing::leaving)
+        enrolled.is = enrolled.at.version > 0 ? standing::in : standing::joining;
+      return {};
     case command::kind::release:
       if (enrolled.is == standing::leaving || enrolled.is == standing::joining)
         enrolled.is = standing::released;

@@ -17,7 +17,6 @@
 
 #include "bulwark/actors/node_config.hpp"
 #include "in_network.hpp"
-#include "links/tcp/shared_output.hpp"
 #include "links/tcp/stream_scribe.hpp"
 #include "links/tcp/tcp_dial.hpp"
 #include "links/tcp/tcp_stream.hpp"
@@ -71,13 +70,14 @@ class tcp_scribe_test : public ::testing::Test {
       scribe.reset();
     });
   }
+  bool write(std::string_view frame) const { return output->write(traffic_class::packets, frame, {}); }
   std::string read(std::size_t bytes) const { return read_bytes(far.get(), bytes); }
   /// More than the socket takes, in frames of another thread.
   std::string write_plenty(char letter) const {
     std::string all;
     for (int i = 0; i < 100; ++i) {
       const std::string frame(1000, letter);
-      EXPECT_TRUE(output->write(frame));
+      EXPECT_TRUE(write(frame));
       all += frame;
     }
     return all;
@@ -93,7 +93,7 @@ class tcp_scribe_test : public ::testing::Test {
   caf::actor_system system{config};
   tcp_socket far;
   caf::io::scribe_ptr scribe;
-  std::shared_ptr<shared_output> output;
+  std::shared_ptr<frame_pacer> output;
 };
 
 TEST_F(tcp_scribe_test, what_the_socket_does_not_take_goes_out_as_it_does_and_then_what_came_meanwhile) {
@@ -110,7 +110,7 @@ TEST_F(tcp_scribe_test, what_the_socket_does_not_take_goes_out_as_it_does_and_th
   EXPECT_EQ(at % 1000, 0u);  // within no frame
   EXPECT_TRUE(came.erase(at, word.size()) == frames);
   in_network(system, [] {});  // it knows that nothing is left
-  EXPECT_TRUE(output->write("later"));
+  EXPECT_TRUE(write("later"));
   EXPECT_EQ(read(5), "later");
   in_network(system, [&] { say(word); });
   EXPECT_EQ(read(word.size()), word);
@@ -126,12 +126,13 @@ TEST_F(tcp_scribe_test, what_was_said_in_the_turn_in_which_it_is_closed_arrives)
 }
 
 TEST_F(tcp_scribe_test, a_frame_is_refused_once_the_connection_is_over) {
-  EXPECT_TRUE(output->write("yet"));
+  EXPECT_TRUE(write("yet"));
   EXPECT_EQ(read(3), "yet");
+  const auto handle = scribe->hdl();
   end();
   far = {};
-  ASSERT_TRUE(await([&] { return output->is_closed(); }));
-  EXPECT_FALSE(output->write("no more"));
+  ASSERT_TRUE(await([&] { return ways_of(handle) == nullptr; }));
+  EXPECT_FALSE(write("no more"));
 }
 
 TEST_F(tcp_scribe_test, a_connection_that_is_over_is_found_no_more) {

@@ -49,3 +49,6 @@ foreach(script web web_client)
   bulwark_unittest_cases(parts.${script} ${script}.py TIMEOUT 300 SLOTS 2 ENVIRONMENT WEB=$<TARGET_FILE:web_nodes>)
 endforeach()
 bulwark_tests_need(web_nodes)
+
+bulwark_unittest_cases(parts.overload overload.py TIMEOUT 600 SLOTS 9 ENVIRONMENT OPEN_LOOP=$<TARGET_FILE:bulwark-open-loop>)
+bulwark_tests_need(bulwark-open-loop bulwark-bank)

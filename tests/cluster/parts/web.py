@@ -158,11 +158,16 @@ class Web(unittest.TestCase):
         port, tls, count = cluster.http(1), ssl.create_default_context(cafile=files[0]), 200
         wait_for_topics(port, tls)
         fast, slow = ([self.enterContext(Subscriber(port, is_websocket, tls=tls)) for is_websocket in (False, True)] for _ in range(2))
+        received, last_read = [[-1] for _ in slow], time.monotonic()
         for number in range(count):
             self.assertEqual(fetch(port, "POST", "/topics/news", {"number": number, "text": "x" * 60_000}, tls=tls).status, 204)
             self.assertEqual([subscriber.next()[1]["number"] for subscriber in fast], [number] * 2)
-        for subscriber in slow:
-            numbers = [-1]
+            # A subscriber that reads nothing for 15 s is closed, and this loop may take longer on a busy machine.
+            if time.monotonic() > last_read + 2:
+                last_read = time.monotonic()
+                for subscriber, numbers in zip(slow, received):
+                    numbers.append(subscriber.next()[1].get("number"))
+        for subscriber, numbers in zip(slow, received):
             while numbers[-1] != count - 1:
                 numbers.append(subscriber.next()[1].get("number"))
                 self.assertTrue(None in numbers[-2:] or numbers[-1] == numbers[-2] + 1, numbers)

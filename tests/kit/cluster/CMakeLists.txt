@@ -28,6 +28,7 @@ bulwark_library(test_cluster COLD
     control/test_node.cpp
     process/blocking_watchdog.cpp
     process/cluster_recorder.cpp
+    process/disk_waiters.cpp
     process/graceful_stop.cpp
     process/node_process.cpp
     process/node_runtime.cpp

@@ -5,6 +5,7 @@ bulwark_test(actors_unit_test LABELS fast
     backoff_test.cpp
     complaint_log_test.cpp
     event_test.cpp
+    flow_control_test.cpp
     mail_policy_test.cpp
     routing_health_test.cpp
     routing_model_test.cpp

@@ -81,6 +81,9 @@ TEST(leader, a_prepare_is_repeated_as_it_was_whatever_was_learned_meanwhile) {
   bench.receive(3, learned{{{slot{1}, one_command("x")}}, slot{1}});
   ASSERT_EQ(bench.core().status().chosen, slot{1});
   bench.pass(100ms);
+  EXPECT_THAT(bench.sent_of<prepare>(), IsEmpty()) << "The promises may still be on their way.";
+  bench.answer_probes(2);
+  bench.answer_probes(3);
   ASSERT_THAT(bench.sent_of<prepare>(), SizeIs(2));
   EXPECT_THAT(bench.sent_of<prepare>(), Each(prepare{under, slot{}}));
 }
@@ -166,6 +169,9 @@ TEST(leader, what_is_not_acknowledged_is_sent_again_to_who_lacks_it) {
   bench.clear();
   bench.pass(110ms);
   bench.pass(110ms);
+  EXPECT_THAT(bench.sent_of<accept>(), IsEmpty()) << "It may still be on its way.";
+  bench.answer_probes(2);
+  bench.answer_probes(3);
   const auto again = bench.sent_of<accept>();
   ASSERT_FALSE(again.empty());
   EXPECT_EQ(again[0].first, slot{2});

@@ -87,6 +87,12 @@ class replica_bench {
     return static_cast<std::uint32_t>(core_.options().members.size() / 2 + 1);
   }
 
+  /// The peer answers the delivery probes so far, which shows that all earlier messages to it are dealt with.
+  void answer_probes(std::uint32_t from) {
+    for (const auto& one : std::vector{probes})
+      if (one.to == node_id{from}) receive(from, beat_ack{std::get<beat>(one.what).round, {}, {}, false, {}});
+  }
+
   /// The piece that was held is on the disk.
   void step_stored() { step(snapshot_piece_stored{storing_, stored.size()}); }
 
@@ -121,6 +127,7 @@ class replica_bench {
   instant now() const { return now_; }
 
   std::vector<envelope> sent;
+  std::vector<envelope> probes;  ///< Delivery probes are not among `sent`.
   std::vector<persist> writes;
   std::vector<apply> applied;
   std::vector<answer> answers;
@@ -150,7 +157,10 @@ class replica_bench {
   }
 
   void take(effect what) {
-    if (auto* e = std::get_if<send>(&what)) sent.push_back(std::move(e->what));
+    if (auto* e = std::get_if<send>(&what)) {
+      const auto* asked = std::get_if<beat>(&e->what.what);
+      (asked && (asked->round & probes_delivery) != 0 ? probes : sent).push_back(std::move(e->what));
+    }
     if (auto* e = std::get_if<persist>(&what)) writes.push_back(std::move(*e));
     if (auto* e = std::get_if<answer>(&what)) answers.push_back(std::move(*e));
     if (auto* e = std::get_if<transferred>(&what)) transfers.push_back(*e);

@@ -207,8 +207,11 @@ TEST(requests, lost_confirms_are_sent_again) {
 TEST(requests, what_was_answered_takes_no_room_however_long_there_is_no_leader) {
   const auto options = replica_bench::options(3, nullptr);
   output out{options.self};
-  requests own{options, out, [](auto, auto&&) { return true; }, [](auto) { return false; }};
+  const roster group{{.nodes = {{options.self, true, {}}}}, options.self};
+  delivery_probes probes{group, options.interval, 0, out};
   instant now{1h};
+  requests own{
+      options, group, probes, out, now, [](auto, auto&&) { return true; }, [](auto) { return false; }};
   for (std::uint64_t number = 1; number <= 10'000; ++number) {
     std::vector<effect> effects;
     out.begin_step(effects);

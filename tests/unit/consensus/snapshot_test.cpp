@@ -150,6 +150,8 @@ TEST(snapshots, a_piece_that_is_lost_is_asked_for_again_and_another_member_goes_
   bench.clear();
   bench.receive(2, piece(0, 4));
   bench.pass(210ms);
+  EXPECT_THAT(bench.sent_of<snapshot_ask>(), SizeIs(1)) << "The piece may still be on its way.";
+  bench.answer_probes(2);
   EXPECT_THAT(bench.sent_of<snapshot_ask>(), ElementsAre(snapshot_ask{slot{9}, 4}, snapshot_ask{slot{9}, 4}));
   bench.step(link_state{node_id{2}, false});
   bench.clear();
@@ -226,6 +228,7 @@ TEST(snapshots, a_piece_without_room_is_asked_for_again_later) {
   EXPECT_THAT(bench.sent_of<snapshot_ask>(), IsEmpty()) << "not at once";
   bench.disk_has_room = true;
   bench.pass(210ms);
+  bench.answer_probes(2);
   EXPECT_THAT(bench.sent_of<snapshot_ask>(), ElementsAre(snapshot_ask{slot{9}, 4}));
   bench.receive(2, piece(4, 100));
   ASSERT_THAT(bench.installs, SizeIs(1)) << "what had no room does not count twice";

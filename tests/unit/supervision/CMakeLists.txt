@@ -27,7 +27,7 @@ bulwark_test(supervision_unit_test LABELS fast
 bulwark_test(failure_detector_test LABELS fast
   DEPENDS bulwark::supervision_core
   SOURCES anomaly_tracker_test.cpp failure_detector_test.cpp phi_detector_test.cpp node_condition_test.cpp
-    mailbox_age_test.cpp watched_peers_test.cpp)
+    mailbox_age_test.cpp probation_test.cpp watched_peers_test.cpp)
 
 bulwark_test(membership_test LABELS fast
   DEPENDS bulwark::supervision_core

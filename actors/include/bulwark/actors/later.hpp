@@ -40,6 +40,8 @@ struct retry_options {
   backoff_options delays{.initial = std::chrono::milliseconds{20}, .max = std::chrono::seconds{1}};
   /// Set this if the request is idempotent. It is then retried even if its outcome is unknown.
   bool is_repeatable = false;
+  /// If this function returns true for an error, there is no further attempt.
+  bool (*is_final)(const caf::error&) = nullptr;
 };
 
 template <class T>

@@ -39,6 +39,10 @@ struct peer_packet {
   std::uint32_t peer = 0;    ///< number of the node at the other end
   std::uint8_t channel = 0;  ///< see link.hpp
   std::string bytes;
+  /// The packet may overtake bulk data. Heartbeats and indirect probes always do.
+  bool is_urgent = false;
+  /// Repeats the urgent parts of `bytes`. It goes ahead as a packet of its own if `bytes` have to wait.
+  std::string urgent_copy{};
 };
 
 /// Sent to all subscribers of a link when the connection to its peer comes up or is lost.

@@ -6,6 +6,7 @@
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "commands/arguments.hpp"
+#include "commands/execution.hpp"
 #include "commands/secrets.hpp"
 #include "commands/set_options.hpp"
 #include "explain.hpp"
@@ -41,6 +42,7 @@ conversation::need conversation::advance() {
   if (dump_) return go_on_dumping();
   if (blocked_) return go_on_blocking();
   follow_settings();
+  is_short_of_memory_ = server_.is_short_of_memory();
   if (client_.monitors) say_shown();
   if (finished_) return need::input;
   for (;;) {
@@ -109,7 +111,9 @@ std::string conversation::fault_of(const command_spec* spec, arguments_view argu
   }
   if (!keys_fit(*spec, arguments))
     return "ERR key is too long: at most " + std::to_string(limits_.key_bytes_max) + " bytes";
-  return objection_to(*spec, arguments);
+  auto objection = objection_to(*spec, arguments);
+  if (objection.empty() && spec->grows && is_short_of_memory_) return std::string{near_memory_limit};
+  return objection;
 }
 
 conversation::need conversation::stop_or_submit(need otherwise) { return batch_ ? need::submit : otherwise; }

@@ -109,6 +109,7 @@ void conversation::queue(const command_spec* spec, arguments_view arguments) {
       settings_->policy == eviction::none &&
       server_.counts().keys_bytes + bytes_in(arguments) > settings_->memory_bytes_max)
     fault = out_of_memory;
+  if (fault.empty() && spec->grows && is_short_of_memory_) fault = near_memory_limit;
   if (fault.empty()) fault = transaction_.queue(arguments);
   if (fault.empty()) {
     queued_version_ = std::max(queued_version_, version_for(*spec, arguments.subspan(spec->name_words())));

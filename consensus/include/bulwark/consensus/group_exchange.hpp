@@ -54,6 +54,8 @@ struct group_exchange_options {
 struct group_packet {
   node_id peer = node_id::none;
   std::string bytes;
+  bool is_urgent = false;  ///< These two are as in a peer_packet.
+  std::string urgent_copy{};
 };
 
 /// A replica of this group takes part, and wants to know how the links are.

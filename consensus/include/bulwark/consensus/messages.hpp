@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "bulwark/actors/compat.hpp"
+#include "bulwark/actors/core/time.hpp"
 
 namespace bulwark::consensus {
 
@@ -25,6 +26,10 @@ struct submit {
   std::string payload;           ///< what the state machine gets; at most payload_bytes_max
   std::uint64_t at_most_ms = 0;  ///< of a stale read: if the state is older, the leader is asked;
                                  ///< more than `age_limit_max` counts as that
+
+  // These two do not travel to other nodes. See client_request.
+  bool is_new_work = false;
+  instant deadline = instant::max();
 };
 
 /// What became of a `submit`.

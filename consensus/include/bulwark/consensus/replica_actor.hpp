@@ -22,6 +22,7 @@ namespace bulwark::consensus {
 
 class disk_identity_store;
 using disk_book = disk_identity_store;  ///< Release 0.2.0 used this name.
+class node_health;
 class snapshot_writer;
 
 struct replica_actor_options {
@@ -38,8 +39,8 @@ struct replica_actor_options {
   /// whichever thread brings a message (network, log, clients) may run the replica, see own_turn.
   bool prompt = false;
   std::function<void()> on_ready;  ///< called in the actor once it has recovered and takes part
-  duration stall_after =
-      std::chrono::seconds{1};  ///< an append that takes longer makes the storage count as not writable
+  duration stall_after = std::chrono::seconds{1};  ///< an append that takes longer makes the storage count as
+                                                   ///< not writable, unless the last one was about as slow
   std::size_t packet_bytes =
       1u << 20;  ///< a packet is sent once it is that large; one message may make it larger
   std::size_t save_piece_bytes =
@@ -59,6 +60,9 @@ struct replica_actor_options {
   std::function<own_disk(disk_id node_disk)> derive_disk{};
   /// Is called in the actor at each heartbeat, and when the leader or the members change. It must be quick.
   std::function<void(const replica&)> observe{};
+
+  /// The replica reports its disk to this, and avoids leading during a probation. It may be null.
+  node_health* health = nullptr;
 };
 
 /// Works like `change`, but fails as `busy` unless the configuration of the slot `base` is in force.

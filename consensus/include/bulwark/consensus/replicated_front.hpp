@@ -31,6 +31,7 @@ struct written_message {
   const form_part* form = nullptr;
   /// Converts `body` to `layout`. Returns false if that would lose data.
   bool (*shorten)(std::string_view body, const form_part& layout, std::string& shorter) = nullptr;
+  bool is_new_work = false;  ///< An overloaded replica may refuse the message.
 };
 
 class schema_negotiator;
@@ -80,7 +81,8 @@ class replicated_front : public system_actor {
     std::uint64_t age_ms;
     written_message content;
     when_replied callback;
-    instant deadline{};  ///< A deferred request fails after this time.
+    instant deadline{};         ///< A deferred request fails after this time.
+    instant caller_deadline{};  ///< Nobody waits for the answer after this time.
   };
 
   void submit_request(pending_request pending);
@@ -103,7 +105,8 @@ class replicated_front : public system_actor {
   std::unordered_map<std::uint64_t, pending_request> pending_;
   std::set<std::uint64_t> deferred_;  ///< These pending requests wait for an agreement.
   bool is_retry_scheduled_ = false;
-  instant first_agreement_deadline_{};  ///< Requests wait for the first agreement until this time.
+  instant first_agreement_deadline_{};        ///< Requests wait for the first agreement until this time.
+  instant caller_deadline_ = instant::max();  ///< This belongs to the message that is being handled.
   std::uint64_t request_count_ = 0;
   std::uint64_t seed_;
 };
@@ -126,6 +129,14 @@ template <class Message>
 written_message write_message(const Message& content) {
   written_message written{{}, &form_of<Message>()->root(), &shorten_message<Message>};
   append_inspected(written.body, content);
+  return written;
+}
+
+/// Most messages to a library_state finish work that was admitted earlier. The others say so.
+template <class T, class Message>
+written_message write_request(const Message& content) {
+  auto written = write_message(content);
+  written.is_new_work = !library_state<T> || requires { Message::is_new_work; };
   return written;
 }
 
@@ -158,7 +169,7 @@ caf::message_handler command_handlers(replicated_front* self, std::size_t kind) 
   using reply = reply_of_command<T, Command>;
   const auto submit = [self, kind](const session_key* session, const Command& content) {
     auto promise = self->make_response_promise<reply>();
-    self->submit_command(kind, session, write_message(content), deliver_to(promise));
+    self->submit_command(kind, session, write_request<T>(content), deliver_to(promise));
     return promise;
   };
   return {[submit](const Command& content) -> caf::result<reply> { return submit(nullptr, content); },
@@ -172,12 +183,12 @@ caf::message_handler query_handler(replicated_front* self, std::size_t kind) {
   using reply = reply_of_query<T, Query>;
   return {[self, kind](const Query& content) -> caf::result<reply> {
             auto promise = self->make_response_promise<reply>();
-            self->submit_query(kind, nullptr, write_message(content), deliver_to(promise));
+            self->submit_query(kind, nullptr, write_request<T>(content), deliver_to(promise));
             return promise;
           },
           [self, kind](const at_most& limit, const Query& content) -> caf::result<reply, at_most> {
             auto promise = self->make_response_promise<reply, at_most>();
-            self->submit_query(kind, &limit, write_message(content), deliver_to(promise));
+            self->submit_query(kind, &limit, write_request<T>(content), deliver_to(promise));
             return promise;
           }};
 }

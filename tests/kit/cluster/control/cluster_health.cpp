@@ -65,13 +65,22 @@ std::string find_moving_keys(const cluster_state& cluster) {
     return {};
   }
   std::map<std::string, std::vector<std::size_t>> shards_by_host_path;
-  for (const auto* process : cluster.running_processes())
+  std::size_t yielding = 0;
+  for (auto* process : cluster.running_processes()) {
+    const auto yields = [](const node_warning& warning) {
+      return warning.about == "probation" && warning.bars == warning_bar::leading;
+    };
+    if (std::ranges::any_of(process->local<node_warnings>().all(), yields)) {
+      ++yielding;
+      continue;
+    }
     for (const auto& [path, state] : process->children())
       if (path.starts_with("app/keyed-") && path.ends_with("/host"))
         shards_by_host_path[path].push_back(consensus::keys::served_shards(process->find(path)).count());
+  }
   for (const auto& [path, counts] : shards_by_host_path) {
     // A service that only some nodes have may be waiting for the rest of an upgrade.
-    if (counts.size() < cluster.running_processes().size()) continue;
+    if (counts.size() + yielding < cluster.running_processes().size()) continue;
     std::size_t total = 0;
     for (const auto count : counts) total += count;
     const auto [fewest, most] = std::ranges::minmax(counts);

@@ -36,13 +36,15 @@ simulated_node& cluster_state::add_machine(const installed_release& release,
   added.initial_voters = std::move(initial_voters);
   added.release = release;
   added.clocks = {instant{uniform_duration(random, 1h, 1000h)}, environment.options.start_time};
+  added.message_time = environment.options.capacity.message_time;
   replace_disk(id);
   return added;
 }
 
 void cluster_state::replace_disk(std::uint32_t id) {
   const auto random = environment.world.stream("disk of " + node_name(id), node(id).starts);
-  node(id).disk = std::make_shared<virtual_disk>(environment.world, random);
+  node(id).disk = std::make_shared<virtual_disk>(environment.world, random, environment.options.capacity,
+                                                 environment.bytes_logged);
 }
 
 simulated_node& cluster_state::node(std::uint32_t id) {
@@ -148,7 +150,7 @@ void cluster_state::run_turn(node_process& process) {
   };
   const auto runnable_before = runnable_elsewhere();
   is_in_turn_ = true;
-  process.runtime().run_turn();
+  process.run_turn();
   if (runnable_elsewhere() != runnable_before)
     fail(
         process.runtime().last_actor() +
@@ -201,6 +203,11 @@ void cluster_state::wait_until(const std::string& goal, const std::function<std:
 std::string cluster_state::stop_and_find_leftovers() {
   if (is_in_turn_) return {};
   is_stopping_ = true;
+  for (auto& [id, machine] : nodes_) {
+    machine.flapping.reset();
+    machine.message_time = {};
+    machine.disk->set_sync_time(machine_capacity{}.sync_time);
+  }
   for (auto* process : running_) {
     process->is_paused = false;
     calls.fail_all_on(*process);

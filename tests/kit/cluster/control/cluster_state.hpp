@@ -17,6 +17,8 @@ struct simulated_node : machine {
   bool restarts_after_drain = false;
   bool is_joining = false;
   bool is_retired = false;
+  /// The node flaps for as long as this exists.
+  std::shared_ptr<const void> flapping{};
 
   [[nodiscard]] bool is_running() const { return process && !process->has_ended(); }
 };

@@ -8,6 +8,15 @@
 
 namespace bulwark::testkit::detail {
 
+namespace {
+
+void require_time(const char* subject, duration time) {
+  if (time <= duration::zero() || time > std::chrono::hours{1})
+    throw test_cluster_error{std::string{subject} + " must be above zero, and at most an hour"};
+}
+
+}  // namespace
+
 void fault_injector::note_fault(const std::string& text) const {
   cluster_.environment.recorder.note("FAULT: " + text);
 }
@@ -109,6 +118,96 @@ std::function<void()> fault_injector::partition(node_list senders, node_list rec
     environment.recorder.note("the " + description + " ends");
     for (const auto& [from, to] : routes) environment.network.unblock(from, to);
   };
+}
+
+void fault_injector::require_link(std::uint32_t node, std::uint32_t peer) const {
+  if (cluster_.node(node).id == cluster_.node(peer).id)
+    throw test_cluster_error{"a link needs two different nodes, but both are " + node_name(node)};
+}
+
+std::function<void()> fault_injector::break_link(std::uint32_t node, std::uint32_t peer) const {
+  require_link(node, peer);
+  return partition({node}, {peer}, false);
+}
+
+std::function<void()> fault_injector::slow_link(std::uint32_t node, std::uint32_t peer,
+                                                std::uint64_t bytes_per_second) const {
+  require_link(node, peer);
+  if (bytes_per_second < 1000) throw test_cluster_error{"a slow link needs at least 1000 bytes per second"};
+  const auto link = "the link between " + node_name(node) + " and " + node_name(peer);
+  const auto set_limit = [&network = cluster_.environment.network, node, peer](std::uint64_t limit) {
+    network.limit(node, peer, limit);
+    network.limit(peer, node, limit);
+  };
+  note_fault(link + " carries " + std::to_string(bytes_per_second) + " bytes per second");
+  set_limit(bytes_per_second);
+  return [&recorder = cluster_.environment.recorder, set_limit, link] {
+    recorder.note(link + " is fast again");
+    set_limit(0);
+  };
+}
+
+std::function<void()> fault_injector::set_sync_time(std::uint32_t node, duration sync_time) const {
+  cluster_.node(node).disk->set_sync_time(sync_time);
+  return [&cluster = cluster_, node] {
+    cluster.environment.recorder.note("the disk of " + node_name(node) + " is normal again");
+    cluster.node(node).disk->set_sync_time(cluster.environment.options.capacity.sync_time);
+  };
+}
+
+std::function<void()> fault_injector::slow_disk(std::uint32_t node, duration sync_time) const {
+  require_time("the sync time of a slow disk", sync_time);
+  note_fault("the disk of " + names_of({node}) + " takes " + duration_text(sync_time) + " for a sync");
+  return set_sync_time(node, sync_time);
+}
+
+std::function<void()> fault_injector::hang_disk(std::uint32_t node) const {
+  note_fault("the disk of " + names_of({node}) + " hangs");
+  return set_sync_time(node, virtual_disk::forever);
+}
+
+std::function<void()> fault_injector::slow_node(std::uint32_t node, duration message_time) const {
+  require_time("the message time of a slow node", message_time);
+  cluster_.node(node).message_time = message_time;
+  note_fault(node_name(node) + " takes " + duration_text(message_time) + " for a message");
+  return [&cluster = cluster_, node] {
+    cluster.environment.recorder.note(node_name(node) + " is fast again");
+    cluster.node(node).message_time = cluster.environment.options.capacity.message_time;
+  };
+}
+
+std::function<void()> fault_injector::flap(std::uint32_t node, duration down_time, duration up_time) const {
+  require_time("the down time of a flapping node", down_time);
+  require_time("the up time of a flapping node", up_time);
+  cluster_.node(node).flapping = std::make_shared<bool>();
+  freeze_once(node, down_time, up_time);
+  return [injector = *this, node] { injector.stop_flapping(node); };
+}
+
+void fault_injector::freeze_once(std::uint32_t node, duration down_time, duration up_time) const {
+  if (cluster_.node(node).is_running()) pause(node);
+  auto& world = cluster_.environment.world;
+  const std::weak_ptr flapping = cluster_.node(node).flapping;
+  world.after(down_time, [injector = *this, node, flapping] {
+    if (!flapping.expired()) injector.resume(node);
+  });
+  world.after(down_time + up_time, [=, injector = *this] {
+    if (!flapping.expired()) injector.freeze_once(node, down_time, up_time);
+  });
+}
+
+void fault_injector::stop_flapping(std::uint32_t node) const {
+  if (std::exchange(cluster_.node(node).flapping, nullptr)) resume(node);
+}
+
+void fault_injector::heal() const {
+  const auto& capacity = cluster_.environment.options.capacity;
+  cluster_.environment.network.heal();
+  for (const auto node : cluster_.node_ids()) {
+    cluster_.node(node).disk->set_sync_time(capacity.sync_time);
+    cluster_.node(node).message_time = capacity.message_time;
+    stop_flapping(node);
+  }
 }
 
 fault_injector::node_list fault_injector::all_except(const node_list& excluded) const {

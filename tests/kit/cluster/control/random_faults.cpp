@@ -32,9 +32,11 @@ random_faults::random_faults(cluster_state& cluster, fault_options options)
   if (options_.length_max <= 0s) throw test_cluster_error{"fault_options::length_max must be above zero"};
   using enum fault_kind;
   if (options_.kinds.empty())  // The most common faults are listed twice.
-    options_.kinds = {kill,        kill,        drain,     pause,
-                      pause,       crash_actor, partition, one_way_partition,
-                      bad_network, power_cut,   lost_disk, clock_skew};
+    options_.kinds = {kill,        kill,         drain,     pause,
+                      pause,       crash_actor,  partition, one_way_partition,
+                      bad_network, power_cut,    lost_disk, clock_skew,
+                      slow_link,   broken_link,  slow_disk, hung_disk,
+                      slow_node,   flapping_node};
   cluster_.calls.on_start = [this] { on_call(); };
   schedule_tick();
 }
@@ -116,8 +118,26 @@ random_faults::repair random_faults::apply(fault_kind kind, std::uint32_t node, 
     case fault_kind::clock_skew:
       injector_.skew_clock(node, uniform_duration(random, -5s, 5s));
       return [this, node] { injector_.skew_clock(node, {}); };
+    case fault_kind::slow_link:
+    case fault_kind::broken_link: return damage_link(kind, node, random);
+    case fault_kind::slow_disk: return injector_.slow_disk(node, duration_of_any_scale(random, 2s, 7));
+    case fault_kind::hung_disk: return injector_.hang_disk(node);
+    case fault_kind::slow_node: return injector_.slow_node(node, duration_of_any_scale(random, 8ms, 6));
+    case fault_kind::flapping_node: {
+      const auto down_time = duration_of_any_scale(random, 2s, 3);
+      return injector_.flap(node, down_time, duration_of_any_scale(random, 2s, 3));
+    }
   }
   return nullptr;
+}
+
+random_faults::repair random_faults::damage_link(fault_kind kind, std::uint32_t node, random_stream& random) {
+  auto peers = cluster_.node_ids();
+  std::erase(peers, node);
+  if (peers.empty()) return nullptr;
+  const auto peer = pick_one(random, peers);
+  if (kind == fault_kind::broken_link) return injector_.break_link(node, peer);
+  return injector_.slow_link(node, peer, std::uint64_t{8000} << random.below(8));
 }
 
 random_faults::repair random_faults::crash_actor(std::uint32_t node, random_stream& random) {

@@ -28,6 +28,7 @@ class random_faults {
   void inject(std::uint32_t id);
   /// Returns null if the fault is not possible now.
   repair apply(fault_kind kind, std::uint32_t node, random_stream& random);
+  repair damage_link(fault_kind kind, std::uint32_t node, random_stream& random);
   repair crash_actor(std::uint32_t node, random_stream& random);
   repair cut_power(std::uint32_t node, random_stream& random);
 

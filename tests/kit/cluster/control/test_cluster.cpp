@@ -25,6 +25,11 @@ test_cluster_options validated(std::uint32_t node_count, test_cluster_options op
   for (const auto timeout : {options.call_timeout, options.blocking_timeout})
     if (timeout <= duration::zero() || timeout > std::chrono::years{1})
       throw test_cluster_error{"call_timeout and blocking_timeout must be above zero, and at most a year"};
+  const auto& capacity = options.capacity;
+  if (capacity.network_bytes_per_second < 1000 || capacity.disk_bytes_per_second < 1000)
+    throw test_cluster_error{"the network and the disk need at least 1000 bytes per second"};
+  if (capacity.sync_time <= duration::zero() || capacity.message_time < duration::zero())
+    throw test_cluster_error{"sync_time must be above zero, and message_time must not be negative"};
   if (is_simulated())
     throw test_cluster_error{"this thread already has a test cluster; destroy that one first"};
   if (const auto* run = detail::exploration_run::current) options.seed = run->seed;
@@ -244,14 +249,36 @@ void test_cluster::set_network(std::uint32_t node, const network_quality& qualit
   fault_injector{*state_}.set_network({node}, quality);
 }
 
+void test_cluster::break_link(std::uint32_t node, std::uint32_t peer) {
+  fault_injector{*state_}.break_link(node, peer);
+}
+
+void test_cluster::slow_link(std::uint32_t node, std::uint32_t peer, std::uint64_t bytes_per_second) {
+  fault_injector{*state_}.slow_link(node, peer, bytes_per_second);
+}
+
+void test_cluster::slow_disk(std::uint32_t node, duration sync_time) {
+  fault_injector{*state_}.slow_disk(node, sync_time);
+}
+
+void test_cluster::hang_disk(std::uint32_t node) { fault_injector{*state_}.hang_disk(node); }
+
+void test_cluster::slow_node(std::uint32_t node, duration message_time) {
+  fault_injector{*state_}.slow_node(node, message_time);
+}
+
+void test_cluster::flap(std::uint32_t node, duration down_time, duration up_time) {
+  fault_injector{*state_}.flap(node, down_time, up_time);
+}
+
 void test_cluster::heal() {
   state_->environment.recorder.note("the network is healed");
-  state_->environment.network.heal();
+  fault_injector{*state_}.heal();
 }
 
 void test_cluster::recover() {
   state_->environment.recorder.note("all faults end");
-  state_->environment.network.heal();
+  fault_injector{*state_}.heal();
   for (const auto id : nodes()) {
     skew_clock(id, {});
     resume(id);
@@ -274,6 +301,10 @@ void test_cluster::under_faults(const std::function<void()>& workload, const fau
 // -- observation
 
 const cluster_events& test_cluster::events() const { return state_->environment.recorder.events(); }
+
+cluster_traffic test_cluster::traffic() const {
+  return {state_->environment.network.bytes_sent(), state_->environment.bytes_logged};
+}
 
 void test_cluster::forget() { state_->environment.recorder.forget_events(); }
 

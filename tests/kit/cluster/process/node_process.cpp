@@ -30,7 +30,7 @@ node_process::node_process(cluster_environment& environment, const machine& host
   options_.voters = host.initial_voters;
   facts_->incarnation = static_cast<std::uint64_t>(system_time().time_since_epoch().count()) + host.starts;
   facts_->started = steady_time();
-  runtime_.emplace(*this, environment.world, environment.watchdog, release_.app.configure);
+  runtime_.emplace(*this, environment.world, *disk_, environment.watchdog, release_.app.configure);
   runtime_->network().attach(environment.network, host.id);
 }
 
@@ -114,6 +114,11 @@ void node_process::after(duration delay, std::function<void()> task) {
       if (!has_ended_) task();
     });
   });
+}
+
+void node_process::run_turn() {
+  runtime_->run_turn(host_.message_time > duration::zero());
+  computes_until_ = environment_.world.now() + host_.message_time;
 }
 
 void node_process::freeze() {

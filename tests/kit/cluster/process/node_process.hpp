@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -23,10 +24,11 @@ namespace bulwark::testkit::detail {
 struct cluster_environment {
   const test_cluster_options options;
   simulation world{options.seed};
-  virtual_network network{world};
+  virtual_network network{world, options.capacity.network_bytes_per_second};
   cluster_recorder recorder{world};
   blocking_watchdog watchdog{options.blocking_timeout, options.seed};
   std::set<std::uint32_t> retiring_nodes{};  ///< This stands for the node registry.
+  std::uint64_t bytes_logged = 0;
 };
 
 struct installed_release {
@@ -41,6 +43,7 @@ struct machine {
   installed_release release{};
   machine_clocks clocks{};
   std::shared_ptr<virtual_disk> disk{};
+  duration message_time{};
   std::uint64_t boots = 0;
   std::uint64_t starts = 0;
   bool restores_backup = false;  ///< Its first process begins with test_cluster_options::backup.
@@ -72,8 +75,10 @@ class node_process final : public virtual_process {
   [[nodiscard]] bool is_live() const { return !has_ended_ && !is_paused && phase() == node::node_phase::up; }
   /// Returns the leader that this node follows, or 0.
   [[nodiscard]] std::uint32_t leader() const { return leader_; }
-  /// Returns the time until which the process waits for its disk.
-  [[nodiscard]] duration blocked_until() const { return disk_->busy_until(); }
+  /// Returns the time until which the process waits for its disk or its processor.
+  [[nodiscard]] duration blocked_until() const { return std::max(disk_->busy_until(), computes_until_); }
+  /// Runs one turn, which takes the machine's time for a message. @pre runtime().has_work()
+  void run_turn();
 
   /// Returns the running actor at a path below the root, or null. The empty path stands for the root.
   [[nodiscard]] caf::actor find(std::string_view path) const;
@@ -101,6 +106,7 @@ class node_process final : public virtual_process {
   caf::actor ready_listener_;
   caf::actor root_;
   std::uint32_t leader_ = 0;
+  duration computes_until_{};
   bool has_ended_ = false;
 };
 

@@ -7,6 +7,7 @@
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
+#include "runtime/actor_flags.hpp"
 #include "runtime/node_scheduler.hpp"
 
 namespace bulwark::testkit::detail {
@@ -43,11 +44,13 @@ void keep_forever(std::shared_ptr<void> object) {
 
 }  // namespace
 
-node_runtime::node_runtime(virtual_process& process, simulation& world, blocking_watchdog& watchdog,
+node_runtime::node_runtime(virtual_process& process, simulation& world, virtual_disk& disk,
+                           blocking_watchdog& watchdog,
                            const std::function<void(caf::actor_system_config&)>& configure)
     : process_{process},
       world_{world},
       watchdog_{watchdog},
+      disk_waiters_{world, disk},
       schedule_{process.next_random()},
       config_{make_simulated_config(configure)},
       system_{std::make_unique<caf::actor_system>(*config_)},
@@ -65,17 +68,34 @@ node_runtime::~node_runtime() {
 
 void node_runtime::update_clock() {
   time_ = process_.steady_time();
-  has_due_timers_ = next_timer() <= world_.now();
+  has_due_timers_ = next_actor_timer() <= world_.now();
+  disk_waiters_.release_due(jobs_);
 }
 
-duration node_runtime::next_timer() const {
+duration node_runtime::next_actor_timer() const {
   const auto due = scheduler_.next_timer();
   return due ? world_.now() + (*due - time_) : duration::max();
 }
 
-void node_runtime::run_turn() {
+duration node_runtime::next_timer() const {
+  return std::min(next_actor_timer(), disk_waiters_.next_release());
+}
+
+std::size_t node_runtime::put_system_actors_first() {
+  const auto others = std::partition(jobs_.begin(), jobs_.end(), [](caf::resumable* job) {
+    const auto* actor = actor_of_job(job);
+    return !actor || actor->getf(is_system_actor_flag);
+  });
+  return static_cast<std::size_t>(others - jobs_.begin());
+}
+
+void node_runtime::run_turn(bool is_processor_limited) {
   const process_scope scope{process_};
-  const auto actors = jobs_.size();
+  auto actors = jobs_.size();
+  if (is_processor_limited && schedule_.below(2) == 0) {
+    const auto system_actors = put_system_actors_first();
+    if (system_actors > 0 || network_.has_jobs() || has_due_timers_) actors = system_actors;
+  }
   const auto choice =
       schedule_.below(actors + std::size_t{network_.has_jobs()} + std::size_t{has_due_timers_});
   if (choice < actors) {
@@ -92,6 +112,7 @@ void node_runtime::run_actor(std::size_t index) {
   std::swap(jobs_.front(), jobs_[index]);
   if (const auto* actor = actor_of_job(jobs_.front())) {
     track(*actor);
+    if (disk_waiters_.hold(jobs_.front(), *actor)) return jobs_.pop_front();
     last_actor_id_ = actor->id();
     world_.trace(last_actor_id_);
   }
@@ -143,6 +164,7 @@ std::vector<std::string> node_runtime::living_actors() const {
 }
 
 void node_runtime::kill_all_actors() {
+  disk_waiters_.release_all(jobs_);
   for (const auto& [id, address] : actors_) kill_now(caf::actor_cast<caf::actor>(address));
   finish_jobs();
   network_.stop_broker();

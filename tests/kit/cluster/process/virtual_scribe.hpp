@@ -6,44 +6,42 @@
 #include <memory>
 #include <string>
 
-#include "runtime/basp.hpp"
+#include "links/pacing/paced_scribe.hpp"
 #include "world/virtual_network.hpp"
 
 namespace bulwark::testkit::detail {
 
 /// Lets CAF read from and write to a virtual socket.
-class virtual_scribe final : public caf::io::scribe {
+class virtual_scribe final : public paced_scribe {
  public:
   virtual_scribe(caf::io::network::multiplexer& backend, virtual_network& network, socket_ptr socket,
                  caf::io::connection_handle handle)
-      : scribe{handle}, backend_{backend}, network_{network}, socket_{std::move(socket)} {
+      : paced_scribe{backend, handle}, backend_{backend}, network_{network}, socket_{std::move(socket)} {
     socket_->on_readable = [this] { read_soon(); };
+    open_output([this](std::string_view frames) {
+      network_.send(socket_, std::string{frames});
+      return !socket_->is_closed;
+    });
   }
 
   ~virtual_scribe() override {
+    close_output();
     socket_->on_readable = nullptr;
     network_.close(socket_);
   }
 
   /// CAF's protocol between nodes always asks for an exact number of bytes.
   void configure_read(caf::io::receive_policy::config config) override {
-    wanted_bytes_ = config.second;
+    if (std::exchange(wanted_bytes_, config.second) == 0) register_ways();
     read_soon();
   }
 
-  void flush() override {
-    if (output_.empty()) return;
-    network_.send(socket_, {reinterpret_cast<const char*>(output_.data()), output_.size()});
-    output_.clear();
-  }
-
   void graceful_shutdown() override {
+    flush_all();
     network_.close(socket_);
     detach(&backend_, false);
   }
 
-  network_bytes& wr_buf() override { return output_; }
-  network_bytes& rd_buf() override { return input_; }
   std::string addr() const override { return node_name(socket_->peer->node); }
   std::uint16_t port() const override { return 0; }
   void ack_writes(bool) override {}
@@ -51,6 +49,8 @@ class virtual_scribe final : public caf::io::scribe {
   void remove_from_loop() override {}
 
  private:
+  network_bytes& read_buffer() override { return input_; }
+
   void read_soon() {
     if (wanted_bytes_ == 0 || std::exchange(is_read_scheduled_, true)) return;
     backend_.post([self = caf::intrusive_ptr<virtual_scribe>{this}] { self->read(); });
@@ -74,7 +74,6 @@ class virtual_scribe final : public caf::io::scribe {
   virtual_network& network_;
   const socket_ptr socket_;
   network_bytes input_;
-  network_bytes output_;
   std::size_t wanted_bytes_ = 0;
   bool is_read_scheduled_ = false;
 };

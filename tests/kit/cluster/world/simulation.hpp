@@ -56,6 +56,10 @@ class simulation {
   return low + duration{static_cast<duration::rep>(random() % range)};
 }
 
+[[nodiscard]] inline duration transfer_time(std::uint64_t bytes, std::uint64_t bytes_per_second) {
+  return duration{static_cast<duration::rep>(bytes * 1'000'000'000 / bytes_per_second)};
+}
+
 [[nodiscard]] inline std::string node_name(std::uint32_t node) { return 'n' + std::to_string(node); }
 
 [[nodiscard]] inline std::string duration_text(duration length) {

@@ -10,8 +10,9 @@ namespace bulwark::testkit::detail {
 namespace {
 
 constexpr std::size_t sector_bytes = 512;
-constexpr duration fastest_sync = std::chrono::microseconds{100};
-constexpr duration slowest_sync = std::chrono::microseconds{900};
+/// A disk that is at least this fast stops the whole process during a sync.
+constexpr duration fast_sync_time = std::chrono::microseconds{500};
+constexpr std::uint64_t fast_bytes_per_second = 100'000'000;
 
 void write_into(std::string& contents, std::uint64_t offset, std::string_view data) {
   if (contents.size() < offset + data.size()) contents.resize(offset + data.size());
@@ -32,7 +33,8 @@ struct virtual_disk::inode {
 
 class virtual_disk::open_file final : public consensus::file {
  public:
-  open_file(virtual_disk& disk, std::shared_ptr<inode> node) : disk_{disk}, node_{std::move(node)} {}
+  open_file(virtual_disk& disk, std::shared_ptr<inode> node, bool is_log)
+      : disk_{disk}, node_{std::move(node)}, is_log_{is_log} {}
 
   std::size_t read_at(std::span<char> out, std::uint64_t offset) override {
     if (offset >= size()) return 0;
@@ -41,6 +43,9 @@ class virtual_disk::open_file final : public consensus::file {
 
   std::size_t write_some_at(std::string_view data, std::uint64_t offset) override {
     write_into(node_->contents, offset, data);
+    disk_.unpaid_bytes_ += data.size();
+    // Zeros only prepare a segment.
+    if (is_log_ && data.find_first_not_of('\0') != std::string_view::npos) disk_.bytes_logged_ += data.size();
     disk_.issue([node = node_, offset, copy = std::string{data}]() mutable {
       node->unsynced_writes.emplace_back(offset, std::move(copy));
     });
@@ -59,7 +64,16 @@ class virtual_disk::open_file final : public consensus::file {
  private:
   virtual_disk& disk_;
   const std::shared_ptr<inode> node_;
+  const bool is_log_;
 };
+
+bool virtual_disk::is_slow() const {
+  return sync_time_ > fast_sync_time || bytes_per_second_ < fast_bytes_per_second;
+}
+
+duration virtual_disk::wait_time() const {
+  return is_slow() ? sync_time_ + transfer_time(unpaid_bytes_, bytes_per_second_) : duration::zero();
+}
 
 void virtual_disk::issue(std::function<void()> apply) {
   in_progress_.push_back({busy_until_, std::move(apply)});
@@ -67,7 +81,11 @@ void virtual_disk::issue(std::function<void()> apply) {
 }
 
 void virtual_disk::issue_sync(std::function<void()> apply) {
-  busy_until_ = std::max(busy_until_, world_.now()) + uniform_duration(random_, fastest_sync, slowest_sync);
+  ++syncs_;
+  const auto mean = std::min(sync_time_, fast_sync_time);
+  busy_until_ =
+      std::max(busy_until_, world_.now()) + uniform_duration(random_, mean / 5, 2 * mean - mean / 5);
+  if (!is_slow()) busy_until_ += transfer_time(std::exchange(unpaid_bytes_, 0), bytes_per_second_);
   issue(std::move(apply));
 }
 
@@ -104,7 +122,8 @@ std::unique_ptr<consensus::file> virtual_disk::open(const std::filesystem::path&
                                                     consensus::open_mode mode) {
   if (mode == consensus::open_mode::create) names_[path] = std::make_shared<inode>();
   if (!names_.contains(path)) throw_no_such_file(path);
-  return std::make_unique<open_file>(*this, names_.at(path));
+  const bool is_log = path.filename().string().find("snap") == std::string::npos;
+  return std::make_unique<open_file>(*this, names_.at(path), is_log);
 }
 
 void virtual_disk::rename(const std::filesystem::path& from, const std::filesystem::path& to) {

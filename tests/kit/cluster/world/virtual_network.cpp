@@ -9,6 +9,10 @@ namespace bulwark::testkit::detail {
 namespace {
 
 constexpr duration retransmission_timeout = std::chrono::milliseconds{200};
+/// Connections take turns in pieces of this size.
+constexpr std::size_t piece_bytes = 16u << 10;
+/// A piece that leaves within this time needs no event of its own.
+constexpr duration short_transmission = std::chrono::microseconds{100};
 
 socket_ptr peer_of(const socket_ptr& socket) { return {socket, socket->peer}; }
 
@@ -67,16 +71,48 @@ socket_ptr virtual_network::connect(std::uint32_t from, std::uint32_t to) {
 void virtual_network::send(const socket_ptr& socket, std::string bytes) {
   if (socket->is_closed || bytes.empty()) return;
   world_.trace(std::hash<std::string>{}(bytes));
-  transmit(socket, std::move(bytes));
+  bytes_sent_ += bytes.size();
+  if (bytes.size() <= piece_bytes) return enqueue(socket, std::move(bytes));
+  for (std::size_t offset = 0; offset < bytes.size(); offset += piece_bytes)
+    enqueue(socket, bytes.substr(offset, piece_bytes));
 }
 
 void virtual_network::send_end(const socket_ptr& socket) {
-  if (!std::exchange(socket->has_sent_end, true)) transmit(socket, {});
+  if (!std::exchange(socket->has_sent_end, true)) enqueue(socket, {});
 }
 
-void virtual_network::transmit(const socket_ptr& socket, std::string bytes) {
-  const auto arrival = world_.now() + draw_latency(socket->node, socket->peer->node);
-  socket->in_flight.push_back({arrival, std::move(bytes)});
+void virtual_network::enqueue(const socket_ptr& socket, std::string piece) {
+  socket->unsent.push_back(std::move(piece));
+  if (socket->unsent.size() == 1) transmit(socket);
+}
+
+void virtual_network::transmit(const socket_ptr& socket) {
+  while (!socket->unsent.empty()) {
+    const auto departure = reserve(*socket, socket->unsent.front().size());
+    if (departure - world_.now() > short_transmission)
+      return world_.after(departure - world_.now(), [this, socket, cuts = socket->power_cuts] {
+        if (socket->power_cuts != cuts) return;
+        launch_first_piece(socket, world_.now());
+        transmit(socket);
+      });
+    launch_first_piece(socket, departure);
+  }
+}
+
+duration virtual_network::reserve(const virtual_socket& socket, std::size_t bytes) {
+  auto& interface = hosts_[socket.node].busy_until;
+  interface = std::max(interface, world_.now()) + transfer_time(bytes, bytes_per_second_);
+  const auto limit = limits_.find({socket.node, socket.peer->node});
+  if (limit == limits_.end()) return interface;
+  return std::max(interface,
+                  std::max(socket.last_departure, world_.now()) + transfer_time(bytes, limit->second));
+}
+
+void virtual_network::launch_first_piece(const socket_ptr& socket, duration departure) {
+  socket->last_departure = departure;
+  const auto arrival = departure + draw_latency(socket->node, socket->peer->node);
+  socket->in_flight.push_back({arrival, std::move(socket->unsent.front())});
+  socket->unsent.pop_front();
   if (socket->in_flight.size() == 1) schedule_delivery(socket, arrival);
 }
 
@@ -123,13 +159,24 @@ void virtual_network::cut_power(std::uint32_t node) {
   hosts_[node].has_power = false;
   for (const auto& entry : hosts_[node].sockets) {
     if (const auto socket = entry.lock()) {
+      ++socket->power_cuts;
+      socket->unsent.clear();
       socket->in_flight.clear();
       socket->has_sent_end = false;
     }
   }
 }
 
+void virtual_network::limit(std::uint32_t from, std::uint32_t to, std::uint64_t bytes_per_second) {
+  if (bytes_per_second == 0) {
+    limits_.erase({from, to});
+  } else {
+    limits_[{from, to}] = bytes_per_second;
+  }
+}
+
 void virtual_network::heal() {
+  limits_.clear();
   blocked_.clear();
   for (auto& [node, machine] : hosts_) machine.quality = {};
 }

@@ -17,6 +17,8 @@
 namespace bulwark::kv {
 
 inline constexpr std::string_view out_of_memory = "OOM command not allowed when used memory > 'maxmemory'.";
+inline constexpr std::string_view near_memory_limit =
+    "OOM command not allowed when the node is near its memory limit; delete keys, or raise that limit";
 inline constexpr std::string_view lacks_login = "NOAUTH Authentication required.";
 
 /// The context in which the commands of one batch run. They access keys only through it, so they never see an

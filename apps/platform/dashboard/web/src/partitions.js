@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Shows which nodes store and lead each partition, and the move that is in progress.
 import {h} from './dom.js';
+import {byteSize, compact} from './format.js';
 import {hint, panel, statusIcon, table} from './widgets.js';
 
 /** @param {Partition} partition @param {string} node @returns {[Tone, string]} */
@@ -21,9 +22,16 @@ function replicaCell(partition, node) {
 }
 
 /** @param {Partition} partition */
-function partitionState({leader, moving_from, moving_to}) {
+function partitionState({leader, moving_from, moving_to, moving_for_s, move_is_stuck, critical_zone}) {
   if (!leader) return h('strong', {}, 'no leader');
-  return moving_to ? `moving from ${moving_from} to ${moving_to}` : 'serving';
+  const move = `from ${moving_from} to ${moving_to} for ${moving_for_s} s`;
+  if (moving_to) return move_is_stuck ? h('strong', {}, `stuck moving ${move}`) : `moving ${move}`;
+  return critical_zone ? `serving, with most copies in the zone ${critical_zone}` : 'serving';
+}
+
+/** Only the leader measures a partition. @param {Partition} partition */
+function loadCells({leader, bytes, requests_per_s}) {
+  return leader ? [byteSize(bytes), compact(requests_per_s)] : [null, null];
 }
 
 /** @param {ClusterReport} report */
@@ -31,7 +39,7 @@ export function partitionsView({partitions, nodes}) {
   if (!partitions) return null;
   const ids = nodes.map(node => node.id);
   return panel('partitions', 'Partitions', null,
-    table('Replicas by node', ['Partition', ...ids, 'State'],
-      partitions.list.map(partition => [partition.name, ...ids.map(id => replicaCell(partition, id)), partitionState(partition)])),
+    table('Replicas by node', ['Partition', ...ids, 'Size', 'Requests/s', 'State'],
+      partitions.list.map(partition => [partition.name, ...ids.map(id => replicaCell(partition, id)), ...loadCells(partition), partitionState(partition)])),
     hint(`Each partition has ${partitions.copies} replicas, and its keys run on its leader.`));
 }

@@ -40,7 +40,8 @@ interface NodeReport {
 
 interface JobKind { kind: string; paused: boolean; waiting: number; ready: number; running: number; put_aside: number; done: number; retries: number }
 
-interface Partition { name: string; leader: string; replicas: Record<string, string>; moving_from: string; moving_to: string }
+interface Partition { name: string; leader: string; replicas: Record<string, string>; moving_from: string; moving_to: string;
+  moving_for_s: number; move_is_stuck: boolean; critical_zone: string; bytes: number; requests_per_s: number }
 
 interface ClusterReport {
   partitions?: { copies: number; list: Partition[] };

@@ -55,6 +55,11 @@ struct partition_status {
   std::map<std::uint32_t, replica_health> replicas{};
   std::uint32_t move_source = 0;
   std::uint32_t move_target = 0;
+  std::chrono::seconds move_age{};
+  bool is_move_stuck = false;
+  std::string critical_zone{};  ///< The partition stops if this zone is lost.
+  std::uint64_t data_bytes = 0;
+  std::uint64_t requests_per_second = 0;
 };
 
 /// Describes the partitions as one node sees them.
@@ -93,6 +98,8 @@ class node_partitions {
 
   [[nodiscard]] bool is_partitioned() const;
   [[nodiscard]] partition_overview overview() const;
+  /// Returns the zone whose loss would leave these voters without a majority, or an empty string.
+  [[nodiscard]] std::string critical_zone(const std::vector<std::uint32_t>& voters) const;
   /// Returns this node's replica of a partition, or null.
   [[nodiscard]] caf::actor replica_of(std::uint32_t partition) const;
   /// Lists the nodes that must not be retired yet, because replicas still have to move away from them.

@@ -78,6 +78,7 @@ struct key_call {
   std::string key{};
   caf::message content{};
   key_control::turn_id caller{};
+  bool may_relay = false;  ///< The sender cannot reach the key's host, so the receiver forwards the call.
 };
 
 }  // namespace bulwark::consensus::keys

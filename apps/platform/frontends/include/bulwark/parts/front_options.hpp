@@ -40,7 +40,8 @@ struct front_options {
   std::string tls_ca{};  ///< Clients must present a certificate from the CA in this PEM file.
   std::size_t connections_max = 16'384;
   std::size_t request_bytes_max = 1u << 20;  ///< Limits one body or one line.
-  /// Limits the total size of all requests that are being read or handled.
+  /// Limits the memory of all requests that are being read or handled, and of responses that are not read
+  /// yet.
   std::size_t buffered_bytes_max = 256u << 20;
   duration answer_limit = std::chrono::seconds{10};
   /// A connection is closed if no complete request arrives within this time.

@@ -82,6 +82,8 @@ struct node_options {
   /// If this is set, the node partitions the cluster once enough nodes are up. 0 stands for the default
   /// number.
   std::optional<std::uint32_t> partitions{};
+  /// Under lasting overload, new requests that would wait longer in a queue are refused. 0 admits them all.
+  std::chrono::milliseconds queue_time{400};
   std::uint32_t partition_copies = 3;
 
   /// After how much silence behind T_interval another leader is elected.

@@ -47,6 +47,11 @@ struct chosen_entry {
 
 /// A bit of a beat's number.
 inline constexpr std::uint64_t shows_disks = std::uint64_t{1} << 63;
+/// Marks a beat and its acknowledgement as a delivery probe, which takes no part in elections.
+inline constexpr std::uint64_t probes_delivery = std::uint64_t{1} << 62;
+/// Marks the beats of a node that would rather not lead.
+inline constexpr std::uint64_t avoids_leading = std::uint64_t{1} << 61;
+inline constexpr std::uint64_t beat_flags = shows_disks | probes_delivery | avoids_leading;
 
 /// Asks a peer whether it is there, and what it knows of leaders.
 struct beat {
@@ -302,6 +307,10 @@ using message =
     std::variant<beat, beat_ack, prepare, promise, accept, accepted, refused, chosen_up_to, learn, learned,
                  confirm, confirmed, forward, forward_reply, snapshot_ask, snapshot_chunk, take_over, rest,
                  resting, vouch, vouched, disk_shown, disk_known>;
+
+/// Returns whether the message should overtake bulk data. Such a message is small, and causes no large
+/// answer.
+[[nodiscard]] bool is_urgent(const message& content);
 
 /// A message on its way.
 struct envelope {

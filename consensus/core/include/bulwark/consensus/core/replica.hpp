@@ -97,6 +97,9 @@ struct client_request {
   request_kind kind = request_kind::write;
   bytes payload;
   duration at_most{};  ///< of a stale_read: how old its answer may be, unless the leader is asked
+  /// New work may be refused under overload, and lets the node's other requests go first.
+  bool is_new_work = false;
+  instant deadline = instant::max();  ///< A write that this node still holds by then ends as `not_done`.
 };
 
 /// What several clients want at once: what can, shares a slot, or a round of confirmation.
@@ -340,7 +343,9 @@ struct replica_status {
   std::uint64_t stale_reads = 0;   ///< answered in this life from the state here, as old as it may be
   std::uint64_t passed_reads = 0;  ///< the state here was too old for them, so that the leader was asked
   disk_vote disk = disk_vote::given;
-  std::vector<node_id> awaited{};  ///< founding: who has not agreed yet
+  std::vector<node_id> awaited{};             ///< founding: who has not agreed yet
+  bool has_willing_peer = false;              ///< Another voter is heard of, and does not avoid leading.
+  std::uint64_t snapshot_bytes_received = 0;  ///< This counts only the snapshot that is on its way.
 };
 
 /// One member of a Multi-Paxos group: acceptor, learner, and leader when elected. Decides everything,
@@ -367,6 +372,9 @@ class replica {
 
   /// Replaces both stored snapshots as the next slots are applied. Call it after the state has shrunk.
   void renew_snapshots();
+
+  /// While this is set, the replica leads only if no voter without it does.
+  void avoid_leading(bool avoids);
 
   /// The moment by which a `tick` is due.
   [[nodiscard]] instant next_wakeup() const;

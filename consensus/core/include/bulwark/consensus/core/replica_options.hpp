@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/actors/core/admission_control.hpp"
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/ids.hpp"
 
@@ -97,6 +98,10 @@ struct replica_options {
   /// A snapshot is taken after so many bytes of the log already, if they are eight times what the last one
   /// took: a short log is soon read at a start, and its files are soon used again. 0: not for that reason.
   std::size_t cheap_snapshot_bytes = 0;
+
+  /// Under lasting overload, new work is refused if it would wait longer than this; 0: only the limits above
+  /// apply. See docs/overload.md.
+  duration queue_time = default_queue_time;
 
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;

@@ -70,7 +70,8 @@ struct command {
     settle,
     set_voters,
     revoke,
-    set_client_tls  ///< `number` is 1 or 0, and `key` holds the further host names.
+    set_client_tls,  ///< `number` is 1 or 0, and `key` holds the further host names.
+    stay             ///< Undoes `leave`, unless the node has been released.
   };
   kind what = kind::none;
   std::uint32_t number = 0;  ///< The node's number, or the number of voters.

@@ -26,6 +26,22 @@ struct network_quality {
   double loss = 0;
 };
 
+/// Describes how fast each machine is. Work that exceeds a capacity waits in a queue.
+struct machine_capacity {
+  /// The machine sends this much to all its peers together. The default is 1 Gbit/s.
+  std::uint64_t network_bytes_per_second = 125'000'000;
+  std::uint64_t disk_bytes_per_second = 500'000'000;
+  duration sync_time = std::chrono::microseconds{500};  ///< The mean time that a sync takes.
+  /// The processor time that one message takes. With the default of zero, the processor is never the limit.
+  duration message_time{};
+};
+
+/// Counts what all nodes have sent and written since the cluster was created.
+struct cluster_traffic {
+  std::uint64_t bytes_sent = 0;
+  std::uint64_t bytes_logged = 0;  ///< Snapshots do not count.
+};
+
 struct test_cluster_options {
   /// Determines all scheduling, latencies and random numbers. explore() overrides it.
   std::uint64_t seed = 1;
@@ -45,6 +61,7 @@ struct test_cluster_options {
   std::uint32_t partitions = 0;
   /// The cluster starts with the data of this result of test_node::backup(), unless it is empty.
   std::string backup{};
+  machine_capacity capacity{};
 };
 
 enum class fault_kind : std::uint8_t {
@@ -58,6 +75,12 @@ enum class fault_kind : std::uint8_t {
   power_cut,
   lost_disk,
   clock_skew,
+  slow_link,
+  broken_link,
+  slow_disk,
+  hung_disk,
+  slow_node,
+  flapping_node,
 };
 
 /// Selects the faults of test_cluster::under_faults().

@@ -126,9 +126,21 @@ class test_cluster {
   /// Sets delay and loss for all packets, or for those from and to one node.
   void set_network(const network_quality& quality);
   void set_network(std::uint32_t node, const network_quality& quality);
-  /// Ends all partitions, delays and losses.
+  /// Blocks all packets between the two nodes. Each of them still reaches the others.
+  void break_link(std::uint32_t node, std::uint32_t peer);
+  /// Limits the bandwidth between the two nodes in each direction.
+  void slow_link(std::uint32_t node, std::uint32_t peer, std::uint64_t bytes_per_second);
+  /// Makes each sync of the node's disk take this long. Only the log and the snapshots wait for it.
+  void slow_disk(std::uint32_t node, duration sync_time);
+  /// Makes the node's disk complete no write until heal().
+  void hang_disk(std::uint32_t node);
+  /// Makes each message on the node take this much processor time.
+  void slow_node(std::uint32_t node, duration message_time);
+  /// Freezes the node for `down_time` and then lets it run for `up_time`, again and again until heal().
+  void flap(std::uint32_t node, duration down_time, duration up_time);
+  /// Ends all partitions, delays and losses, and gives links, disks and nodes their capacity back.
   void heal();
-  /// Heals the network, corrects the clocks, resumes and restarts all nodes, and waits until stable.
+  /// Calls heal(), corrects the clocks, resumes and restarts all nodes, and waits until stable.
   void recover();
 
   /// Injects random faults while the workload runs and its calls are pending, and then calls recover().
@@ -161,6 +173,7 @@ class test_cluster {
   [[nodiscard]] std::string timeline() const;
   /// Returns the latest log lines of all nodes.
   [[nodiscard]] std::string log() const;
+  [[nodiscard]] cluster_traffic traffic() const;
   /// Returns a hash of every turn and every packet so far. It is equal in runs with the same seed.
   [[nodiscard]] std::uint64_t trace_hash() const;
 

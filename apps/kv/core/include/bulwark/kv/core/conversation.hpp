@@ -286,6 +286,7 @@ class conversation {
   std::vector<std::pair<std::size_t, std::size_t>> receptions_;
   std::optional<dump_progress> dump_;
   std::optional<blocked_command> blocked_;
+  bool is_short_of_memory_ = false;  ///< This does not change while a command is examined.
   std::optional<duration> blocking_timeout_;
   batch_identity identity_;  // of the latest typed write
   int resends_left_ = 0;

@@ -144,6 +144,8 @@ class server_view {
   [[nodiscard]] virtual std::vector<std::uint32_t> peers_up() const { return {}; }
   virtual void note_command(std::uint64_t /*client*/, std::string_view /*name in the table*/) {}
   virtual void reset_counts() {}
+  /// Returns whether the process is so near its memory limit that commands which add data must be refused.
+  [[nodiscard]] virtual bool is_short_of_memory() const { return false; }
 
   /// Returns store_state::batches of this node's replica.
   [[nodiscard]] virtual std::uint64_t applied_batches() const { return 0; }

@@ -86,6 +86,7 @@ enum class job_update : std::uint8_t {
 
 struct submit {
   using answer = submitted;
+  static constexpr bool is_new_work = true;
   std::string id{};
   std::string kind{};
   packed input{};
