@@ -298,7 +298,7 @@ class link final : public system_actor {
       if (keeps_alive || !traffic_.can_wait(i)) settle(i);
     if (keeps_alive) {
       kept_alive_ = now();
-      send(remote_, wire::credit{session_, 0, 0, 0});
+      send_credit({session_, 0, 0, 0});
     }
     complain();
     restate_if_changed();
@@ -332,14 +332,17 @@ class link final : public system_actor {
     if (!traffic_.take_queued(in, now())) reject(in.session);
   }
 
+  void send_credit(const wire::credit& back) {
+    if (!peer_knows_pacing_ || !traffic_.send_urgently(back, now())) send(remote_, back);
+  }
+
   /// Gives credit for what came in so far, once the subscriber has taken it.
   void settle(std::size_t channel) {
     const auto came_in = traffic_.settle(channel);
     if (came_in.messages == 0) return;
     const auto give_credit = [this, session = session_, channel, came_in] {
       if (!report_.up || session != session_) return;
-      send(remote_,
-           wire::credit{session_, static_cast<std::uint8_t>(channel), came_in.messages, came_in.bytes});
+      send_credit({session_, static_cast<std::uint8_t>(channel), came_in.messages, came_in.bytes});
     };
     const auto& taker = options_.subscribers[channel];
     if (!taker) return give_credit();

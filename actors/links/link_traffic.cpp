@@ -4,6 +4,7 @@
 #include <caf/all.hpp>
 #include <utility>
 
+#include "bulwark/actors/core/wire.hpp"
 #include "runtime/elements.hpp"
 
 namespace bulwark {
@@ -19,6 +20,9 @@ Content content_of(caf::mailbox_element& element) {
 }
 
 }  // namespace
+
+/// A packet on this channel carries a wire::credit.
+constexpr std::uint8_t credit_channel = 255;
 
 link_traffic::link_traffic(const link_options& options)
     : peer_{options.peer},
@@ -85,7 +89,24 @@ void link_traffic::transmit(wire::packet&& out, const caf::actor& self, instant 
     send_from(self, remote_, std::move(out));
 }
 
+bool link_traffic::send_urgently(const wire::credit& back, instant now) {
+  std::unique_lock guard{mutex_};
+  const auto lane = lane_;
+  guard.unlock();
+  if (!lane) return false;
+  std::string body;
+  wire_writer{body}.write(back.channel, back.messages, back.bytes);
+  lane->send({back.session, credit_channel, std::move(body)}, true, now);
+  return true;
+}
+
 link_traffic::result link_traffic::take_in(wire::packet& in, instant now) {
+  if (in.channel == credit_channel) {
+    wire::credit back{in.session, 0, 0, 0};
+    wire_reader body{in.bytes};
+    body.read(back.channel, back.messages, back.bytes);
+    if (body.complete() && take_back(back, now)) return {verdict::done};
+  }
   std::lock_guard guard{mutex_};
   if (queued_ > 0 || !deliver(in, now)) {
     ++queued_;

@@ -74,6 +74,9 @@ class link_traffic {
   /// Fills in the counts.
   void add_to(link_report& report) const;
 
+  /// Returns credit past all bulk data, to a peer that knows about pacing. Returns false if there is no lane.
+  [[nodiscard]] bool send_urgently(const wire::credit& back, instant now);
+
  private:
   void send_out(peer_packet&& out, const caf::actor& self, instant now);
   result take_in(wire::packet& in, instant now);

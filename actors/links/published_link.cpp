@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "bulwark/actors/link_backlog.hpp"
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 
@@ -36,6 +37,11 @@ std::shared_ptr<frame_pacer> published_link::pacer() const {
 bool link_admits_request(std::uint32_t node, std::uint32_t peer) {
   const auto pacer = published_link::of(node, peer).pacer();
   return !pacer || pacer->admits_request(process_shedding().queue_time, steady_now());
+}
+
+bool has_incoming_backlog(std::uint32_t node, std::uint32_t peer) {
+  const auto pacer = published_link::of(node, peer).pacer();
+  return pacer && pacer->has_incoming_backlog(steady_now());
 }
 
 bool is_link_silent(std::uint32_t node, std::uint32_t peer) {

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/request_context.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
@@ -85,7 +86,8 @@ replicated_front::replicated_front(caf::actor_config& config, caf::actor replica
     : system_actor{config},
       replica_{std::move(replica)},
       state_{std::move(state)},
-      schemas_{std::move(schemas)} {
+      schemas_{std::move(schemas)},
+      admission_{std::make_unique<admission_control>(2)} {
   seed_ = random_not_zero();
 }
 
@@ -184,6 +186,12 @@ std::optional<std::string> replicated_front::payload_of(const pending_request& p
 }
 
 void replicated_front::submit_request(pending_request pending) {
+  // The replica judges a short queue better, because it knows how long a write takes without one.
+  if (pending.content.is_new_work && pending_.size() >= admission_control::burst_length_min &&
+      !admission_->admits(pending_.size(), process_shedding().queue_time, clock().now())) {
+    ++process_shedding().refused_requests;
+    return pending.callback({}, {}, {}, caf::make_error(replicated_error::overloaded));
+  }
   const auto number = ++request_count_;
   pending.deadline = clock().now() + deferral_timeout;
   pending.caller_deadline = std::exchange(caller_deadline_, instant::max());
@@ -236,6 +244,7 @@ void replicated_front::handle_reply(std::uint64_t number, std::string_view reply
 void replicated_front::complete(std::uint64_t number, std::string_view reply, std::string_view form,
                                 at_most staleness, const caf::error& error) {
   const auto pending = pending_.extract(number);
+  admission_->on_served(error == replicated_error::overloaded ? 0 : 1, pending_.size(), clock().now());
   if (!pending.empty()) pending.mapped().callback(reply, form, staleness, error);
 }
 

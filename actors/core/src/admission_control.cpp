@@ -33,13 +33,13 @@ void admission_control::observe(std::size_t length, instant now) {
   const bool has_recovered = turnover_
                                  ? (turnover_->entries_left == 0 || length == 0) && !is_slow(*turnover_, now)
                                  : now - empty_since_ > empty_time_of_recovery;
-  if (has_recovered) {
+  if (has_recovered && now - refused_at_ > empty_time_of_recovery) {
     slow_since_.reset();
     slow_turnovers_ = 0;
   }
   if (turnover_ && is_slow(*turnover_, now) && !slow_since_) slow_since_ = turnover_->began;
   if (turnover_ && (turnover_->entries_left == 0 || length == 0)) {
-    if (!has_recovered) ++slow_turnovers_;
+    if (slow_since_) ++slow_turnovers_;
     turnover_.reset();
     empty_since_ = now;
   }
@@ -73,16 +73,22 @@ bool admission_control::fits(std::size_t length, duration wait, instant now) {
     return served * static_cast<std::uint64_t>(time / microseconds{1}) /
            static_cast<std::uint64_t>(measured / microseconds{1});
   };
+  if (is_overloaded(now))
+    return length <= served_within(std::max({served_[0], served_[1], served_[2]}), period);
   if (length <= served_within(std::ranges::max(served_), period)) return true;
   // A burst has not had a whole period yet to show what the queue can do.
   const auto measured = std::max(now - std::max(period_began_, *slow_since_), quick_wait_max);
-  return !is_overloaded(now) && length <= served_within(served_.front(), measured);
+  return length <= served_within(served_.front(), measured);
 }
 
 bool admission_control::admits(std::size_t length, duration queue_time, instant now) {
   observe(length, now);
   if (!slow_since_ || queue_time == duration::zero()) return true;
-  return fits(length, is_overloaded(now) ? queue_time : burst_factor * queue_time, now);
+  // A short queue is no danger. Its clients may well wait for their answers, and only have a slow machine.
+  const auto wait = length < burst_length_min ? 2 * queue_time : queue_time / parts_;
+  if (fits(length, is_overloaded(now) ? wait : burst_factor * wait, now)) return true;
+  refused_at_ = now;
+  return false;
 }
 
 bool admission_control::admits_within(std::size_t length, duration limit, instant now) {

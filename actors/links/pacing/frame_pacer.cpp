@@ -12,8 +12,11 @@ constexpr std::size_t pings_per_window = 4;
 constexpr std::size_t small_frame_bytes = 4096;
 constexpr auto messages_index = static_cast<std::size_t>(traffic_class::messages);
 
-/// Admission counts the queue in units of 4 KiB.
-std::size_t admission_units(std::size_t bytes) { return (bytes + small_frame_bytes - 1) / small_frame_bytes; }
+/// A ping with this bit says that CAF's messages are waiting behind it.
+constexpr std::uint64_t backlog_bit = std::uint64_t{1} << 63;
+
+/// Admission counts the queue in KiB.
+std::size_t admission_units(std::size_t bytes) { return (bytes + 1023) / 1024; }
 
 }  // namespace
 
@@ -56,7 +59,8 @@ bool frame_pacer::count(std::size_t bytes, instant now) {
 void frame_pacer::append_ping(std::string& out, instant now) {
   pinged_ = sent_;
   pings_.push_back({sent_, in_flight(), now});
-  pacing_header{pacing_header::kind::ping, sent_}.append_to(out);
+  const bool has_backlog = !queues_[messages_index].frames.empty();
+  pacing_header{pacing_header::kind::ping, sent_ | (has_backlog ? backlog_bit : 0)}.append_to(out);
 }
 
 bool frame_pacer::send_whole(std::string_view frames, instant now) {
@@ -102,10 +106,17 @@ void frame_pacer::send_queued(instant now) {
   if (!out.empty()) sink_(out);
 }
 
-void frame_pacer::on_ping(std::uint64_t position) {
+bool frame_pacer::has_incoming_backlog(instant now) const {
+  const std::lock_guard guard{mutex_};
+  return now < incoming_backlog_until_;
+}
+
+void frame_pacer::on_ping(std::uint64_t value, instant now) {
   std::string pong;
-  pacing_header{pacing_header::kind::pong, position}.append_to(pong);
-  write(traffic_class::urgent, pong, {});
+  pacing_header{pacing_header::kind::pong, value & ~backlog_bit}.append_to(pong);
+  const std::lock_guard guard{mutex_};
+  if ((value & backlog_bit) != 0) incoming_backlog_until_ = now + std::chrono::seconds{1};
+  if (sink_) sink_(pong);
 }
 
 void frame_pacer::on_pong(std::uint64_t position, instant now) {

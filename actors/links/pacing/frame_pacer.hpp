@@ -40,7 +40,10 @@ class frame_pacer {
   /// Returns whether the queue of CAF's messages is short enough for a new request. See admission_control.
   [[nodiscard]] bool admits_request(duration queue_time, instant now);
 
-  void on_ping(std::uint64_t position);
+  /// Returns whether the peer has recently said that CAF's messages are waiting on its side.
+  [[nodiscard]] bool has_incoming_backlog(instant now) const;
+
+  void on_ping(std::uint64_t value, instant now);
   void on_pong(std::uint64_t position, instant now);
   /// Sends all that is queued, before the connection is shut down.
   void flush(instant now);
@@ -72,14 +75,17 @@ class frame_pacer {
   mutable std::mutex mutex_;
   sink sink_;
   bool is_enabled_ = false;
-  send_window window_{
-      {.bytes_min = 32u << 10, .bytes_max = 8u << 20, .queue_time = std::chrono::milliseconds{20}}};
+  send_window window_{{.bytes_min = 32u << 10,
+                       .bytes_max = 8u << 20,
+                       .queue_time = std::chrono::milliseconds{20},
+                       .bytes_floor = 4u << 10}};
   /// These are positions in the stream of all frames that are not urgent.
   std::uint64_t sent_ = 0, pinged_ = 0, acknowledged_ = 0;
   std::deque<open_ping> pings_;
   std::array<frame_queue, paced_classes> queues_;
   std::size_t next_queue_ = 0;
-  admission_control admission_;
+  instant incoming_backlog_until_{};
+  admission_control admission_{4};
 };
 
 }  // namespace bulwark

@@ -87,7 +87,7 @@ bool paced_scribe::consume(detail::host_of_caf* host, const void* bytes, std::si
 bool paced_scribe::take_pacing_header(const pacing_header& header, detail::host_of_caf* host) {
   if (!header.is_valid()) return fail(host);
   switch (header.type) {
-    case pacing_header::kind::ping: ways_->output->on_ping(header.value); break;
+    case pacing_header::kind::ping: ways_->output->on_ping(header.value, steady_now()); break;
     case pacing_header::kind::pong: ways_->output->on_pong(header.value, steady_now()); break;
     case pacing_header::kind::fragment:
       fragment_class_ = header.value;

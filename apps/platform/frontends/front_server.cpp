@@ -145,7 +145,7 @@ bool server::admits_request() {
   const auto started = started_requests_.exchange(0, std::memory_order_relaxed);
   waiting_requests_ -= started;
   admission_.on_served(started, waiting_requests_, now);
-  if (!admission_.admits(waiting_requests_, process_shedding().queue_time.load() / 2, now)) return false;
+  if (!admission_.admits(waiting_requests_, process_shedding().queue_time, now)) return false;
   ++waiting_requests_;
   return true;
 }

@@ -64,7 +64,7 @@ class server final : public net::server {
   caf::actor_addr actor_;
   std::vector<std::function<void(service_actor*)>> actor_tasks_;
   std::shared_ptr<const void> drain_hold_;
-  admission_control admission_;
+  admission_control admission_{8};
   std::size_t waiting_requests_ = 0;
   std::atomic<std::size_t> started_requests_{0};  ///< The actor has started these since the last admission.
 };

@@ -16,7 +16,8 @@ peer_stream::peer_stream(const replica_options& options)
       slots_max_{16 * options.window},
       window_{{.bytes_min = options.batch_bytes,
                .bytes_max = 24 * options.batch_bytes,
-               .queue_time = peer_queue_time}} {}
+               .queue_time = peer_queue_time,
+               .bytes_floor = options.batch_bytes / 16}} {}
 
 std::optional<slot> peer_stream::next_slot(slot chosen, instant now) const {
   if (now < paused_until_ || in_flight_ >= window_.bytes(now) || sent_.size() >= slots_max_)

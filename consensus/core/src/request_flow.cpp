@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "request_flow.hpp"
 
+#include <algorithm>
+
 namespace bulwark::consensus {
 
 namespace {
@@ -10,7 +12,7 @@ constexpr duration leader_queue_time = std::chrono::milliseconds{200};
 constexpr std::size_t requests_always_admitted = 8;
 /// New work leaves this share of each limit to the node's own requests.
 constexpr std::size_t reserved_share = 16;
-constexpr std::size_t weights_per_batch = 64;
+constexpr std::size_t weights_per_batch = 64, bytes_per_weight = 1024;
 
 }  // namespace
 
@@ -18,10 +20,12 @@ request_flow::request_flow(const replica_options& options)
     : options_{options},
       window_{{.bytes_min = options.batch_bytes,
                .bytes_max = 16 * options.batch_bytes,
-               .queue_time = leader_queue_time}} {}
+               .queue_time = leader_queue_time,
+               .bytes_floor = options.batch_bytes / 16}} {}
 
 std::size_t request_flow::weight_of(std::size_t payload_bytes) const {
-  return 1 + payload_bytes * weights_per_batch / options_.batch_bytes;
+  return 1 +
+         std::max(payload_bytes * weights_per_batch / options_.batch_bytes, payload_bytes / bytes_per_weight);
 }
 
 bool request_flow::admit(const client_request& request, instant now) {

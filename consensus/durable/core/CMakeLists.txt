@@ -27,6 +27,7 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/workflow_instance.hpp
     include/bulwark/consensus/core/workflow_record.hpp
   PRIVATE
+    src/attempt_limit.cpp
     src/job_table.cpp
     src/job_table_migration.cpp
     src/job_table_queries.cpp

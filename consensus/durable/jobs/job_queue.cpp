@@ -33,7 +33,7 @@ void add_job_messages(caf::actor_system_config& config) {
 template <class Message>
 auto ask_job_table(const caf::actor& table, Message message, bool is_repeatable = true) {
   const auto is_overload = [](const caf::error& error) {
-    return error == consensus::replicated_error::overloaded;
+    return error == consensus::replicated_error::overloaded || is_shed(error);
   };
   return ask(table, job_table_timeout, std::move(message))
       .retry({.tries = 100,

@@ -37,6 +37,7 @@ key_host::key_host(caf::actor_config& config, node_context node, keyed_kind kind
     : lease_holder{config, std::move(node)},
       options_{kind.options},
       host_on_{std::move(host_on)},
+      admission_{kind.saves_per_request},
       scope_{std::move(scope)} {
   if (options_.kills_process && !has_virtual_time(home_system()))
     watchdog_ = std::make_shared<lease_watchdog>();
@@ -160,6 +161,7 @@ void key_host::flush() {
   command.may_isolate = has_isolation();
   command.keeps_receipts = partition_count() > 0 && scope_.hosts->directory().count_led_by(0) > 0;
   const auto size = activations_->fill(command, exchange_bytes_max());
+  admission_.on_saves_sent(command.saves.size(), size);
   set_reminder_timers(command);
   const auto given_up = command.given_up;
   exchange(std::move(command), size, &follow_up_of,
@@ -238,9 +240,9 @@ void key_host::apply_view(view& reply, const std::vector<std::uint32_t>& given_u
   if (!reply.grants.empty()) grants_ = std::move(reply.grants);
   if (!stop_reason_)
     for (const auto shard : given_up) activations_->reopen(shard);
-  admission_.storage.set_service_time(exchange_base_time());
   const auto served = activations_->served_by(reply);
-  admission_.storage.on_served(served, activations_->waiting_for_storage() - served, clock().now());
+  admission_.on_exchange(served, activations_->waiting_for_storage() - served, exchange_base_time(),
+                         clock().now());
   if (scope_.partition)
     scope_.hosts->note_size(*scope_.partition, reply.usage.key_bytes + reply.usage.request_bytes);
   activations_->settle(reply);

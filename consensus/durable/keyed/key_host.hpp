@@ -5,6 +5,7 @@
 #include <set>
 
 #include "bulwark/consensus/node_health.hpp"
+#include "forward_limit.hpp"
 #include "host_admission.hpp"
 #include "key_activations.hpp"
 #include "key_relays.hpp"
@@ -106,6 +107,7 @@ class key_host final : public lease_holder {
   bool has_yielded_ = false;  ///< The table lists this host as draining, because of a probation.
   host_admission admission_;
   key_relays relays_;
+  std::map<key_relays::destination, forward_limit> forward_limits_;
   instant parked_since_{};  ///< Requests have been waiting for a view since this time.
   instant last_parked_at_{};
 

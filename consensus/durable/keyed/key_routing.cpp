@@ -27,6 +27,11 @@ caf::message unwrap(key_answer answer) {
   return caf::make_message(std::move(kept));
 }
 
+/// The key's host answers an empty deadlock probe at once.
+key_call probe_for(const std::string& key, bool may_relay) {
+  return {key, caf::make_message(key_control::deadlock_probe{}), {}, may_relay};
+}
+
 instant deadline_of(const pending_request& pending) {
   return pending.above ? pending.above->deadline : instant::max();
 }
@@ -109,9 +114,8 @@ void key_host::route(pending_request pending) {
   const auto& owner = grants_[shard];
   const bool may_forward = !pending.is_forwarded || pending.may_relay;
   if (owns(shard) && activations_->accepts(pending, shard)) {
-    const auto queue_time = process_shedding().queue_time.load() / activations_->kind().saves_per_request;
-    if (pending.is_new_work &&
-        !admission_.storage.admits(activations_->waiting_for_storage(), queue_time, clock().now()))
+    if (pending.is_new_work && !admission_.admits_to_storage(activations_->waiting_for_storage(),
+                                                             process_shedding().queue_time, clock().now()))
       return pending.fail(shed());
     if (scope_.partition) scope_.hosts->count_request(*scope_.partition);
     activations_->admit(std::move(pending), owner.token);
@@ -186,9 +190,7 @@ std::uint32_t key_host::choose_relay(const pending_request& pending, key_relays:
     if (node != 0 && node != node_context_.node && reachable_host(node)) candidates.push_back(node);
   const auto candidate = relays_.begin_probe(target, candidates, clock().now());
   if (candidate == 0) return 0;
-  // The key's host answers an empty deadlock probe at once.
-  const key_call probe{pending.key, caf::make_message(key_control::deadlock_probe{}), {}, true};
-  ask(reachable_host(candidate), relay_probe_timeout, probe)
+  ask(reachable_host(candidate), relay_probe_timeout, probe_for(pending.key, true))
       .start(this, [this, target, candidate](const caf::expected<key_answer>& reply) {
         relays_.end_probe(target, reply ? candidate : 0, clock().now());
       });
@@ -198,15 +200,28 @@ std::uint32_t key_host::choose_relay(const pending_request& pending, key_relays:
 void key_host::send_call(pending_request pending, std::uint32_t node, const caf::actor& host,
                          bool is_relayed) {
   if (!host) return wait_for_view(std::move(pending));
+  const auto count = partition_count();
+  auto& limit = forward_limits_[count > 0 ? key_relays::partition(shard_of(pending.key) % count)
+                                          : key_relays::node(node)];
+  if (pending.is_new_work && !limit.admits(process_shedding().queue_time, clock().now()))
+    return pending.fail(shed());
   if (pending.is_new_work && node != node_context_.node && !link_admits_request(node_context_.node, node))
     return pending.fail(shed_request("the link to " + to_string(node_id{node})));
+  if (limit.on_sent(clock().now()))
+    ask(host, holder_lease, probe_for(pending.key, is_relayed))
+        .start(this, [this, &limit](const caf::expected<key_answer>&) {
+          limit.on_probe_returned(process_shedding().queue_time, clock().now());
+        });
   pending.timeline.enter("forward", is_relayed ? "relays to the key's node" : "has the key", node);
   if (is_relayed) relays_.on_relayed(pending.key, node);
   const auto call = ask(host, options_.patience + options_.turn_limit + holder_lease,
                         key_call{pending.key, pending.envelope.content, pending.caller, is_relayed});
   const auto position = forwarded_.insert(forwarded_.end(), std::move(pending));
   const asking context{this, deadline_of(*position), {}, position->timeline.trace};
-  call.start(context, [this, position, node, is_relayed](caf::expected<key_answer> reply) {
+  call.start(context, [this, position, node, is_relayed, &limit](caf::expected<key_answer> reply) {
+    limit.on_answer(
+        reply && reply->content.match_elements<caf::error>() && is_shed(reply->content.get_as<caf::error>(0)),
+        clock().now());
     auto returned = std::move(*position);
     forwarded_.erase(position);
     if (is_relayed) relays_.on_returned(returned.key);
@@ -223,6 +238,7 @@ void key_host::send_call(pending_request pending, std::uint32_t node, const caf:
 /// Handles a request for which one of the two hosts has an outdated view of the key's owner. The host that
 /// received the request first retries it.
 void key_host::wait_for_view(pending_request pending) {
+  pending.is_new_work = false;  // The backlog of a failover is no overload.
   if (pending.is_forwarded)
     pending.refuse(caf::make_error(service_error::not_handled));
   else

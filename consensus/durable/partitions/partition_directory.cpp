@@ -134,6 +134,8 @@ void partition_directory::send_to_leader(std::uint32_t partition, const std::str
   if (partition == root_index || leads(partition)) return send_local(partition, table, std::move(message));
   const auto gate = gate_to(partition);
   if (!gate) return refuse(partition, message);
+  if (message.content.match_elements<jobs::submit>() && !link_admits_request(self_, leader_of(partition)))
+    return answer_letter(message, caf::make_message(shed_request("the link to the jobs' partition")));
   message.content = caf::make_message(partition_call{partition, table, std::move(message.content)});
   post_letter(gate, std::move(message));
 }

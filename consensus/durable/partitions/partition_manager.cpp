@@ -3,6 +3,7 @@
 
 #include <deque>
 
+#include "bulwark/actors/link_backlog.hpp"
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
@@ -90,7 +91,12 @@ class partition_manager final : public system_actor {
              ask<replica_report>(directory().find_local(root_index, {}), 1s, get_replica_status{})
                  .otherwise([](const caf::error&) { return replica_report{}; })
                  .then([this](const replica_report& report) { root_ = report; }));
-    for (const auto node : context_->nodes()) connect_to(node);
+    for (const auto node : context_->nodes()) {
+      connect_to(node);
+      // The node's next summary waits behind its requests, so the last one stays in force.
+      if (const auto* summary = census_.find(node); summary && has_incoming_backlog(directory().self(), node))
+        census_.add(*summary, clock().now());
+    }
     census_.expire(clock().now());
     update();
   }

@@ -25,7 +25,7 @@ struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
     } catch (const std::invalid_argument& problem) {
       return callback(caf::make_error(caf::sec::invalid_argument, std::string{problem.what()}));
     }
-    attempt->start(context, [self = shared_from_this()](caf::expected<packed> result) {
+    attempt->start(context, bool{error}, [self = shared_from_this()](caf::expected<packed> result) {
       self->end_attempt(std::move(result));
     });
   }
@@ -40,8 +40,8 @@ struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
     // If this attempt has committed, no other may begin after the arbiter could have forgotten the name.
     if (outcome_of(result.error()) == request_outcome::unknown)
       context.deadline = std::min(context.deadline, attempt_began + detail::name_retention_min / 2);
+    if (!error && is_shed(result.error())) return callback(std::move(result));
     error = detail::graver_of(std::move(error), result.error());
-    if (is_shed(error)) return callback(error);
     const auto delay = delays.next(random_stream{random_bits()}.next01());
     if (const auto remaining = detail::time_for_step(context, duration::max());
         !remaining || *remaining <= delay) {

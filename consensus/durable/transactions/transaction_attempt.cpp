@@ -13,6 +13,7 @@
 
 namespace bulwark::detail {
 
+using consensus::attempt_limit;
 using consensus::key_control::lock_request;
 using consensus::key_control::lock_step;
 using consensus::keys::outgoing;
@@ -59,15 +60,20 @@ transaction_attempt::transaction_attempt(std::shared_ptr<const transaction_plan>
         stable_hash_of(consensus::keys::scoped_name(address.key, address.service)) * (2 * keys_hash_ + 1);
 }
 
-void transaction_attempt::start(const asking& context, later<packed>::taker callback) {
+void transaction_attempt::start(const asking& context, bool is_retry, later<packed>::taker callback) {
   context_ = context;
   callback_ = std::move(callback);
+  step_began_ = context.self->clock().now();
+  if (!permit_.emplace(is_retry, step_began_).is_granted())
+    return finish(is_retry ? caf::make_error(service_error::overloaded)
+                           : shed_request("the transaction service"));
   if (!arbiter_) return acquire(participants_.begin());
   ask(arbiter_, duration::max(), consensus::arbitration::open_attempt{id_.number})
       .start(context_, [this, self = shared_from_this()](const caf::expected<decision>& known) {
         if (!known) return abort(known.error());
         if (known->is_made()) return accept(*known);
         id_.token = known->token;
+        end_step(attempt_limit::step::open);
         acquire(participants_.begin());
       });
 }
@@ -84,8 +90,14 @@ void transaction_attempt::acquire(participant_map::iterator next) {
       lock_request{lock_step::acquire, id_, consensus::whole_ms(timeout)})
       .start(attempt_context_, [this, self = shared_from_this(), next](const caf::expected<done>& granted) {
         if (!granted) return abort(granted.error());
+        end_step(attempt_limit::step::acquire);
         acquire(std::next(next));
       });
+}
+
+void transaction_attempt::end_step(attempt_limit::step kind) {
+  const auto now = context_.self->clock().now();
+  permit_->on_step(kind, now - std::exchange(step_began_, now));
 }
 
 // -- the body
@@ -162,6 +174,7 @@ caf::error transaction_attempt::check_result(const packed& answer) const {
 
 void transaction_attempt::finish_body(caf::expected<packed> result) {
   is_in_body_ = false;
+  step_began_ = context_.self->clock().now();
   // The body may replace the rejection of a handler with its own, but it cannot undo any failure.
   auto error = first_error_;
   if (!result && (!error || (is_refusal(error) && is_refusal(result.error())))) error = result.error();
@@ -194,6 +207,7 @@ void transaction_attempt::prepare(packed answer) {
   const auto on_prepared = [this, self = shared_from_this(),
                             answer = std::move(answer)](const caf::expected<std::vector<bool>>& changes) {
     if (!changes) return abort(changes.error());
+    end_step(attempt_limit::step::prepare);
     std::size_t index = 0;
     for (const auto& [address, entry] : participants_)
       if ((*changes)[index++])
@@ -223,6 +237,7 @@ void transaction_attempt::propose(const caf::expected<packed>& outcome) {
           return finish(decided.error());
         if (!decided) return abort(decided.error());
         if (!decided->is_made()) return abort(caf::make_error(service_error::expired));
+        end_step(attempt_limit::step::propose);
         if (!decided->is_by(id_)) release_keys();
         accept(*decided);
       });
@@ -250,6 +265,7 @@ void transaction_attempt::release_keys() {
 }
 
 void transaction_attempt::finish(caf::expected<packed> result) {
+  permit_.reset();
   std::exchange(callback_, nullptr)(std::move(result));
 }
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 
+#include "attempt_permit.hpp"
 #include "bulwark/consensus/transaction.hpp"
 #include "keyed/arbiter_messages.hpp"
 
@@ -21,7 +22,7 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
 
   /// The outcome of the callback's error is `refused` if it is final, `unknown` if this attempt may have
   /// committed, and otherwise `not_done`.
-  void start(const asking& context, later<packed>::taker callback);
+  void start(const asking& context, bool is_retry, later<packed>::taker callback);
 
   // These three implement the class transaction.
   [[nodiscard]] caf::expected<caf::message> begin_call(const caf::actor& key, caf::message content);
@@ -40,6 +41,8 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
   using participant_map = std::map<key_address, participant>;
 
   void acquire(participant_map::iterator next);
+  /// Reports how long the step that has just succeeded took.
+  void end_step(consensus::attempt_limit::step kind);
   void run_body();
   void finish_body(caf::expected<packed> result);
   [[nodiscard]] caf::error check_result(const packed& answer) const;
@@ -60,6 +63,8 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
   asking context_;          ///< This has the deadline of the whole transaction.
   asking attempt_context_;  ///< This has the deadline of the attempt.
   later<packed>::taker callback_;
+  std::optional<attempt_permit> permit_;
+  instant step_began_{};
   std::vector<consensus::keys::outgoing> outbox_;
   std::size_t calls_in_flight_ = 0;
   caf::error first_error_;

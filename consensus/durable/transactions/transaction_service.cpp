@@ -50,7 +50,6 @@ application_part transaction_service(const transaction_storage_options& options)
   kind.continues_work = [](const caf::message& content) {
     return !content.match_elements<arbitration::open_attempt>();
   };
-  kind.saves_per_request = 4;
   return keyed_part(arbitration::arbiter_service, [kind](const services&) { return kind; });
 }
 

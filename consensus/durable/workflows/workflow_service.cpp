@@ -185,7 +185,7 @@ application_part workflow_service(const std::vector<workflow_kind>& kinds,
   instances.continues_work = [](const caf::message& content) {
     return content.match_elements<workflows::claim_run>() || content.match_elements<workflows::update_run>();
   };
-  instances.saves_per_request = 4;
+  instances.saves_per_request = 2;
   instances.needs_version_3 = true;
   instances.key_bytes_max = instance_bytes_max;
   instances.size_option = "workflow_storage_options::bytes_max";

@@ -30,6 +30,7 @@ struct load_result {
   std::size_t refused = 0;  ///< These failed as `not_done` within a second.
   std::size_t other_failures = 0;
   std::size_t slow = 0;  ///< These completed after more than two seconds.
+  std::map<std::string, std::size_t> other_errors{};
 };
 
 /// Starts requests at a fixed rate, and counts those that start after the warm-up.
@@ -48,6 +49,7 @@ load_result offer(test_cluster& cluster, const request_maker& make, int per_seco
                  const bool is_refusal =
                      !outcome && outcome_of(outcome.error()) == request_outcome::not_done && latency < 1s;
                  ++(outcome ? result->completed : is_refusal ? result->refused : result->other_failures);
+                 if (!outcome && !is_refusal) ++result->other_errors[error_sentence(outcome.error())];
                  if (outcome && latency > 2s) ++result->slow;
                });
   };
@@ -95,9 +97,9 @@ void expect_steady_under_overload(std::uint32_t partitions, const request_maker&
               result.completed / seconds, result.refused / seconds, result.other_failures / seconds,
               result.slow / seconds);
   EXPECT_GE(result.completed / seconds, capacity / 3U);
-  EXPECT_LE(result.other_failures, result.refused / 20);
+  EXPECT_LE(result.other_failures, result.refused / 20) << testing::PrintToString(result.other_errors);
   EXPECT_LE(result.slow, result.completed / 10);
-  EXPECT_EQ(ballots(cluster), ballots_before);
+  EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
   EXPECT_TRUE(serves_within(cluster, 10s));
 }
 
@@ -133,8 +135,8 @@ void expect_steady_on_slow_network(std::uint32_t partitions, const request_maker
               result.completed / seconds, result.refused / seconds, result.other_failures / seconds,
               result.slow / seconds);
   EXPECT_GE(result.completed / seconds, capacity * 7U / 10);
-  EXPECT_LE(result.other_failures, result.refused / 20);
-  EXPECT_EQ(ballots(cluster), ballots_before);
+  EXPECT_LE(result.other_failures, result.refused / 20) << testing::PrintToString(result.other_errors);
+  EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
   EXPECT_TRUE(serves_within(cluster, 10s));
 }
 

@@ -51,7 +51,7 @@ TEST_P(sick_nodes, a_node_with_a_slow_disk_does_not_lead_again_while_it_is_slow)
       EXPECT_TRUE(serves_within(cluster, 1s));
       ASSERT_FALSE(has_duties(cluster, sick));
     }
-    EXPECT_EQ(ballots(cluster), ballots_before);
+    EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
   }
 }
 
@@ -62,7 +62,7 @@ TEST_P(sick_nodes, a_cluster_whose_disks_are_all_slow_keeps_serving) {
   const auto ballots_before = ballots(cluster);
   for (int key = 0; key < 16; ++key)
     EXPECT_TRUE(cluster.node(1).try_await(write_note(cluster.node(1).services(), std::to_string(key), 8)));
-  EXPECT_EQ(ballots(cluster), ballots_before);
+  EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
 }
 
 TEST_P(sick_nodes, the_probation_of_a_flapping_node_grows_with_each_relapse) {
@@ -131,8 +131,9 @@ TEST(stuck_moves, the_replicas_of_a_dead_node_are_rebuilt_although_a_target_has_
   test_cluster cluster{5, loaded_application(), limited(2)};
   cluster.hang_disk(5);
   cluster.kill(4);
+  cluster.retire(4);
   for (int second = 0; second < 60 && nodes_with_replicas(cluster).contains(4); ++second) cluster.advance(1s);
-  EXPECT_FALSE(nodes_with_replicas(cluster).contains(4));
+  EXPECT_FALSE(nodes_with_replicas(cluster).contains(4)) << cluster.log();
 }
 
 }  // namespace

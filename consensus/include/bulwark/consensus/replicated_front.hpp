@@ -22,6 +22,10 @@
 #include "bulwark/consensus/replicated_error.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 
+namespace bulwark {
+class admission_control;
+}
+
 namespace bulwark::consensus {
 
 /// A serialized message, with a function that converts it for members that support fewer of its fields.
@@ -103,6 +107,8 @@ class replicated_front : public system_actor {
   state_forms baseline_;  ///< This is empty unless the T is a library_state.
   std::unique_ptr<schema_negotiator> negotiator_;
   std::unordered_map<std::uint64_t, pending_request> pending_;
+  /// This keeps a flood out of the replica's mailbox, where heartbeats would wait behind it.
+  std::unique_ptr<admission_control> admission_;
   std::set<std::uint64_t> deferred_;  ///< These pending requests wait for an agreement.
   bool is_retry_scheduled_ = false;
   instant first_agreement_deadline_{};        ///< Requests wait for the first agreement until this time.

@@ -11,13 +11,13 @@
 
 namespace bulwark {
 
-/// Under lasting overload, a node lets new requests wait this long in each of its queues.
+/// Under lasting overload, a node lets new requests wait about this long.
 inline constexpr duration default_queue_time = std::chrono::milliseconds{400};
 
 /// Decides whether a queue takes a new request, by how long that request would wait.
 ///
 ///     quick --an entry waits for long--> burst --it stays slow--> overloaded
-///       ^---------- the queue turns over quickly, or stays empty -----'
+///       ^---- it refuses nothing, and turns over quickly or is empty ---'
 ///
 /// A quick queue takes everything. A slow one takes what it can serve in time at its best recent rate, so
 /// that a pause such as an election does not look like a lack of capacity. A burst may wait five times as
@@ -30,6 +30,9 @@ class admission_control {
  public:
   /// A queue that is shorter than this takes everything, because its rate says too little.
   static constexpr std::size_t burst_length_min = 512, overloaded_length_min = 16;
+
+  /// A request passes several queues, so each of them has only a part of the queue time.
+  explicit admission_control(unsigned parts = 1) : parts_{parts} {}
 
   /// Returns whether a request may join `length` entries. A `queue_time` of zero admits everything.
   [[nodiscard]] bool admits(std::size_t length, duration queue_time, instant now);
@@ -55,7 +58,9 @@ class admission_control {
   [[nodiscard]] bool is_overloaded(instant now) const;
   [[nodiscard]] bool fits(std::size_t length, duration wait, instant now);
 
+  unsigned parts_;
   std::optional<turnover> turnover_;
+  instant refused_at_{};
   instant empty_since_{};
   std::optional<instant> slow_since_;
   unsigned slow_turnovers_ = 0;

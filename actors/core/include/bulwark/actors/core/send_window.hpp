@@ -19,6 +19,8 @@ class send_window {
     std::size_t bytes_min;
     std::size_t bytes_max;
     duration queue_time;  ///< A full window may add this much to the round trip.
+    /// While the receiver is slow, the window may shrink to this size instead of `bytes_min`.
+    std::size_t bytes_floor = bytes_min;
   };
 
   explicit send_window(const limits& bounds) : limits_{bounds}, bytes_{bounds.bytes_min} {}

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "bulwark/actors/core/admission_control.hpp"
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/ids.hpp"
 
@@ -101,7 +100,7 @@ struct replica_options {
 
   /// Under lasting overload, new work is refused if it would wait longer than this; 0: only the limits above
   /// apply. See docs/overload.md.
-  duration queue_time = default_queue_time;
+  duration queue_time = std::chrono::milliseconds{400};
 
   /// Empty if the options can work, else what is wrong and what was expected.
   [[nodiscard]] std::string validate() const;

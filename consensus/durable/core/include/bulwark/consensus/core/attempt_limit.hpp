@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <optional>
+
+#include "bulwark/actors/core/time.hpp"
+
+namespace bulwark::consensus {
+
+/// Limits the transaction attempts that one process runs at a time.
+///
+/// An attempt passes many queues, and each of them alone may look harmless while their sum exceeds its
+/// timeout. So this goes by how long the steps take. Only the quickest step of each kind counts, because a
+/// hot key, a slow body or a partition that is down delays some attempts, whereas overload delays all of
+/// them.
+///
+/// Owner: It is not thread-safe.
+class attempt_limit {
+ public:
+  enum class step : std::uint8_t { open, acquire, prepare, propose };
+  static constexpr std::size_t attempts_always_admitted = 128;
+
+  /// Counts the attempt if it is admitted. A retry has priority, because its transaction was accepted
+  /// earlier.
+  [[nodiscard]] bool begin(bool is_retry, duration queue_time, instant now);
+  void end() { --running_; }
+  /// Records a step that has succeeded.
+  void on_step(step kind, duration time);
+
+ private:
+  static constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max() / 2;
+
+  struct step_times {
+    std::optional<duration> quickest;  ///< This covers the current period.
+    duration unloaded{};
+  };
+
+  void adjust(duration queue_time, instant now);
+
+  std::array<step_times, 4> steps_{};
+  std::size_t running_ = 0;
+  std::size_t limit_ = unlimited;
+  instant period_ends_{};
+  instant refused_at_{};
+};
+
+}  // namespace bulwark::consensus

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/core/attempt_limit.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace bulwark::consensus {
+
+namespace {
+
+constexpr duration adjustment_period = std::chrono::milliseconds{100};
+constexpr duration calm_time = std::chrono::seconds{1};
+/// Each step may wait for this part of the queue time.
+constexpr int queue_time_parts = 5;
+constexpr double change_min = 0.5, change_max = 1.1;
+
+}  // namespace
+
+bool attempt_limit::begin(bool is_retry, duration queue_time, instant now) {
+  if (now >= period_ends_) adjust(queue_time, now);
+  if (queue_time != duration::zero() && running_ >= limit_ + (is_retry ? limit_ / 4 : 0)) {
+    refused_at_ = now;
+    return false;
+  }
+  ++running_;
+  return true;
+}
+
+void attempt_limit::on_step(step kind, duration time) {
+  auto& quickest = steps_[static_cast<std::size_t>(kind)].quickest;
+  quickest = std::min(quickest.value_or(time), time);
+}
+
+void attempt_limit::adjust(duration queue_time, instant now) {
+  period_ends_ = now + adjustment_period;
+  std::optional<double> change;
+  for (auto& times : steps_) {
+    const auto quickest = std::exchange(times.quickest, std::nullopt);
+    if (!quickest) continue;
+    if (running_ <= attempts_always_admitted) times.unloaded += (*quickest - times.unloaded) / 4;
+    const std::chrono::duration<double> allowed = times.unloaded + queue_time / queue_time_parts;
+    change = std::min(change.value_or(change_max), allowed / std::max(*quickest, duration{1}));
+  }
+  if (change.value_or(1) >= 1 && now - refused_at_ > calm_time) {
+    limit_ = unlimited;
+    return;
+  }
+  // Without any step, the running attempts are stuck, and a few new ones have to find out whether others are.
+  const auto factor = change ? std::max(*change, change_min) : 1.02;
+  limit_ =
+      std::max(attempts_always_admitted, static_cast<std::size_t>(static_cast<double>(running_) * factor));
+}
+
+}  // namespace bulwark::consensus
