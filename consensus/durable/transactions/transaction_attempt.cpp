@@ -90,7 +90,6 @@ void transaction_attempt::acquire(participant_map::iterator next) {
       lock_request{lock_step::acquire, id_, consensus::whole_ms(timeout)})
       .start(attempt_context_, [this, self = shared_from_this(), next](const caf::expected<done>& granted) {
         if (!granted) return abort(granted.error());
-        end_step(attempt_limit::step::acquire);
         acquire(std::next(next));
       });
 }

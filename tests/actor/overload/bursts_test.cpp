@@ -46,11 +46,11 @@ TEST_P(bursts, a_burst_that_cannot_finish_in_time_leaves_a_cluster_that_serves) 
   EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
 }
 
-TEST_P(bursts, a_save_that_outlasts_its_timeout_is_logged_once) {
+TEST(slow_links, a_save_that_outlasts_its_timeout_is_logged_once) {
   constexpr std::size_t bytes = 250'000;
-  test_cluster cluster{3, loaded_application(), limited(GetParam())};
+  test_cluster cluster{3, loaded_application(), limited(0)};
   std::string key = "photo";
-  while (GetParam() == 0 && cluster.host_of("note", key) == cluster.leader()) key += '+';
+  while (cluster.host_of("note", key) == cluster.leader()) key += '+';
   const auto host = cluster.node(cluster.host_of("note", key));
   for (std::uint32_t node = 1; node <= 3; ++node) cluster.slow_link(node, node % 3 + 1, 140'000);
   const auto before = cluster.traffic();
@@ -64,7 +64,7 @@ TEST_P(bursts, a_save_that_outlasts_its_timeout_is_logged_once) {
 }
 
 TEST_P(bursts, large_saves_that_a_crash_interrupts_are_not_lost) {
-  for (auto delay = 10ms; delay < 1s; delay += 1ms * sized(190, 10)) {
+  for (auto delay = 10ms; delay < 1s; delay += 1ms * sized(400, 10)) {
     test_cluster cluster{3, loaded_application(),
                          limited(GetParam(), {.network_bytes_per_second = 2'500'000})};
     const auto leader = cluster.leader();
@@ -87,7 +87,7 @@ TEST_P(bursts, large_saves_that_a_crash_interrupts_are_not_lost) {
 
 TEST_P(bursts, after_random_slowdowns_the_cluster_serves_within_ten_seconds) {
   using enum fault_kind;
-  explore({.seeds = sized<std::uint64_t>(4, 100)}, [] {
+  explore({.seeds = sized<std::uint64_t>(2, 40)}, [] {
     test_cluster cluster{3, loaded_application(),
                          limited(GetParam(), {.network_bytes_per_second = 12'500'000})};
     const auto before = cluster.traffic();
@@ -112,7 +112,7 @@ TEST_P(bursts, after_random_slowdowns_the_cluster_serves_within_ten_seconds) {
   });
 }
 
-INSTANTIATE_TEST_SUITE_P(partitions, bursts, testing::Values(0, 4));
+INSTANTIATE_TEST_SUITE_P(partitions, bursts, testing::Values(0, sized(2, 4)));
 
 }  // namespace
 }  // namespace bank

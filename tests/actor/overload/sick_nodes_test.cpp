@@ -118,23 +118,5 @@ TEST_P(sick_nodes, requests_and_transactions_are_relayed_around_a_broken_link) {
 
 INSTANTIATE_TEST_SUITE_P(partitions, sick_nodes, testing::Values(0, 4));
 
-/// Lists the nodes that have replicas.
-std::set<std::uint32_t> nodes_with_replicas(test_cluster& cluster) {
-  std::set<std::uint32_t> nodes;
-  const auto layout = directory_on(cluster.node(1))->layout();
-  for (const auto& partition : layout->map.partitions)
-    for (const auto& replica : partition.replicas) nodes.insert(number(replica.node));
-  return nodes;
-}
-
-TEST(stuck_moves, the_replicas_of_a_dead_node_are_rebuilt_although_a_target_has_a_hung_disk) {
-  test_cluster cluster{5, loaded_application(), limited(2)};
-  cluster.hang_disk(5);
-  cluster.kill(4);
-  cluster.retire(4);
-  for (int second = 0; second < 60 && nodes_with_replicas(cluster).contains(4); ++second) cluster.advance(1s);
-  EXPECT_FALSE(nodes_with_replicas(cluster).contains(4)) << cluster.log();
-}
-
 }  // namespace
 }  // namespace bank

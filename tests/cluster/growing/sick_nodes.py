@@ -119,6 +119,20 @@ class SickNodes(SlowMachines):
         self.await_status(1, "most of their copies in the zone east")
         self.assertIn("retired already", self.cli(1, "retire", "n4", "--cancel", code=1))
 
+    def test_a_dead_node_is_replaced_although_a_spare_has_a_hung_disk(self):
+        self.create_cluster(5, *OPTIONS)
+        self.cli(1, "partition", "--partitions", 1)
+
+        def holders(asked):
+            return [{int(node[1:]) for node in row["replicas"]} for row in self.cli_json(asked, "partitions")["list"]]
+
+        keys, jobs = holders(1)
+        dead, (sick, healthy) = min(keys - jobs), {1, 2, 3, 4, 5} - keys
+        with self.hung_disk(sick):
+            self.stop(dead)
+            self.assertIn("is retired", self.cli(healthy, "retire", f"n{dead}"))
+            self.assertEqual(holders(healthy)[0], keys - {dead} | {healthy})
+
     def test_idle_connections_do_not_block_the_admin_port(self):
         self.create_cluster(1, *OPTIONS)
         idle = [self.enterContext(self.port(1, 7200).connect(5)) for _ in range(100)]

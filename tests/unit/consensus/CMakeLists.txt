@@ -30,4 +30,4 @@ target_include_directories(consensus_core_test PRIVATE "${PROJECT_SOURCE_DIR}/co
 
 bulwark_test(durable_core_test LABELS fast
   DEPENDS bulwark::consensus_core
-  SOURCES job_board_simulation_test.cpp job_board_test.cpp key_table_simulation_test.cpp key_table_test.cpp migration_test.cpp transaction_cores_test.cpp)
+  SOURCES job_board_simulation_test.cpp job_board_test.cpp key_table_simulation_test.cpp key_table_test.cpp migration_test.cpp attempt_limit_test.cpp transaction_cores_test.cpp)

@@ -12,6 +12,7 @@ constexpr duration adjustment_period = std::chrono::milliseconds{100};
 constexpr duration calm_time = std::chrono::seconds{1};
 /// Each step may wait for this part of the queue time.
 constexpr int queue_time_parts = 5;
+constexpr std::size_t many_attempts = 128;
 constexpr double change_min = 0.5, change_max = 1.1;
 
 }  // namespace
@@ -33,13 +34,16 @@ void attempt_limit::on_step(step kind, duration time) {
 
 void attempt_limit::adjust(duration queue_time, instant now) {
   period_ends_ = now + adjustment_period;
+  // A few attempts are no danger, unless they come near their timeout.
+  const auto wait = running_ < many_attempts ? queue_time / 2 : queue_time / queue_time_parts;
   std::optional<double> change;
   for (auto& times : steps_) {
-    const auto quickest = std::exchange(times.quickest, std::nullopt);
-    if (!quickest) continue;
-    if (running_ <= attempts_always_admitted) times.unloaded += (*quickest - times.unloaded) / 4;
-    const std::chrono::duration<double> allowed = times.unloaded + queue_time / queue_time_parts;
-    change = std::min(change.value_or(change_max), allowed / std::max(*quickest, duration{1}));
+    if (const auto quickest = std::exchange(times.quickest, std::nullopt)) {
+      if (running_ <= attempts_always_admitted) times.unloaded += (*quickest - times.unloaded) / 4;
+      times.change = std::chrono::duration<double>{times.unloaded + wait} / std::max(*quickest, duration{1});
+      times.measured_at = now;
+    }
+    if (now - times.measured_at < calm_time) change = std::min(change.value_or(change_max), times.change);
   }
   if (change.value_or(1) >= 1 && now - refused_at_ > calm_time) {
     limit_ = unlimited;

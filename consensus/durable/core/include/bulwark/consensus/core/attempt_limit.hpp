@@ -14,15 +14,14 @@ namespace bulwark::consensus {
 /// Limits the transaction attempts that one process runs at a time.
 ///
 /// An attempt passes many queues, and each of them alone may look harmless while their sum exceeds its
-/// timeout. So this goes by how long the steps take. Only the quickest step of each kind counts, because a
-/// hot key, a slow body or a partition that is down delays some attempts, whereas overload delays all of
-/// them.
+/// timeout. So this goes by how long those steps take that wait for neither a lock nor a handler. Only the
+/// quickest of each kind counts, because a failover delays some attempts, whereas overload delays all.
 ///
 /// Owner: It is not thread-safe.
 class attempt_limit {
  public:
-  enum class step : std::uint8_t { open, acquire, prepare, propose };
-  static constexpr std::size_t attempts_always_admitted = 128;
+  enum class step : std::uint8_t { open, prepare, propose };
+  static constexpr std::size_t attempts_always_admitted = 32;
 
   /// Counts the attempt if it is admitted. A retry has priority, because its transaction was accepted
   /// earlier.
@@ -37,11 +36,14 @@ class attempt_limit {
   struct step_times {
     std::optional<duration> quickest;  ///< This covers the current period.
     duration unloaded{};
+    double change =
+        1;  ///< The limit should change by this factor, judging by the last period with such a step.
+    instant measured_at{};
   };
 
   void adjust(duration queue_time, instant now);
 
-  std::array<step_times, 4> steps_{};
+  std::array<step_times, 3> steps_{};
   std::size_t running_ = 0;
   std::size_t limit_ = unlimited;
   instant period_ends_{};

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: BSD-3-Clause
+// Goal: transactions are limited when all of their steps are slow, and only then.
+#include "bulwark/consensus/core/attempt_limit.hpp"
+
+#include <gtest/gtest.h>
+
+namespace bulwark::consensus {
+namespace {
+
+using namespace std::chrono_literals;
+using step = attempt_limit::step;
+
+struct limited_process {
+  /// Lets a period pass in which steps took these times. Returns how many of 1000 new attempts are admitted.
+  std::size_t admitted_after(std::initializer_list<duration> times) {
+    for (const auto time : times) limit.on_step(step::prepare, time);
+    now += 100ms;
+    std::size_t admitted = 0;
+    for (int attempt = 0; attempt < 1000; ++attempt) admitted += limit.begin(false, 400ms, now) ? 1 : 0;
+    return admitted;
+  }
+
+  attempt_limit limit;
+  instant now{1h};
+};
+
+TEST(attempt_limit, some_slow_attempts_limit_nobody) {
+  limited_process process;
+  for (int period = 0; period < 20; ++period) EXPECT_EQ(process.admitted_after({4s, 5ms}), 1000U);
+}
+
+TEST(attempt_limit, when_all_steps_are_slow_only_retries_begin_until_some_attempts_have_ended) {
+  limited_process process;
+  ASSERT_EQ(process.admitted_after({}), 1000U);
+  EXPECT_EQ(process.admitted_after({90ms}), 0U);
+  EXPECT_TRUE(process.limit.begin(true, 400ms, process.now));
+  for (int attempt = 0; attempt < 1000; ++attempt) process.limit.end();
+  EXPECT_EQ(process.admitted_after({5ms}), attempt_limit::attempts_always_admitted - 1);
+  process.now += 2s;
+  EXPECT_EQ(process.admitted_after({5ms}), 1000U);
+}
+
+}  // namespace
+}  // namespace bulwark::consensus
