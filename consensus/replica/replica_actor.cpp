@@ -27,24 +27,8 @@
 #include "report.hpp"
 #include "storage_watch.hpp"
 #include "submit_rules.hpp"
+#include "turn_messages.hpp"
 #include "vote_warning.hpp"
-
-namespace bulwark::consensus {
-namespace {
-
-/// A timer; only the one with the latest generation counts.
-struct timer_fired {
-  std::uint64_t generation = 0;
-};
-
-/// Ends a turn: everything that was in the mailbox before it has been taken in.
-struct turn_ended {};
-
-}  // namespace
-}  // namespace bulwark::consensus
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::timer_fired)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::turn_ended)
 
 namespace bulwark::consensus {
 namespace {

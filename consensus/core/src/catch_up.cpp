@@ -76,31 +76,60 @@ void learner::advance(const node_set& alive, std::optional<std::size_t> leader, 
   out_.post(roster_.at(source_), learn{next(log_.chosen())});
 }
 
-void teacher::on_learn(std::size_t from, const learn& what) {
+constexpr duration answer_queue_time = std::chrono::milliseconds{150};
+/// A later question belongs to another absence.
+constexpr duration answer_time_measured_max = std::chrono::seconds{10};
+
+std::size_t teacher::answer_bytes_max(std::size_t peer, slot first, instant now) {
+  const auto found = paces_.find(peer);
+  if (found == paces_.end()) return options_.learn_bytes;
+  auto& last = found->second;
+  if (first >= last.continues_at && now - last.answered_at < answer_time_measured_max)
+    last.window.on_acknowledged(last.answer_bytes, last.answered_at, now);
+  return now - last.answered_at < answer_time_measured_max ? last.window.bytes(now) : options_.learn_bytes;
+}
+
+void teacher::send_answer(std::size_t peer, std::vector<chosen_entry> entries, instant now) {
+  if (!entries.empty()) {
+    const send_window window{{.bytes_min = options_.learn_bytes,
+                              .bytes_max = options_.learn_bytes,
+                              .queue_time = answer_queue_time,
+                              .bytes_floor = options_.learn_bytes / 32}};
+    auto& last = paces_.try_emplace(peer, pace{window}).first->second;
+    last.continues_at = next(entries.back().at);
+    last.answer_bytes = 0;
+    for (const auto& entry : entries) last.answer_bytes += bytes_of(entry.what);
+    last.answered_at = now;
+  }
+  out_.post(roster_.at(peer), learned{std::move(entries), log_.chosen()});
+}
+
+void teacher::on_learn(std::size_t from, const learn& what, instant now) {
   if (what.first < slot{1}) return;
   if (what.first <= snapshots_.kept()) return snapshots_.on_ask(from, {});
+  const auto bytes_max = answer_bytes_max(from, what.first, now);
   if (what.first < log_.first() && what.first <= log_.chosen()) {
     if (fetching_[from]) return;
     fetching_[from] = true;
     const auto last = std::min(previous(log_.first()), log_.chosen());
-    return out_.emit(fetch{roster_.at(from), what.first, last, options_.learn_bytes});
+    return out_.emit(fetch{roster_.at(from), what.first, last, bytes_max});
   }
-  learned answer{{}, log_.chosen()};
+  std::vector<chosen_entry> entries;
   std::size_t answer_bytes = 0;
   for (auto at = what.first; at <= log_.chosen(); at = next(at)) {
     const auto* held = log_.find(at);
     answer_bytes += held->bytes;
-    if (!answer.entries.empty() && answer_bytes > options_.learn_bytes) break;
-    answer.entries.push_back({at, held->what});
+    if (!entries.empty() && answer_bytes > bytes_max) break;
+    entries.push_back({at, held->what});
   }
-  out_.post(roster_.at(from), std::move(answer));
+  send_answer(from, std::move(entries), now);
 }
 
-void teacher::on_fetched(std::size_t peer, std::vector<chosen_entry> entries) {
+void teacher::on_fetched(std::size_t peer, std::vector<chosen_entry> entries, instant now) {
   fetching_[peer] = false;
   // A snapshot may become durable before the values it stands for: after a crash, it is all there is of them.
   if (entries.empty() && snapshots_.newest() != slot::none) return snapshots_.on_ask(peer, {});
-  out_.post(roster_.at(peer), learned{std::move(entries), log_.chosen()});
+  send_answer(peer, std::move(entries), now);
 }
 
 }  // namespace bulwark::consensus

@@ -3,10 +3,12 @@
 
 #include <cstddef>
 #include <deque>
+#include <map>
 #include <optional>
 #include <vector>
 
 #include "acceptor.hpp"
+#include "bulwark/actors/core/send_window.hpp"
 #include "bulwark/actors/core/time.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "open_question.hpp"
@@ -86,13 +88,25 @@ class teacher {
         out_{out},
         fetching_(node_set::capacity) {}
 
-  void on_learn(std::size_t from, const learn& what);
-  void on_fetched(std::size_t peer, std::vector<chosen_entry> entries);
+  void on_learn(std::size_t from, const learn& what, instant now);
+  void on_fetched(std::size_t peer, std::vector<chosen_entry> entries, instant now);
   [[nodiscard]] bool is_fetching_for(std::size_t peer) const { return fetching_[peer]; }
   /// The index means another node from now on.
   void forget(std::size_t index) { fetching_[index] = false; }
 
  private:
+  /// Other messages to a member wait behind an answer, so its size follows the member's pace.
+  struct pace {
+    send_window window;
+    slot continues_at{};
+    std::size_t answer_bytes = 0;
+    instant answered_at{};
+  };
+
+  [[nodiscard]] std::size_t answer_bytes_max(std::size_t peer, slot first, instant now);
+  void send_answer(std::size_t peer, std::vector<chosen_entry> entries, instant now);
+
+  std::map<std::size_t, pace> paces_;
   const replica_options& options_;
   const roster& roster_;
   const slot_log& log_;

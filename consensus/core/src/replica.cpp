@@ -291,7 +291,7 @@ void replica::state::on(snapshot_fetched& what) {
 
 void replica::state::on(fetched& what) {
   if (what.peer != options.self) {
-    if (const auto peer = group.index_of(what.peer)) teaching.on_fetched(*peer, std::move(what.entries));
+    if (const auto peer = group.index_of(what.peer)) teaching.on_fetched(*peer, std::move(what.entries), now);
     return;
   }
   if (!std::exchange(replaying, false)) return;

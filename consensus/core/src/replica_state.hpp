@@ -69,7 +69,7 @@ struct replica::state {
   void on(std::size_t from, accepted& what) { proposer.on_accepted(from, what, now); }
   void on(std::size_t from, refused& what);
   void on(std::size_t from, chosen_up_to& what);
-  void on(std::size_t from, learn& what) { teaching.on_learn(from, what); }
+  void on(std::size_t from, learn& what) { teaching.on_learn(from, what, now); }
   void on(std::size_t from, learned& what);
   void on(std::size_t from, confirm& what);
   void on(std::size_t from, confirmed& what) { reading.on_confirmed(from, what); }

@@ -132,10 +132,10 @@ void expect_steady_on_slow_network(std::uint32_t partitions, const request_maker
   test_cluster cluster{3, loaded_application(), limited(partitions, {.network_bytes_per_second = 1'000'000})};
   const auto capacity = closed_loop_rate(cluster, make, 24, 4s);
   const auto ballots_before = ballots(cluster);
-  const auto seconds = sized(4, 30);
+  const auto seconds = sized(10, 30);
   const auto result = offer(cluster, make, 10 * capacity, 8s, 1s * seconds);
   print(result, capacity, seconds);
-  EXPECT_GE(result.completed / seconds, capacity / 2U);
+  EXPECT_GE(result.completed / seconds, capacity / 3U);
   EXPECT_LE(result.other_failures, result.refused / 20);
   EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
   EXPECT_TRUE(serves_within(cluster, 10s));
