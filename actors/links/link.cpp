@@ -279,6 +279,7 @@ class link final : public system_actor {
 
   /// Tells the sender of the current message that its session is over. Not for each of a whole backlog.
   void reject(std::uint64_t session) {
+    if (session == session_ && dials() && !report_.up) return;  // An urgent packet has overtaken the welcome.
     const auto other_end = caf::actor_cast<caf::actor>(current_sender());
     if (!other_end || (session == rejected_ && now() - rejected_at_ < reset_every)) return;
     rejected_ = session;

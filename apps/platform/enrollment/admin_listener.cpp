@@ -154,7 +154,6 @@ void serve_admin(const enrollment_context& context, cluster::unique_fd socket,
   auto connection =
       cluster::tls_connection::accept(std::move(socket), context.registry->options().tls, handshake_timeout);
   const bool is_known = authenticate(context, connection, json::object()).permission != right::none;
-  if (is_known) on_request();
   auto envelope = read_shallow(connection.receive(is_known ? 20 * handshake_timeout : 2 * handshake_timeout));
   on_request();
   if (!envelope.is_object()) envelope = json::object();

@@ -36,7 +36,11 @@ template <class Callback>
 void http_connection::write(Callback on_written) {
   std::array<boost::asio::const_buffer, 2> buffers{boost::asio::buffer(output_)};
   if (shared_output_) buffers[1] = boost::asio::buffer(*shared_output_);
-  boost::asio::async_write(stream_, buffers,
+  const auto note_progress = [this](error_code error, std::size_t written) {
+    if (written > 0) waits_for_client_since = std::chrono::steady_clock::now();
+    return boost::asio::transfer_all()(error, written);
+  };
+  boost::asio::async_write(stream_, buffers, note_progress,
                            [this, self = shared_from_this(), on_written](error_code error, std::size_t) {
                              if (error) return close();
                              shared_output_.reset();
@@ -91,14 +95,18 @@ void http_connection::read() {
     const std::chrono::seconds extension{parser_->get().body().size() / body_bytes_per_second_min};
     deadline = std::min(idle_deadline_, request_began_ + settings_.read_timeout + extension);
   }
-  http::async_read_some(stream_, input_, *parser_,
-                        [this, self = shared_from_this()](error_code error, std::size_t) {
-                          if (is_closing()) return;
-                          if (has_timed_out_) return on_bad_request(boost::asio::error::timed_out);
-                          if (error) return fail(error);
-                          if (parser_->is_header_done() && !has_header_) return accept_header();
-                          continue_parsing();
-                        });
+  // A client that keeps the least rate has not stalled.
+  const auto body_steps = [this] { return parser_->get().body().size() / body_bytes_per_second_min; };
+  http::async_read_some(
+      stream_, input_, *parser_,
+      [this, self = shared_from_this(), body_steps, steps = body_steps()](error_code error, std::size_t) {
+        if (is_closing()) return;
+        if (body_steps() > steps) waits_for_client_since = std::chrono::steady_clock::now();
+        if (has_timed_out_) return on_bad_request(boost::asio::error::timed_out);
+        if (error) return fail(error);
+        if (parser_->is_header_done() && !has_header_) return accept_header();
+        continue_parsing();
+      });
 }
 
 void http_connection::accept_header() {

@@ -90,11 +90,21 @@ later<jobs::submitted> submit_under_any_name(const caf::actor& table, const jobs
   return result;
 }
 
+/// A key host submits the jobs of outboxes. They are stored already, and workflows need them to finish.
+later<done> require_memory() {
+  const auto check = [](const asking& context, const later<done>::taker& callback) {
+    if (!is_memory_short() || dynamic_cast<consensus::lease_holder*>(context.self)) return callback(done{});
+    callback(caf::make_error(service_error::overloaded, std::string{memory_shortage_text}));
+  };
+  return later<done>{check, false};
+}
+
 /// Notifies `runner`, which may be null, if the job is new.
 later<bool> submit_to(const caf::actor& table, const jobs::submit& command, const caf::actor& runner) {
-  if (is_memory_short()) return caf::make_error(service_error::overloaded, std::string{memory_shortage_text});
   // A submission only ensures that the job exists, so a rejected one is never reported as partly done.
-  return submit_under_any_name(table, command)
+  return require_memory()
+      .then([table, command] { return submit_under_any_name(table, command); })
+      .reads_only()
       .then([id = command.id, runner](jobs::submitted reply) -> caf::expected<bool> {
         switch (reply.how) {
           case jobs::admission::taken: break;

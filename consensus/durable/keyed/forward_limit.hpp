@@ -19,10 +19,6 @@ namespace bulwark::consensus::keys {
 class forward_limit {
  public:
   [[nodiscard]] bool admits(duration queue_time, instant now) {
-    if (!probe_ && now - pressed_at_ > calm_time) {
-      limit_ = unlimited;
-      slow_since_.reset();
-    }
     if (queue_time == duration::zero() || in_flight_ < limit_min) return true;
     const bool is_blocked =
         probe_ && now - probe_->sent_at > burst_factor * allowed_time(in_flight_, queue_time);
@@ -31,13 +27,20 @@ class forward_limit {
     return false;
   }
 
-  /// Counts a request. Returns true if the caller must send a probe with it, and then call
-  /// on_probe_returned().
-  [[nodiscard]] bool on_sent(instant now) {
-    if (++in_flight_ < limit_min || probe_ || now < next_probe_) return false;
+  /// Returns true if the caller must send a probe, and then call on_probe_returned(). The caller asks for
+  /// each request, even for one that it refuses: only a probe can show that the requests in flight are merely
+  /// slow.
+  [[nodiscard]] bool begin_probe(instant now) {
+    if (!probe_ && now - pressed_at_ > calm_time) {
+      limit_ = unlimited;
+      slow_since_.reset();
+    }
+    if (in_flight_ < limit_min || probe_ || now < next_probe_) return false;
     probe_ = {now, in_flight_};
     return true;
   }
+
+  void on_sent() { ++in_flight_; }
 
   void on_answer(bool is_refusal, instant now) {
     --in_flight_;

@@ -123,6 +123,7 @@ caf::error key_activations::check_key_queue(key_activation& activation,
                                             const pending_request& request) const {
   const auto length = activation.waiting.size();
   if (length >= kind_.options.waiting_for_key_max) return caf::make_error(service_error::overloaded);
+  if (!request.is_new_work && !request.as<key_control::lock_request>()) return {};
   if (!activation.admission && length < admission_control::overloaded_length_min) return {};
   if (!activation.admission) activation.admission = std::make_unique<admission_control>();
   const auto now = host_.clock().now();

@@ -45,18 +45,18 @@ void key_relays::distrust(std::uint32_t relay) {
     if (known.relay == relay) known.relay = 0;
 }
 
-std::uint32_t key_relays::relay_of(const std::string& key) const {
-  const auto found = keys_.empty() ? keys_.end() : keys_.find(key);
-  return found == keys_.end() ? 0 : found->second.relay;
+std::optional<std::uint32_t> key_relays::way_of(const std::string& key) const {
+  const auto found = keys_.find(key);
+  return found == keys_.end() ? std::nullopt : std::optional{found->second.relay};
 }
 
-void key_relays::on_relayed(const std::string& key, std::uint32_t relay) {
-  auto& relayed = keys_[key];
-  relayed = {relay, relayed.requests + 1};
+void key_relays::on_sent(const std::string& key, std::uint32_t relay) {
+  auto& known = keys_[key];
+  known = {relay, known.requests + 1};
 }
 
 void key_relays::on_returned(const std::string& key) {
-  if (--keys_.at(key).requests == 0) keys_.erase(key);
+  if (const auto found = keys_.find(key); --found->second.requests == 0) keys_.erase(found);
 }
 
 }  // namespace bulwark::consensus::keys

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -35,9 +36,10 @@ class key_relays {
   /// Stops using a relay that has failed a request.
   void distrust(std::uint32_t relay);
 
-  /// Returns the relay that still carries requests for the key, or 0. A later request must not overtake them.
-  [[nodiscard]] std::uint32_t relay_of(const std::string& key) const;
-  void on_relayed(const std::string& key, std::uint32_t relay);
+  /// Returns the way on which requests for the key are in flight: a relay, or 0 for the direct link. A later
+  /// request on another way could overtake them.
+  [[nodiscard]] std::optional<std::uint32_t> way_of(const std::string& key) const;
+  void on_sent(const std::string& key, std::uint32_t relay);
   void on_returned(const std::string& key);
 
  private:
@@ -47,13 +49,13 @@ class key_relays {
     std::size_t probes = 0;
     instant next_probe{};
   };
-  struct relayed_key {
+  struct key_in_flight {
     std::uint32_t relay = 0;
     std::size_t requests = 0;
   };
 
   std::map<destination, route> routes_;
-  std::unordered_map<std::string, relayed_key> keys_;
+  std::unordered_map<std::string, key_in_flight> keys_;
 };
 
 }  // namespace bulwark::consensus::keys

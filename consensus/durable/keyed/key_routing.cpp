@@ -178,7 +178,7 @@ caf::actor key_host::reachable_host(std::uint32_t node) const {
 std::uint32_t key_host::choose_relay(const pending_request& pending, key_relays::destination target,
                                      bool is_reachable) {
   if (pending.is_forwarded) return 0;
-  if (const auto relay = relays_.relay_of(pending.key); relay != 0 && reachable_host(relay)) return relay;
+  if (const auto way = relays_.way_of(pending.key)) return *way != 0 && reachable_host(*way) ? *way : 0;
   if (is_reachable) return 0;
   if (const auto relay = relays_.relay_to(target); relay != 0 && reachable_host(relay)) return relay;
   if (!relays_.is_probe_due(target, clock().now())) return 0;
@@ -203,17 +203,18 @@ void key_host::send_call(pending_request pending, std::uint32_t node, const caf:
   const auto count = partition_count();
   auto& limit = forward_limits_[count > 0 ? key_relays::partition(shard_of(pending.key) % count)
                                           : key_relays::node(node)];
-  if (pending.is_new_work && !limit.admits(process_shedding().queue_time, clock().now()))
-    return pending.fail(shed());
-  if (pending.is_new_work && node != node_context_.node && !link_admits_request(node_context_.node, node))
-    return pending.fail(shed_request("the link to " + to_string(node_id{node})));
-  if (limit.on_sent(clock().now()))
+  if (limit.begin_probe(clock().now()))
     ask(host, holder_lease, probe_for(pending.key, is_relayed))
         .start(this, [this, &limit](const caf::expected<key_answer>&) {
           limit.on_probe_returned(process_shedding().queue_time, clock().now());
         });
+  if (pending.is_new_work && !limit.admits(process_shedding().queue_time, clock().now()))
+    return pending.fail(shed());
+  if (pending.is_new_work && node != node_context_.node && !link_admits_request(node_context_.node, node))
+    return pending.fail(shed_request("the link to " + to_string(node_id{node})));
+  limit.on_sent();
   pending.timeline.enter("forward", is_relayed ? "relays to the key's node" : "has the key", node);
-  if (is_relayed) relays_.on_relayed(pending.key, node);
+  relays_.on_sent(pending.key, is_relayed ? node : 0);
   const auto call = ask(host, options_.patience + options_.turn_limit + holder_lease,
                         key_call{pending.key, pending.envelope.content, pending.caller, is_relayed});
   const auto position = forwarded_.insert(forwarded_.end(), std::move(pending));
@@ -224,7 +225,7 @@ void key_host::send_call(pending_request pending, std::uint32_t node, const caf:
         clock().now());
     auto returned = std::move(*position);
     forwarded_.erase(position);
-    if (is_relayed) relays_.on_returned(returned.key);
+    relays_.on_returned(returned.key);
     if (is_relayed && !reply) relays_.distrust(node);
     if (reply)
       returned.answer(unwrap(std::move(*reply)));

@@ -98,7 +98,7 @@ class link_traffic_test : public ::testing::Test {
   void open(std::uint64_t session) {
     traffic->open(session, caf::actor{other_end}, {{2, 1000}, {2, 1000}, {2, 1000}}, now, [] {});
   }
-  void go(std::uint64_t session) { traffic->go(session, nullptr, caf::actor{self}); }
+  void go(std::uint64_t session) { traffic->go(session, nullptr, caf::actor{self}, {}); }
   /// What the other end got so far, one character for each packet.
   std::string sent() {
     std::string all;

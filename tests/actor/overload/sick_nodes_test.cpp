@@ -100,6 +100,22 @@ TEST_P(sick_nodes, a_node_on_probation_takes_over_when_no_other_can) {
   EXPECT_TRUE(serves_within(cluster, 8s, {1, 2}));
 }
 
+TEST(broken_links, relayed_requests_do_not_overtake_those_that_wait_for_the_link) {
+  test_cluster cluster{3, loaded_application()};
+  const auto client = cluster.node(cluster.leader() % 3 + 1);
+  const auto owner = client.id() % 3 + 1;
+  std::string key = "k";
+  while (cluster.host_of("note", key) != owner) key += '+';
+  cluster.break_link(client.id(), owner);
+  for (std::size_t size = 1; size <= 7; ++size) {
+    client.start(write_note(client.services(), key, size));
+    cluster.advance(500ms);
+  }
+  cluster.heal();
+  cluster.wait_for_calls();
+  EXPECT_EQ(cluster.call(client.services().keyed("note")[key], notes::measure_note{}), 7);
+}
+
 TEST_P(sick_nodes, requests_and_transactions_are_relayed_around_a_broken_link) {
   test_cluster cluster{3, loaded_application(), limited(GetParam())};
   const auto ends = all_but(cluster.leader());

@@ -29,12 +29,20 @@ TEST(attempt_limit, some_slow_attempts_limit_nobody) {
   for (int period = 0; period < 20; ++period) EXPECT_EQ(process.admitted_after({4s, 5ms}), 1000U);
 }
 
+TEST(attempt_limit, a_slow_step_long_ago_does_not_limit_a_batch) {
+  limited_process process;
+  process.limit.on_step(step::propose, 400ms);
+  process.now += 1h;
+  EXPECT_EQ(process.admitted_after({}) + process.admitted_after({}), 2000U);
+}
+
 TEST(attempt_limit, when_all_steps_are_slow_only_retries_begin_until_some_attempts_have_ended) {
   limited_process process;
   ASSERT_EQ(process.admitted_after({}), 1000U);
+  ASSERT_EQ(process.admitted_after({90ms}), 1000U);
   EXPECT_EQ(process.admitted_after({90ms}), 0U);
   EXPECT_TRUE(process.limit.begin(true, 400ms, process.now));
-  for (int attempt = 0; attempt < 1000; ++attempt) process.limit.end();
+  for (int attempt = 0; attempt < 2000; ++attempt) process.limit.end();
   EXPECT_EQ(process.admitted_after({5ms}), attempt_limit::attempts_always_admitted - 1);
   process.now += 2s;
   EXPECT_EQ(process.admitted_after({5ms}), 1000U);

@@ -33,7 +33,9 @@ void attempt_limit::on_step(step kind, duration time) {
 }
 
 void attempt_limit::adjust(duration queue_time, instant now) {
-  period_ends_ = now + adjustment_period;
+  // After a quiet time, nothing is known about the load.
+  if (now - std::exchange(period_ends_, now + adjustment_period) > calm_time)
+    for (auto& times : steps_) times.quickest.reset();
   // A few attempts are no danger, unless they come near their timeout.
   const auto wait = running_ < many_attempts ? queue_time / 2 : queue_time / queue_time_parts;
   std::optional<double> change;
@@ -45,7 +47,9 @@ void attempt_limit::adjust(duration queue_time, instant now) {
     }
     if (now - times.measured_at < calm_time) change = std::min(change.value_or(change_max), times.change);
   }
-  if (change.value_or(1) >= 1 && now - refused_at_ > calm_time) {
+  // After a failover, the first steps to end are all slow.
+  const bool was_slow = std::exchange(is_slow_, change.value_or(1) < 1);
+  if (!(was_slow && is_slow_) && now - refused_at_ > calm_time) {
     limit_ = unlimited;
     return;
   }

@@ -46,6 +46,7 @@ class attempt_limit {
   std::array<step_times, 3> steps_{};
   std::size_t running_ = 0;
   std::size_t limit_ = unlimited;
+  bool is_slow_ = false;
   instant period_ends_{};
   instant refused_at_{};
 };
