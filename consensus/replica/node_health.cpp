@@ -63,7 +63,7 @@ void node_health::on_stall(duration waited, instant now) {
 
 void node_health::on_outage(instant now) {
   const std::lock_guard guard{mutex_};
-  cause_ = "it has failed repeatedly";
+  cause_ = "it has failed soon after earlier trouble";
   probation_.on_outage(now);
 }
 

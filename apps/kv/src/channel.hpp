@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "bulwark/actors/load_shedding.hpp"
+
 namespace bulwark::kv {
 
 /// A session's end of a client connection, over whatever transport. Thread-safe; never blocks.
@@ -57,7 +59,9 @@ class byte_budget {
 
   /// Counts them in any case; false if there are too many now.
   bool take(std::size_t bytes) {
-    return taken_.fetch_add(bytes, std::memory_order_relaxed) + bytes <= limit_;
+    constexpr std::size_t limit_near_memory_limit = 8u << 20;
+    const auto taken = taken_.fetch_add(bytes, std::memory_order_relaxed) + bytes;
+    return taken <= limit_ && (taken <= limit_near_memory_limit || !is_memory_short());
   }
   void give_back(std::size_t bytes) { taken_.fetch_sub(bytes, std::memory_order_relaxed); }
   [[nodiscard]] std::size_t taken() const { return taken_.load(std::memory_order_relaxed); }

@@ -21,6 +21,10 @@ namespace {
 
 bool votes(const node_view& node) { return node.answered && node.state != "down" && node.state != "paused"; }
 
+bool has_hung_disk(const node_view& node) {
+  return std::ranges::count(node.warnings, "hung-disk", &warning_view::about) > 0;
+}
+
 /// The leader that most of the nodes that answered name; empty if none names any.
 std::optional<std::string> agreed_leader(const cluster_view& view) {
   std::map<std::string, int> named;
@@ -181,8 +185,10 @@ verdict judge(const cluster_view& view) {
   const auto has_a_vote = [&](const node_view& n) { return !group.configured || group.votes(n.id); };
   result.voters = static_cast<std::uint32_t>(std::count_if(view.nodes.begin(), view.nodes.end(), has_a_vote));
   result.quorum = result.voters / 2 + 1;
-  result.votes = static_cast<std::uint32_t>(std::count_if(
-      view.nodes.begin(), view.nodes.end(), [&](const node_view& n) { return has_a_vote(n) && votes(n); }));
+  result.votes =
+      static_cast<std::uint32_t>(std::count_if(view.nodes.begin(), view.nodes.end(), [&](const node_view& n) {
+        return has_a_vote(n) && votes(n) && !has_hung_disk(n);
+      }));
   if (!view.any_answer()) {
     result.code = exit_code::unreachable;
     result.word = "unreachable";

@@ -52,11 +52,11 @@ exit_code run_retire(const common_options& common, const std::string& node, bool
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   while (!registry.is_retired(number)) {
     if (std::chrono::steady_clock::now() >= deadline)
-      throw failure(exit_code::unhealthy,
-                    node + " is not retired yet; the cluster keeps trying in the background",
-                    "another running node must be able to take over its vote: see `bulwark voters`, and "
-                    "`bulwark partitions` for data that is still moving; `bulwark retire " +
-                        node + " --cancel` keeps the node");
+      throw failure(
+          exit_code::unhealthy, node + " is not retired yet; the cluster keeps trying in the background",
+          "other running nodes must be able to take over its vote and its data: see `bulwark voters`, and "
+          "`bulwark partitions` for data that is still moving; `bulwark retire " +
+              node + " --cancel` keeps the node");
     std::this_thread::sleep_for(std::chrono::milliseconds{100});
     try {
       registry = contact->refresh();

@@ -3,6 +3,7 @@
 #include <caf/all.hpp>
 
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/member_board.hpp"
@@ -59,6 +60,7 @@ class membership_reconciler final : public system_actor {
       }
       if (!tick.is_periodic) return;
       registry().correct_address();
+      show_retirement(file);
       const bool made_progress =
           !file.is_retired && context_.facts->phase == node_phase::up && reconcile(file);
       delayed_send(this, std::chrono::milliseconds{made_progress ? 5 : 200}, tick);
@@ -67,6 +69,16 @@ class membership_reconciler final : public system_actor {
 
  private:
   [[nodiscard]] local_registry& registry() const { return *context_.registry; }
+
+  static void show_retirement(const cluster::node_file& file) {
+    const auto own = file.known.nodes.find(file.id);
+    const bool is_leaving = own != file.known.nodes.end() && own->second.is == enrolment::standing::leaving;
+    if (!is_leaving) return void(process_warnings().clear("retirement"));
+    process_warnings().warn(
+        {"retirement", warning_level::note,
+         "this node is retiring, and waits for other nodes to take its vote and its replicas; "
+         "the command `retire --cancel` keeps it"});
+  }
 
   void persist(const cluster::node_file& file) {
     if (file.known != saved_.known || file.is_retired != saved_.is_retired)

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "bulwark/actors/listening.hpp"
+#include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
 
 namespace bulwark::net {
@@ -19,6 +20,7 @@ using boost::system::error_code;
 namespace {
 
 constexpr duration tick_interval = std::chrono::milliseconds{100};
+constexpr std::size_t buffered_bytes_near_memory_limit = 8u << 20;
 /// An active client has this long to get a response that tells it to reconnect elsewhere.
 constexpr duration drain_grace = std::chrono::seconds{1};
 
@@ -159,11 +161,13 @@ std::shared_ptr<connection> server::idlest_connection() {
 }
 
 bool server::make_room_for(const connection& growing) {
-  const auto has_room = [this] { return buffered_bytes_ <= settings_.buffered_bytes_max; };
+  const auto limit = buffered_bytes_ > buffered_bytes_near_memory_limit && is_memory_short()
+                         ? std::min(buffered_bytes_near_memory_limit, settings_.buffered_bytes_max)
+                         : settings_.buffered_bytes_max;
+  const auto has_room = [&] { return buffered_bytes_ <= limit; };
   if (has_room()) return true;
   const auto now = std::chrono::steady_clock::now();
-  if (now < searched_buffers_at_ + tick_interval || growing.buffered_bytes_ > settings_.buffered_bytes_max)
-    return false;
+  if (now < searched_buffers_at_ + tick_interval || growing.buffered_bytes_ > limit) return false;
   searched_buffers_at_ = now;
   std::vector<std::shared_ptr<connection>> stalled;
   std::ranges::copy_if(connections_, std::back_inserter(stalled), [&](const auto& client) {
@@ -172,7 +176,7 @@ bool server::make_room_for(const connection& growing) {
   });
   std::ranges::sort(stalled, {}, &connection::waits_for_client_since);
   // Some spare room saves the next requests from waiting for another search.
-  const auto wanted = settings_.buffered_bytes_max - settings_.buffered_bytes_max / 8;
+  const auto wanted = limit - limit / 8;
   for (auto next = stalled.begin(); next != stalled.end() && buffered_bytes_ > wanted; ++next)
     (*next)->close();
   return has_room();

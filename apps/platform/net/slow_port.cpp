@@ -3,8 +3,10 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <condition_variable>
 #include <map>
 #include <memory>
@@ -19,7 +21,11 @@ namespace bulwark::node {
 
 namespace {
 
-constexpr std::size_t slow_connections_max = 64;
+/// A connection takes up to five file descriptors, and the log and the peers must not run out of them.
+std::size_t slow_connections_limit() {
+  rlimit files{};
+  return ::getrlimit(RLIMIT_NOFILE, &files) == 0 ? std::clamp<rlim_t>(files.rlim_cur / 16, 4, 64) : 64;
+}
 
 /// Runs the connections of one port. It is thread-safe.
 class connection_threads : public std::enable_shared_from_this<connection_threads> {
@@ -41,13 +47,12 @@ class connection_threads : public std::enable_shared_from_this<connection_thread
   /// Returns the number of a new connection, which counts until the pointer is released, or else null.
   std::shared_ptr<const std::uint64_t> reserve(const cluster::unique_fd& socket) {
     std::unique_lock guard{mutex_};
-    if (threads_ >= slow_connections_max && !silent_.empty()) {
+    if (threads_ >= threads_max_ && !silent_.empty()) {
       ::shutdown(silent_.begin()->second.get(), SHUT_RDWR);
       silent_.erase(silent_.begin());
-      thread_ended_.wait_for(guard, std::chrono::seconds{1},
-                             [this] { return threads_ < slow_connections_max; });
+      thread_ended_.wait_for(guard, std::chrono::seconds{1}, [this] { return threads_ < threads_max_; });
     }
-    if (threads_ >= slow_connections_max) return nullptr;
+    if (threads_ >= threads_max_) return nullptr;
     ++threads_;
     silent_.emplace(++last_number_, ::fcntl(socket.get(), F_DUPFD_CLOEXEC, 0));
     const auto release = [self = shared_from_this()](const std::uint64_t* number) {
@@ -67,6 +72,7 @@ class connection_threads : public std::enable_shared_from_this<connection_thread
   }
 
   const slow_port_handler serve_;
+  const std::size_t threads_max_ = slow_connections_limit();
   std::mutex mutex_;
   std::condition_variable thread_ended_;
   std::size_t threads_ = 0;

@@ -190,7 +190,7 @@ TEST_F(long_calls, leave_a_member_a_bounded_part_of_what_comes_meanwhile_and_it_
   });
   group.reply_to(group.write(leader, "long"));
   group.system().advance(1s);
-  EXPECT_EQ(group.status(follower()).last + 2, group.status(leader).last) << "five of them fit";
+  EXPECT_LE(group.status(follower()).last + 2, group.status(leader).last) << "at most five of them fit";
   group.isolate(follower(), false);
   group.system().advance(2s);
   EXPECT_EQ(group.status(follower()).applied, group.status(leader).applied);

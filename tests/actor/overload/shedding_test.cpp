@@ -100,7 +100,7 @@ void expect_steady_under_overload(std::uint32_t partitions, const request_maker&
   const auto seconds = sized(3, 20);
   const auto result = offer(cluster, make, factor * capacity, 5s, 1s * seconds);
   print(result, capacity, seconds);
-  EXPECT_GE(result.completed / seconds, capacity / 3U);
+  EXPECT_GE(result.completed / seconds, capacity / 3U) << cluster.log();
   EXPECT_LE(result.other_failures, result.refused / 20);
   EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
   EXPECT_TRUE(serves_within(cluster, 10s));
@@ -135,7 +135,7 @@ void expect_steady_on_slow_network(std::uint32_t partitions, const request_maker
   const auto seconds = sized(10, 30);
   const auto result = offer(cluster, make, 10 * capacity, 8s, 1s * seconds);
   print(result, capacity, seconds);
-  EXPECT_GE(result.completed / seconds, capacity / 3U);
+  EXPECT_GE(result.completed / seconds, capacity / 3U) << cluster.log();
   EXPECT_LE(result.other_failures, result.refused / 20);
   EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
   EXPECT_TRUE(serves_within(cluster, 10s));

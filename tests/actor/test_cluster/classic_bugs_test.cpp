@@ -152,7 +152,7 @@ struct classic_bug {
 class classic_bugs : public testing::TestWithParam<classic_bug> {};
 
 TEST_P(classic_bugs, are_found) {
-  const auto failure = find_failure({.seeds = 200}, [] { GetParam().scenario(variant::buggy); });
+  const auto failure = find_failure({.seeds = 600}, [] { GetParam().scenario(variant::buggy); });
   ASSERT_TRUE(failure);
   EXPECT_TRUE(failure->is_repeatable);
   EXPECT_GT(failure->faults, 0u);

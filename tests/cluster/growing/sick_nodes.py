@@ -61,6 +61,12 @@ class SickNodes(SlowMachines):
         until(lambda: self.shards_on(sick, others[0]), "the node has keys again")
         self.await_service(sick, *others)
 
+    def test_hung_disks_on_most_nodes_are_reported_as_a_lost_quorum(self):
+        leader, *others = self.three_nodes()
+        with self.hung_disk(others[0]), self.hung_disk(others[1]):
+            until(lambda: self.cli_json(leader, "status").get("verdict") == "no_quorum", "status reports no quorum")
+        self.await_service(leader)
+
     def test_a_node_with_a_slow_disk_does_not_lead_again(self):
         sick, *others = self.three_nodes()
         with self.slow_disk(sick, 2000):
@@ -111,6 +117,7 @@ class SickNodes(SlowMachines):
         until(lambda: all(row["bytes"] > 0 for row in self.cli_json(1, "partitions")["list"][:2]), "the partitions have a size")
         self.stop(3)
         self.assertIn("--cancel", self.cli(1, "retire", "n4", "--wait", 3, code=1))
+        self.await_status(1, "n4: this node is retiring")
         self.assertIn("n4 stays", self.cli(1, "retire", "n4", "--cancel"))
         self.start(3)
         self.await_voters(1, 3, 4)

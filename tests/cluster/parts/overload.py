@@ -70,7 +70,12 @@ class Overload(unittest.TestCase):
         self.assertGreater(len(keys), 100)
         for reply in say(cluster.lines(1), ["K new", "J job 1"])[0]:
             self.assertIn("near its memory limit", reply)
-        self.assertEqual(say(cluster.lines(1), ["G old"])[0], ["1"])
+        with contextlib.ExitStack() as half_sent:
+            for _ in range(200):
+                with contextlib.suppress(ConnectionError):
+                    half_sent.enter_context(socket.create_connection(("127.0.0.1", store))).sendall(b"*2\r\n$4\r\nECHO\r\n$1000000\r\n" + b"x" * 990_000)
+            self.assertEqual(say(cluster.lines(1), ["G old"])[0], ["1"])
+        self.assertNotIn("bad_alloc", cluster.run("logs", "n1").stdout)
         until(lambda: (status := cluster.run("status")).returncode == 1 and "refuses writes that add data" in status.stdout, "status says so")
         self.assertEqual(say(store, ["DEL " + " ".join(keys)])[0], [f":{len(keys)}\r"])
         until(lambda: say(cluster.lines(1), ["K new"])[0] == ["1"], "the node takes data again")
