@@ -43,7 +43,8 @@ def plot(curves: dict[str, list[float]]) -> str:
 
 def overload(options: argparse.Namespace) -> Figures:
     """Each point has a cluster of its own. Its capacity is measured with a closed loop, and the first 4 s of the open loop do not count."""
-    figures, curves = {}, {}
+    figures: Figures = {}
+    curves = {}
     for name in WORKLOADS:
         results = []
         for factor in FACTORS:
@@ -64,7 +65,7 @@ def overload(options: argparse.Namespace) -> Figures:
 
 def sick(options: argparse.Namespace) -> Figures:
     """Four of five nodes get 1000 keyed writes a second. The fifth is the leader, and falls sick. The first 5 s after that do not count."""
-    figures = {}
+    figures: Figures = {}
     shim = options.bin.parent / "tests/cluster/growing/libbulwark_sync_shim.so"
     with tempfile.TemporaryDirectory() as delays, unittest.mock.patch.dict(os.environ, LD_PRELOAD=str(shim), SYNC_DELAYS=delays):
         for fault, begin in FAULTS.items():

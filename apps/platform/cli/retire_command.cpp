@@ -23,13 +23,13 @@ std::string partitions_lacking(const cluster_view& view, const std::string& node
 /// A node that is down is retired at once, and its copies are rebuilt afterwards.
 cluster_view await_copies(const common_options& common, const std::string& node,
                           std::chrono::steady_clock::time_point deadline) {
+  const auto problem = node + " has left, but these partitions still lack its copy:";
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds{200})) {
     auto view = observe(resolve_cluster(common), common.timeout);
     const auto lacking = partitions_lacking(view, node);
     if (lacking.empty() || view.nodes.size() < partitions_in(view).copies) return view;
     if (std::chrono::steady_clock::now() >= deadline)
-      throw failure(exit_code::unhealthy,
-                    node + " has left, but these partitions still lack its copy:" + lacking,
+      throw failure(exit_code::unhealthy, problem + lacking,
                     "the cluster keeps rebuilding them in the background; see `bulwark status`");
   }
 }

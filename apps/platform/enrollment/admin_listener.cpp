@@ -84,7 +84,7 @@ json forward_to_node(const enrollment_context& context, std::uint32_t node, json
 std::string describe_fields(const json& request, std::initializer_list<const char*> names) {
   std::string text;
   for (const auto* name : names)
-    if (request.contains(name) && request.at(name) != "")
+    if (request.contains(name) && !cluster::field<std::string>(request, name).value_or("-").empty())
       text += std::string{" "} + name + '=' + cluster::compact(request.at(name)).substr(0, 300);
   return text;
 }

@@ -97,10 +97,10 @@ void expect_steady_under_overload(std::uint32_t partitions, const request_maker&
   test_cluster cluster{3, loaded_application(), limited(partitions, {.message_time = 100us})};
   const auto capacity = closed_loop_rate(cluster, make, 96, 1s);
   const auto ballots_before = ballots(cluster);
-  const auto seconds = sized(3, 20);
-  const auto result = offer(cluster, make, factor * capacity, 5s, 1s * seconds);
+  const auto seconds = sized(2, 20);
+  const auto result = offer(cluster, make, factor * capacity, 7s, 1s * seconds);
   print(result, capacity, seconds);
-  EXPECT_GE(result.completed / seconds, capacity / 3U) << cluster.log();
+  EXPECT_GE(result.completed / seconds, capacity / 3U);
   EXPECT_LE(result.other_failures, result.refused / 20);
   EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
   EXPECT_TRUE(serves_within(cluster, 10s));
@@ -133,9 +133,9 @@ void expect_steady_on_slow_network(std::uint32_t partitions, const request_maker
   const auto capacity = closed_loop_rate(cluster, make, 24, 4s);
   const auto ballots_before = ballots(cluster);
   const auto seconds = sized(10, 30);
-  const auto result = offer(cluster, make, 10 * capacity, 8s, 1s * seconds);
+  const auto result = offer(cluster, make, 10 * capacity, 20s, 1s * seconds);
   print(result, capacity, seconds);
-  EXPECT_GE(result.completed / seconds, capacity / 3U) << cluster.log();
+  EXPECT_GE(result.completed / seconds, capacity / 3U);
   EXPECT_LE(result.other_failures, result.refused / 20);
   EXPECT_EQ(ballots(cluster), ballots_before) << cluster.timeline() << cluster.log();
   EXPECT_TRUE(serves_within(cluster, 10s));

@@ -84,8 +84,7 @@ class Overload(unittest.TestCase):
 
     def test_idle_connections_block_neither_probes_nor_a_frontend(self):
         cluster = self.enterContext(Launched(PARTS, 1))
-        node = json.loads(cluster.run("ps", "-o", "json").stdout)[0]
-        monitor = int(node["monitor"].rstrip("/").rpartition(":")[2])
+        monitor = int(pathlib.Path(cluster.folder.name, "c/n1/monitor.port").read_text())
 
         def connect(port, data=b""):
             connection = self.enterContext(socket.create_connection(("127.0.0.1", port)))

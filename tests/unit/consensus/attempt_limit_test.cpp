@@ -43,9 +43,14 @@ TEST(attempt_limit, when_all_steps_are_slow_only_retries_begin_until_some_attemp
   EXPECT_EQ(process.admitted_after({90ms}), 0U);
   EXPECT_TRUE(process.limit.begin(true, 400ms, process.now));
   for (int attempt = 0; attempt < 2000; ++attempt) process.limit.end();
-  EXPECT_EQ(process.admitted_after({5ms}), attempt_limit::attempts_always_admitted - 1);
-  process.now += 2s;
-  EXPECT_EQ(process.admitted_after({5ms}), 1000U);
+  EXPECT_EQ(process.admitted_after({900ms}), attempt_limit::attempts_always_admitted - 1);
+  // The client repeats a batch that is refused in part, and waits for the rest.
+  auto admitted = attempt_limit::attempts_always_admitted;
+  for (int period = 0; period < 6 && admitted < 1000; ++period) {
+    for (; admitted > 0; --admitted) process.limit.end();
+    admitted = process.admitted_after({5ms});
+  }
+  EXPECT_EQ(admitted, 1000U);
 }
 
 }  // namespace

@@ -45,7 +45,7 @@ void attempt_limit::adjust(duration queue_time, instant now) {
       times.change = std::chrono::duration<double>{times.unloaded + wait} / std::max(*quickest, duration{1});
       times.measured_at = now;
     }
-    if (now - times.measured_at < calm_time) change = std::min(change.value_or(change_max), times.change);
+    if (now - times.measured_at < calm_time) change = std::min(change.value_or(times.change), times.change);
   }
   // After a failover, the first steps to end are all slow.
   const bool was_slow = std::exchange(is_slow_, change.value_or(1) < 1);
@@ -54,7 +54,12 @@ void attempt_limit::adjust(duration queue_time, instant now) {
     return;
   }
   // Without any step, the running attempts are stuck, and a few new ones have to find out whether others are.
-  const auto factor = change ? std::max(*change, change_min) : 1.02;
+  const auto factor = change ? std::clamp(*change, change_min, change_max) : 1.04;
+  // Attempts that come in groups reach the limit although few of them run between two groups.
+  if (!is_slow_ && running_ < limit_ / 2) {
+    limit_ = std::min(2 * limit_, unlimited);
+    return;
+  }
   limit_ =
       std::max(attempts_always_admitted, static_cast<std::size_t>(static_cast<double>(running_) * factor));
 }
