@@ -2,6 +2,7 @@
 #include "move_watch.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace bulwark::consensus::placement {
 

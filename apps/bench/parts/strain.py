@@ -16,7 +16,7 @@ FAULTS: dict[str, Callable[[str, int], AbstractContextManager[None]]] = {
     "syncs of 2 s": lambda delays, pid: slow_syncs(delays, pid, 2000),
     "a hung disk": lambda delays, pid: slow_syncs(delays, pid, 3_600_000),
     "frozen for 4 s of every 6": lambda _, pid: freezes(pid, 4, 2)}
-FACTORS = (0.5, 1, 2, 5, 10)
+FACTORS = (1, 3, 10)
 COLOURS = ("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00")
 
 

@@ -59,7 +59,7 @@ TEST(slow_links, a_save_that_outlasts_its_timeout_is_logged_once) {
   cluster.heal();
   EXPECT_TRUE(serves_within(cluster, 10s));
   EXPECT_GE(cluster.traffic().bytes_logged - before.bytes_logged, 3 * bytes);
-  EXPECT_LE(cluster.traffic().bytes_logged - before.bytes_logged, 6 * bytes + 3 * 200'000)
+  EXPECT_LE(cluster.traffic().bytes_logged - before.bytes_logged, 6 * bytes + 600'000)
       << "the lease renewals of half a minute take some room, too" << cluster.log();
 }
 

@@ -167,6 +167,7 @@ TEST_P(shedding, more_clients_of_one_key_do_not_commit_fewer_transactions) {
 TEST_P(shedding, a_burst_that_takes_a_second_is_not_refused) {
   test_cluster cluster{3, loaded_application(), limited(GetParam(), {.message_time = 100us})};
   std::vector<later<int>> writes;
+  writes.reserve(1000);
   for (int key = 0; key < 1000; ++key)
     writes.push_back(ask(account_of(cluster.node(1).services(), std::to_string(key)), 10s, change{1}));
   EXPECT_TRUE(cluster.node(1).try_await(when_all(writes)));
