@@ -40,6 +40,7 @@ void job_with_side_effect(variant code) {
   int charges = 0;
   const auto charge = [&](const task&, const job_attempt& attempt) {
     if (code == variant::buggy || idempotency_keys.insert(attempt.id).second) ++charges;
+    return wait_for(100ms);  // The provider takes a moment to answer.
   };
   test_cluster cluster{3, {.parts = {durable_jobs({worker_for<task>(charge)})}}};
   cluster.under_faults([&] {
@@ -152,7 +153,7 @@ struct classic_bug {
 class classic_bugs : public testing::TestWithParam<classic_bug> {};
 
 TEST_P(classic_bugs, are_found) {
-  const auto failure = find_failure({.seeds = 600}, [] { GetParam().scenario(variant::buggy); });
+  const auto failure = find_failure({.seeds = 200}, [] { GetParam().scenario(variant::buggy); });
   ASSERT_TRUE(failure);
   EXPECT_TRUE(failure->is_repeatable);
   EXPECT_GT(failure->faults, 0u);
