@@ -180,8 +180,11 @@ class connector final : public system_actor {
     const auto peer = wish.peer;
     auto* to = find(peer);
     if (!to) return;
+    auto link = caf::actor_cast<caf::actor>(current_sender());
+    // The last wish of a link that is ending may arrive behind the first one of its successor.
+    if (link && to->requester && link.id() < to->requester.id()) return;
     if (!wish.why.empty()) troubles_.unreached(peer, to->address, wish.why, now());
-    to->requester = caf::actor_cast<caf::actor>(current_sender());
+    to->requester = std::move(link);
     if (std::exchange(to->under_way, true)) return;
     end(peer, *to);
   }

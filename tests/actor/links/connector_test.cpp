@@ -120,6 +120,16 @@ TEST_F(connector_test, one_dial_of_a_peer_is_under_way_however_often_it_is_asked
   }
 }
 
+TEST_F(connector_test, a_late_dial_of_a_replaced_link_does_not_take_the_door_from_its_successor) {
+  const link_node peer{{.id = 1, .peers = {{9, 0}}}};
+  connector = spawn_connector(
+      system, {.self = {"test", 9, 1}, .addresses = {{1, {"127.0.0.1", peer.port()}}}, .links = {}});
+  const caf::scoped_actor successor{system};
+  successor->send(connector, dial{1});
+  ask_for(1);
+  successor->receive([](const door_found&) {}, caf::after(10s) >> [] { ADD_FAILURE() << "no door came"; });
+}
+
 TEST_F(connector_test, delays_grow_and_do_not_concern_other_peers) {
   start(soon_never);
   ask_for(1);
