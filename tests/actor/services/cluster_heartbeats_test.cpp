@@ -6,13 +6,12 @@
 
 #include <array>
 #include <atomic>
-#include <caf/io/middleman.hpp>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
 #include <functional>
-#include <future>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include "bulwark/actors/link.hpp"
@@ -85,15 +84,13 @@ class fixed_detector : public cluster_heartbeats {
 };
 
 TEST_F(fixed_detector, waits_for_its_whole_time_where_regular_beats_would_shorten_it) {
-  for (std::uint32_t number = 1; number <= 3; ++number) start(number);
-  ASSERT_THAT(seen, all_up());
-  for (const auto* talker : {"heartbeats", "membership", "consensus"})
-    ASSERT_TRUE(ask<caf::ok_atom>(2, at(2).node->supervisor(), terminate_child{talker}).ok);
-  // Its link would go on to give credit, which is a sign of life.
-  std::promise<void> may_go_on;
-  at(2).system.middleman().backend().post([until = may_go_on.get_future().share()] { until.wait(); });
+  // The test answers for the second node, because the link of a real one keeps giving signs of life.
+  start(1);
+  for (int beat = 0; beat < 10; ++beat) {
+    std::this_thread::sleep_for(interval);
+    hear_answers(1, 0);
+  }
   EXPECT_TRUE(await([this] { return silence.load() > duration::zero(); }));
-  may_go_on.set_value();
   EXPECT_GE(silence.load(), interval + timeout);
 }
 
