@@ -55,6 +55,10 @@ class election {
   void wake(instant now);
   /// A message that only the leader of this ballot sends came in, and was not refused.
   void on_leader(ballot under, instant now);
+  /// The peer has accepted slots. Between busy replicas, votes come more regularly than answers to beats.
+  void on_vote(std::size_t index, ballot under, instant now) {
+    if (leads_ && under == own_) peers_[index].at = now;
+  }
   /// A ballot of this round exists somewhere.
   void on_ballot(ballot seen);
   /// A member has promised this ballot. If it is higher than the own one, and nobody leads with it, a leader

@@ -150,6 +150,11 @@ void replica::state::on(std::size_t from, accept& what) {
   take_watermark(from, what.under, what.chosen);
 }
 
+void replica::state::on(std::size_t from, accepted& what) {
+  ballots.on_vote(from, what.under, now);
+  proposer.on_accepted(from, what, now);
+}
+
 void replica::state::on(std::size_t, refused& what) { ballots.on_promised(what.promised); }
 
 void replica::state::on(std::size_t from, chosen_up_to& what) {

@@ -66,7 +66,7 @@ struct replica::state {
   void on(std::size_t from, prepare& what);
   void on(std::size_t from, promise& what) { proposer.on_promise(from, std::move(what)); }
   void on(std::size_t from, accept& what);
-  void on(std::size_t from, accepted& what) { proposer.on_accepted(from, what, now); }
+  void on(std::size_t from, accepted& what);
   void on(std::size_t from, refused& what);
   void on(std::size_t from, chosen_up_to& what);
   void on(std::size_t from, learn& what) { teaching.on_learn(from, what, now); }

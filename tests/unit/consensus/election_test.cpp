@@ -200,6 +200,21 @@ TEST(election, a_leader_outbids_a_promise_that_nobody_leads_with) {
   EXPECT_EQ(bench.core().status().leader, (ballot{own.round + 5, node_id{1}}));
 }
 
+TEST(election, votes_keep_a_leader_whose_heartbeats_are_answered_late) {
+  replica_bench bench;
+  const auto under = bench.become_leader();
+  for (int vote = 0; vote < 20; ++vote) {
+    bench.pass(100ms);
+    bench.receive(2, accepted{under, slot{1}, slot{1}});
+    ASSERT_EQ(bench.core().status().role, replica_role::leader) << vote;
+  }
+  for (int vote = 0; vote < 7; ++vote) {
+    bench.pass(100ms);
+    bench.receive(2, accepted{{under.round + 1, node_id{3}}, slot{1}, slot{1}});
+  }
+  EXPECT_EQ(bench.core().status().role, replica_role::follower) << "votes for another ballot do not count";
+}
+
 TEST(election, replay_comes_before_leading) {
   replica_bench bench{3, {{3, node_id{1}}, slot{2}, {}}};
   const peer_answer newcomer{true, {0, node_id{2}}, {}, false};
