@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Goal: keys, jobs, replicated states and idempotency keys survive a rolling upgrade from release f0f0d71, and the way back.
-Method: BULWARK_OLD_PARTS names that release's bulwark-parts, which is replaced under load. If SAVE_BACKUP names a file, it gets the old data."""
+"""Goal: keys, jobs, replicated states and idempotency keys survive a rolling upgrade from the releases f0f0d71 and 83bfc9f, and the way back.
+Method: BULWARK_OLD_PARTS names one release's bulwark-parts, which is replaced under load. If SAVE_BACKUP names a file, it gets the old data."""
 import os
+import subprocess
 import sys
 import unittest
 
@@ -14,6 +15,7 @@ PATHS = ("/keyed/sum/kept/add", "/states/ledger/add", "/services/echo/add")
 
 class EarlierRelease(unittest.TestCase):
     def test_upgrade_rollback_upgrade_and_partitions(self):
+        knows_partitions = "partitions" in subprocess.check_output([OLD, "--help"], text=True)
         cluster = self.enterContext(Deployed(OLD, 3))
         for path in PATHS:
             cluster.post(path, {"amount": 5}, f"before {path}")
@@ -47,12 +49,15 @@ class EarlierRelease(unittest.TestCase):
             deploy(os.environ["PARTS"])
             del retries_on[1:]
             cluster.must("partition")
+            if knows_partitions:
+                deploy(OLD)
             deploy(os.environ["PARTS"])
         self.assertEqual(cluster.post("/states/ledger/total"), 5 + sum(counts))
         until(lambda: f'"done":{1 + sum(counts)},' in cluster.must("jobs", "-o", "json"), "every job is done once")
-        cluster.install(OLD)
-        cluster.run("restart", "n1")
-        self.assertIn('format "2" is not known', cluster.must("logs", "n1"))
+        if not knows_partitions:
+            cluster.install(OLD)
+            cluster.run("restart", "n1")
+            self.assertIn('format "2" is not known', cluster.must("logs", "n1"))
 
 
 if __name__ == "__main__":
