@@ -16,9 +16,13 @@ constexpr std::string_view shed_text = " is overloaded; retry later";
 
 load_shedding& process_shedding() { return process_local<load_shedding>(); }
 
+caf::error overload_error(std::string_view queue) {
+  return caf::make_error(service_error::overloaded, std::string{queue}.append(shed_text));
+}
+
 caf::error shed_request(std::string_view queue) {
   process_shedding().refused_requests.fetch_add(1, std::memory_order_relaxed);
-  return caf::make_error(service_error::overloaded, std::string{queue}.append(shed_text));
+  return overload_error(queue);
 }
 
 bool is_shed(const caf::error& error) {

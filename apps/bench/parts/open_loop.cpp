@@ -28,12 +28,14 @@ struct settings {
   unsigned warm_up = 0;
 };
 
-/// Counts only what happens between the warm-up and the end.
+/// Counts only what happens between the warm-up and the end, except for the longest wait.
 struct tally {
   void count(std::string_view reply, steady_clock::time_point sent_at) {
     const auto now = steady_clock::now();
+    const bool is_completed = !reply.starts_with("ERROR") && !reply.starts_with('-');
+    if (is_completed) longest_wait = std::max(longest_wait, now - sent_at);
     if (now < begin || now >= end) return;
-    if (!reply.starts_with("ERROR") && !reply.starts_with('-')) return waits.push_back(now - sent_at);
+    if (is_completed) return waits.push_back(now - sent_at);
     ++(reply.starts_with("ERROR not_done") || reply.starts_with("-BUSY") ? refused : failed);
     if (errors.size() < 8 && (errors.empty() || (refused + failed) % 16 == 0)) errors.emplace(reply);
   }
@@ -54,11 +56,13 @@ struct tally {
             {"unsent", per_second(unsent)},
             {"p50_ms", percentile(50)},
             {"p99_ms", percentile(99)},
+            {"longest_ms", longest_wait / 1ms},
             {"errors", errors}};
   }
 
   steady_clock::time_point begin, end;
   std::vector<steady_clock::duration> waits{};
+  steady_clock::duration longest_wait{};
   std::size_t refused = 0, failed = 0;
   std::size_t unsent = 0;  ///< All connections had as many unanswered requests as they may have.
   std::set<std::string> errors{};
@@ -149,7 +153,9 @@ class generator {
 
   std::size_t send(client& connection, std::size_t wanted) {
     const auto count = std::min(wanted, options_.depth - connection.unanswered());
-    for (std::size_t index = 0; index < count; ++index) connection.add(next_line(), steady_clock::now());
+    if (count == 0) return 0;
+    const auto now = steady_clock::now();
+    for (std::size_t index = 0; index < count; ++index) connection.add(next_line(), now);
     connection.flush();
     return count;
   }

@@ -15,7 +15,8 @@ from sick_processes import freezes, slow_syncs
 FAULTS: dict[str, Callable[[str, int], AbstractContextManager[None]]] = {
     "syncs of 2 s": lambda delays, pid: slow_syncs(delays, pid, 2000),
     "a hung disk": lambda delays, pid: slow_syncs(delays, pid, 3_600_000),
-    "frozen for 4 s of every 6": lambda _, pid: freezes(pid, 4, 2)}
+    "frozen for 4 s of every 6": lambda _, pid: freezes(pid, 4, 2),
+    "frozen for 1 s of every 2": lambda _, pid: freezes(pid, 1, 1)}
 FACTORS = (1, 3, 10)
 COLOURS = ("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00")
 
@@ -42,7 +43,7 @@ def plot(curves: dict[str, list[float]]) -> str:
 
 
 def overload(options: argparse.Namespace) -> Figures:
-    """Each point has a cluster of its own. Its capacity is measured with a closed loop, and the first 4 s of the open loop do not count."""
+    """Each point has a cluster of its own. Its capacity is measured with a closed loop, and the first 9 s of the open loop count only for the longest wait."""
     figures: Figures = {}
     curves = {}
     for name in WORKLOADS:
@@ -50,12 +51,13 @@ def overload(options: argparse.Namespace) -> Figures:
         for factor in FACTORS:
             with Loaded(options.bin, name) as cluster:
                 capacity = cluster.capacity()
-                results.append(cluster.offer(factor * capacity, 4, 4) | {"capacity": capacity})
+                results.append(cluster.offer(factor * capacity, 6, 9) | {"capacity": capacity})
         curves[name] = [result["completed"] / result["capacity"] for result in results]
         last = results[-1]
         figures |= {f"{name}: capacity a second": last["capacity"],
-                    f"{name}: completed at ten times that, in % of the peak": 100 * curves[name][-1] / max(1, *curves[name]),
+                    f"{name}: completed at ten times that, in % of the peak": 100 * curves[name][-1] / max(curves[name]),
                     f"{name}: their p99 in ms": last["p99_ms"],
+                    f"{name}: longest wait in ms": last["longest_ms"],
                     f"{name}: unknown outcomes a second": last["failed"],
                     f"{name}: held back by full connections, in % of the offer": 10 * last["unsent"] / last["capacity"]}
     if options.plot:

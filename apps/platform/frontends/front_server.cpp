@@ -11,8 +11,10 @@
 #include <stdexcept>
 #include <vector>
 
+#include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
+#include "bulwark/consensus/replicated_error.hpp"
 
 namespace bulwark::fronts {
 namespace {
@@ -140,17 +142,33 @@ std::shared_ptr<net::connection> server::make_connection(net::tcp::socket socket
   return factory_(std::static_pointer_cast<server>(shared_from_this()), std::move(socket));
 }
 
-bool server::admits_request() {
+bool server::admits_request(flood_filter::client& sender) {
   const auto now = std::chrono::steady_clock::now();
-  const auto started = started_requests_.exchange(0, std::memory_order_relaxed);
-  waiting_requests_ -= started;
-  admission_.on_served(started, waiting_requests_, now);
-  if (!admission_.admits(waiting_requests_, process_shedding().queue_time, now)) return false;
-  ++waiting_requests_;
-  return true;
+  const auto queue_time = process_shedding().queue_time.load();
+  if (queue_time == duration::zero() || floods_.admits(sender, now)) {
+    const auto started = started_requests_.exchange(0, std::memory_order_relaxed);
+    waiting_requests_ -= started;
+    admission_.on_served(started, waiting_requests_, now);
+    if (admission_.admits(waiting_requests_, queue_time, now)) return true;
+  }
+  ++process_shedding().refused_requests;
+  return false;
+}
+
+void server::count_answer(flood_filter::client& sender, bool is_refusal) {
+  if (is_refusal) {
+    flood_filter::on_refused(sender, std::chrono::steady_clock::now());
+  } else {
+    floods_.on_served();
+  }
+}
+
+bool is_overload_refusal(const caf::error& error) {
+  return error == service_error::overloaded || error == consensus::replicated_error::overloaded;
 }
 
 void server::run_in_actor(std::function<void(service_actor*)> task) {
+  ++waiting_requests_;
   actor_tasks_.push_back(std::move(task));
   if (actor_tasks_.size() > 1) return;
   boost::asio::post(io_, [this] {

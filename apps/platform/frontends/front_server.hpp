@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/parts/front_options.hpp"
+#include "flood_filter.hpp"
 #include "net/server.hpp"
 #include "simulated_front.hpp"
 
@@ -39,10 +41,16 @@ class server final : public net::server {
   [[nodiscard]] bool is_token(std::string_view candidate) const;
   [[nodiscard]] bool has_token() const noexcept { return !token_.empty(); }
 
+  /// Returns whether a new request of this client would be served in time. If so, the caller must dispatch
+  /// it, and otherwise answer it with refusal(). Call this from the server's thread.
+  [[nodiscard]] bool admits_request(flood_filter::client& sender);
+  [[nodiscard]] const caf::error& refusal() const { return refusal_; }
+
   /// Calls `handler` in the actor, and starts the later<T> that it returns. `callback` receives the result in
   /// the server's thread, unless the client's connection has closed. Call this from the server's thread.
+  /// `sender` belongs to `client`.
   template <class T, class Handler, class Callback>
-  void dispatch(net::connection& client, Handler handler, Callback callback);
+  void dispatch(net::connection& client, flood_filter::client& sender, Handler handler, Callback callback);
 
   const front_options options;
   const std::uint16_t port;
@@ -53,8 +61,7 @@ class server final : public net::server {
   bool should_drain() const override { return node_.is_draining(); }
   void on_drained() override { drain_hold_.reset(); }
 
-  /// Returns whether a new request would reach the actor in time.
-  [[nodiscard]] bool admits_request();
+  void count_answer(flood_filter::client& sender, bool is_refusal);
   /// Batches tasks that arrive together, so that the actor is woken only once.
   void run_in_actor(std::function<void(service_actor*)> task);
 
@@ -64,27 +71,37 @@ class server final : public net::server {
   caf::actor_addr actor_;
   std::vector<std::function<void(service_actor*)>> actor_tasks_;
   std::shared_ptr<const void> drain_hold_;
-  admission_control admission_{8};
+  const caf::error refusal_ = overload_error("the frontend");
+  flood_filter floods_;
+  admission_control admission_{8};  ///< This watches the requests that wait for the actor.
   std::size_t waiting_requests_ = 0;
   std::atomic<std::size_t> started_requests_{0};  ///< The actor has started these since the last admission.
 };
 
+[[nodiscard]] bool is_overload_refusal(const caf::error& error);
+
+template <class T>
+[[nodiscard]] bool is_overload_refusal(const caf::expected<T>& result) {
+  if constexpr (std::is_same_v<T, http_answer>)
+    if (result) return result->status == 503;
+  return !result && is_overload_refusal(result.error());
+}
+
 template <class T, class Handler, class Callback>
-void server::dispatch(net::connection& client, Handler handler, Callback callback) {
+void server::dispatch(net::connection& client, flood_filter::client& sender, Handler handler,
+                      Callback callback) {
   client.begin_work();
-  if (!admits_request())
-    return post([requester = client.shared_from_this(), callback = std::move(callback)] {
-      if (requester->is_open()) requester->guarded([&] { callback(shed_request("the frontend")); });
-    });
   // The connection keeps this server alive.
-  run_in_actor([this, requester = client.shared_from_this(), handler = std::move(handler),
+  run_in_actor([this, requester = client.shared_from_this(), &sender, handler = std::move(handler),
                 callback = std::move(callback)](service_actor* actor) {
     started_requests_.fetch_add(1, std::memory_order_relaxed);
-    guarded_answer<T>(handler, options).start(actor, [this, requester, callback](caf::expected<T> result) {
-      post([requester, callback, result = std::move(result)]() mutable {
-        if (requester->is_open()) requester->guarded([&] { callback(std::move(result)); });
-      });
-    });
+    guarded_answer<T>(handler, options)
+        .start(actor, [this, requester, &sender, callback](caf::expected<T> result) {
+          post([this, requester, &sender, callback, result = std::move(result)]() mutable {
+            count_answer(sender, is_overload_refusal(result));
+            if (requester->is_open()) requester->guarded([&] { callback(std::move(result)); });
+          });
+        });
   });
 }
 
@@ -95,13 +112,17 @@ class connection : public net::connection {
       : net::connection{owner, std::move(socket)}, frontend_{*owner} {}
 
  protected:
+  [[nodiscard]] bool admits_request() { return frontend_.admits_request(sender_); }
   /// See server::dispatch().
   template <class T, class Handler, class Callback>
   void work(Handler handler, Callback callback) {
-    frontend_.dispatch<T>(*this, std::move(handler), std::move(callback));
+    frontend_.dispatch<T>(*this, sender_, std::move(handler), std::move(callback));
   }
 
   server& frontend_;
+
+ private:
+  flood_filter::client sender_;
 };
 
 /// Serves the clients of one node.

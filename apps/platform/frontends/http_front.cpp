@@ -79,8 +79,10 @@ class routing_connection final : public net::http_connection {
                          std::move(parsed.body()), std::string{headers_.value_of("Idempotency-Key")},
                          std::exchange(headers_, {})};
     if (preflight_) return send(*preflight_, parsed.keep_alive());
+    if (!frontend_.admits_request(sender_))
+      return send(http_routes::failure(frontend_.refusal()), parsed.keep_alive());
     frontend_.dispatch<http_answer>(
-        *this, [routes = routes_, request = std::move(request)] { return routes->answer(request); },
+        *this, sender_, [routes = routes_, request = std::move(request)] { return routes->answer(request); },
         [this, wants_keep_alive = parsed.keep_alive(),
          is_get = parsed.method() == net::http::verb::get](caf::expected<http_answer> result) {
           if (result && result->stream && is_get) return begin_stream(*result);
@@ -147,6 +149,7 @@ class routing_connection final : public net::http_connection {
   }
 
   fronts::server& frontend_;
+  fronts::flood_filter::client sender_;
   const std::shared_ptr<const http_routes> routes_;
   const std::shared_ptr<const fronts::cors_policy> cors_;
   /// The headers are saved before the body is read, because Beast adds trailer fields to them.

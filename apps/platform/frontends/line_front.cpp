@@ -120,6 +120,11 @@ class line_connection final : public fronts::connection {
       pending_.push_back({0, "OK"});
       return;
     }
+    if (!admits_request()) {
+      static const auto refusal = error_line(frontend_.refusal());
+      pending_.push_back({0, refusal});
+      return;
+    }
     pending_bytes_ += line.size();
     work<std::string>([handler = handler_, text = std::string{line}] { return (*handler)(text); },
                       [this, pending = &pending_.emplace_back(pending_line{line.size()})](

@@ -22,7 +22,9 @@ struct load_shedding {
 
 [[nodiscard]] load_shedding& process_shedding();
 
-/// Counts a refused request, and returns its error. `queue` names what is overloaded, as in "the frontend".
+/// Returns the error of a refused request. `queue` names what is overloaded, as in "the frontend".
+[[nodiscard]] caf::error overload_error(std::string_view queue);
+/// Counts a refused request, and returns its overload_error().
 [[nodiscard]] caf::error shed_request(std::string_view queue);
 
 /// Returns whether the error comes from shed_request(). A retry would only add to the overload.
