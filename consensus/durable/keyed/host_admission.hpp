@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <optional>
+#include <algorithm>
+#include <utility>
 
 #include "bulwark/actors/core/admission_control.hpp"
+#include "bulwark/actors/service_actor.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -14,23 +16,17 @@ class host_admission {
  public:
   explicit host_admission(unsigned saves_per_request) : storage_{2 * saves_per_request} {}
 
-  /// `delay` is how long the request has at least waited in the mailbox.
-  [[nodiscard]] bool admits_from_mailbox(duration delay, duration queue_time, instant now) {
-    if (delay == duration::zero()) late_requests_ = 0;
-    if (delay == duration::zero() || queue_time == duration::zero()) return true;
-    // After a pause of the process, a few requests are late although there is no backlog.
-    if (++late_requests_ < admission_control::burst_length_min) return true;
-    const bool is_overloaded = late_since_ && now - *late_since_ > burst_time;
-    return delay <= (is_overloaded ? queue_time / 8 : queue_time);
+  /// The host calls this for each request, and on its ticks.
+  void observe_mailbox(const mailbox_gauge& mailbox, instant now) {
+    const auto handled = mailbox.handled();
+    // The message in hand does not wait.
+    mailbox_length_ = static_cast<std::size_t>(std::max<std::int64_t>(mailbox.depth() - 1, 0));
+    mailbox_.on_served(handled - std::exchange(handled_, handled), mailbox_length_, now);
   }
 
-  /// Takes the time for which one of the host's periodic ticks has waited in the mailbox.
-  void on_tick(duration delay, instant now) {
-    if (delay <= quick_delay_max) {
-      late_since_.reset();
-    } else if (!late_since_) {
-      late_since_ = now - delay;
-    }
+  /// The answers from other hosts and from the log have to pass the same mailbox as the requests.
+  [[nodiscard]] bool admits_from_mailbox(duration queue_time, instant now) {
+    return mailbox_.admits(mailbox_length_, queue_time, now);
   }
 
   /// `waiting` requests wait for a load or a save.
@@ -50,15 +46,14 @@ class host_admission {
 
  private:
   static constexpr std::size_t requests_always_admitted = 8, bytes_per_weight = 1024;
-  static constexpr duration quick_delay_max = std::chrono::milliseconds{25};
-  static constexpr duration burst_time = std::chrono::seconds{2};
 
+  admission_control mailbox_{2};
+  std::size_t mailbox_length_ = 0;
+  std::uint64_t handled_ = 0;
   admission_control storage_;
   /// The size of a save is known only after its handler has run, so each request counts as much as recent
   /// ones.
   std::size_t weight_ = 1;
-  std::size_t late_requests_ = 0;
-  std::optional<instant> late_since_;
 };
 
 }  // namespace bulwark::consensus::keys

@@ -84,7 +84,7 @@ shard_set key_host::served_shards() {
 
 void key_host::on_tick() {
   const auto now = clock().now();
-  admission_.on_tick(mailbox_delay(), now);
+  admission_.observe_mailbox(*this, now);
   if (partition_count() > 0) follow_partitions();
   if (watchdog_ && watchdog_->is_overdue(now))
     complain("keyed overdue",

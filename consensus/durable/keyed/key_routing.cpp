@@ -73,8 +73,8 @@ void key_host::accept_request(pending_request pending) {
       pending.caller = *static_cast<const key_control::turn_id*>(context->keyed_turn.get());
   const auto now = clock().now();
   pending.is_new_work = is_new_work(pending);
-  if (pending.is_new_work &&
-      !admission_.admits_from_mailbox(mailbox_delay(), process_shedding().queue_time, now))
+  admission_.observe_mailbox(*this, now);
+  if (pending.is_new_work && !admission_.admits_from_mailbox(process_shedding().queue_time, now))
     return pending.fail(shed());
   pending.start_by = std::min(now + options_.patience, deadline_of(pending));
   if (pending.as<key_control::lock_request>() && !pending.passes_lock())

@@ -88,9 +88,7 @@ void lease_holder::on_exit() {
 bool lease_holder::takes(caf::mailbox_element& element) {
   if (element.content().match_elements<tick>()) {
     delayed_send(this, tick_length, tick{});
-    const auto due = clock().now() + tick_length;
     on_tick();
-    tick_due_ = due;
   } else if (element.content().match_elements<flush_request>()) {
     is_flush_scheduled_ = false;
   } else {

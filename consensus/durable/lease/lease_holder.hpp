@@ -45,9 +45,6 @@ class lease_holder : public system_actor {
   /// Calls exchange() if there is something to send. It is called only while no exchange is in flight.
   virtual void flush() = 0;
 
-  /// Returns how long the current message has at least waited in the mailbox.
-  [[nodiscard]] duration mailbox_delay() { return std::max(clock().now() - tick_due_, duration::zero()); }
-
   /// Schedules a call of flush(). If an exchange is in flight, the call follows its reply.
   void flush_soon();
   [[nodiscard]] holder next_turn();
@@ -116,7 +113,6 @@ class lease_holder : public system_actor {
       {.bytes_min = 64u << 10, .bytes_max = batch_bytes_max, .queue_time = std::chrono::milliseconds{300}}};
   silence_watch others_;
   std::vector<holder> dead_predecessors_;
-  instant tick_due_ = clock().now();  ///< The next tick is in the mailbox from this time on.
   bool has_isolation_ = false;
   bool is_exchanging_ = false;
   bool is_flush_scheduled_ = false;

@@ -104,7 +104,7 @@ TEST_P(bursts, after_random_slowdowns_the_cluster_serves_within_ten_seconds) {
     cluster.under_faults(
         workload,
         {.kinds = {slow_link, broken_link, slow_disk, hung_disk, slow_node, flapping_node}, .count_max = 4});
-    EXPECT_TRUE(serves_within(cluster, 1s));
+    EXPECT_TRUE(serves_within(cluster, 10s));
     EXPECT_LE(cluster.elapsed() - began, writes * 50ms + 10s + 10s)
         << "a request may take 10 s, and so may the recovery";
     EXPECT_LE(cluster.traffic().bytes_sent - before.bytes_sent, 8 * writes * bytes);
