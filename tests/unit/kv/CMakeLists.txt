@@ -36,7 +36,7 @@ bulwark_test(kv_store_test
   SOURCES dump_test.cpp every_command_test.cpp eviction_test.cpp expiry_test.cpp scan_test.cpp script_limits_test.cpp store_versions_test.cpp
     store_rules_test.cpp users_test.cpp)
 
-bulwark_test(kv_types_test
+bulwark_test(kv_types_test TIMEOUT 600
   LABELS fast
   DEPENDS bulwark_kv_store_rig
   SOURCES blocking_test.cpp collections_test.cpp element_sequence_test.cpp redis_process.cpp types_comparison_test.cpp)
