@@ -28,6 +28,7 @@ bulwark_library(kv_core
     include/bulwark/kv/core/settings.hpp
     include/bulwark/kv/core/sorted_chunks.hpp
     include/bulwark/kv/core/subscriber_counts.hpp
+    include/bulwark/kv/core/subscription_changes.hpp
     include/bulwark/kv/core/subscription_kind.hpp
     include/bulwark/kv/core/transaction.hpp
   SOURCES

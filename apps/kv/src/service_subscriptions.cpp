@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/kv/core/subscription_changes.hpp"
 #include "service_shared.hpp"
 
 /// The part of service::shared that counts subscribers.
@@ -17,11 +18,12 @@ void service::shared::update_subscriptions(const client_record& client, subscrip
   const std::lock_guard lock{mutex_};
   const auto found = clients_.find(client.id);
   if (found == clients_.end()) return;
+  // One command either adds all of its names, or removes them all.
+  const bool is_wanted = !names.empty() && client.is_subscribed(kind, names.front());
+  const auto has_changed = change_subscriptions(found->second, kind, names, is_wanted);
   all_subscribers.with_counts([&](subscriber_counts& known) {
-    for (const auto name : names) {
-      const bool is_wanted = client.is_subscribed(kind, name);
-      if (found->second.set_subscribed(kind, name, is_wanted)) known.change(kind, name, is_wanted);
-    }
+    for (std::size_t index = 0; index < names.size(); ++index)
+      if (has_changed[index]) known.change(kind, names[index], is_wanted);
   });
   subscribers_.erase(client.id);
   if (client.subscriptions() > 0 || client.monitors) subscribers_.insert(client.id);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "bulwark/kv/core/subscription_changes.hpp"
 #include "local_call.hpp"
 #include "src/commands/execution.hpp"
 #include "src/commands/rows.hpp"
@@ -46,8 +47,8 @@ void count_messages(execution& run, arguments_view, reply_builder& reply) {
   reply.integer(static_cast<std::int64_t>(run.state.messages));
 }
 
-void confirm_subscription(const client_record& client, const std::string_view* name, reply_builder& reply) {
-  const bool is_sharded = client.command == "ssubscribe" || client.command == "sunsubscribe";
+void confirm_subscription(const client_record& client, const std::string_view* name, std::int64_t count,
+                          reply_builder& reply) {
   reply.push(3);
   reply.bulk(client.command);
   if (name) {
@@ -55,8 +56,22 @@ void confirm_subscription(const client_record& client, const std::string_view* n
   } else {
     reply.null();
   }
-  reply.integer(is_sharded ? std::ssize(client.shards)
-                           : std::ssize(client.channels) + std::ssize(client.patterns));
+  reply.integer(count);
+}
+
+/// Each reply tells how many subscriptions the client has after the change for its name.
+void change_and_confirm(local_call& call, subscription_kind kind, arguments_view names, bool is_wanted,
+                        reply_builder& reply) {
+  auto& client = call.client;
+  auto count = kind == to_shards ? std::ssize(client.shards)
+                                 : std::ssize(client.channels) + std::ssize(client.patterns);
+  const auto has_changed = change_subscriptions(client, kind, names, is_wanted);
+  for (std::size_t index = 0; index < names.size(); ++index) {
+    if (has_changed[index]) count += is_wanted ? 1 : -1;
+    confirm_subscription(client, &names[index], count, reply);
+  }
+  if (names.empty()) confirm_subscription(client, nullptr, count, reply);
+  call.server.update_subscriptions(client, kind, names);
 }
 
 /// Writes one reply for each name.
@@ -70,26 +85,14 @@ void subscribe(local_call& call, arguments_view names, reply_builder& reply) {
     return reply.error("ERR a connection subscribes to at most 1024 patterns");
   if (!call.server.has_room_for_subscriptions())
     return reply.error("ERR the subscriptions at this node have reached their limit of 512 MiB");
-  for (const auto name : names) {
-    call.client.set_subscribed(Kind, name, true);
-    confirm_subscription(call.client, &name, reply);
-  }
-  call.server.update_subscriptions(call.client, Kind, names);
+  change_and_confirm(call, Kind, names, true, reply);
 }
 
 template <subscription_kind Kind>
 void unsubscribe(local_call& call, arguments_view names, reply_builder& reply) {
-  std::vector<std::string> removed{names.begin(), names.end()};
-  // Erasing from the back is fastest.
-  if (names.empty())
-    removed.assign(call.client.subscribed(Kind).rbegin(), call.client.subscribed(Kind).rend());
-  for (const std::string_view name : removed) {
-    call.client.set_subscribed(Kind, name, false);
-    confirm_subscription(call.client, &name, reply);
-  }
-  if (removed.empty()) confirm_subscription(call.client, nullptr, reply);
-  call.server.update_subscriptions(call.client, Kind,
-                                   std::vector<std::string_view>{removed.begin(), removed.end()});
+  if (!names.empty()) return change_and_confirm(call, Kind, names, false, reply);
+  const auto all = call.client.subscribed(Kind);
+  change_and_confirm(call, Kind, std::vector<std::string_view>{all.rbegin(), all.rend()}, false, reply);
 }
 
 template <subscription_kind Kind>
@@ -134,6 +137,24 @@ bool client_record::set_subscribed(subscription_kind kind, std::string_view topi
   else
     names.erase(place);
   return true;
+}
+
+std::vector<bool> change_subscriptions(client_record& client, subscription_kind kind, arguments_view names,
+                                       bool is_wanted) {
+  if (names.size() == 1) return {client.set_subscribed(kind, names.front(), is_wanted)};
+  std::set<std::string_view> changed;
+  std::vector<bool> has_changed;
+  has_changed.reserve(names.size());
+  for (const auto name : names)
+    has_changed.push_back(client.is_subscribed(kind, name) != is_wanted && changed.insert(name).second);
+  auto& list = client.*list_of(kind);
+  if (is_wanted) {
+    const auto first_added = list.insert(list.end(), changed.begin(), changed.end());
+    std::inplace_merge(list.begin(), first_added, list.end());
+  } else {
+    std::erase_if(list, [&](const std::string& name) { return changed.contains(name); });
+  }
+  return has_changed;
 }
 
 std::size_t server_view::subscribers_of(subscription_kind kind, std::string_view name) const {
