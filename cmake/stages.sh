@@ -26,6 +26,9 @@ stage() {
 failures_in() {
   sed -n '/^The following tests FAILED:/,/^$/p' "$1"
   grep -a -m 2 -B 2 -A 4 -E ': Failure$|ERROR: [A-Za-z]+Sanitizer|runtime error:' "$1" | cut -c 1-200 || true
+  # Python names the exception in the first line of a traceback that is not indented.
+  awk '/^Traceback / {shown = ++count <= 3} shown && !/^ +\^+$/; /^[^ ]/ && !/^Traceback / {shown = 0} /^n[0-9]+ has exited with/' "$1" |
+    cut -c 1-200
 }
 
 # counted COMMAND...: runs ctest in some way and counts its single tests.

@@ -88,7 +88,7 @@ TEST_P(sick_nodes, a_flapping_node_disturbs_the_others_only_twice) {
   for (int second = 0; second < 20; ++second) EXPECT_TRUE(serves_within(cluster, 1s, all_but(sick)));
 }
 
-TEST_P(sick_nodes, freezes_that_are_too_short_to_be_declared_dead_lead_to_a_probation) {
+TEST_P(sick_nodes, repeated_freezes_of_less_than_a_second_lead_to_a_probation) {
   test_cluster cluster{3, loaded_application(), limited(GetParam())};
   const auto sick = cluster.leader() % 3 + 1;
   cluster.flap(sick, 800ms, 1200ms);

@@ -34,15 +34,21 @@ def is_caused_by_fault(problem):
 
 def served(action):
     """Retries the action while it fails because of a fault, and returns its result."""
+    problems = []
+
     def attempt():
         try:
             return [action()]
         except redis.RedisError as problem:
             if not is_caused_by_fault(problem):
                 raise
+            problems[:] = [problem]
         return None
 
-    return until(attempt, "a node serves")[0]
+    try:
+        return until(attempt, "a node serves")[0]
+    except AssertionError as timeout:
+        raise AssertionError(f"{timeout}; the last error was: {problems}") from None
 
 
 def make_certificate(folder, name, *addresses):
@@ -126,9 +132,15 @@ class Bare(Store):
         return self
 
     def __exit__(self, *_):
+        for node, process in self.processes.items():
+            if process.poll() is not None:
+                print(f"n{node} has exited with {process.returncode}:\n{self.log_of(node)[-2000:]}")
         for node in list(self.processes):
             self.kill(node)
         self.temporary.cleanup()
+
+    def log_of(self, node):
+        return (self.folder / f"n{node}.log").read_text(errors="replace")
 
     def start(self, node):
         peers = ",".join(f"{other}=127.0.0.1:{self.base + other}" for other in NODES if other != node)
