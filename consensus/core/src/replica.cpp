@@ -237,6 +237,7 @@ void replica::state::forget(std::size_t index) {
   teaching.forget(index);
   snapshots.forget(index);
   storage.forget(index);
+  settled.forget(index);
 }
 
 void replica::state::adopt(configuration agreed) {

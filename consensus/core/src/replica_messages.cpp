@@ -63,7 +63,10 @@ void replica::state::on(link_state& what) {
   // What it showed may have been the disk of a life that is over.
   if (const auto peer = group.index_of(what.peer)) {
     storage.forget(*peer);
-    if (!what.up) proposer.restart_stream(*peer);
+    if (!what.up) {
+      proposer.restart_stream(*peer);
+      settled.forget(*peer);
+    }
   }
   ballots.on_link(what.peer, what.up, now);
   if (!what.up) own_requests.give_up_doubts();
@@ -91,7 +94,8 @@ void replica::state::on_interval() {
   reading.on_interval();
   own_requests.on_interval(now);
   moving.on_interval();
-  if (!changing.is_running()) moving.step_aside(ballots, now);
+  settled.observe(group, ballots, log.chosen(), now);
+  if (!changing.is_running()) moving.step_aside(ballots, settled, now);
   storage.on_interval(ballots.followed().node, log.chosen(), now);
   changing.take_in_disks(ballots, proposer, log.chosen(), moving.pauses(), now);
   if (!quiet.is_enabled()) return;

@@ -177,6 +177,7 @@ struct replica::state {
   learner learning;
   teacher teaching;
   leadership_transfer moving;
+  settled_peers settled;
   reconfiguration changing;
   quiet_mode quiet;
 

@@ -24,7 +24,8 @@ void leadership_transfer::begin(const transfer& what, const election& ballots, i
   const auto refuse = [&](transfer_outcome why) {
     out_.emit(transferred{what.number, why, ballots.followed().node});
   };
-  const auto wanted = what.to == node_id::none ? choose_target(ballots) : roster_.index_of(what.to);
+  const auto wanted =
+      what.to == node_id::none ? choose_target(ballots, ballots.alive()) : roster_.index_of(what.to);
   if (what.to != node_id::none && !(wanted && roster_.is_voter(*wanted)))
     return refuse(transfer_outcome::no_member);
   if (wanted && ballots.followed().node == roster_.at(*wanted)) return refuse(transfer_outcome::moved);
@@ -35,29 +36,34 @@ void leadership_transfer::begin(const transfer& what, const election& ballots, i
       what.number, *wanted, ballots.own(), now + options_.interval + options_.timeout, std::nullopt, false};
 }
 
-void leadership_transfer::step_aside(const election& ballots, instant now) {
+void leadership_transfer::step_aside(const election& ballots, const settled_peers& settled, instant now) {
   constexpr unsigned doublings_max = 6;
   if (!ballots.leads() || !ballots.avoids_leading(roster_.self())) {
     attempts_to_step_aside_ = 0;
     return;
   }
-  if (running_ || now < next_attempt_ || !ballots.has_willing_peer()) return;
+  if (running_ || now < next_attempt_) return;
+  node_set willing;
+  for (std::size_t i = 0; i < roster_.size(); ++i)
+    if (ballots.alive().has(i) && !ballots.avoids_leading(i) && settled.has(i, now)) willing.add(i);
+  const auto target = choose_target(ballots, willing);
+  if (!target) return;
   const auto limit = options_.interval + options_.timeout;
   next_attempt_ = now + 2 * limit * (1 << std::min(attempts_to_step_aside_++, doublings_max));
-  running_ = running_transfer{std::nullopt, *choose_target(ballots), ballots.own(), now + limit, std::nullopt,
-                              false};
+  running_ = running_transfer{std::nullopt, *target, ballots.own(), now + limit, std::nullopt, false};
 }
 
 /// The one that knows most of the log has least to learn. But one that cannot lead does not say so: who did
 /// not take over comes after the others, in turn.
-std::optional<std::size_t> leadership_transfer::choose_target(const election& ballots) const {
+std::optional<std::size_t> leadership_transfer::choose_target(const election& ballots,
+                                                              const node_set& candidates) const {
   const auto rank = [&](std::size_t index) {
     const auto asked_ago = std::ranges::find(asked_in_vain_, roster_.at(index)) - asked_in_vain_.begin();
     return std::tuple{!ballots.avoids_leading(index), asked_ago, ballots.chosen_of(index)};
   };
   std::optional<std::size_t> best;
   for (std::size_t i = 0; i < roster_.size(); ++i) {
-    if (i == roster_.self() || !roster_.is_voter(i) || !ballots.alive().has(i)) continue;
+    if (i == roster_.self() || !roster_.is_voter(i) || !candidates.has(i)) continue;
     if (!best || rank(i) > rank(*best)) best = i;
   }
   return best;

@@ -14,6 +14,7 @@
 #include "leader.hpp"
 #include "output.hpp"
 #include "roster.hpp"
+#include "settled_peers.hpp"
 #include "slot_log.hpp"
 
 namespace bulwark::consensus {
@@ -35,8 +36,9 @@ class leadership_transfer {
 
   /// Takes a request, or answers at once why not.
   void begin(const transfer& what, const election& ballots, instant now);
-  /// Begins a transfer that nobody asked for, if this replica leads and avoids it. The attempts back off.
-  void step_aside(const election& ballots, instant now);
+  /// Begins a transfer that nobody asked for, if this replica leads and avoids it, and a peer that has
+  /// settled is willing to lead. The attempts back off.
+  void step_aside(const election& ballots, const settled_peers& settled, instant now);
   /// Goes on where it can, and answers once it is over.
   /// `before_asking` is called before the target is asked to take over.
   void advance(const leader& proposer, election& ballots, slot chosen, instant now,
@@ -62,7 +64,8 @@ class leadership_transfer {
     bool offered = false;      ///< the target was asked to take over: from here on nothing is in flight
   };
 
-  [[nodiscard]] std::optional<std::size_t> choose_target(const election& ballots) const;
+  [[nodiscard]] std::optional<std::size_t> choose_target(const election& ballots,
+                                                         const node_set& candidates) const;
   void finish(transfer_outcome result, ballot leader);
 
   const replica_options& options_;

@@ -109,6 +109,22 @@ TEST_P(sick_nodes, a_node_on_probation_takes_over_when_no_other_can) {
   EXPECT_TRUE(serves_within(cluster, 8s, {1, 2}));
 }
 
+/// Until such a node has had an entry in the log, its store would expire keys by its wall clock.
+TEST_P(sick_nodes, a_leader_on_probation_does_not_hand_over_to_a_node_that_has_just_started) {
+  test_cluster cluster{3, loaded_application(), limited(GetParam())};
+  cluster.kill(3);
+  for (const auto sick : {1U, 2U}) cluster.slow_disk(sick, 300ms);
+  for (int key = 0; key < 8; ++key)
+    std::ignore = cluster.node(1).try_await(write_note(cluster.node(1).services(), std::to_string(key), 8));
+  for (const auto sick : {1U, 2U}) ASSERT_THAT(warnings_on(cluster.node(sick)), HasSubstr("probation"));
+  cluster.heal();
+  cluster.restart(3);
+  cluster.advance(1800ms);
+  EXPECT_NE(cluster.leader(), 3U);
+  cluster.advance(3s);
+  EXPECT_EQ(cluster.leader(), 3U);
+}
+
 TEST(broken_links, relayed_requests_do_not_overtake_those_that_wait_for_the_link) {
   test_cluster cluster{3, loaded_application()};
   const auto client = cluster.node(cluster.leader() % 3 + 1);
