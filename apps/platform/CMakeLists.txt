@@ -295,6 +295,7 @@ bulwark_library(parts
     parts/schedules/cron.cpp
     parts/schedules/schedule_plan.cpp
     parts/schedules/schedules.cpp
+    parts/schedules/time_zones.cpp
     parts/stored_value_json.cpp
     parts/trace_export.cpp
     parts/transaction_admin.cpp

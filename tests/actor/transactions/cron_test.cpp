@@ -28,11 +28,37 @@ TEST(cron, fields) {
   EXPECT_EQ(next("0 0 * * 7"), next("@weekly"));
   EXPECT_EQ(next("0 0 29 feb *"), "2032-02-29T00:00:00");
   EXPECT_EQ(next("0 0 13 * fri"), "2030-01-04T00:00:00");
-  for (const auto* wrong : {"", "* * * *", "60 * * * *", "*/0 * * * *", "5-1 * * * *", "1,,2 * * * *",
-                            "0 0 30 2 *", "0 0 L * *", "@reboot"})
+  for (const auto* wrong :
+       {"", "* * * *", "60 * * * *", "*/0 * * * *", "1,,2 * * * *", "0 0 30 2 *", "@reboot", "? * * * *",
+        "0 0 1W * *", "0 0 L-31 * *", "0 0 * * L", "0 0 * * mon#6", "0 0 * * mond", "0 0 L-30 feb *"})
     EXPECT_THROW(cron(wrong, "UTC"), std::invalid_argument) << wrong;
-  for (const auto* wrong : {"", "Europe/Atlantis", "localtime", "/etc/localtime"})
+  for (const auto* wrong : {"", "Europe/Atlantis", "localtime", "/etc/localtime", "europe", "posixrules"})
     EXPECT_THROW(cron("@daily", wrong), std::invalid_argument) << wrong;
+}
+
+TEST(cron, last_days_numbered_weekdays_full_names_and_wrapping_ranges) {
+  const auto next = [](const char* expression) {
+    auto times = times_after({expression, "UTC"}, "2032-01-01T00:00", 4);
+    for (auto& time : times) time = time.substr(5, 8);
+    return times;
+  };
+  EXPECT_THAT(next("0 9 L * ?"), ElementsAre("01-31T09", "02-29T09", "03-31T09", "04-30T09"));
+  EXPECT_THAT(next("0 9 15,L-2 * *"), ElementsAre("01-15T09", "01-29T09", "02-15T09", "02-27T09"));
+  EXPECT_THAT(next("0 9 ? * 5L"), ElementsAre("01-30T09", "02-27T09", "03-26T09", "04-30T09"));
+  EXPECT_THAT(next("0 9 ? * Sunday#1,mon#5"), ElementsAre("01-04T09", "02-01T09", "03-07T09", "03-29T09"));
+  EXPECT_EQ(next("0 9 * * 7L"), next("0 9 * * sunL"));
+  EXPECT_THAT(next("0 9 1 November-February *"), ElementsAre("01-01T09", "02-01T09", "11-01T09", "12-01T09"));
+  EXPECT_THAT(next("0 21-3/3 * * *"), ElementsAre("01-01T03", "01-01T21", "01-02T00", "01-02T03"));
+  EXPECT_THAT(next("0 9 * * fri-tue/2"), ElementsAre("01-02T09", "01-04T09", "01-06T09", "01-09T09"));
+  EXPECT_EQ(next("0 9 * * 7-2"), next("0 9 * * sun-tuesday"));
+}
+
+TEST(cron, zones_have_any_letter_case) {
+  const auto noon_in = [](const char* zone) {
+    return times_after({"0 12 * * *", zone}, "2030-01-01T00:00", 1)[0];
+  };
+  EXPECT_EQ(noon_in("america/argentina/BUENOS_AIRES"), "2030-01-01T12:00:00-03:00");
+  EXPECT_EQ(noon_in("utc"), "2030-01-01T12:00:00+00:00");
 }
 
 TEST(cron, fixed_hours_fire_once_when_clocks_change) {
@@ -77,6 +103,23 @@ TEST(schedule_plan, missed_and_overlapping_times) {
   EXPECT_THAT(fired_hours({}, 0, 70), ElementsAre(1, 3, 5));
   EXPECT_THAT(fired_hours({.overlap = overlapping_runs::wait}, 0, 70), ElementsAre(1, 2, 3, 4));
   EXPECT_THAT(fired_hours({.overlap = overlapping_runs::allow}, 0, 70), ElementsAre(1, 2, 3, 4, 5));
+}
+
+TEST(schedule_plan, missed_times_wait_for_a_run_that_the_outage_has_interrupted) {
+  const auto fired_after_outage = [](missed_runs missed) {
+    const cron hourly{"@hourly", "UTC"};
+    scheduling::schedule_record record;
+    adopt_definition(record, hourly, 0);
+    EXPECT_TRUE(decide_schedule(record, hourly, {missed}, 3600, false).fire);
+    std::vector<std::int64_t> hours;
+    for (std::int64_t minute = 250; minute < 260; ++minute)
+      if (const auto time = decide_schedule(record, hourly, {missed}, 60 * minute, minute < 252).fire)
+        hours.push_back(*time / 3600);
+    return hours;
+  };
+  EXPECT_THAT(fired_after_outage(missed_runs::run_all), ElementsAre(2, 3, 4));
+  EXPECT_THAT(fired_after_outage(missed_runs::run_latest), ElementsAre(4));
+  EXPECT_THAT(fired_after_outage(missed_runs::skip), IsEmpty());
 }
 
 TEST(schedule_plan, a_new_definition_keeps_a_due_time_only_if_it_has_it) {

@@ -6,9 +6,12 @@
 #include <charconv>
 #include <iterator>
 #include <map>
+#include <span>
 #include <sstream>
 #include <stdexcept>
 #include <vector>
+
+#include "time_zones.hpp"
 
 namespace bulwark::scheduling {
 
@@ -18,12 +21,26 @@ struct field_syntax {
   const char* name;
   int minimum;
   int maximum;
-  std::string_view words{};  ///< Three letters for each value, starting with the minimum.
+  std::span<const std::string_view> words{};  ///< The names of the values, starting with the minimum.
+
+  /// Returns the number of different values. The weekdays 0 and 7 are the same.
+  [[nodiscard]] int cycle() const {
+    return words.empty() ? maximum - minimum + 1 : static_cast<int>(words.size());
+  }
 };
 
+constexpr std::array<std::string_view, 12> month_names{"january",   "february", "march",    "april",
+                                                       "may",       "june",     "july",     "august",
+                                                       "september", "october",  "november", "december"};
+constexpr std::array<std::string_view, 7> weekday_names{"sunday",   "monday", "tuesday", "wednesday",
+                                                        "thursday", "friday", "saturday"};
+constexpr field_syntax weekday_syntax{"weekday", 0, 7, weekday_names};
+
 int parse_value(std::string_view text, const field_syntax& syntax) {
-  for (std::size_t offset = 0; offset < syntax.words.size(); offset += 3)
-    if (syntax.words.substr(offset, 3) == text) return syntax.minimum + static_cast<int>(offset / 3);
+  for (int value = syntax.minimum; const auto word : syntax.words) {
+    if (text == word || text == word.substr(0, 3)) return value;
+    ++value;
+  }
   int value = 0;
   const auto [end, code] = std::from_chars(text.begin(), text.end(), value);
   if (code == std::errc{} && end == text.end() && value >= syntax.minimum && value <= syntax.maximum)
@@ -33,10 +50,22 @@ int parse_value(std::string_view text, const field_syntax& syntax) {
                               std::to_string(syntax.maximum)};
 }
 
-/// Parses a list of `*`, `A` or `A-B`, each with an optional `/STEP`.
-std::bitset<64> parse_values(std::string_view text, const field_syntax& syntax) {
-  if (const auto comma = text.find(','); comma != text.npos)
-    return parse_values(text.substr(0, comma), syntax) | parse_values(text.substr(comma + 1), syntax);
+std::size_t parse_weekday(std::string_view text) {
+  return static_cast<std::size_t>(parse_value(text, weekday_syntax) % weekday_syntax.cycle());
+}
+
+std::vector<std::string_view> list_items(std::string_view text) {
+  std::vector<std::string_view> items;
+  for (auto comma = text.find(','); comma != text.npos; comma = text.find(',')) {
+    items.push_back(text.substr(0, comma));
+    text.remove_prefix(comma + 1);
+  }
+  items.push_back(text);
+  return items;
+}
+
+/// Parses `*`, `A` or `A-B`, with an optional `/STEP`. A range that ends before it begins wraps around.
+std::bitset<64> parse_range(std::string_view text, const field_syntax& syntax) {
   const auto slash = text.find('/');
   const auto range = text.substr(0, slash);
   const auto dash = range.find('-');
@@ -45,11 +74,12 @@ std::bitset<64> parse_values(std::string_view text, const field_syntax& syntax) 
   const int first = range == "*" ? syntax.minimum : parse_value(range.substr(0, dash), syntax);
   int last = range == "*" || slash != text.npos ? syntax.maximum : first;
   if (dash != range.npos) last = parse_value(range.substr(dash + 1), syntax);
-  if (range.ends_with("-sun") && first > 0) last = syntax.maximum;
-  if (last < first)
-    throw std::invalid_argument{"the range \"" + std::string{range} + "\" ends before it begins"};
+  if (last < first) last += syntax.cycle();
   std::bitset<64> values;
-  for (int value = first; value <= last; value += step) values.set(static_cast<std::size_t>(value));
+  for (int value = first; value <= last; value += step) {
+    const int wrapped = syntax.minimum + (value - syntax.minimum) % syntax.cycle();
+    values.set(static_cast<std::size_t>(wrapped));
+  }
   return values;
 }
 
@@ -80,28 +110,58 @@ cron::cron(std::string expression_text, std::string zone_name)
     : expression{std::move(expression_text)}, time_zone{std::move(zone_name)} {
   const auto texts = six_fields_of(expression);
   const auto parse = [&](std::size_t index, const field_syntax& syntax) {
-    return field{parse_values(texts[index], syntax), texts[index].starts_with('*')};
+    field parsed{{}, texts[index].starts_with('*')};
+    for (const auto item : list_items(texts[index])) parsed.values |= parse_range(item, syntax);
+    return parsed;
   };
   seconds_ = parse(0, {"second", 0, 59});
   minutes_ = parse(1, {"minute", 0, 59});
   hours_ = parse(2, {"hour", 0, 23});
-  days_ = parse(3, {"day", 1, 31});
-  months_ = parse(4, {"month", 1, 12, "janfebmaraprmayjunjulaugsepoctnovdec"});
-  weekdays_ = parse(5, {"weekday", 0, 7, "sunmontuewedthufrisat"});
-  if (weekdays_.has(0)) weekdays_.values.set(7);
+  parse_days(texts[3] == "?" ? "*" : texts[3]);
+  months_ = parse(4, {"month", 1, 12, month_names});
+  parse_weekdays(texts[5] == "?" ? "*" : texts[5]);
   if (!first_match_from(cctz::civil_second{2000}))
     throw std::invalid_argument{"the cron expression matches no date"};
-  // Paths and "localtime" could mean something else on each node.
-  const bool is_name = !time_zone.empty() && std::isupper(static_cast<unsigned char>(time_zone.front()));
-  if (!is_name || !cctz::load_time_zone(time_zone, &zone_))
-    throw std::invalid_argument{
-        "the time zone \"" + time_zone +
-        "\" is unknown; expected a name such as Europe/Berlin from the package tzdata"};
+  zone_ = load_time_zone(time_zone);
+}
+
+void cron::parse_days(const std::string& text) {
+  days_.is_wildcard = text.starts_with('*');
+  for (const auto item : list_items(text)) {
+    if (item == "l") {
+      days_before_last_.set(0);
+    } else if (item.starts_with("l-")) {
+      days_before_last_.set(
+          static_cast<std::size_t>(parse_value(item.substr(2), {"number after L-", 0, 30})));
+    } else {
+      days_.values |= parse_range(item, {"day", 1, 31});
+    }
+  }
+}
+
+void cron::parse_weekdays(const std::string& text) {
+  weekdays_.is_wildcard = text.starts_with('*');
+  for (const auto item : list_items(text)) {
+    if (const auto mark = item.find('#'); mark != item.npos) {
+      const auto number =
+          static_cast<std::size_t>(parse_value(item.substr(mark + 1), {"number after #", 1, 5}));
+      numbered_weekdays_.at(number - 1).set(parse_weekday(item.substr(0, mark)));
+    } else if (item.size() > 1 && item.ends_with('l')) {
+      last_weekdays_.set(parse_weekday(item.substr(0, item.size() - 1)));
+    } else {
+      weekdays_.values |= parse_range(item, weekday_syntax);
+    }
+  }
 }
 
 bool cron::matches_day(cctz::civil_day day) const {
-  const bool has_date = days_.has(day.day());
-  const bool has_weekday = weekdays_.has(static_cast<int>(cctz::get_weekday(day)) + 1);
+  const auto days_left = static_cast<std::size_t>(cctz::civil_day{cctz::civil_month{day} + 1} - day - 1);
+  const auto week = static_cast<std::size_t>(day.day() - 1) / 7;
+  const auto weekday =
+      (static_cast<std::size_t>(cctz::get_weekday(day)) + 1) % 7;  // cctz begins with Monday.
+  const bool has_date = days_.has(day.day()) || days_before_last_[days_left];
+  const bool has_weekday = weekdays_.values[weekday] || numbered_weekdays_.at(week)[weekday] ||
+                           (days_left < 7 && last_weekdays_[weekday]);
   if (days_.is_wildcard || weekdays_.is_wildcard) return has_date && has_weekday;
   return has_date || has_weekday;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cctz/time_zone.h>
+#include <array>
 #include <bitset>
 #include <cstdint>
 #include <optional>
@@ -32,10 +33,15 @@ class cron {
     [[nodiscard]] bool has(int value) const { return values[static_cast<std::size_t>(value)]; }
   };
 
+  void parse_days(const std::string& text);
+  void parse_weekdays(const std::string& text);
   [[nodiscard]] bool matches_day(cctz::civil_day day) const;
   [[nodiscard]] std::optional<cctz::civil_second> first_match_from(cctz::civil_second start) const;
 
   field seconds_, minutes_, hours_, days_, months_, weekdays_;
+  std::bitset<31> days_before_last_;  ///< `L-N` sets the bit N.
+  std::bitset<7> last_weekdays_;      ///< `WEEKDAYL` sets the bit of the weekday. Sunday has the first.
+  std::array<std::bitset<7>, 5> numbered_weekdays_;  ///< `WEEKDAY#N` sets its bit in the Nth set.
   cctz::time_zone zone_;
 };
 

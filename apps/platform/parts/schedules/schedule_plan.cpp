@@ -32,9 +32,10 @@ schedule_decision decide_schedule(schedule_record& record, const cron& times, co
       ++record.fired;
       return {due, following};
     }
-    // A run that started late was not in the way of the times that had already passed, so those wait for it.
-    if (!is_dropped && (options.overlap == overlapping_runs::wait || due <= record.last_fired_at))
-      return {.wake = now + 1};
+    // It was not the unfinished run that kept a missed time from firing, or one that had passed when that run
+    // started. So these wait for it.
+    const bool is_backlog = is_missed || due <= record.last_fired_at;
+    if (!is_dropped && (options.overlap == overlapping_runs::wait || is_backlog)) return {.wake = now + 1};
     record.next = following;
     ++record.skipped;
   }
