@@ -62,6 +62,7 @@ bulwark_library(actors
     include/bulwark/actors/ask.hpp
     include/bulwark/actors/child_end.hpp
     include/bulwark/actors/child_name.hpp
+    include/bulwark/actors/cluster_time.hpp
     include/bulwark/actors/compat.hpp
     include/bulwark/actors/compat_version.hpp
     include/bulwark/actors/complaints.hpp
@@ -149,6 +150,7 @@ bulwark_library(actors
     links/pacing/pacing_frames.cpp
     links/packet_frames.cpp
     links/packet_lane.cpp
+    links/peer_clocks.cpp
     links/published_link.cpp
     links/tcp/shared_output.cpp
     links/tcp/tcp_addresses.cpp

@@ -4,6 +4,7 @@ bulwark_library(actors_core
     include/bulwark/actors/core/admission_control.hpp
     include/bulwark/actors/core/backoff.hpp
     include/bulwark/actors/core/choosers.hpp
+    include/bulwark/actors/core/cluster_clock.hpp
     include/bulwark/actors/core/complaint_log.hpp
     include/bulwark/actors/core/delivery_log.hpp
     include/bulwark/actors/core/event.hpp
@@ -26,6 +27,7 @@ bulwark_library(actors_core
     include/bulwark/actors/core/routing_policy.hpp
     include/bulwark/actors/core/routing_rules.hpp
     include/bulwark/actors/core/routing_table.hpp
+    include/bulwark/actors/core/saturated_time.hpp
     include/bulwark/actors/core/schema_builder.hpp
     include/bulwark/actors/core/schema_changes.hpp
     include/bulwark/actors/core/send_window.hpp
@@ -44,6 +46,7 @@ bulwark_library(actors_core
     src/admission_control.cpp
     src/backoff.cpp
     src/choosers.cpp
+    src/cluster_clock.cpp
     src/event.cpp
     src/enum_table.cpp
     src/rfc3339.cpp

@@ -14,11 +14,14 @@
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
+#include "bulwark/actors/unix_time.hpp"
 #include "guarded_peer.hpp"
 #include "link_messages.hpp"
+#include "link_timers.hpp"
 #include "link_traffic.hpp"
 #include "packet_lane.hpp"
 #include "packets_taken.hpp"
+#include "peer_clocks.hpp"
 #include "published_link.hpp"
 
 namespace bulwark {
@@ -32,39 +35,6 @@ constexpr duration keepalive_every = std::chrono::seconds{1};
 constexpr duration silence_max = std::chrono::seconds{5};
 constexpr duration complaint_every = std::chrono::seconds{5};
 constexpr duration reset_every = std::chrono::milliseconds{100};
-
-/// Nothing came of a hello.
-struct hello_overdue {
-  std::uint64_t session = 0;
-};
-
-/// Enough came in on a channel to give credit back.
-struct settle_due {
-  std::size_t channel = 0;
-};
-
-/// A peer that dials this node may have taken too long.
-struct peer_overdue {
-  std::uint64_t losses = 0;
-};
-
-/// A session lives on.
-struct session_tick {
-  std::uint64_t session = 0;
-};
-
-}  // namespace
-
-}  // namespace bulwark
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::hello_overdue)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::peer_overdue)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::session_tick)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::settle_due)
-
-namespace bulwark {
-
-namespace {
 
 /// In the network's thread: it runs what packets set in motion, once it is through with those that are there.
 void run_with_the_network(caf::actor_system& system) {
@@ -166,8 +136,9 @@ class link final : public system_actor {
     do session_ = random_();
     while (session_ == 0);
     const auto& self = options_.self;
-    send(door, wire::hello{wire::protocol_version, self.cluster, self.node, options_.peer, self.incarnation,
-                           session_, offered_windows(), caf::actor{this}, guard_.statement(), true});
+    send(door,
+         wire::hello{wire::protocol_version, self.cluster, self.node, options_.peer, self.incarnation,
+                     session_, offered_windows(), caf::actor{this}, guard_.statement(), true, unix_ms()});
     delayed_send(this, options_.hello_timeout, hello_overdue{session_});
   }
 
@@ -183,8 +154,9 @@ class link final : public system_actor {
     // The peer would not greet again if the session still were of use to it.
     if (report_.up) lost("the peer started a new session");
     session_ = from_peer.session;
-    send(from_peer.link, wire::welcome{session_, options_.self.node, options_.self.incarnation,
-                                       offered_windows(), caf::actor{this}, guard_.statement(), true});
+    send(from_peer.link,
+         wire::welcome{session_, options_.self.node, options_.self.incarnation, offered_windows(),
+                       caf::actor{this}, guard_.statement(), true, unix_ms()});
     establish(from_peer);
   }
 
@@ -212,6 +184,7 @@ class link final : public system_actor {
   void establish(const Greeting& greeting) {
     const auto incarnation = greeting.incarnation;
     peer_knows_pacing_ = greeting.knows_pacing;
+    note_peer_clock(options_.peer, greeting.unix_ms);
     remote_ = greeting.link;
     monitor(remote_);
     send(options_.connector, dial_succeeded{options_.peer});
@@ -299,7 +272,8 @@ class link final : public system_actor {
       if (keeps_alive || !traffic_.can_wait(i)) settle(i);
     if (keeps_alive) {
       kept_alive_ = now();
-      send_credit({session_, 0, 0, 0});
+      if (!peer_knows_pacing_ || !traffic_.send_time(now())) send_credit({session_, 0, 0, 0});
+      check_own_clock();
     }
     complain();
     restate_if_changed();

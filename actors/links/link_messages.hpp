@@ -33,6 +33,7 @@ struct hello {
   caf::actor link;            ///< takes everything of this session
   std::string statement{};    ///< See link_guard. Older releases neither send nor read it.
   bool knows_pacing = false;  ///< The sender understands pacing frames.
+  std::int64_t unix_ms = 0;   ///< The sender's time of day.
 };
 
 /// "You are taken, so am I." The answer of the link to a hello.
@@ -44,6 +45,7 @@ struct welcome {
   caf::actor link;
   std::string statement{};
   bool knows_pacing = false;
+  std::int64_t unix_ms = 0;
 };
 
 /// "You are not taken." The answer of the connector to a hello.
@@ -88,10 +90,11 @@ struct introduction {
 BULWARK_OBJECT(window, BULWARK_FIELD(messages), BULWARK_FIELD(bytes))
 BULWARK_OBJECT(hello, BULWARK_FIELD(protocol), BULWARK_FIELD(cluster), BULWARK_FIELD(from), BULWARK_FIELD(to),
                BULWARK_FIELD(incarnation), BULWARK_FIELD(session), BULWARK_FIELD(windows),
-               BULWARK_FIELD(link), BULWARK_FIELD(statement), BULWARK_FIELD(knows_pacing))
+               BULWARK_FIELD(link), BULWARK_FIELD(statement), BULWARK_FIELD(knows_pacing),
+               BULWARK_FIELD(unix_ms))
 BULWARK_OBJECT(welcome, BULWARK_FIELD(session), BULWARK_FIELD(from), BULWARK_FIELD(incarnation),
                BULWARK_FIELD(windows), BULWARK_FIELD(link), BULWARK_FIELD(statement),
-               BULWARK_FIELD(knows_pacing))
+               BULWARK_FIELD(knows_pacing), BULWARK_FIELD(unix_ms))
 BULWARK_OBJECT(refusal, BULWARK_FIELD(session), BULWARK_FIELD(reason), BULWARK_FIELD(statement))
 BULWARK_OBJECT(restatement, BULWARK_FIELD(session), BULWARK_FIELD(statement))
 BULWARK_OBJECT(packet, BULWARK_FIELD(session), BULWARK_FIELD(channel), BULWARK_FIELD(bytes))

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "bulwark/actors/core/wire.hpp"
+#include "bulwark/actors/unix_time.hpp"
+#include "peer_clocks.hpp"
 #include "runtime/elements.hpp"
 
 namespace bulwark {
@@ -23,6 +25,8 @@ Content content_of(caf::mailbox_element& element) {
 
 /// A packet on this channel carries a wire::credit.
 constexpr std::uint8_t credit_channel = 255;
+/// A packet on this channel carries the sender's time of day.
+constexpr std::uint8_t time_channel = 254;
 
 link_traffic::link_traffic(const link_options& options)
     : peer_{options.peer},
@@ -89,15 +93,25 @@ void link_traffic::transmit(wire::packet&& out, const caf::actor& self, instant 
     send_from(self, remote_, std::move(out));
 }
 
-bool link_traffic::send_urgently(const wire::credit& back, instant now) {
+bool link_traffic::send_on_own_channel(std::uint8_t channel, std::string body, instant now) {
   std::unique_lock guard{mutex_};
   const auto lane = lane_;
+  const auto session = session_;
   guard.unlock();
-  if (!lane) return false;
+  if (lane) lane->send({session, channel, std::move(body)}, true, now);
+  return lane != nullptr;
+}
+
+bool link_traffic::send_urgently(const wire::credit& back, instant now) {
   std::string body;
   wire_writer{body}.write(back.channel, back.messages, back.bytes);
-  lane->send({back.session, credit_channel, std::move(body)}, true, now);
-  return true;
+  return send_on_own_channel(credit_channel, std::move(body), now);
+}
+
+bool link_traffic::send_time(instant now) {
+  std::string body;
+  wire_writer{body}.write(static_cast<std::uint64_t>(unix_ms()));
+  return send_on_own_channel(time_channel, std::move(body), now);
 }
 
 link_traffic::result link_traffic::take_in(wire::packet& in, instant now) {
@@ -125,8 +139,13 @@ bool link_traffic::take_queued(wire::packet& in, instant now) {
 
 bool link_traffic::deliver(wire::packet& in, instant now) {
   if (session_ == 0 || in.session != session_) return false;
-  if (in.channel >= link_channels) return true;
   note_sign_of_life(now);
+  if (in.channel == time_channel) {
+    std::uint64_t peer_unix_ms = 0;
+    wire_reader{in.bytes}.read(peer_unix_ms);
+    note_peer_clock(peer_, static_cast<std::int64_t>(peer_unix_ms));
+  }
+  if (in.channel >= link_channels) return true;
   ++packets_received_;
   in_[in.channel].came(in.bytes.size());
   if (const auto& taker = subscribers_[in.channel])

@@ -76,8 +76,11 @@ class link_traffic {
 
   /// Returns credit past all bulk data, to a peer that knows about pacing. Returns false if there is no lane.
   [[nodiscard]] bool send_urgently(const wire::credit& back, instant now);
+  /// Sends this node's time of day in the same way. The peer also takes it as a sign of life.
+  [[nodiscard]] bool send_time(instant now);
 
  private:
+  bool send_on_own_channel(std::uint8_t channel, std::string body, instant now);
   void send_out(peer_packet&& out, const caf::actor& self, instant now);
   result take_in(wire::packet& in, instant now);
   bool take_back(const wire::credit& back, instant now);

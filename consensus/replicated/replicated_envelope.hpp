@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "bulwark/actors/unix_time.hpp"
+#include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/consensus/replicated_payloads.hpp"
 
 namespace bulwark::consensus {
@@ -34,7 +34,9 @@ struct query_envelope {
 [[nodiscard]] std::optional<query_envelope> read_query(std::string_view payload);
 
 /// Returns the timestamp for a new command, in Unix milliseconds.
-[[nodiscard]] inline std::uint64_t command_time() { return static_cast<std::uint64_t>(unix_ms()); }
+[[nodiscard]] inline std::uint64_t command_time() {
+  return static_cast<std::uint64_t>(cluster_time().earliest_ms);
+}
 
 /// Returns whether the body of the command is a forms_word.
 [[nodiscard]] bool is_negotiation_message(const command_envelope& decoded);

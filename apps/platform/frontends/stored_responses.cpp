@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "bulwark/actors/ask.hpp"
+#include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/large_state.hpp"
@@ -161,7 +162,9 @@ std::unique_ptr<consensus::state_restorer> stored_responses::begin_restore(const
 
 later<http_answer> answer_once(const caf::actor& state, begin_once request, const later<http_answer>& work) {
   request.attempt = random_bits();
-  request.now_ms = consensus::time_of_day_ms(state->home_system());
+  const auto time = cluster_time(state->home_system());
+  request.now_ms = time.earliest_ms;
+  request.retention_ms += time.width_ms();
   const auto proceed = [=](const given_answer& known) -> later<http_answer> {
     consensus::set_status("http-capacity", consensus::capacity_warning(
                                                "the idempotency keys of the HTTP frontend", known.table_bytes,

@@ -7,6 +7,7 @@
 #include <stop_token>
 #include <utility>
 
+#include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/error_names.hpp"
@@ -150,7 +151,8 @@ class job_runner final : public lease_holder {
     if (running_.empty() && reports_.empty() && !is_fetching_ && node_context_.is_draining())
       drain_hold_.reset();
     if (std::exchange(is_polling_, true)) return;
-    request(node_context_.state, holder_lease, at_most{200ms}, look{time_of_day_ms(home_system()), wants()})
+    request(node_context_.state, holder_lease, at_most{200ms},
+            look{cluster_time(home_system()).earliest_ms, wants()})
         .then(
             [this](const outlook& reply, const at_most&) {
               is_polling_ = false;
@@ -175,10 +177,12 @@ class job_runner final : public lease_holder {
     const bool must_renew = !running_.empty() && is_renewal_due();
     const bool may_leave = stop_reason_ && (running_.empty() || clock().now() >= stop_deadline_);
     if (!std::exchange(may_have_work_, false) && reports_.empty() && !must_renew && !may_leave) return;
-    jobs::exchange command{next_turn(), time_of_day_ms(home_system()), {}, {}, lost_holders()};
+    const auto time = cluster_time(home_system());
+    jobs::exchange command{next_turn(), time.earliest_ms, {}, {}, lost_holders()};
     std::size_t size = 0;
     for (const auto limit = exchange_bytes_max(); !reports_.empty() && size < limit; reports_.pop_front()) {
-      const auto& result = command.reports.emplace_back(std::move(reports_.front()));
+      auto& result = command.reports.emplace_back(std::move(reports_.front()));
+      if (result.how == attempt_outcome::succeeded && result.for_ms > 0) result.for_ms += time.width_ms();
       size += result.id.size() + result.output.size() + result.problem.size();
       add_schema_of(result.output, command.schemas);
     }

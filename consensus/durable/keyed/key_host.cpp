@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "bulwark/actors/actor_as.hpp"
+#include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/consensus/unreplicated.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -156,11 +156,13 @@ void key_host::flush() {
   if (reroutes_ && partition_count() == 0) wants_view_ = false;
   drains_ = command.drains;
   command.host = next_turn();
-  command.now_ms = time_of_day_ms(home_system());
+  const auto time = cluster_time(home_system());
+  command.now_ms = time.earliest_ms;
   command.silent = lost_holders();
   command.may_isolate = has_isolation();
   command.keeps_receipts = partition_count() > 0 && scope_.hosts->directory().count_led_by(0) > 0;
   const auto size = activations_->fill(command, exchange_bytes_max());
+  command.retention_ms += time.width_ms();
   admission_.on_saves_sent(command.saves.size(), size);
   set_reminder_timers(command);
   const auto given_up = command.given_up;

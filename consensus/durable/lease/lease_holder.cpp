@@ -4,6 +4,7 @@
 #include <chrono>
 #include <stdexcept>
 
+#include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/holder_identity.hpp"
@@ -21,10 +22,7 @@ struct suspect_flag {
 
 }  // namespace
 
-std::int64_t time_of_day_ms(caf::actor_system& system) {
-  if (!has_virtual_time(system) || is_simulated()) return unix_ms();
-  return std::chrono::floor<std::chrono::milliseconds>(system.clock().now().time_since_epoch()).count();
-}
+std::int64_t time_of_day_ms(caf::actor_system& system) { return cluster_time(system).likely_ms; }
 
 node_context ties_of(const services& names, const std::string& state) {
   auto found = names.own_state(state);

@@ -3,6 +3,7 @@ bulwark_test(actors_unit_test LABELS fast
   DEPENDS bulwark::actors_core
   SOURCES
     backoff_test.cpp
+    cluster_clock_test.cpp
     complaint_log_test.cpp
     event_test.cpp
     flow_control_test.cpp
