@@ -10,6 +10,7 @@ namespace bulwark::consensus::keys {
 namespace {
 
 constexpr duration watch_time_max = std::chrono::seconds{5};
+constexpr duration lease_check_period = std::chrono::milliseconds{250};
 
 bool is_finished(const kept_key& stored) {
   return stored.extension().label.empty() || stored.extension().retention_ms > 0;
@@ -41,7 +42,9 @@ caf::error key_activations::unsupported_error() const {
 void key_activations::attend(key_activation& activation) {
   if (!activation.duties && !activation.kept->extension().is_unfinished()) return;
   check_again_at(activation, attend_lock(activation));
-  check_again_at(activation, attend_outbox(activation));
+  // Another host may have sent the outbox so long ago that the receivers have forgotten its messages.
+  const auto now = host_.clock().now();
+  check_again_at(activation, permit_->may_act(now) ? attend_outbox(activation) : now + lease_check_period);
   check_again_at(activation, end_watches(activation));
 }
 

@@ -106,6 +106,7 @@ instant key_activations::attend_lock(key_activation& activation) {
   }
   if (const auto due = std::max(lock.deadline(), duties.next_inquiry); now < due) return due;
   duties.next_inquiry = now + inquiry_interval;
+  if (!permit_->may_act(now)) return duties.next_inquiry;
   const auto attempt = activation.kept->extension().prepared.front().attempt;
   ask(key_of(arbitration::arbiter_service, attempt.name), inquiry_timeout, arbitration::resolve{attempt})
       .start(&host_, [this, attempt, key = *activation.key](const caf::expected<bool>& has_committed) {
