@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include <map>
 #include <set>
 
 #include "admin/job_admin_service_name.hpp"
@@ -101,11 +102,25 @@ json_value workflow_details(const std::string& id, const workflow_record& record
   return {std::move(fields)};
 }
 
+using workflow_counts = std::map<std::string, std::uint64_t>;
+
+later<workflow_counts> count_by_state(const services& names) {
+  return when_all(query_workflows(names, {.count = 0}), workflow_client{names}.dead_letters())
+      .then([](key_page page, const std::set<std::string>& dead_letters) {
+        auto& running = page.label_counts[to_string(workflow_state::running)];
+        const auto stopped = std::min<std::uint64_t>(running, dead_letters.size());
+        running -= stopped;
+        page.label_counts[to_string(workflow_state::paused)] += stopped;
+        return page.label_counts;
+      })
+      .reads_only();
+}
+
 later<json_value> count_workflows(const services& names) {
-  return query_workflows(names, {.count = 0}).then([](key_page page) {
+  return count_by_state(names).then([](workflow_counts counts) {
     json_value::list rows;
     for (const auto& state : all_workflow_states())
-      rows.push_back({json_value::object{{"state", {state}}, {"workflows", {page.label_counts[state]}}}});
+      rows.push_back({json_value::object{{"state", {state}}, {"workflows", {counts[state]}}}});
     return json_value{json_value::object{{"states", {std::move(rows)}}}};
   });
 }
@@ -121,16 +136,34 @@ later<json_value> summarize_workflow(const workflow_client& client, const std::s
       .reads_only();
 }
 
-later<json_value> list_workflows(const services& names, const workflow_request& request) {
+/// Yields the first IDs that the request selects, and at least one more than its limit if there are so many.
+later<std::set<std::string>> select_workflows(const services& names, const workflow_request& request,
+                                              const std::set<std::string>& dead_letters) {
+  const auto states = request.states.empty() ? all_workflow_states() : request.states;
+  const auto count = request.limit + 1 + static_cast<std::uint32_t>(dead_letters.size());
   std::vector<later<key_page>> queries;
-  for (const auto& state : request.states.empty() ? all_workflow_states() : request.states)
-    queries.push_back(
-        query_workflows(names, {.label = state, .after = request.id, .count = request.limit + 1}));
-  return when_all(std::move(queries))
-      .then([client = workflow_client{names}, limit = request.limit](const std::vector<key_page>& pages) {
-        std::set<std::string> ids;
-        for (const auto& page : pages)
-          for (const auto& listed : page.keys) ids.insert(listed.key);
+  queries.reserve(states.size());
+  for (const auto& state : states)
+    queries.push_back(query_workflows(names, {.label = state, .after = request.id, .count = count}));
+  const bool wants_paused = std::ranges::count(states, to_string(workflow_state::paused)) > 0;
+  const auto merge = [dead_letters, wants_paused, after = request.id](const std::vector<key_page>& pages) {
+    std::set<std::string> ids;
+    for (const auto& page : pages)
+      for (const auto& listed : page.keys)
+        if (!dead_letters.contains(listed.key)) ids.insert(listed.key);
+    if (wants_paused) ids.insert(dead_letters.upper_bound(after), dead_letters.end());
+    return ids;
+  };
+  return when_all(std::move(queries)).then(merge).reads_only();
+}
+
+later<json_value> list_workflows(const services& names, const workflow_request& request) {
+  const workflow_client client{names};
+  return client.dead_letters()
+      .then([names, request](const std::set<std::string>& dead_letters) {
+        return select_workflows(names, request, dead_letters);
+      })
+      .then([client, limit = request.limit](const std::set<std::string>& ids) {
         std::vector<later<json_value>> summaries;
         for (const auto& id : ids)
           if (summaries.size() < limit) summaries.push_back(summarize_workflow(client, id));
@@ -177,8 +210,8 @@ later<json_value> administer_workflows(const services& names, const workflow_kin
 }
 
 later<std::vector<metric_sample>> measure_workflows(const services& names) {
-  return query_workflows(names, {.count = 0}).then([](key_page page) {
-    const auto paused = page.label_counts[to_string(workflow_state::paused)];
+  return count_by_state(names).then([](workflow_counts counts) {
+    const auto paused = counts[to_string(workflow_state::paused)];
     consensus::set_status("paused-workflows", paused == 0
                                                   ? ""
                                                   : "workflows are paused (" + std::to_string(paused) +
@@ -186,7 +219,7 @@ later<std::vector<metric_sample>> measure_workflows(const services& names) {
     std::vector<metric_sample> samples;
     for (const auto& state : all_workflow_states())
       samples.push_back({"bulwark_workflows", "Workflows of the cluster that have not expired.", "state",
-                         state, static_cast<double>(page.label_counts[state])});
+                         state, static_cast<double>(counts[state])});
     return samples;
   });
 }

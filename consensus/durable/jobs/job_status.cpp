@@ -2,16 +2,22 @@
 #include "job_status.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <utility>
 
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/part_metrics.hpp"
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/status_notes.hpp"
 
 namespace bulwark::consensus::jobs {
 namespace {
 
 constexpr std::int64_t eviction_shown_ms = 3'600'000;
+
+struct workflow_run_news {
+  std::atomic<bool> has_dead_letters = false;
+};
 
 void add_job_samples(const std::string& kind, const kind_counts& totals, std::int64_t now_ms,
                      std::vector<metric_sample>& samples) {
@@ -43,14 +49,20 @@ std::string describe_worst_crash(const counts& counted) {
 
 }  // namespace
 
+std::string workflow_id_of_run(const std::string& job_id) {
+  return job_id.substr(0, job_id.rfind('.', job_id.rfind('.') - 1));
+}
+
+bool has_dead_lettered_workflows() { return process_local<workflow_run_news>().has_dead_letters; }
+
 void publish_workflow_run_status(const counts& counted) {
+  process_local<workflow_run_news>().has_dead_letters =
+      std::ranges::any_of(counted.kinds, [](const auto& entry) { return entry.second.put_aside > 0; });
   std::string warning;
   for (const auto& [kind, totals] : counted.kinds) {
     if (totals.crashes == 0) continue;
-    // The ID of the job is that of the workflow, followed by two numbers.
-    const auto& job = totals.crashed_job;
     warning =
-        "the workflow \"" + job.substr(0, job.rfind('.', job.rfind('.') - 1)) + "\" of kind " + kind +
+        "the workflow \"" + workflow_id_of_run(totals.crashed_job) + "\" of kind " + kind +
         " is stopped because it kept crashing its nodes; use `workflows retry` or `workflows cancel --force`";
   }
   set_status("workflow-crashes", one_line(warning));

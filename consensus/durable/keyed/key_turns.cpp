@@ -257,9 +257,13 @@ void key_activations::require_room(const key_activation& activation, std::size_t
   if (is_delivery && status_.usage.key_bytes / 2 < kind_.options.bytes_max) return;
   // A key with a label is a workflow, which must be able to finish so that its space is freed.
   if (!activation.kept->extension().label.empty()) return;
-  if (is_full_)
-    throw std::length_error{"the keyed service " + kind_.name + " is full; delete keys, or raise " +
+  if (is_full_) {
+    // The keys of bulwark's own services cannot be deleted.
+    const char* remedy =
+        kind_.name.starts_with("bulwark.") ? "wait until older entries expire" : "delete keys";
+    throw std::length_error{"the keyed service " + kind_.name + " is full; " + remedy + ", or raise " +
                             kind_.size_option};
+  }
   const bool must_finish = kind_.continues_work && kind_.continues_work(activation.turn->envelope.content);
   if (!must_finish && is_memory_short()) throw std::length_error{std::string{memory_shortage_text}};
 }

@@ -34,6 +34,11 @@ caf::error invalid_transaction(const std::string& reason) {
 
 }  // namespace
 
+std::string check_attempt_timeout(const transaction_options& options) {
+  if (options.attempt_timeout > duration::zero() && options.attempt_timeout <= attempt_timeout_max) return {};
+  return "attempt_timeout is out of range; expected above zero, and at most 10 s";
+}
+
 transaction_attempt::transaction_attempt(std::shared_ptr<const transaction_plan> plan)
     : plan_{std::move(plan)} {
   for (const auto& handle : plan_->keys)
@@ -42,9 +47,8 @@ transaction_attempt::transaction_attempt(std::shared_ptr<const transaction_plan>
   if (participants_.size() > keys_max)
     throw std::invalid_argument{"the transaction has " + std::to_string(participants_.size()) +
                                 " keys; expected at most " + std::to_string(keys_max)};
-  const auto timeout = plan_->options.attempt_timeout;
-  if (timeout <= duration::zero() || timeout > attempt_timeout_max)
-    throw std::invalid_argument{"attempt_timeout is out of range; expected above zero, and at most 10 s"};
+  if (const auto problem = check_attempt_timeout(plan_->options); !problem.empty())
+    throw std::invalid_argument{problem};
   id_.number = consensus::random_not_zero();
   if (!plan_->name) return;
   id_.name = *plan_->name;

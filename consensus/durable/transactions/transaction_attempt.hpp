@@ -13,6 +13,9 @@ namespace bulwark::detail {
 inline constexpr duration attempt_timeout_max = std::chrono::seconds{10};
 inline constexpr duration name_retention_min = std::chrono::seconds{20};
 
+/// Returns an empty string if the timeout is valid.
+[[nodiscard]] std::string check_attempt_timeout(const transaction_options& options);
+
 /// Runs one attempt of a transaction in the caller's actor: open, acquire, run the body, prepare, decide. The
 /// arbiter then tells the keys to commit. The attempt may stop at any point without blocking anyone for long.
 class transaction_attempt : public std::enable_shared_from_this<transaction_attempt> {

@@ -6,6 +6,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/relay.hpp"
 #include "lease/lease_holder.hpp"
+#include "transactions/transaction_attempt.hpp"
 
 namespace bulwark::consensus::workflows {
 
@@ -13,6 +14,9 @@ namespace {
 
 constexpr backoff_options transaction_delays{.initial = std::chrono::milliseconds{500},
                                              .max = std::chrono::seconds{30}};
+/// The journal showed the entry as pending at most two seconds before the operation began. If an earlier run
+/// has committed it since, the arbiter remembers that for longer than this.
+constexpr duration transaction_timeout_max = bulwark::detail::name_retention_min * 3 / 4;
 
 thread_local const operation_attempt* running_attempt = nullptr;
 
@@ -50,9 +54,10 @@ later<entry_result> run_named_transaction(caf::actor_system& system, const opera
     body = [](const transaction&) {
       return caf::make_error(caf::sec::invalid_argument, std::string{"it was cancelled"});
     };
+  auto options = operation.transaction;
+  options.timeout = std::min(options.timeout, transaction_timeout_max);
   return bulwark::detail::run_transaction({attempt.replay->names, attempt.idempotency_key(), operation.keys,
-                                           body, operation.transaction, value_limit(attempt.entry.branches),
-                                           announce})
+                                           body, options, value_limit(attempt.entry.branches), announce})
       .then([attempt](const packed& value) { return final_result(attempt, value); })
       .otherwise([attempt](const caf::error& cause) {
         if (outcome_of(cause) == request_outcome::refused) return final_result(attempt, cause);

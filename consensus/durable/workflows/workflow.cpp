@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/workflow.hpp"
 
-#include "bulwark/actors/unix_time.hpp"
-#include "lease/lease_holder.hpp"
+#include "bulwark/actors/cluster_time.hpp"
 #include "operation_actor.hpp"
 #include "workflow_replay.hpp"
 
@@ -19,29 +18,20 @@ std::string workflow::idempotency_key() const {
   return attempt->idempotency_key();
 }
 
-void workflow::sleep(duration length) {
-  execute_one({{.kind = consensus::workflows::entry_kind::sleep,
-                .after_ms = consensus::whole_ms(std::max(length, duration::zero()))}});
-}
-
-void workflow::sleep_until(std::chrono::system_clock::time_point time) {
-  execute_one({{.kind = consensus::workflows::entry_kind::sleep,
-                .after_ms = 0,
-                .at_ms = consensus::whole_ms(time.time_since_epoch())}});
+void workflow::await_time(std::int64_t after_ms, std::int64_t at_ms) {
+  execute_one({{.kind = consensus::workflows::entry_kind::sleep, .after_ms = after_ms, .at_ms = at_ms}});
 }
 
 std::chrono::system_clock::time_point workflow::now() {
-  return std::chrono::system_clock::time_point{std::chrono::milliseconds{step("now", unix_ms)}};
+  const auto now_ms = step("now", [] { return cluster_time().likely_ms; });
+  return std::chrono::system_clock::time_point{std::chrono::milliseconds{now_ms}};
 }
 
-std::optional<packed> workflow::await_signal(const std::string& name, duration timeout) {
-  const auto after_ms =
-      timeout == duration::max() ? -1 : consensus::whole_ms(std::max(timeout, duration::zero()));
-  auto entry = execute_one({{consensus::workflows::entry_kind::signal, name, after_ms}});
-  if (entry.state == consensus::workflows::entry_state::succeeded) return std::move(entry.value);
-  if (timeout == duration::max())
-    pause("the code waits without a timeout where the journal has one that expired");
-  return std::nullopt;
+consensus::workflows::journal_entry workflow::await_signal(const std::string& name, std::int64_t timeout_ms) {
+  auto entry = execute_one({{consensus::workflows::entry_kind::signal, name, timeout_ms}});
+  if (entry.state != consensus::workflows::entry_state::succeeded && timeout_ms == no_timeout)
+    pause_on_result(entry, "it has timed out, but the code waits without a timeout");
+  return entry;
 }
 
 void workflow::on_failure(const std::function<void()>& compensation) { replay_.on_failure(compensation); }
@@ -65,6 +55,13 @@ void workflow::restart(const std::string& kind, packed input) {
   replay_.restart(kind, with_schema(std::move(input)));
 }
 
-void workflow::pause(const std::string& reason) { replay_.pause_on_mismatch(reason); }
+void workflow::pause_on_input(const std::string& problem) {
+  replay_.pause("the code does not match the workflow's input: " + problem +
+                ". Deploy code that can read it");
+}
+
+void workflow::pause_on_result(const consensus::workflows::journal_entry& entry, const std::string& problem) {
+  replay_.pause_on_mismatch(entry, problem);
+}
 
 }  // namespace bulwark

@@ -5,6 +5,7 @@
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/ask_once.hpp"
+#include "jobs/job_status.hpp"
 #include "lease/lease_holder.hpp"
 #include "workflow_messages.hpp"
 
@@ -61,6 +62,38 @@ void watch_workflow(const caf::actor& instance, const asking& context, instant e
       });
 }
 
+later<std::set<std::string>> list_dead_letters(const job_queue& runs, const std::string& after,
+                                               const std::set<std::string>& earlier_ids) {
+  using namespace consensus::jobs;
+  const auto add_page = [runs, earlier_ids](const listing& page) -> later<std::set<std::string>> {
+    auto ids = earlier_ids;
+    for (const auto& run : page.jobs) ids.insert(workflow_id_of_run(run.id));
+    if (page.next.empty()) return ids;
+    return list_dead_letters(runs, page.next, ids);
+  };
+  return runs.list({.states = bit_of(job_state::put_aside), .after = after}).then(add_page).reads_only();
+}
+
+later<workflow_record> pause_if_dead_lettered(const job_queue& runs, const std::string& id,
+                                              const workflow_record& stored) {
+  if (stored.state != workflow_state::running || !consensus::jobs::has_dead_lettered_workflows())
+    return stored;
+  const auto describe = [stored](const consensus::jobs::job& run) {
+    auto record = stored;
+    if (run.state != consensus::jobs::job_state::put_aside) return record;
+    record.state = workflow_state::paused;
+    record.pause_reason = run.problem + "; use `workflows retry` or `workflows cancel --force`";
+    return record;
+  };
+  return runs.find(workflows::unique_name(id, stored.nonce, stored.run))
+      .then(describe)
+      .otherwise([stored](const caf::error& cause) -> later<workflow_record> {
+        if (cause == job_error::no_such_job) return stored;
+        return cause;
+      })
+      .reads_only();
+}
+
 }  // namespace
 
 std::string to_string(workflow_error error) {
@@ -101,6 +134,22 @@ later<done> workflow_client::signal_packed(const std::string& id, const std::str
 }
 
 later<workflow_record> workflow_client::status(const std::string& id, duration wait) const {
+  return stored_status(id, wait)
+      .then([runs = job_queue{run_table_}, id](const workflow_record& stored) {
+        return pause_if_dead_lettered(runs, id, stored);
+      })
+      .reads_only();
+}
+
+later<std::set<std::string>> workflow_client::dead_letters() const {
+  const auto list = [runs = job_queue{run_table_}]() -> later<std::set<std::string>> {
+    if (!consensus::jobs::has_dead_lettered_workflows()) return std::set<std::string>{};
+    return list_dead_letters(runs, {}, {});
+  };
+  return later<done>{done{}}.then(list).reads_only();
+}
+
+later<workflow_record> workflow_client::stored_status(const std::string& id, duration wait) const {
   const auto watch = [instance = instances_[id], wait](const asking& context,
                                                        const later<workflow_record>::taker& callback) {
     const auto now = context.self->clock().now();
@@ -138,7 +187,7 @@ later<bool> workflow_client::retry(const std::string& id) const {
 }
 
 later<bool> workflow_client::control_with_run(const std::string& id, workflows::control_action action) const {
-  return status(id).then([*this, id, action](const workflow_record& before) {
+  return stored_status(id).then([*this, id, action](const workflow_record& before) {
     using namespace consensus::jobs;
     const job_queue runs{run_table_};
     const auto job_id = workflows::unique_name(id, before.nonce, before.run);

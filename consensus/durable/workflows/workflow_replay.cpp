@@ -5,6 +5,7 @@
 #include <span>
 
 #include "bulwark/actors/complaints.hpp"
+#include "transactions/transaction_attempt.hpp"
 
 namespace bulwark::detail {
 
@@ -17,6 +18,8 @@ namespace {
 constexpr std::size_t branches_max = 64;
 constexpr std::size_t compensations_max = 1000;
 constexpr int swallowed_exceptions_max = 1000;
+/// Earlier releases did not undo a task whose result was too large. This change tells their journals apart.
+constexpr const char* undo_oversized_change = "bulwark.undo-oversized-results";
 
 /// It does not derive from std::exception, so that ordinary handlers let it pass.
 struct workflow_suspended {};
@@ -33,12 +36,29 @@ std::string check_operation(const workflow_operation& operation, std::size_t bra
   if (branches > branches_max) return "parallel() takes at most 64 tasks";
   if (operation.entry.kind != entry_kind::call && operation.entry.name.size() > workflows::name_bytes_max)
     return "its name is longer than 200 bytes";
+  return workflows::check_size("its input", operation.entry.input, workflows::value_limit(branches));
+}
+
+/// `{.delays = {.initial = 30s}}` brings the general default of the longest delay, which is far shorter.
+void derive_longest_delay(backoff_options& delays) {
+  if (delays.max == backoff_options{}.max && delays.initial > delays.max)
+    delays.max = std::max(delays.initial, step_options{}.delays.max);
+}
+
+std::string check_options(const workflow_operation& operation) {
   const auto& options = operation.options;
   if (options.attempts == 0) return "attempts is 0; expected 1 or more";
   if (options.timeout <= duration::zero() || options.timeout > step_timeout_max)
-    return "its timeout is out of range; expected above zero, and at most 12 hours";
+    return "timeout is out of range; expected above zero, and at most 12 hours";
   if (auto problem = options.delays.validate(); !problem.empty()) return problem;
-  return workflows::check_size("its input", operation.entry.input, workflows::value_limit(branches));
+  if (operation.transaction.timeout <= duration::zero())
+    return "timeout is out of range; expected above zero";
+  return check_attempt_timeout(operation.transaction);
+}
+
+std::string mismatch_text(std::size_t position, const std::string& difference) {
+  return "the code does not match the journal at entry " + std::to_string(position + 1) + ": " + difference +
+         ". Deploy the earlier code, or guard the change with has_change()";
 }
 
 }  // namespace
@@ -119,11 +139,8 @@ void workflow_replay::report_end(run_action action, std::string problem, packed 
         position_ < journal_end() ? describe_entry(record_->journal[position_]) : "a compensation";
     const auto ending = problem.empty() ? "ends" : "fails (" + problem + ')';
     return report_end(run_action::pause_on_mismatch,
-                      "the code " + ending + " where the journal has " + expected);
+                      mismatch_text(position_, "the code " + ending + " where the journal has " + expected));
   }
-  if (action == run_action::pause_on_mismatch)
-    problem = "the code does not match the journal at entry " + std::to_string(position_ + 1) + ": " +
-              problem + ". Deploy the earlier code, or guard the change with has_change()";
   has_ended_ = true;
   request_->action = action;
   request_->problem = workflows::shortened(std::move(problem));
@@ -135,9 +152,20 @@ void workflow_replay::report_failure(std::string problem) {
   report_end(is_in_compensation_ ? run_action::pause_compensation : run_action::fail, std::move(problem));
 }
 
-void workflow_replay::pause_on_mismatch(const std::string& reason) {
+void workflow_replay::pause(const std::string& reason) {
   report_end(run_action::pause_on_mismatch, reason);
   stop();
+}
+
+void workflow_replay::pause_on_mismatch(std::size_t position, const std::string& difference) {
+  pause(mismatch_text(position, difference));
+}
+
+void workflow_replay::pause_on_mismatch(const journal_entry& entry, const std::string& difference) {
+  const auto& journal = record_->journal;
+  const auto found = std::ranges::find(journal, entry.number, &journal_entry::number);
+  pause_on_mismatch(static_cast<std::size_t>(found - journal.begin()),
+                    "the result of " + describe_entry(entry) + " cannot be used: " + difference);
 }
 
 void workflow_replay::restart(const std::string& kind, packed input) {
@@ -158,12 +186,22 @@ bool workflow_replay::should_restart() const {
 
 // -- operations
 
+/// The operation has not failed, and the next deploy can correct its options. So nothing is compensated.
+void workflow_replay::require_valid_options(const workflow_operation& operation) {
+  if (const auto problem = check_options(operation); !problem.empty())
+    pause("the options of " + describe_entry(operation.entry) + " are invalid: " + problem +
+          ". Deploy valid options");
+}
+
 void workflow_replay::request_entries() {
   if (is_seeking())
-    pause_on_mismatch("the code has " + describe_entry(operations_.front().entry) +
-                      " where the journal has a compensation");
+    pause_on_mismatch(position_, "the code has " + describe_entry(operations_.front().entry) +
+                                     " where the journal has a compensation");
   std::vector<workflows::new_entry> entries;
-  for (const auto& operation : operations_) entries.push_back(operation.entry);
+  for (const auto& operation : operations_) {
+    if (!record_->is_cancelling()) require_valid_options(operation);
+    entries.push_back(operation.entry);
+  }
   if (auto problem = workflows::check_room(*record_, entries); !problem.empty()) {
     report_failure(std::move(problem));
     stop();
@@ -180,33 +218,52 @@ void workflow_replay::verify_entries() {
     const bool has_same_name = stored.name == wanted.name ||
                                (stored.kind == entry_kind::child && is_job_of_kind(stored.name, wanted.name));
     if (stored.kind != wanted.kind || !has_same_name || stored.branches != branches)
-      pause_on_mismatch("the code has " + describe_entry(wanted, branches) + " where the journal has " +
-                        describe_entry(stored, stored.branches));
+      pause_on_mismatch(position_ + index, "the code has " + describe_entry(wanted, branches) +
+                                               " where the journal has " +
+                                               describe_entry(stored, stored.branches));
+    if (stored.is_pending()) require_valid_options(operations_[index]);
   }
 }
 
-std::vector<workflows::journal_entry> workflow_replay::execute(std::vector<workflow_operation> operations) {
-  if (fiber_.is_current()) operations_ = std::move(operations);
-  require_active();
+std::vector<workflows::journal_entry> workflow_replay::await_entries() {
   const auto branches = operations_.size();
-  if (branches == 0) return {};
-  for (const auto& operation : operations_)
-    if (const auto problem = check_operation(operation, branches); !problem.empty())
-      throw workflow_failed{describe_entry(operation.entry) + " is invalid: " + problem};
   if (position_ == journal_end()) request_entries();
   verify_entries();
   const auto own_entries = [&] { return std::span{record_->journal}.subspan(position_, branches); };
   while (std::ranges::any_of(own_entries(), &journal_entry::is_pending)) suspend();
 
   std::vector<journal_entry> entries{own_entries().begin(), own_entries().end()};
-  const auto finished = std::exchange(operations_, {});
   position_ += branches;
-  for (std::size_t index = 0; index < branches; ++index) {
-    replayed_bytes_ +=
-        entries[index].name.size() + entries[index].value.size() + entries[index].problem.size();
-    if (entries[index].state == entry_state::succeeded && finished[index].compensation)
-      on_failure(finished[index].compensation);
+  for (const auto& entry : entries)
+    replayed_bytes_ += entry.name.size() + entry.value.size() + entry.problem.size();
+  return entries;
+}
+
+void workflow_replay::register_compensations(const std::vector<journal_entry>& entries,
+                                             const std::vector<workflow_operation>& operations) {
+  std::vector<std::size_t> oversized;
+  for (std::size_t index = 0; index < entries.size(); ++index) {
+    if (!operations[index].compensation) continue;
+    if (entries[index].state == entry_state::succeeded) on_failure(operations[index].compensation);
+    if (workflows::has_oversized_result(entries[index])) oversized.push_back(index);
   }
+  if (oversized.empty() || !can_take_change(undo_oversized_change)) return;
+  operations_ = {{{entry_kind::change, undo_oversized_change}}};
+  await_entries();
+  for (const auto index : oversized) on_failure(operations[index].compensation);
+}
+
+std::vector<workflows::journal_entry> workflow_replay::execute(std::vector<workflow_operation> operations) {
+  if (fiber_.is_current()) operations_ = std::move(operations);
+  require_active();
+  if (operations_.empty()) return {};
+  for (auto& operation : operations_) {
+    derive_longest_delay(operation.options.delays);
+    if (const auto problem = check_operation(operation, operations_.size()); !problem.empty())
+      throw workflow_failed{describe_entry(operation.entry) + " is invalid: " + problem};
+  }
+  auto entries = await_entries();
+  register_compensations(entries, std::exchange(operations_, {}));
   if (std::ranges::count(entries, entry_state::cancelled, &journal_entry::state) > 0) {
     report_failure({});
     stop();
@@ -223,7 +280,8 @@ void workflow_replay::on_failure(const std::function<void()>& compensation) {
     throw workflow_failed{"a workflow may have at most 1000 compensations"};
   compensations_.push_back(static_cast<std::uint32_t>(position_));
   if (compensations_.size() != record_->compensations.size()) return;
-  if (compensations_ != record_->compensations) pause_on_mismatch("the calls of on_failure() have changed");
+  if (compensations_ != record_->compensations)
+    pause_on_mismatch(position_, "the calls of on_failure() have changed");
   is_in_compensation_ = true;
   position_ = record_->compensation_start;
   try {
@@ -235,12 +293,16 @@ void workflow_replay::on_failure(const std::function<void()>& compensation) {
   stop();
 }
 
+bool workflow_replay::can_take_change(const std::string& name) const {
+  if (position_ >= journal_end()) return !is_seeking() && !missed_changes_.contains(name);
+  const auto& stored = record_->journal[position_];
+  return stored.kind == entry_kind::change && stored.name == name;
+}
+
 bool workflow_replay::has_change(const std::string& name) {
   require_active();
-  if (position_ < journal_end()) {
-    const auto& stored = record_->journal[position_];
-    if (stored.kind != entry_kind::change || stored.name != name) return false;
-  } else if (is_seeking()) {
+  if (!can_take_change(name)) {
+    missed_changes_.insert(name);
     return false;
   }
   execute({{{entry_kind::change, name}}});

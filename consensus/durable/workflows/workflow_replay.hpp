@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 
 #include "bulwark/consensus/workflow_kind.hpp"
 #include "fiber.hpp"
@@ -47,7 +48,9 @@ class workflow_replay {
   [[nodiscard]] bool has_change(const std::string& name);
   [[nodiscard]] bool should_restart() const;
   [[noreturn]] void restart(const std::string& kind, packed input);
-  [[noreturn]] void pause_on_mismatch(const std::string& reason);
+  /// Pauses the workflow, which then tries again at growing intervals.
+  [[noreturn]] void pause(const std::string& reason);
+  [[noreturn]] void pause_on_mismatch(const journal_entry& entry, const std::string& difference);
 
   const services names;
   const std::string id;
@@ -60,8 +63,16 @@ class workflow_replay {
   /// Returns whether the function is being replayed up to a compensation.
   [[nodiscard]] bool is_seeking() const { return record_->is_compensating() && !is_in_compensation_; }
   [[nodiscard]] std::size_t journal_end() const;
+  [[noreturn]] void pause_on_mismatch(std::size_t position, const std::string& difference);
+  void require_valid_options(const workflow_operation& operation);
   void request_entries();
   void verify_entries();
+  /// Returns the entries of `operations_` once none of them is pending, and moves behind them.
+  std::vector<journal_entry> await_entries();
+  void register_compensations(const std::vector<journal_entry>& entries,
+                              const std::vector<workflow_operation>& operations);
+  /// Returns whether the journal has this change at the current position, or can still record it there.
+  [[nodiscard]] bool can_take_change(const std::string& name) const;
   /// Reports the end of the function or the compensation, or a mismatch if the journal goes on.
   void report_end(run_action action, std::string problem = {}, packed value = {});
   void report_failure(std::string problem);
@@ -76,6 +87,7 @@ class workflow_replay {
   std::size_t replayed_bytes_ = 0;
   std::vector<workflow_operation> operations_;  ///< The function is waiting for these.
   std::vector<std::uint32_t> compensations_;
+  std::set<std::string> missed_changes_;  ///< has_change() has returned false for these.
   bool is_in_compensation_ = false;
   bool has_ended_ = false;
   bool is_unwinding_ = false;

@@ -147,7 +147,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   }
 
   void record(const journal_entry& entry, entry_result result) {
-    if (auto problem = check_size("its result", result.value, value_limit(entry.branches)); !problem.empty())
+    if (auto problem = check_result_size(entry, result.value); !problem.empty())
       result = {result.nonce, result.number, entry_state::failed, {}, std::move(problem)};
     if (result.state == entry_state::pending)
       complain("step of " + record_.kind, '"' + entry.name + "\" of the workflow \"" + claim_.id +

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 bulwark_test(transactions_test LABELS fast TIMEOUT 1800
-  SLOW_CASES *_faults* *_kills* *deploys_add* *a_slow_branch* *missing_handler* *expire* *stay_off*
+  SLOW_CASES *_faults* *_kills* *deploys_add* *a_slow_branch* *missing_handler* *expire* *stay_off* */1 *clocks.* */stopped_workflows.*
   DEPENDS bulwark::test_cluster bulwark_platform_internals
-  SOURCES cron_test.cpp schedules_test.cpp transaction_faults_test.cpp transactions_test.cpp workflow_faults_test.cpp workflows_test.cpp
+  SOURCES clocks_test.cpp cron_test.cpp schedules_test.cpp transaction_faults_test.cpp transactions_test.cpp workflow_endings_test.cpp
+    workflow_faults_test.cpp workflows_test.cpp
   PCH <caf/all.hpp>)

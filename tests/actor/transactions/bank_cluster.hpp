@@ -17,6 +17,9 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
+/// The parameter is the number of partitions.
+class with_partitions : public testing::TestWithParam<std::uint32_t> {};
+
 inline account look_at(test_cluster& cluster, const std::string& key) {
   return cluster.await_with_retries(
       [&](const services& names) { return ask(account_of(names, key), 10s, look{}); });

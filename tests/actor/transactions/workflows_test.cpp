@@ -313,7 +313,7 @@ TEST(workflow_limits, a_full_table_starts_no_workflow_but_lets_children_run) {
   for (int number = 1; number < 100; ++number)
     cluster.node(1).try_await(client.start(std::to_string(number), order{1}));
   EXPECT_THAT(error_of(cluster, client.start("more", order{1})),
-              HasSubstr("workflow_storage_options::bytes_max"));
+              HasSubstr("wait until older entries expire, or raise workflow_storage_options::bytes_max"));
   EXPECT_EQ(cluster.node(1).await(client.result<order>("1", 10s)), 7);
 }
 
@@ -322,18 +322,18 @@ TEST_F(workflow_rules, mistakes_are_named) {
     if (input.number == 0) flow.step("nested", [&] { flow.sleep(1s); });
     if (input.number == 1) flow.step("large", [] { return std::string(40'000, 'x'); });
     if (input.number == 2) flow.parallel(std::vector(65, child_task(order{})));
-    if (input.number == 3) flow.step("never", [] {}, {.attempts = 0});
+    if (input.number == 3) flow.step(std::string(201, 'x'), [] {});
     return static_cast<int>(flow.idempotency_key().size());
   };
   int number = 0;
   for (const auto* text : {"a step must not use", "expected at most 32768", "at most 64 tasks",
-                           "attempts is 0", "directly in the function"}) {
+                           "longer than 200 bytes", "directly in the function"}) {
     start(number++, text);
     EXPECT_THAT(failure(text), HasSubstr(text));
   }
   EXPECT_THAT(error_of(cluster, client.start(std::string(201, 'x'), order{})),
               HasSubstr("expected 1 to 200"));
-  EXPECT_THAT(error_of(cluster, client.start("attempts is 0", receipt{})), HasSubstr("of the kind order"));
+  EXPECT_THAT(error_of(cluster, client.start("at most 64 tasks", receipt{})), HasSubstr("of the kind order"));
   node.await(client.start("unknown", receipt{}));
   cluster.advance(15s);
   EXPECT_THAT(warnings_of(node), HasSubstr("workflows of kind receipt are due, but no node"));

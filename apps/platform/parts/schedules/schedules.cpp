@@ -4,7 +4,7 @@
 #include <map>
 
 #include "admin/job_admin_service_name.hpp"
-#include "bulwark/actors/unix_time.hpp"
+#include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/workflow_client.hpp"
 #include "bulwark/jobs_command.hpp"
@@ -74,7 +74,7 @@ std::shared_ptr<const schedule_map> parse_schedules(const services& names,
   return parsed;
 }
 
-std::int64_t unix_seconds() { return unix_ms() / 1000; }
+std::int64_t unix_seconds() { return cluster_time().likely_ms / 1000; }
 
 std::string run_id(const std::string& name, std::int64_t time) {
   return name + '@' + std::get<std::string>(json_time(1000 * time).is);
@@ -90,11 +90,14 @@ later<bool> is_last_run_unfinished(const services& names, const schedule& declar
     if (cause == job_error::no_such_job || cause == workflow_error::no_such_workflow) return false;
     return cause;
   };
-  if (record.last_is_workflow)
-    return workflow_client{names}
-        .status(id)
-        .then([](const workflow_record& run) { return !run.is_finished(); })
+  if (record.last_is_workflow) {
+    const workflow_client workflows{names};
+    return when_all(workflows.status(id), workflows.dead_letters())
+        .then([id](const workflow_record& run, const std::set<std::string>& dead_letters) {
+          return !run.is_finished() && !dead_letters.contains(id);
+        })
         .otherwise(unless_expired);
+  }
   return job_queue{names}
       .find(id)
       .then([](const consensus::jobs::job& run) { return run.state < consensus::jobs::job_state::done; })

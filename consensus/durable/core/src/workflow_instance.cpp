@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "bulwark/actors/core/saturated_time.hpp"
+
 namespace bulwark::consensus::workflows {
 
 namespace {
@@ -57,7 +59,8 @@ void workflow_instance::append(const new_entry& request, std::size_t branches) {
     entry.state = entry_state::cancelled;
     return;
   }
-  if (request.after_ms >= 0) entry.due_ms = std::max(now_ms_ + request.after_ms, request.at_ms);
+  if (request.after_ms >= 0)
+    entry.due_ms = std::min(std::max(now_ms_ + request.after_ms, request.at_ms), latest_time_ms);
   begin(entry);
 }
 
@@ -74,7 +77,10 @@ void workflow_instance::act(const update_run& request) {
   switch (request.action) {
     case run_action::proceed: return;
     case run_action::release: return release(workflow_state::waiting);
-    case run_action::complete: record_.result = request.value; return finish(workflow_state::completed);
+    case run_action::complete:
+      if (record_.is_cancelled) return fail(request);
+      record_.result = request.value;
+      return finish(workflow_state::completed);
     case run_action::fail: return fail(request);
     case run_action::restart:
       if (record_.is_cancelled) return fail(request);
@@ -132,7 +138,16 @@ void workflow_instance::finish(workflow_state state) {
 
 // -- messages from outside
 
-void workflow_instance::receive(const entry_result& result) { apply_result(record_, result, now_ms_); }
+void workflow_instance::receive(const entry_result& result) {
+  // The failure of a child may be this workflow's own cancellation, which the function must not catch. That
+  // of a transaction must stay as it is, because the run may have acted on it already.
+  const auto entry = std::ranges::find(record_.journal, result.number, &journal_entry::number);
+  const bool is_from_child = entry != record_.journal.end() && entry->kind == entry_kind::child;
+  if (is_from_child && record_.is_cancelling() && result.state == entry_state::failed)
+    return apply_result(record_, {result.nonce, result.number, entry_state::cancelled, {}, result.problem},
+                        now_ms_);
+  apply_result(record_, result, now_ms_);
+}
 
 bool workflow_instance::signal(const send_signal& request) {
   const auto weight = [](const send_signal& waiting) {
@@ -154,6 +169,7 @@ bool workflow_instance::control(control_action action) {
   if (record_.is_finished()) return false;
   if (action == control_action::cancel && (record_.is_cancelled || record_.is_compensating())) return false;
   record_.is_cancelled = true;
+  if (record_.resume_ms != 0) record_.resume_ms = now_ms_;
   cancel_children();
   if (action == control_action::force_cancel) {
     record_.problem = "the workflow was cancelled without compensation";

@@ -12,6 +12,8 @@ namespace {
 constexpr std::size_t journal_entries_max = 1000;
 constexpr std::size_t journal_bytes_max = 160u << 10;
 constexpr std::size_t compensation_reserve_bytes = 96u << 10;
+/// Journals are replayed by this text, so it must never change.
+constexpr const char* result_subject = "its result";
 
 }  // namespace
 
@@ -52,6 +54,15 @@ std::string check_size(const std::string& subject, const packed& value, std::siz
          std::to_string(limit);
 }
 
+std::string check_result_size(const journal_entry& entry, const packed& result) {
+  return check_size(result_subject, result, value_limit(entry.branches));
+}
+
+bool has_oversized_result(const journal_entry& entry) {
+  return entry.state == entry_state::failed &&
+         entry.problem.starts_with(std::string{result_subject} + " takes ");
+}
+
 std::string check_room(const workflow_record& record, const std::vector<new_entry>& entries) {
   auto bytes = record.journal_bytes();
   for (const auto& entry : entries)
@@ -78,7 +89,7 @@ void apply_result(workflow_record& record, const entry_result& result, std::int6
   entry->state = result.state;
   entry->problem = shortened(result.problem);
   entry->due_ms = entry->is_pending() ? now_ms + result.retry_after_ms : 0;
-  if (auto problem = check_size("its result", result.value, value_limit(entry->branches)); !problem.empty()) {
+  if (auto problem = check_result_size(*entry, result.value); !problem.empty()) {
     entry->state = entry_state::failed;
     entry->problem = std::move(problem);
   }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <tuple>
 
+#include "bulwark/actors/core/saturated_time.hpp"
 #include "bulwark/consensus/workflow_task.hpp"
 
 namespace bulwark {
@@ -62,7 +63,7 @@ class workflow {
   std::tuple<Results...> parallel(const workflow_task<Results>&... tasks) {
     const auto entries = execute({tasks.operation...});
     auto next = entries.begin();
-    return {read<Results>((next++)->value)...};
+    return {result_of<Results>(*next++)...};
   }
   template <class Result>
   std::vector<Result> parallel(const std::vector<workflow_task<Result>>& tasks) {
@@ -70,21 +71,34 @@ class workflow {
     operations.reserve(tasks.size());
     for (const auto& task : tasks) operations.push_back(task.operation);
     std::vector<Result> results;
-    for (const auto& entry : execute(std::move(operations))) results.push_back(read<Result>(entry.value));
+    for (const auto& entry : execute(std::move(operations))) results.push_back(result_of<Result>(entry));
     return results;
   }
 
-  void sleep(duration length);
-  void sleep_until(std::chrono::system_clock::time_point time);
+  // These functions and wait_for() take any unit. No wait lasts beyond the year 9999.
+  void sleep(duration length) { await_time(saturated_ms(length), 0); }
+  template <class Rep, class Period>
+  void sleep(std::chrono::duration<Rep, Period> length) {
+    await_time(saturated_ms(length), 0);
+  }
+  void sleep_until(std::chrono::system_clock::time_point time) {
+    await_time(0, saturated_ms(time.time_since_epoch()));
+  }
+  template <class Unit>
+  void sleep_until(std::chrono::sys_time<Unit> time) {
+    await_time(0, saturated_ms(time.time_since_epoch()));
+  }
   /// Returns the time of day, and the same value in every replay.
   [[nodiscard]] std::chrono::system_clock::time_point now();
 
   /// Takes the oldest signal of this type, even if it arrived earlier. Returns nothing after the timeout.
   template <class Signal>
   std::optional<Signal> wait_for(duration timeout) {
-    const auto value = await_signal(detail::job_kind_name<Signal>(), timeout);
-    if (!value) return std::nullopt;
-    return read<Signal>(*value);
+    return take_signal<Signal>(timeout == duration::max() ? no_timeout : saturated_ms(timeout));
+  }
+  template <class Signal, class Rep, class Period>
+  std::optional<Signal> wait_for(std::chrono::duration<Rep, Period> timeout) {
+    return take_signal<Signal>(saturated_ms(timeout));
   }
   template <class Signal>
   Signal wait_for() {
@@ -95,7 +109,8 @@ class workflow {
   /// the local variables as they were when it was registered, and may use this object's operations.
   void on_failure(const std::function<void()>& compensation);
 
-  /// Returns false if this instance had already passed this point before the call was added to the code.
+  /// Returns false if this instance had already passed this point before the call was added to the code, and
+  /// from then on for every call with this name.
   bool has_change(const std::string& name);
 
   /// Returns whether the journal is long enough that an endless loop should call restart_with().
@@ -107,28 +122,47 @@ class workflow {
     restart(detail::job_kind_name<Input>(), pack(input));
   }
 
-  /// Decodes a stored value, and pauses the workflow if it has another type. This is for workflow_for().
+  /// Decodes the input, and pauses the workflow if it has another type. This is for workflow_for().
   template <class T>
   T read(const packed& value) {
     try {
       return detail::unpack_result<T>(without_schema(value));
     } catch (const schema_error& problem) {
-      pause(problem.what());
+      pause_on_input(problem.what());
     }
   }
 
  private:
+  static constexpr std::int64_t no_timeout = -1;
+
+  template <class Result>
+  Result result_of(const consensus::workflows::journal_entry& entry) {
+    try {
+      return detail::unpack_result<Result>(without_schema(entry.value));
+    } catch (const schema_error& problem) {
+      pause_on_result(entry, problem.what());
+    }
+  }
   template <class Result>
   Result run(workflow_task<Result> task) {
-    return read<Result>(execute_one(std::move(task.operation)).value);
+    return result_of<Result>(execute_one(std::move(task.operation)));
+  }
+  template <class Signal>
+  std::optional<Signal> take_signal(std::int64_t timeout_ms) {
+    const auto entry = await_signal(detail::job_kind_name<Signal>(), timeout_ms);
+    if (entry.state != consensus::workflows::entry_state::succeeded) return std::nullopt;
+    return result_of<Signal>(entry);
   }
 
   std::vector<consensus::workflows::journal_entry> execute(
       std::vector<detail::workflow_operation> operations);
   consensus::workflows::journal_entry execute_one(detail::workflow_operation operation);
-  std::optional<packed> await_signal(const std::string& name, duration timeout);
+  void await_time(std::int64_t after_ms, std::int64_t at_ms);
+  consensus::workflows::journal_entry await_signal(const std::string& name, std::int64_t timeout_ms);
   [[noreturn]] void restart(const std::string& kind, packed input);
-  [[noreturn]] void pause(const std::string& reason);
+  [[noreturn]] void pause_on_input(const std::string& problem);
+  [[noreturn]] void pause_on_result(const consensus::workflows::journal_entry& entry,
+                                    const std::string& problem);
 
   detail::workflow_replay& replay_;
 };

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <set>
 #include <string>
 
+#include "bulwark/actors/core/saturated_time.hpp"
 #include "bulwark/consensus/core/workflow_record.hpp"
 #include "bulwark/consensus/keyed_actor.hpp"
 
@@ -45,6 +47,10 @@ class workflow_client {
       return detail::read_result<answer_to<Input>>(value);
     });
   }
+  template <class Input, class Rep, class Period>
+  later<answer_to<Input>> result(const std::string& id, std::chrono::duration<Rep, Period> timeout) const {
+    return result<Input>(id, saturated_duration(timeout));
+  }
 
   /// Stores a signal for an unfinished workflow. Repeating it with the same idempotency key has no further
   /// effect.
@@ -56,6 +62,13 @@ class workflow_client {
 
   /// Yields the state and the journal, after waiting up to `wait` for the workflow to finish.
   later<workflow_record> status(const std::string& id, duration wait = {}) const;
+  template <class Rep, class Period>
+  later<workflow_record> status(const std::string& id, std::chrono::duration<Rep, Period> wait) const {
+    return status(id, saturated_duration(wait));
+  }
+  /// Yields the IDs of the workflows that are paused because they kept crashing their nodes. A new one
+  /// appears within a few seconds.
+  later<std::set<std::string>> dead_letters() const;
 
   // These three yield false if they had nothing to change.
 
@@ -76,6 +89,8 @@ class workflow_client {
   later<packed> packed_result(const std::string& id, const std::string& kind, duration timeout) const;
 
  private:
+  /// A dead-lettered workflow is stored as running, because only its job knows that it has stopped.
+  later<workflow_record> stored_status(const std::string& id, duration wait = {}) const;
   later<bool> control_with_run(const std::string& id, consensus::workflows::control_action action) const;
 
   keyed_ref instances_;

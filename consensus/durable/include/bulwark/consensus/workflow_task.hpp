@@ -28,6 +28,7 @@ struct step_failed : workflow_failed {
 
 struct step_options {
   std::uint32_t attempts = 10;
+  /// If you set only an `initial` above five seconds, `max` is ten minutes or `initial`, whichever is longer.
   backoff_options delays{.initial = std::chrono::seconds{1}, .max = std::chrono::minutes{10}};
   duration timeout = std::chrono::minutes{5};  ///< This limits one attempt. It may be at most 12 hours.
 };

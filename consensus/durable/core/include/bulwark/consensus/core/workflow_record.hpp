@@ -167,6 +167,10 @@ struct update_run {
 /// Returns an empty string if the value fits.
 [[nodiscard]] std::string check_size(const std::string& subject, const packed& value,
                                      std::size_t limit = value_bytes_max);
+/// Returns an empty string if the result fits into the entry.
+[[nodiscard]] std::string check_result_size(const journal_entry& entry, const packed& result);
+/// Returns whether the operation has had its effect, and has failed only by check_result_size().
+[[nodiscard]] bool has_oversized_result(const journal_entry& entry);
 /// Says why the journal has no room for the entries and their results, or returns an empty string.
 [[nodiscard]] std::string check_room(const workflow_record& record, const std::vector<new_entry>& entries);
 /// Has no effect unless the entry is pending.
