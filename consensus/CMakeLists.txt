@@ -97,11 +97,13 @@ bulwark_library(consensus
     membership/voter_keeper_actor.cpp
     node/application_part.cpp
     node/cluster_node.cpp
+    node/cluster_version.cpp
     node/group_member.cpp
     node/identity_guard.cpp
     node/member_children.cpp
     node/node_assembly.cpp
     node/node_branches.cpp
+    node/node_upgrade.cpp
     node/own_status.cpp
     node/own_watch.cpp
     replica/apply_queue.cpp

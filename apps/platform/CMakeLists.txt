@@ -175,6 +175,7 @@ bulwark_library(cluster COLD
     cli/unclaimed_states.cpp
     cli/up_command.cpp
     cli/up_reporter.cpp
+    cli/upgrade_command.cpp
     cli/version_command.cpp
     cli/voters_command.cpp)
 # The exceptions parse their own command lines, and the program adds them to `application::commands`.

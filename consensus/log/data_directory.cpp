@@ -12,6 +12,7 @@
 #include <cstdio>
 #include <ctime>
 #include <fstream>
+#include <mutex>
 #include <sstream>
 #include <system_error>
 #include <utility>
@@ -29,7 +30,7 @@ namespace {
 constexpr std::string_view first_line = "bulwark data directory";
 constexpr const char* lost_name = "lost-word";
 constexpr unsigned format_version = 1;
-constexpr std::string_view raised_format = "2";
+constexpr unsigned newest_format = 3;
 constexpr std::size_t cluster_name_max = 255;
 
 std::string utc_now() {
@@ -56,6 +57,13 @@ std::string encode_lost(const lost_word& what) {
 
 std::string describe(const std::string& cluster, const std::string& node) {
   return "node n" + node + " of cluster \"" + cluster + '"';
+}
+
+/// Returns 0 for a format that this release does not know.
+unsigned known_format(const std::string& text) {
+  for (auto format = format_version; format <= newest_format; ++format)
+    if (text == std::to_string(format)) return format;
+  return 0;
 }
 
 bool is_printable(std::string_view text) {
@@ -139,7 +147,7 @@ void data_directory::check_identity(const data_identity& identity) const {
   std::string title;
   std::getline(lines, title);
   const auto version = take_field(lines, "format");
-  if (title != first_line || (version != std::to_string(format_version) && version != raised_format))
+  if (title != first_line || known_format(version) == 0)
     throw log_failure{log_error::damaged, file_path.string() + ": format \"" + version +
                                               "\" is not known, expected " + std::to_string(format_version)};
   const auto cluster = take_field(lines, "cluster");
@@ -180,12 +188,22 @@ void data_directory::read_lost() {
   lost_ = found;
 }
 
-void data_directory::raise_format(const std::filesystem::path& path) {
+unsigned data_directory::format_of(const std::filesystem::path& path) {
+  if (path.empty() || !path_exists(path / "identity")) return 0;
+  std::istringstream lines{read_all(*system_files().open(path / "identity", open_mode::read))};
+  std::string title;
+  std::getline(lines, title);
+  return known_format(take_field(lines, "format"));
+}
+
+void data_directory::raise_format(const std::filesystem::path& path, unsigned format) {
+  static std::mutex mutex;  // The replica and the partitions raise it from different threads.
+  const std::lock_guard guard{mutex};
   std::istringstream lines{read_all(*system_files().open(path / "identity", open_mode::read))};
   std::string text;
   std::getline(lines, text);
-  if (take_field(lines, "format") == raised_format) return;
-  text.append("\nformat ").append(raised_format) += '\n';
+  if (known_format(take_field(lines, "format")) >= format) return;
+  text += "\nformat " + std::to_string(format) + '\n';
   for (const std::string key : {"cluster", "node", "created"})
     text += key + ' ' + take_field(lines, key) + '\n';
   write_whole(path / "identity", with_checksum(text));

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/group_machine.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/core/wire.hpp"
 
 namespace bulwark::consensus {
@@ -17,6 +19,27 @@ constexpr char saved_mark = static_cast<char>(0xfe);
 constexpr std::uint8_t holds_question_version = 1;
 constexpr std::string_view holds{"holds"};
 constexpr std::string_view holds_not{"holds not"};
+
+/// These continue the numbers of the membership's commands, so earlier releases reject them as malformed.
+constexpr std::string_view founding_prefix{"\x01\x60"};
+constexpr std::string_view finalize_prefix{"\x01\x61"};
+/// This follows the format version of a saved membership, so earlier releases refuse the snapshot.
+constexpr std::string_view saved_version_prefix{"\x02"};
+
+bytes with_version(std::string_view prefix, std::uint32_t version) {
+  bytes encoded{prefix};
+  wire_writer{encoded}.put(version);
+  return encoded;
+}
+
+/// Removes the prefix and the version from `encoded`, if it starts with them.
+std::optional<std::uint32_t> take_version(std::string_view& encoded, std::string_view prefix) {
+  std::uint32_t version = 0;
+  if (!encoded.starts_with(prefix) || !wire_reader{encoded.substr(prefix.size())}.get(version))
+    return std::nullopt;
+  encoded.remove_prefix(prefix.size() + sizeof version);
+  return version;
+}
 
 class nothing final : public state_machine {
  public:
@@ -51,12 +74,34 @@ std::unique_ptr<state_machine> no_service() { return std::make_unique<nothing>()
 
 bytes group_request(const group_command& what) { return std::string{group_mark} + bulwark::encode(what); }
 
+bytes founding_request(std::uint32_t version) {
+  return std::string{group_mark} + with_version(founding_prefix, version);
+}
+
+bytes finalize_request(std::uint32_t version) {
+  return std::string{group_mark} + with_version(finalize_prefix, version);
+}
+
 group_machine::group_machine(std::unique_ptr<state_machine> service, std::shared_ptr<member_board> board)
     : state_machine_decorator{std::move(service), group_mark, saved_mark}, board_{std::move(board)} {}
 
+void group_machine::publish_version() const {
+  if (version_ != 0 || !is_pristine(group_))
+    board_->raise_cluster_version(std::max(version_, first_cluster_version));
+}
+
 bytes group_machine::apply_own(std::string_view command) {
+  auto version = take_version(command, founding_prefix);
+  if (version && (version_ != 0 || !is_pristine(group_))) return {};
+  if (!version) version = take_version(command, finalize_prefix);
+  if (version) {
+    version_ = std::max(version_, *version);
+    publish_version();
+    return {};
+  }
   group_changes changes;
   auto answer = group_.apply(command, changes);
+  publish_version();
   board_->publish(group_);
   return answer;
 }
@@ -72,14 +117,18 @@ bytes group_machine::query_own(std::string_view question) const {
 }
 
 std::optional<bytes> group_machine::save_own() const {
+  if (version_ != 0) return with_version(saved_version_prefix, version_) + group_.save();
   return is_pristine(group_) ? std::nullopt : std::optional{group_.save()};
 }
 
 std::function<void()> group_machine::read_own(std::optional<std::string_view> saved) {
   membership_group group;
-  if (saved && !group.restore(*saved)) return nullptr;
-  return [this, group = std::move(group)]() mutable {
+  const auto version = saved ? take_version(*saved, saved_version_prefix).value_or(0) : 0;
+  if (version > newest_cluster_version || (saved && !group.restore(*saved))) return nullptr;
+  return [this, version, group = std::move(group)]() mutable {
     group_ = std::move(group);
+    version_ = version;
+    publish_version();
     if (!is_pristine(group_)) board_->publish(group_);
   };
 }

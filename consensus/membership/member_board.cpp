@@ -26,6 +26,12 @@ std::shared_ptr<const membership_group> member_board::as_applied() const {
   return as_applied_;
 }
 
+void member_board::raise_cluster_version(std::uint32_t version) {
+  if (version <= cluster_version_) return;
+  if (prepare_version_) prepare_version_(version);
+  cluster_version_ = version;
+}
+
 void member_board::begin_hearing(instant now) {
   const std::lock_guard guard{mutex_};
   verdicts_.clear();

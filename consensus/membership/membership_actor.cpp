@@ -155,7 +155,23 @@ class membership_actor final : public system_actor {
 
   // -- what this node has to say of itself
 
+  /// The first join makes a cluster count as an existing one, so the node waits for this command's answer.
+  void found_cluster() {
+    if (std::exchange(is_founding_, true)) return;
+    request(
+        options_.replica, submit_limit,
+        submit{static_cast<std::uint8_t>(request_kind::write), founding_request(options_.founding_version)})
+        .then(
+            [this](const consensus::submit_result& result) {
+              is_founding_ = false;
+              may_found_ = result.outcome != static_cast<std::uint8_t>(outcome::done);
+              if (!may_found_) say_what_is_due();
+            },
+            [this](const caf::error&) { is_founding_ = false; });
+  }
+
   void say_what_is_due() {
+    if (may_found_ && !group_ && !leaving_) return found_cluster();
     const auto what = due();
     if (!what || (said_ == what && now() - said_at_ < say_again)) return;
     said_ = what;
@@ -260,6 +276,8 @@ class membership_actor final : public system_actor {
   instant said_at_{};
   std::shared_ptr<std::promise<void>> leaving_;
   bool left_ = false;
+  bool may_found_ = options_.founding_version != 0;
+  bool is_founding_ = false;
 };
 
 }  // namespace

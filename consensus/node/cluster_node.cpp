@@ -121,6 +121,8 @@ void cluster_node::drain() {
 bool cluster_node::has_handed_over() const {
   return impl_->parts.has_handed_over() && !services().is_drain_held();
 }
+later<done> cluster_node::finalize_upgrade() const { return impl_->parts.finalize_upgrade(); }
+
 const caf::actor& cluster_node::replica() const { return impl_->parts.replica(); }
 const caf::actor& cluster_node::heartbeats() const { return impl_->parts.heartbeats(); }
 const caf::actor& cluster_node::supervisor() const { return impl_->root; }

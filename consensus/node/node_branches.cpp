@@ -14,6 +14,7 @@
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "bulwark/consensus/group_member.hpp"
@@ -29,6 +30,7 @@
 #include "member_children.hpp"
 #include "node_assembly.hpp"
 #include "node_settings.hpp"
+#include "node_upgrade.hpp"
 
 namespace bulwark::consensus {
 
@@ -109,6 +111,8 @@ struct node_branches::impl {
       tell_group_changed(strong->membership);
       strong->names->look();
     });
+    record_cluster_version(*board, options.log.parent_path());
+    followed_version = follow_cluster_version(board);
     auto settings = options.services;
     settings.self = options.self.node;
     settings.everywhere = states;
@@ -120,6 +124,7 @@ struct node_branches::impl {
       return node_life{node, shown->incarnation()};
     };
     names.emplace(system, std::move(settings));
+    offer_newest_version(*names, system);
     status = std::make_shared<own_status>(options.self.node, board, options.phase);
     watch = std::make_shared<own_watch>(options.self.node, numbers_in(options.peers), board);
   }
@@ -215,6 +220,7 @@ struct node_branches::impl {
     settings.book = base.directory();
     settings.interval = options.detector.interval;
     settings.timeout = options.detector.timeout;
+    settings.founding_version = options.starts_unfinalized ? 0 : newest_cluster_version;
     return member_child("membership", membership, [settings](caf::actor_system& sys, const caf::actor&) {
       return spawn_membership(sys, settings);
     });
@@ -269,6 +275,7 @@ struct node_branches::impl {
   std::shared_ptr<own_watch> watch;
   std::map<std::string, caf::actor> states;
   std::shared_ptr<member_board> board;
+  std::shared_ptr<const void> followed_version;
   std::shared_ptr<own_status> status;
   std::optional<bulwark::services> names;
   std::string address;
@@ -284,6 +291,7 @@ node_branches::node_branches(caf::actor_system& system, node_branches_options op
 /// Here, as an actor may be the last to let go of the rest.
 node_branches::~node_branches() {
   impl_->base.close_listener();
+  impl_->followed_version.reset();
   // A supervisor that was killed has not closed these references. Their buffered messages would keep the
   // senders alive, which hold the references in turn.
   for (const auto& reference :
@@ -329,6 +337,10 @@ bool node_branches::has_handed_over() const { return impl_->has_given_up(placeme
 bool node_branches::has_successor() const { return impl_->has_successor(); }
 bool node_branches::is_relieved() const {
   return (impl_->has_given_up({}) && !impl_->names->is_used()) || !impl_->has_successor();
+}
+
+later<done> node_branches::finalize_upgrade() const {
+  return consensus::finalize_upgrade(services(), board(), peers(), replica());
 }
 
 /// Whoever gets a name of a node that left begins at once. So a node on which a distributed child may still

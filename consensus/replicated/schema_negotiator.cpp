@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "log/random_not_zero.hpp"
@@ -18,6 +19,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr duration leader_poll_interval = 20ms;
+constexpr duration finalization_poll_interval = 500ms;
 constexpr duration question_backoff_min = 300ms;
 constexpr duration question_backoff_max = 60s;
 constexpr duration answer_window = 500ms;  ///< Nodes that are not members yet have this long to answer.
@@ -36,6 +38,7 @@ schema_negotiator::schema_negotiator(replicated_front& self, const state_forms& 
     : self_{self},
       schemas_{self.schemas_},
       own_{own},
+      earlier_{earlier_layouts_of(own)},
       token_{random_not_zero()},
       backoff_{question_backoff_min} {
   schemas_->join(token_, [proxy_address = self_.address()](schema_table::news notification) {
@@ -51,8 +54,14 @@ schema_negotiator::~schema_negotiator() {
   update_warnings({own_, true});
 }
 
+const state_forms& schema_negotiator::offered(const schema_table::standing& status) const {
+  // A partition may have agreed on the new layouts before this node hears of the finalization.
+  const bool are_in_use = earlier_ && status.agreed && !earlier_.covers(status.agreed);
+  return !earlier_ || are_in_use || is_upgrade_finalized() ? own_ : earlier_;
+}
+
 bool schema_negotiator::is_settled(const schema_table::standing& status) const {
-  return status.understands && status.agreed && status.agreed.text() == own_.text() &&
+  return status.understands && status.agreed && status.agreed.text() == offered(status).text() &&
          (self_.baseline_ || !status.agreed.schema().empty());
 }
 
@@ -73,10 +82,9 @@ void schema_negotiator::handle(negotiation_timer timer) {
   is_check_scheduled_ = false;
   const auto status = schemas_->now();
   update_warnings(status);
-  if (is_settled(status))
-    backoff_ = question_backoff_min;
-  else
-    ask();
+  if (!is_settled(status)) return ask();
+  backoff_ = question_backoff_min;
+  if (status.agreed.text() != own_.text()) schedule_check(finalization_poll_interval);
 }
 
 void schema_negotiator::ask() {
@@ -155,6 +163,10 @@ void schema_negotiator::receive(const forms_answer& answer) {
 }
 
 void schema_negotiator::send_answer() {
+  // A new cluster learns its version within moments, and should begin with the newest layouts.
+  if (earlier_ && cluster_version() == unknown_cluster_version)
+    return self_.delayed_send(&self_, leader_poll_interval,
+                              negotiation_timer{negotiation_timer::kind::answer});
   self_.request(self_.replica_, 5s, get_replica_status{})
       .then(
           [this, question = std::exchange(unanswered_question_, 0)](const replica_report& report) {
@@ -162,7 +174,7 @@ void schema_negotiator::send_answer() {
             const auto status = schemas_->now();
             if (!self_.baseline_) append_to_log(schema_offer{question, report.node, own_.schema()});
             append_to_log(forms_answer{question, token_, status.understands,
-                                       status.conflict.empty() ? own_.text() : conflicting_forms,
+                                       status.conflict.empty() ? offered(status).text() : conflicting_forms,
                                        report.node});
           },
           [](const caf::error&) {});  // The question will be repeated.
@@ -244,10 +256,11 @@ void schema_negotiator::update_warnings(const schema_table::standing& status) co
               "this program does not understand " + subject +
                   ": this node only votes until another node sends it a state that it can read, or until it "
                   "is started with the program that wrote the state");
-  set_warning("newer-program",
-              !is_behind && status.understands && status.agreed && status.agreed.text() != own_.text(),
-              warning_level::note,
-              "new fields of " + subject + " are not in use yet, as some nodes run an older program");
+  set_warning(
+      "newer-program",
+      !is_behind && status.understands && status.agreed && status.agreed.text() != offered(status).text(),
+      warning_level::note,
+      "new fields of " + subject + " are not in use yet, as some nodes run an older program");
 }
 
 }  // namespace bulwark::consensus

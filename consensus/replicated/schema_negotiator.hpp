@@ -41,6 +41,8 @@ class schema_negotiator {
   void handle(negotiation_timer timer);
 
  private:
+  /// Returns the layouts that this member may agree to.
+  [[nodiscard]] const state_forms& offered(const schema_table::standing& status) const;
   [[nodiscard]] bool is_settled(const schema_table::standing& status) const;
   void schedule_check(duration delay);
   void ask();
@@ -58,6 +60,7 @@ class schema_negotiator {
   replicated_front& self_;
   const std::shared_ptr<schema_table> schemas_;
   const state_forms own_;
+  const state_forms earlier_;  ///< These apply until the upgrade is finalized. They may be empty.
   const std::uint64_t token_;
   /// This is the token of this member's open question, or zero.
   std::uint64_t question_ = 0;

@@ -86,14 +86,13 @@ struct node_tree::impl {
       settings.announced = to_string(parts.options->address);
       settings.has_chosen_voters = [this] { return has_chosen_voters(); };
     }
-    for (const auto* role :
-         {extended_store_role, third_rules_role, typed_store_role, cancel_retirement_role}) {
+    for (const auto* role : {extended_store_role, third_rules_role, typed_store_role}) {
       if (settings.roles.size() < roles_max)
         settings.roles.emplace_back(role);
       else
         spdlog::warn(
             "this node has too many roles to announce its release ({}), so newer features stay off; give it "
-            "at most 10 roles",
+            "at most 11 roles",
             role);
     }
     settings.lookout = collector;
@@ -142,6 +141,7 @@ struct node_tree::impl {
     settings.partitions = &partitions;
     settings.open_asks = open_asks;
     settings.drain = parts.drain;
+    settings.finalize_upgrade = [this] { return branches.finalize_upgrade(); };
     settings.has_chosen_voters = [this] { return has_chosen_voters(); };
     return settings;
   }

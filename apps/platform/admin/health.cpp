@@ -106,8 +106,12 @@ void note_laggards(const cluster_view& view, verdict& result) {
 /// What the nodes say of themselves.
 void note_warnings(const cluster_view& view, verdict& result) {
   for (const auto& node : view.nodes)
-    for (const auto& one : node.warnings)
-      (one.is_problem ? result.problems : result.notes).push_back(node.id + ": " + one.text);
+    for (const auto& one : node.warnings) {
+      if (one.about != "upgrade")
+        (one.is_problem ? result.problems : result.notes).push_back(node.id + ": " + one.text);
+      else if (std::ranges::count(result.notes, one.text) == 0)  // It concerns the whole cluster.
+        result.notes.push_back(one.text);
+    }
 }
 
 /// One observer alone may be the one that is slow.

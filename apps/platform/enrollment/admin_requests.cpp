@@ -10,6 +10,7 @@
 #include "bulwark/actors/link.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/unix_time.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "enrol.hpp"
 #include "node/architecture.hpp"
 #include "node/group_json.hpp"
@@ -87,6 +88,8 @@ std::string join_rejection_reason(const enrollment_context& context, const json&
   if (const auto group = context.branches->board()->latest();
       group && !request.contains("architecture") && member_without(third_rules_role, *group).empty())
     return "this machine runs an older release than all nodes of the cluster: upgrade it first";
+  if (request.value("newest_version", consensus::first_cluster_version) < consensus::cluster_version())
+    return "this machine runs an older release than all nodes of the cluster: upgrade it first";
   const auto reason = cluster::connection_error_for(address, std::chrono::seconds{3});
   return reason.empty() ? ""
                         : context.facts->id + " cannot reach " + contact.address + " (" + reason +
@@ -139,10 +142,8 @@ json retire(const enrollment_context& context, const json& request) {
 
 json cancel_retirement(const enrollment_context& context, const json& request) {
   const std::uint32_t node = request.at("node");
-  const auto group = context.branches->board()->latest();
-  if (!group) return no_quorum_error();
-  if (const auto reason = member_without(cancel_retirement_role, *group); !reason.empty())
-    return failure("cancelling a retirement requires an upgrade of all nodes: " + reason);
+  if (!context.branches->board()->latest()) return no_quorum_error();
+  if (!consensus::is_upgrade_finalized()) return failure(consensus::unfinalized_text("`retire --cancel`"));
   auto response =
       response_for(context, submit_to_registry(context, {.what = command::kind::stay, .number = node}));
   if (response.value("ok", false) && catch_up(context) && context.registry->applied().has_ended(node))

@@ -4,6 +4,7 @@
 #include "admin/json_fields.hpp"
 #include "bulwark/actors/listening.hpp"
 #include "bulwark/actors/unix_time.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "enrol.hpp"
 #include "node/architecture.hpp"
 #include "os/whole_file.hpp"
@@ -56,6 +57,7 @@ void join_at(const peer_address& admin_address, const node_options& options, con
                                       {"address", to_string(address)},
                                       {"zone", options.zone},
                                       {"now_ms", unix_ms()},
+                                      {"newest_version", consensus::newest_cluster_version},
                                       {"architecture", processor_architecture()}}},
                                     {"token", token.secret}}),
                   std::chrono::seconds{3});

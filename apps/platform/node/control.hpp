@@ -40,6 +40,7 @@ struct control_options {
   /// Counts the questions to services that it has taken and not answered.
   std::shared_ptr<std::atomic<std::size_t>> open_asks;
   std::function<void()> drain;  ///< ends the node as SIGTERM does
+  std::function<later<done>()> finalize_upgrade;
   std::function<bool()> has_chosen_voters = [] { return false; };
 };
 

@@ -22,7 +22,6 @@ json member_json(const member& one) {
   std::erase(roles, extended_store_role);  // nobody has given it that
   std::erase(roles, third_rules_role);
   std::erase(roles, typed_store_role);
-  std::erase(roles, cancel_retirement_role);
   json out{{"id", name_of_node(one.life.node)},
            {"incarnation", one.life.incarnation},
            {"state", to_string(one.state)},

@@ -324,6 +324,7 @@ std::vector<admin_operation> node_operations() {
       {"save_state", right::operate, transport::socket, handle_save_state},
       {"drop_state", right::operate, cli, handle_drop_state},
       {"partition", right::operate, cli, handle_partition},
+      {"finalize_upgrade", right::operate, cli, handle_finalize_upgrade},
       {"application_metrics", right::read, cli, handle_application_metrics},
       {"traces", right::read, cli, handle_traces},
       // The other transports have their own rows for `drain`, which also keep a launcher from restarting the

@@ -20,9 +20,6 @@ inline constexpr const char* third_rules_role = "kv3";
 /// A member with this role understands typed batches, and knows the fourth rules of the store.
 inline constexpr const char* typed_store_role = "kv4";
 
-/// A member with this role knows the registry's command that cancels a retirement.
-inline constexpr const char* cancel_retirement_role = "registry2";
-
 /// Names a member that lacks the role. Returns an empty string if none does. The store's state machine
 /// returns this text, so it must not change.
 inline std::string member_without(const char* role, const membership_group& group) {

@@ -6,6 +6,7 @@
 #include "admin/partition_view.hpp"
 #include "bulwark/actors/ask.hpp"
 #include "bulwark/actors/node_warnings.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
@@ -122,6 +123,15 @@ void handle_partition(control_actor& self, operation_call& call) {
         if (!result) return reply(failure(consensus::partitions::explanation_of(result.error())));
         reply({{"ok", true}});
       });
+}
+
+void handle_finalize_upgrade(control_actor& self, operation_call& call) {
+  self.options().finalize_upgrade().start(&self, [reply = call.reply](const caf::expected<done>& result) {
+    if (!result)
+      return reply(
+          failure("the upgrade is not finalized: " + consensus::partitions::explanation_of(result.error())));
+    reply({{"ok", true}, {"cluster_version", consensus::newest_cluster_version}});
+  });
 }
 
 void add_partitions(nlohmann::json& status, const consensus::node_partitions& partitions) {

@@ -13,6 +13,7 @@ void handle_save_state(control_actor& self, operation_call& call);
 void handle_drop_state(control_actor& self, operation_call& call);
 /// Creates the partitions, with the fields "count" and "copies".
 void handle_partition(control_actor& self, operation_call& call);
+void handle_finalize_upgrade(control_actor& self, operation_call& call);
 
 /// Adds the partitions to the response to `status`.
 void add_partitions(nlohmann::json& status, const consensus::node_partitions& partitions);

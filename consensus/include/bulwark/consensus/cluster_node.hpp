@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "bulwark/actors/certificates.hpp"
+#include "bulwark/actors/later.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
 #include "bulwark/consensus/replicated.hpp"
@@ -101,6 +102,10 @@ class cluster_node {
   /// The group has heard of the drain, and no distributed child is left here. It stays false while nobody
   /// else can take one.
   [[nodiscard]] bool has_handed_over() const;
+
+  /// Returns a future that turns on the new features of this release of bulwark, and rules out a rollback. It
+  /// fails unless all nodes are up and run this release. A new cluster does not need it.
+  later<done> finalize_upgrade() const;
 
   [[nodiscard]] const caf::actor& replica() const;     ///< stable reference
   [[nodiscard]] const caf::actor& heartbeats() const;  ///< stable reference; takes get_peers

@@ -54,9 +54,12 @@ class data_directory {
   /// log_failure{no_space | failed}.
   void note_emptied();
 
-  /// Raises the format version of a directory, so that releases up to 0.2.0 refuse to open it. Throws
-  /// std::system_error.
-  static void raise_format(const std::filesystem::path& path);
+  /// Raises the format version of a directory, so that earlier releases refuse to open it. Releases up to
+  /// 0.2.0 refuse the format 2, and those without cluster versions the format 3. Throws std::system_error.
+  static void raise_format(const std::filesystem::path& path, unsigned format = 2);
+
+  /// Returns 0 if the path is no data directory. Throws std::system_error.
+  [[nodiscard]] static unsigned format_of(const std::filesystem::path& path);
 
  private:
   void lock();

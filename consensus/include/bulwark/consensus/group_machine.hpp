@@ -19,6 +19,13 @@ namespace bulwark::consensus {
 /// memory to 7 * 10^18 bytes.
 [[nodiscard]] bytes group_request(const group_command& what);
 
+/// Returns the command that sets the version of a cluster which no node has joined yet. It has no effect on
+/// any other cluster, nor on a release without cluster versions.
+[[nodiscard]] bytes founding_request(std::uint32_t version);
+
+/// Returns the command that raises the cluster's version.
+[[nodiscard]] bytes finalize_request(std::uint32_t version);
+
 /// The payload of a read of a group_machine: does this token hold the name? Answered as holds_in() says.
 [[nodiscard]] bytes holds_question(const std::string& name, std::uint64_t token);
 /// The answer to holds_question(); none if it is none.
@@ -45,8 +52,11 @@ class group_machine final : public state_machine_decorator {
   [[nodiscard]] std::optional<bytes> save_own() const override;
   [[nodiscard]] std::function<void()> read_own(std::optional<std::string_view> saved) override;
 
+  void publish_version() const;
+
   std::shared_ptr<member_board> board_;
   membership_group group_;
+  std::uint32_t version_ = 0;  ///< This is 0 until a command has set the cluster's version.
 };
 
 }  // namespace bulwark::consensus

@@ -41,6 +41,17 @@ class member_board {
   [[nodiscard]] std::uint64_t incarnation() const noexcept { return incarnation_.load(); }
   void begin_life(std::uint64_t incarnation) noexcept { incarnation_.store(incarnation); }
 
+  // -- the cluster's version
+
+  /// Returns 0 until the version is known.
+  [[nodiscard]] std::uint32_t cluster_version() const noexcept { return cluster_version_.load(); }
+  /// Ignores a version that is not higher than the current one. Only the replica may call it.
+  void raise_cluster_version(std::uint32_t version);
+  /// Sets a function that runs before a new version becomes visible. Call it before the replica starts.
+  void before_new_cluster_version(std::function<void(std::uint32_t)> prepare) {
+    prepare_version_ = std::move(prepare);
+  }
+
   // -- the detector's verdicts
 
   /// A new detector begins, which watches all and has heard nobody yet.
@@ -67,6 +78,8 @@ class member_board {
   std::map<std::uint32_t, std::optional<peer_state>> verdicts_;
   std::atomic<bool> leads_ = false;
   instant hearing_since_{};
+  std::atomic<std::uint32_t> cluster_version_ = 0;
+  std::function<void(std::uint32_t)> prepare_version_;
 };
 
 }  // namespace bulwark::consensus

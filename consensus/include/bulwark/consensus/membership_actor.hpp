@@ -31,6 +31,7 @@ struct membership_options {
   duration interval{};                           ///< T_interval
   duration timeout{};                            ///< T_timeout
   std::shared_ptr<const peer_directory> book{};  ///< if set, takes the place of `links`
+  std::uint32_t founding_version = 0;            ///< A new cluster gets this version, unless it is 0.
 
   /// Null if it is no peer.
   [[nodiscard]] caf::actor link_to(std::uint32_t peer) const {

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/actors/later.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/consensus/core/replica.hpp"
 #include "bulwark/consensus/core/state_machine.hpp"
@@ -61,6 +62,8 @@ struct node_branches_options {
   caf::actor partition_exchange{};  ///< Subscribes to the partition_channel. It may be null.
   /// Returns what services::own_state() gives for a state instead of its proxy. It may be empty.
   std::function<caf::actor(const std::string& name, const caf::actor& proxy)> route_state{};
+  /// Tests set this to start a new cluster as if it had been upgraded, but not finalized.
+  bool starts_unfinalized = false;
 };
 
 /// What each node of a cluster consists of, whatever else it does: the branches of its supervision tree, and
@@ -114,6 +117,9 @@ class node_branches {
   /// The group has heard that this node drains, no name at all is left here, and no other node uses what it
   /// served (see services::is_used); or it has no successor.
   [[nodiscard]] bool is_relieved() const;
+  /// Returns a future that does what the command `upgrade finalize` does.
+  later<done> finalize_upgrade() const;
+
   /// Ends the services, and says to the group that this node leaves: waits until it has heard that, or for so
   /// long. Before the tree is stopped; not within an actor.
   void leave(duration patience) const;

@@ -47,6 +47,13 @@ void test_cluster::enable_partitions(std::uint32_t count, std::uint32_t copies) 
   state_->environment.recorder.note("the cluster gets " + std::to_string(count) + " partitions");
 }
 
+void test_cluster::finalize_upgrade() {
+  const auto origin = node(leader());
+  origin.await(state_->running_process(origin.id()).branches().finalize_upgrade());
+  state_->environment.recorder.note("the upgrade is finalized");
+  advance(std::chrono::seconds{3});  // The replicated states agree on their new layouts.
+}
+
 std::uint32_t test_cluster::add_node() {
   const auto voters = nodes();
   const auto id = state_->add_machine(state_->node(voters.back()).release, voters).id;

@@ -62,6 +62,7 @@ void node_process::start_tree() {
   if (host_.restores_backup && host_.starts == 1) restore_backup(data.log_path());
   auto settings = node::to_branch_options(options_, app, data, facts_);
   settings.prompt = false;  // Running inline saves real time, and depends on it.
+  settings.starts_unfinalized = environment_.options.starts_unfinalized;
   settings.core.snapshot_bytes = environment_.options.snapshot_bytes;
   settings.core.cheap_snapshot_bytes = environment_.options.snapshot_bytes;
   const auto record = [&recorder, node = id()](const auto& event) { recorder.record(node, event); };

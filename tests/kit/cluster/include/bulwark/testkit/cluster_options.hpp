@@ -62,6 +62,8 @@ struct test_cluster_options {
   /// The cluster starts with the data of this result of test_node::backup(), unless it is empty.
   std::string backup{};
   machine_capacity capacity{};
+  /// The cluster starts as if bulwark had been upgraded, but test_cluster::finalize_upgrade() were still due.
+  bool starts_unfinalized = false;
 };
 
 enum class fault_kind : std::uint8_t {

@@ -161,6 +161,9 @@ class test_cluster {
   /// Upgrades one node after the other, and waits after each until the cluster is stable.
   void rolling_upgrade(const application& app, const std::string& release = {});
 
+  /// Does what `bulwark upgrade finalize` does. See test_cluster_options::starts_unfinalized.
+  void finalize_upgrade();
+
   // -- observation
 
   /// Returns the events for matchers, as in `EXPECT_THAT(cluster, InOrder(NodeDown(2)))`.
