@@ -65,10 +65,14 @@ bulwark_library(durable
     keyed/keyed_service.cpp
     keyed/lease_watchdog.cpp
     keyed/outbox.cpp
+    keyed/outbox_transport.cpp
     keyed/partition_hosts.cpp
+    keyed/pending_request.cpp
     keyed/request_lookups.cpp
     keyed/state_versions.cpp
+    keyed/suspects.cpp
     keyed/key_scan.cpp
+    keyed/table_layouts.cpp
     topics/subscriber_table.cpp
     topics/topic.cpp
     topics/topic_broker.cpp
@@ -77,8 +81,13 @@ bulwark_library(durable
     transactions/transaction_service.cpp
     workflows/fiber.cpp
     workflows/operation_actor.cpp
+    workflows/operation_checks.cpp
+    workflows/signal_receipt.cpp
+    workflows/step_control.cpp
+    workflows/task_pool.cpp
     workflows/workflow.cpp
     workflows/workflow_client.cpp
+    workflows/workflow_listing.cpp
     workflows/workflow_replay.cpp
     workflows/workflow_run.cpp
     workflows/workflow_service.cpp)

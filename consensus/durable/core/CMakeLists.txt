@@ -39,10 +39,12 @@ target_sources(bulwark_consensus_core
     src/lease_table.cpp
     src/merged_replies.cpp
     src/migration.cpp
+    src/outbox_crashes.cpp
     src/outbox_sender.cpp
     src/key_table_scan.cpp
     src/topic_receiver.cpp
     src/topic_sender.cpp
     src/transaction_arbiter.cpp
+    src/workflow_groups.cpp
     src/workflow_instance.cpp
     src/workflow_record.cpp)

@@ -41,23 +41,6 @@ void drop_aborted_acquire(std::list<pending_request>& waiting, const key_control
 
 }  // namespace
 
-void pending_request::answer(caf::message reply) const {
-  timeline.finish();
-  if (!is_forwarded) return answer_letter(envelope, std::move(reply));
-  key_answer wrapped{std::move(reply)};
-  if (wrapped.content.match_elements<once::kept_answer>())
-    if (const auto schema = schema_of(wrapped.content.get_as<once::kept_answer>(0).value))
-      wrapped.schema = schema->schema();
-  answer_letter(envelope, caf::make_message(std::move(wrapped)));
-}
-
-const once::named_call* pending_request::named_call() const { return as<once::named_call>(); }
-
-bool pending_request::passes_lock() const {
-  const auto* step = as<key_control::lock_request>();
-  return step && step->step != key_control::lock_step::acquire;
-}
-
 key_activations::key_activations(service_actor& host, keyed_kind kind, permit_ptr permit,
                                  std::shared_ptr<lease_watchdog> watchdog,
                                  std::function<void(pending_request)> reroute, const node_context& node)
@@ -95,12 +78,17 @@ void key_activations::admit(pending_request incoming, std::uint64_t token) {
       follow(*activation, incoming.envelope.content.get_as<key_control::deadlock_probe>(0));
     return incoming.answer({});
   }
+  if (!incoming.isolate_if_suspect(node_))
+    return incoming.fail(caf::make_error(service_error::not_handled,
+                                         std::string{"other work that may crash this node is running"}));
   const auto* named = incoming.named_call();
   if (named && (named->request.empty() || named->request.size() > key_bytes_max))
     return incoming.fail(caf::make_error(caf::sec::invalid_argument,
                                          std::string{"the idempotency key must have 1 to 255 bytes"}));
   auto& activation = activate(incoming.key, token);
   auto& waiting = activation.waiting;
+  if (incoming.needs_free_key() && (activation.turn || !waiting.empty()))
+    return incoming.answer(caf::make_message(false));
   if (incoming.is_reminder && std::exchange(activation.expects_reminder, true)) return;
   const bool passes_lock = incoming.passes_lock();
   if (!incoming.is_reminder && !passes_lock)
@@ -156,6 +144,8 @@ key_activations::key_activation& key_activations::activate(const std::string& ke
     activation.saved_serial = last_request_number_;
     unloaded_.push_back(&activation);
   }
+  // The table raises early tokens without a move. Unsaved outbox entries must not look older than they are.
+  if (!activation.is_unsaved && !activation.is_saving) activation.token = std::max(activation.token, token);
   return activation;
 }
 
@@ -177,6 +167,11 @@ void key_activations::reroute_waiting(key_activation& activation) {
 bool key_activations::run_waiting(key_activation& activation) {
   auto& waiting = activation.waiting;
   while (!activation.turn && !activation.is_stopping) {
+    if (!waiting.empty() && waiting.front().needs_free_key() && is_blocked(activation)) {
+      waiting.front().answer(caf::make_message(false));
+      waiting.pop_front();
+      continue;
+    }
     if (waiting.empty() || (is_blocked(activation) && !waiting.front().passes_lock())) return true;
     if (!permit_->may_act(host_.clock().now())) {
       move_to_queue(activation, &stalled_);
@@ -310,6 +305,8 @@ std::size_t key_activations::fill(exchange& command, std::size_t bytes_max) {
     bytes += activation.key->size() + activation.kept->size() + std::exchange(activation.handled_bytes, 0);
     if (activation.reminder_saved_by == not_sent_yet) activation.reminder_saved_by = exchanges_sent_;
     for (auto& handled : std::exchange(activation.handled, {})) command.handled.push_back(std::move(handled));
+    std::ranges::move(std::exchange(activation.dead_reminders, {}),
+                      std::back_inserter(command.dead_reminders));
     for (auto& held : std::exchange(activation.held, {})) answers_.push_back(std::move(held));
   }
   const auto loads = std::min({unloaded_.size(), loads_max, 1 + bytes_max / (load_bytes_ + 1)});
@@ -338,6 +335,7 @@ void key_activations::settle(view& reply) {
   ++exchanges_settled_;
   is_version_2_ = reply.is_version_2;
   is_version_3_ = reply.is_version_3;
+  is_version_6_ = reply.is_version_6;
   is_full_ = is_version_2_ ? reply.usage.key_bytes >= kind_.options.bytes_max : reply.is_full;
   are_requests_full_ = reply.usage.request_bytes >= kind_.options.request_bytes_max;
   isolated_key_ = reply.isolated_key;

@@ -18,12 +18,12 @@
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/actors/request_context.hpp"
 #include "bulwark/consensus/core/key_lock.hpp"
+#include "bulwark/consensus/core/outbox_crashes.hpp"
 #include "bulwark/consensus/core/outbox_sender.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "key_status.hpp"
-#include "request_lookups.hpp"
-#include "request_timeline.hpp"
+#include "pending_request.hpp"
 #include "state_versions.hpp"
 
 namespace bulwark::consensus::keys {
@@ -52,45 +52,6 @@ struct key_ended {
   std::string key;
   caf::actor_id actor;
   caf::error reason;
-};
-
-/// Tracks a message for a key from its arrival at a host until it is answered.
-struct pending_request {
-  std::string key;
-  letter envelope{};
-  instant start_by{};  ///< The request expires unless its turn begins by then.
-  bool is_forwarded = false;
-  bool is_reminder = false;
-  std::shared_ptr<const void> quota{};          ///< Counts the request towards the node's limit.
-  request_context_ptr above{};                  ///< The sender's context, which may be null.
-  request_context_registration registration{};  ///< Registers the handler's context during the turn.
-  key_control::turn_id caller{};                ///< The keyed handler that waits for the answer, if any.
-  std::uint64_t number = 0;  ///< Identifies the request and its turn, once it has reached the key's host.
-  instant next_probe{};
-  std::shared_ptr<request_lookups::slot> request{};  ///< This is null without an idempotency key.
-  std::optional<instant> watch_until{};  ///< This is set once a when_finished request has started to wait.
-  request_timeline timeline{};
-  bool may_relay = false;                     ///< See key_call::may_relay.
-  bool is_new_work = false;                   ///< An overloaded host or key may refuse the request.
-  instant worth_lock_until = instant::max();  ///< After this, an `acquire` has too little time left.
-
-  /// Returns the content if it has this type, and otherwise null.
-  template <class T>
-  [[nodiscard]] const T* as() const {
-    return envelope.content.match_elements<T>() ? &envelope.content.get_as<T>(0) : nullptr;
-  }
-  /// The steps that follow `acquire` overtake the requests that wait for the lock.
-  [[nodiscard]] bool passes_lock() const;
-
-  /// Returns null if the request has no idempotency key.
-  [[nodiscard]] const once::named_call* named_call() const;
-  void fail(caf::error cause) const { answer(caf::make_message(std::move(cause))); }
-  void answer(caf::message reply) const;
-  /// Replies with an unwrapped error, so that a host that forwarded the request can try another node.
-  void refuse(caf::error cause) const {
-    timeline.finish();
-    answer_letter(envelope, caf::make_message(std::move(cause)));
-  }
 };
 
 /// Manages the active keys of a node: their actors, queued messages and unsaved changes.
@@ -168,6 +129,7 @@ class key_activations {
   struct key_duties {
     key_lock lock;
     outbox_sender sender;
+    outbox_crashes crashes;
     std::list<pending_request> watchers;
     instant next_inquiry{};  ///< A prepared key does not ask its arbiter again before this time.
     instant next_check = instant::max();
@@ -184,6 +146,7 @@ class key_activations {
     std::vector<held_answer> held;         ///< These replies wait for a save that is not sent yet.
     std::vector<handled_request> handled;  ///< These records are sent with the next save.
     std::size_t handled_bytes = 0;
+    std::vector<dead_reminder> dead_reminders;  ///< These are sent with the next save, too.
     std::unique_ptr<key_duties> duties;
     /// Outbox entries up to these serial numbers are saved, and are being saved.
     std::uint64_t saved_serial = 0, saving_serial = 0;
@@ -229,8 +192,8 @@ class key_activations {
   void commit_turn(key_activation& activation, turn_report& report);
   [[nodiscard]] caf::error note_schema_problem(const schema_error& problem);
 
-  /// Throws std::length_error if the key cannot grow to this size.
-  void require_room(const key_activation& activation, std::size_t bytes) const;
+  /// Throws std::length_error if the key cannot grow to this size. `after` has the turn's new messages.
+  void require_room(const key_activation& activation, std::size_t bytes, const kept_key& after) const;
   /// Returns the message for the key's handler. Throws schema_error.
   [[nodiscard]] caf::message content_for_handler(const pending_request& request) const;
 
@@ -247,7 +210,6 @@ class key_activations {
   bool begin_watch(key_activation& activation, pending_request& request);
   /// Returns the earliest deadline of the watchers that remain.
   instant end_watches(key_activation& activation);
-  [[nodiscard]] caf::expected<caf::actor> key_of(const std::string& service, const std::string& key) const;
 
   // key_transactions.cpp
   [[nodiscard]] bool is_blocked(key_activation& activation) const;
@@ -265,7 +227,11 @@ class key_activations {
   void number_outbox(const key_activation& activation, kept_key& stored);
   [[nodiscard]] caf::error check_outbox(const turn_report& report) const;
   instant attend_outbox(key_activation& activation);
-  [[nodiscard]] later<done> transmit(const std::string& sender, const outgoing& entry) const;
+  /// Calls `change` with the stored outbox entry at this position, and saves the key if that has changed it.
+  void change_outbox_entry(key_activation& activation, outbox_position position,
+                           const std::function<void(outgoing&)>& change);
+  [[nodiscard]] outbox_crashes::verdict count_attempt(key_activation& activation, const outgoing& entry);
+  void steer_outbox(key_activation& activation, pending_request request);
   void on_transmitted(const std::string& sender, const outgoing& entry, const caf::error& error);
   /// Returns false if the key's handler must receive the delivery.
   bool answer_known_delivery(key_activation& activation, pending_request& request);
@@ -317,6 +283,7 @@ class key_activations {
   instant outbox_problem_until_{};
   bool is_version_2_ = false;
   bool is_version_3_ = false;
+  bool is_version_6_ = false;
   bool is_full_ = false;
   bool are_requests_full_ = false;
 };

@@ -97,9 +97,4 @@ instant key_activations::end_watches(key_activation& activation) {
   return earliest;
 }
 
-caf::expected<caf::actor> key_activations::key_of(const std::string& service, const std::string& key) const {
-  if (auto host = node_.find_key_host(service)) return keyed_ref{std::move(host)}[key];
-  return caf::make_error(service_error::not_handled, "this program has no keyed service " + service);
-}
-
 }  // namespace bulwark::consensus::keys

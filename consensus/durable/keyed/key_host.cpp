@@ -22,10 +22,14 @@ constexpr duration first_view_timeout = std::chrono::seconds{5};
 /// A node that was cut off is killed no later than when its leases expire.
 constexpr duration contact_grace = holder_lease - 2 * holder_renewal;
 
+/// A table grants far fewer shards than this in a millisecond. Its tokens stay exact as JSON numbers.
+constexpr std::uint64_t tokens_per_ms = 1000;
+
 exchange follow_up_of(exchange command) {
   ++command.host.turn;
   command.saves = {};
   command.handled = {};
+  command.dead_reminders = {};
   command.given_up = {};
   return command;
 }
@@ -158,6 +162,8 @@ void key_host::flush() {
   command.host = next_turn();
   const auto time = cluster_time(home_system());
   command.now_ms = time.earliest_ms;
+  command.token_floor = tokens_per_ms * static_cast<std::uint64_t>(
+                                            std::clamp<std::int64_t>(time.earliest_ms, 0, latest_time_ms));
   command.silent = lost_holders();
   command.may_isolate = has_isolation();
   command.keeps_receipts = partition_count() > 0 && scope_.hosts->directory().count_led_by(0) > 0;

@@ -6,28 +6,35 @@
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/actors/stored_message.hpp"
-#include "bulwark/consensus/job_queue.hpp"
+#include "bulwark/consensus/core/crash_policy.hpp"
+#include "bulwark/consensus/core/workflow_record.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
 #include "key_activations.hpp"
+#include "outbox_transport.hpp"
 #include "topics/topic_broker.hpp"
 
 namespace bulwark::consensus::keys {
 
 namespace {
 
-constexpr duration delivery_timeout = std::chrono::seconds{30};
 /// Fewer failures than this are normal while a node is being replaced.
 constexpr std::uint32_t failures_before_warning = 8;
 constexpr duration outbox_problem_shown = std::chrono::minutes{1};
 
-bool have_same_receiver(const outgoing& first, const outgoing& second) {
-  return first.service == second.service && first.key == second.key;
+/// All saved messages for a topic go together, unless one of them may have caused a crash.
+std::vector<outgoing> batch_of(const outgoing& first, const std::vector<outgoing>& outbox,
+                               outbox_position saved, std::uint8_t crashes) {
+  if (first.kind != outgoing_kind::publication || crashes > 0) return {first};
+  std::vector<outgoing> batch;
+  for (const auto& queued : outbox)
+    if (queued.position <= saved && queued.has_receiver_of(first)) batch.push_back(queued);
+  return batch;
 }
 
-later<done> submit_from_outbox(const job_queue& queue, const outgoing& entry) {
-  submit_options options{.priority = entry.priority};
-  if (entry.due_ms != 0) options.at.emplace(std::chrono::milliseconds{entry.due_ms});
-  return queue.submit_packed(entry.key, entry.type, without_schema(entry.value), options).then([](bool) {});
+/// Transactions and workflows depend on these entries.
+bool is_internal_entry(const std::string& sender_service, const outgoing& entry) {
+  return entry.kind == outgoing_kind::commit || entry.kind == outgoing_kind::idempotent_message ||
+         sender_service == workflows::instance_service;
 }
 
 }  // namespace
@@ -53,49 +60,64 @@ void key_activations::number_outbox(const key_activation& activation, kept_key& 
       if (entry.position == outbox_position{}) entry.position = {activation.token, ++last_request_number_};
 }
 
-instant key_activations::attend_outbox(key_activation& activation) {
-  const auto& outbox = activation.kept->extension().outbox;
-  if (outbox.empty() || vacating_[shard_of(*activation.key)]) return instant::max();
-  auto& sender = duties_of(activation).sender;
-  const outbox_position saved{activation.token, activation.saved_serial};
-  for (auto& entry : sender.take_due(outbox, saved, host_.clock().now())) {
-    const request_tracing::scope traced{request_tracing::parse_traceparent(entry.trace)};
-    // All saved messages for a topic go together, and the last stands for them.
-    std::vector<topics::publication> batch;
-    for (const auto& queued : outbox) {
-      if (entry.kind != outgoing_kind::publication || queued.position > saved) break;
-      if (!have_same_receiver(queued, entry)) continue;
-      batch.push_back(
-          {queued.key, queued.type, queued.value, scoped_name(kind_.name, *activation.key), queued.position});
-      entry.position = queued.position;
-    }
-    const auto transmission = batch.empty() ? transmit(*activation.key, entry)
-                                            : topics::publish(node_.topic_broker, std::move(batch));
-    transmission.start(&host_, [this, key = *activation.key, entry](const caf::expected<done>& result) {
-      const auto error = result ? caf::error{} : result.error();
-      // The result may be known at once, but the activation must not change while it is being attended
-      // to.
-      host_.send(&host_, host_task{[=, this] { on_transmitted(key, entry, error); }});
-    });
-  }
-  return sender.next_retry();
+void key_activations::change_outbox_entry(key_activation& activation, outbox_position position,
+                                          const std::function<void(outgoing&)>& change) {
+  auto& outbox = activation.kept->extensions.front().outbox;
+  auto& entry = *std::ranges::find(outbox, position, &outgoing::position);
+  const std::pair before{entry.crashes, entry.dead_since_ms};
+  change(entry);
+  if (before != std::pair{entry.crashes, entry.dead_since_ms}) save(activation, *activation.kept);
 }
 
-later<done> key_activations::transmit(const std::string& sender, const outgoing& entry) const {
-  using namespace key_control;
-  if (entry.kind == outgoing_kind::commit)
-    return ask(key_of(entry.service, entry.key), delivery_timeout,
-               lock_request{lock_step::commit, entry.attempt});
-  if (entry.kind == outgoing_kind::message)
-    return ask(key_of(entry.service, entry.key), delivery_timeout,
-               delivery{scoped_name(kind_.name, sender), entry.position, entry.type, entry.value});
-  if (entry.kind == outgoing_kind::idempotent_message)
-    return ask(key_of(entry.service, entry.key), delivery_timeout,
-               delivery{.type = entry.type, .value = entry.value});
-  const auto [table, runner] = node_.find_job_queue(entry.service);
-  if (!table)
-    return caf::make_error(service_error::not_handled, std::string{"this program has no job queue"});
-  return submit_from_outbox(job_queue{table, runner}, entry);
+outbox_crashes::verdict key_activations::count_attempt(key_activation& activation, const outgoing& entry) {
+  if (!is_version_6_) return {.may_send = true};
+  outbox_crashes::verdict verdict;
+  change_outbox_entry(activation, entry.position, [&](outgoing& stored) {
+    verdict = activation.duties->crashes.before_attempt(stored, {host_.clock().now(),
+                                                                 time_of_day_ms(host_.home_system()),
+                                                                 {activation.token, activation.saved_serial},
+                                                                 ++last_request_number_});
+  });
+  if (verdict.may_send && crash_policy::is_suspect(verdict.crashes)) {
+    const auto text = "a " + entry.type + " from an outbox of the keyed service " + kind_.name +
+                      " was being delivered in " + std::to_string(verdict.crashes) +
+                      " node failures, and is now a suspect; see `outbox`";
+    complain(text, text);
+  }
+  return verdict;
+}
+
+instant key_activations::attend_outbox(key_activation& activation) {
+  const auto outbox = [&]() -> const auto& { return activation.kept->extension().outbox; };
+  if (outbox().empty()) return instant::max();
+  auto& duties = duties_of(activation);
+  if (vacating_[shard_of(*activation.key)]) {
+    for (std::size_t index = 0; index < outbox().size(); ++index)
+      if (outbox()[index].crashes > 0)
+        change_outbox_entry(activation, outbox()[index].position,
+                            [&](outgoing& stored) { duties.crashes.withdraw(stored); });
+    return instant::max();
+  }
+  const outbox_position saved{activation.token, activation.saved_serial};
+  for (const auto& entry : duties.sender.take_due(outbox(), saved, host_.clock().now())) {
+    const auto verdict = count_attempt(activation, entry);
+    if (!verdict.may_send) {
+      duties.sender.postpone(entry, verdict.ask_again_at);
+      continue;
+    }
+    const request_tracing::scope traced{request_tracing::parse_traceparent(entry.trace)};
+    const auto batch = batch_of(entry, outbox(), saved, verdict.crashes);
+    const auto report = [this, key = *activation.key,
+                         last = batch.back()](const caf::expected<done>& result) {
+      const auto error = result ? caf::error{} : result.error();
+      // The result may be known at once, but the activation must not change while it is being attended to.
+      host_.send(&host_, host_task{[=, this] { on_transmitted(key, last, error); }});
+    };
+    transmit(node_, scoped_name(kind_.name, *activation.key), batch,
+             crash_policy::is_suspect(verdict.crashes))
+        .start(&host_, report);
+  }
+  return duties.sender.next_retry();
 }
 
 void key_activations::on_transmitted(const std::string& sender, const outgoing& entry,
@@ -104,23 +126,62 @@ void key_activations::on_transmitted(const std::string& sender, const outgoing& 
   if (!activation || !activation->kept) return;
   if (std::ranges::count(activation->kept->extension().outbox, entry.position, &outgoing::position) == 0)
     return;
-  const auto now = host_.clock().now();
+  auto& duties = duties_of(*activation);
   if (!error) {
-    duties_of(*activation).sender.on_confirmed(entry);
+    duties.sender.on_confirmed(entry);
+    duties.crashes.forget(entry);
     auto stored = *activation->kept;
     stored.change_extension([&](key_extension& extension) {
       std::erase_if(extension.outbox, [&](const outgoing& queued) {
-        return have_same_receiver(queued, entry) && queued.position <= entry.position;
+        return queued.has_receiver_of(entry) && queued.position <= entry.position;
       });
     });
     save(*activation, std::move(stored));
-  } else if (duties_of(*activation).sender.on_failed(entry, now) >= failures_before_warning) {
+    return advance(*activation);
+  }
+  const auto now = host_.clock().now();
+  if (is_version_6_)
+    change_outbox_entry(*activation, entry.position, [&](outgoing& stored) {
+      duties.crashes.after_failure(stored, classify_failure(error), now);
+    });
+  if (duties.sender.on_failed(entry, now) >= failures_before_warning) {
     status_.outbox_problem =
         one_line("an outbox of the keyed service " + kind_.name + " keeps retrying to deliver to " +
-                 entry.service + ": " + error_sentence(error));
+                 entry.service + " (see `outbox`): " + error_sentence(error));
     outbox_problem_until_ = now + outbox_problem_shown;
   }
   advance(*activation);
+}
+
+void key_activations::steer_outbox(key_activation& activation, pending_request request) {
+  using dead_letters::outbox_action;
+  const auto [action, position] = *request.as<dead_letters::steer_outbox>();
+  auto stored = *activation.kept;
+  std::uint64_t changed = 0;
+  stored.change_extension([&, action = action, position = position](key_extension& extension) {
+    auto& outbox = extension.outbox;
+    const auto entry = std::ranges::find(outbox, position, &outgoing::position);
+    if (entry == outbox.end()) return;
+    const auto chosen = *entry;
+    const auto has_same_receiver = [&](const outgoing& queued) { return queued.has_receiver_of(chosen); };
+    if (std::any_of(outbox.begin(), entry, has_same_receiver)) return;
+    if (action == outbox_action::retry) {
+      entry->crashes = 0;
+      entry->dead_since_ms = 0;
+      changed = 1;
+    } else if (!is_internal_entry(kind_.name, chosen)) {
+      changed = std::erase_if(outbox, [&](const outgoing& queued) {
+        return has_same_receiver(queued) && !is_internal_entry(kind_.name, queued) &&
+               (action == outbox_action::discard_all || queued.position == position);
+      });
+    }
+    if (changed == 0) return;
+    duties_of(activation).sender.on_confirmed(chosen);
+    duties_of(activation).crashes.forget(chosen);
+  });
+  reply_when_saved(activation, std::move(request), caf::make_message(changed), std::move(stored));
+  // Nothing else would start the attempt if the entry has only lost its backoff.
+  if (changed > 0) check_again_at(activation, host_.clock().now());
 }
 
 // -- receiving

@@ -90,7 +90,7 @@ bool key_host::is_new_work(const pending_request& pending) const {
     return !pending.passes_lock() && step->attempt.name.empty();
   const auto continues_work = activations_->kind().continues_work;
   return pending.caller.number == 0 && !pending.as<key_control::delivery>() &&
-         !pending.as<key_control::deadlock_probe>() &&
+         !pending.as<key_control::deadlock_probe>() && !pending.as<dead_letters::suspect_call>() &&
          !(continues_work && continues_work(pending.envelope.content));
 }
 

@@ -2,6 +2,7 @@
 #include "bulwark/consensus/key_scan.hpp"
 
 #include <charconv>
+#include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/outbox.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 
@@ -46,10 +47,38 @@ caf::expected<caf::actor> find_key_table(const services& names, const std::strin
   return caf::make_error(caf::sec::invalid_argument, std::string{problem.what()});
 }
 
+using consensus::key_scan::key_in_doubt;
+using consensus::key_scan::scan_reply;
+
+/// A transaction is acknowledged before its keys have saved the commit. So the page is read again until the
+/// attempts that had prepared its keys at first have ended. Later attempts were not acknowledged in time.
+later<scan_reply> await_transactions(const later<scan_reply>& query, const scan_reply& page, duration pause) {
+  if (page.in_doubt.empty()) return page;
+  const auto explain = [](const caf::error&) {
+    return caf::make_error(
+        service_error::not_handled,
+        std::string{"a key of this page still waits for the decision of a transaction; see `transactions`"});
+  };
+  const auto check = [query, pause, awaited = page.in_doubt, end = page.next](scan_reply again) {
+    again.end_at(end);
+    std::erase_if(again.in_doubt,
+                  [&](const key_in_doubt& found) { return std::ranges::count(awaited, found) == 0; });
+    return await_transactions(query, again, std::min<duration>(2 * pause, std::chrono::milliseconds{250}));
+  };
+  return wait_for(pause)
+      .otherwise(explain)
+      .reads_only()
+      .then([query] { return query; })
+      .reads_only()
+      .then(check)
+      .reads_only();
+}
+
 }  // namespace
 
 later<consensus::key_scan::scan_reply> detail::scan_packed(const services& names, const std::string& service,
-                                                           const scan_options& options) {
+                                                           const scan_options& options,
+                                                           bool awaits_transactions) {
   using namespace consensus::key_scan;
   if (options.limit == 0 || options.limit > page_size_max)
     return caf::make_error(caf::sec::invalid_argument,
@@ -61,15 +90,19 @@ later<consensus::key_scan::scan_reply> detail::scan_packed(const services& names
   const auto query = [=] {
     return ask(find_key_table(names, service), scan_timeout, scan_query{options.prefix, after, options.limit})
         .reads_only()
-        .retry({.tries = 100})
-        .within(scan_timeout);
+        .retry({.tries = 100});
   };
   const auto learn = [](scan_reply reply) {
     learn_schemas(reply.schemas);
     reply.next = cursor_after(reply.next);
     return reply;
   };
-  return later<done>{done{}}.then(query).then(learn).reads_only();
+  const auto read = later<done>{done{}}.then(query).reads_only();
+  const auto settle = [read, awaits_transactions](const scan_reply& page) -> later<scan_reply> {
+    if (!awaits_transactions) return page;
+    return await_transactions(read, page, std::chrono::milliseconds{1});
+  };
+  return read.then(settle).then(learn).within(scan_timeout).reads_only();
 }
 
 }  // namespace bulwark

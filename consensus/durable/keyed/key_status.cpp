@@ -18,7 +18,7 @@ struct host_statuses {
 void add_to(key_status& total, const key_status& status) {
   for (const auto counter :
        {&table_usage::key_bytes, &table_usage::request_bytes, &table_usage::dead_reminders,
-        &table_usage::prepared_keys, &table_usage::outbox_messages})
+        &table_usage::prepared_keys, &table_usage::outbox_messages, &table_usage::dead_messages})
     total.usage.*counter += status.usage.*counter;
   if (status.usage.dead_reminders > 0) total.usage.first_dead_reminder = status.usage.first_dead_reminder;
   if (!status.schema_problem.empty()) total.schema_problem = status.schema_problem;
@@ -54,6 +54,11 @@ void show_status(const keyed_kind& service, const key_status& status, const tabl
                   " remembers only 16 idempotency keys per key until every member has run this release of "
                   "bulwark; upgrade, start or retire the others";
   set_status("dead-reminders/" + name, dead_letters);
+  set_status("dead-messages/" + name,
+             usage.dead_messages == 0 ? ""
+                                      : "messages from the outboxes of " + subject +
+                                            " crashed their nodes and are dead-lettered (" +
+                                            std::to_string(usage.dead_messages) + " in all); see `outbox`");
   set_status("changed-default/" + name, changed_default, warning_level::problem);
   set_status("key-schema/" + name, schema);
   set_status("outbox/" + name, status.outbox_problem);
@@ -63,15 +68,18 @@ void show_status(const keyed_kind& service, const key_status& status, const tabl
     return metric_sample{metric, help, "service", name, static_cast<double>(value)};
   };
   publish_part_metrics(
-      subject, {gauge("bulwark_keyed_bytes", "The size of all keys of the service.", usage.key_bytes),
-                gauge("bulwark_keyed_request_bytes",
-                      "The size of the service's idempotency keys and their replies.", usage.request_bytes),
-                gauge("bulwark_keyed_dead_reminders", "Reminders that crashed their nodes and no longer run.",
-                      usage.dead_reminders),
-                gauge("bulwark_keyed_prepared_keys", "Keys that wait for the decision of a transaction.",
-                      usage.prepared_keys),
-                gauge("bulwark_keyed_outbox_messages",
-                      "Messages and jobs that are saved but not yet delivered.", usage.outbox_messages)});
+      subject,
+      {gauge("bulwark_keyed_bytes", "The size of all keys of the service.", usage.key_bytes),
+       gauge("bulwark_keyed_request_bytes", "The size of the service's idempotency keys and their replies.",
+             usage.request_bytes),
+       gauge("bulwark_keyed_dead_reminders", "Reminders that crashed their nodes and no longer run.",
+             usage.dead_reminders),
+       gauge("bulwark_keyed_dead_messages",
+             "Outbox messages that crashed their nodes and are no longer sent.", usage.dead_messages),
+       gauge("bulwark_keyed_prepared_keys", "Keys that wait for the decision of a transaction.",
+             usage.prepared_keys),
+       gauge("bulwark_keyed_outbox_messages", "Messages and jobs that are saved but not yet delivered.",
+             usage.outbox_messages)});
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "arbiter_messages.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "key_activations.hpp"
+#include "outbox_transport.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -45,6 +46,7 @@ bool key_activations::run_lock_step(key_activation& activation, pending_request&
                             request.above ? request.above->deadline : instant::max()),
                    stored);
       check_again_at(activation, lock.deadline());
+      if (step.only_if_free) answer = caf::make_message(true);
       break;
     case lock_step::call: answer = caf::make_message(lost_hold_error()); break;
     case lock_step::prepare:
@@ -75,7 +77,7 @@ void key_activations::finish_transaction_call(key_activation& activation, turn_r
       throw std::length_error{"a read-only transaction must not change a key"};
     auto bytes = after.size();
     for (const auto& earlier : activation.kept->extension().outbox) bytes += earlier.size();
-    require_room(activation, bytes);
+    require_room(activation, bytes, after);
   }
   lock.record_call(std::move(after));
   const auto turn = std::move(activation.turn);
@@ -108,7 +110,8 @@ instant key_activations::attend_lock(key_activation& activation) {
   duties.next_inquiry = now + inquiry_interval;
   if (!permit_->may_act(now)) return duties.next_inquiry;
   const auto attempt = activation.kept->extension().prepared.front().attempt;
-  ask(key_of(arbitration::arbiter_service, attempt.name), inquiry_timeout, arbitration::resolve{attempt})
+  ask(find_key(node_, arbitration::arbiter_service, attempt.name), inquiry_timeout,
+      arbitration::resolve{attempt})
       .start(&host_, [this, attempt, key = *activation.key](const caf::expected<bool>& has_committed) {
         if (!has_committed) return;
         caf::anon_send(keyed_ref{caf::actor_cast<caf::actor>(&host_)}[key],

@@ -16,6 +16,7 @@
 #include "bulwark/consensus/unreplicated.hpp"
 #include "key_activations.hpp"
 #include "lease/lease_holder.hpp"
+#include "suspects.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -24,6 +25,8 @@ namespace {
 constexpr duration schema_problem_shown = std::chrono::minutes{5};
 constexpr backoff_options reminder_backoff{.initial = std::chrono::seconds{5},
                                            .max = std::chrono::minutes{10}};
+/// Messages for receivers that fail get this much extra room, so that the key can still reach the others.
+constexpr std::size_t stuck_outbox_bytes_max = 3 * kept_bytes_max;
 constexpr std::size_t answers_max = 16;
 constexpr std::int64_t answers_kept_ms = 86'400'000;
 
@@ -106,6 +109,10 @@ bool key_activations::answer_directly(key_activation& activation, pending_reques
   if (next.as<key_control::lock_request>()) return run_lock_step(activation, next);
   if (next.as<key_control::delivery>()) return answer_known_delivery(activation, next);
   if (next.as<key_control::when_finished>()) return begin_watch(activation, next);
+  if (next.as<dead_letters::steer_outbox>()) {
+    steer_outbox(activation, std::move(next));
+    return true;
+  }
   if (next.as<key_scan::erase_key>()) {
     erase_key(activation, std::move(next));
     return true;
@@ -247,13 +254,17 @@ kept_key key_activations::state_after(const key_activation& activation, turn_rep
   return stored;
 }
 
-void key_activations::require_room(const key_activation& activation, std::size_t bytes) const {
+void key_activations::require_room(const key_activation& activation, std::size_t bytes,
+                                   const kept_key& after) const {
   if (bytes <= activation.kept->size()) return;
   // A delivery frees space at its sender. Without a reserve, two full keys could wait for each other forever.
   const bool is_delivery = activation.turn->as<key_control::delivery>() != nullptr;
-  const auto limit = kind_.key_bytes_max + (is_delivery ? kept_bytes_max : 0);
-  require_size(activation.kept->extension().outbox.empty() ? "it" : "with its undelivered outbox, it", bytes,
-               limit);
+  auto limit = kind_.key_bytes_max + (is_delivery ? kept_bytes_max : 0);
+  const auto& outbox = activation.kept->extension().outbox;
+  if (bytes > limit && activation.duties)
+    limit += std::min(stuck_outbox_bytes_max,
+                      activation.duties->sender.bytes_stuck_elsewhere(outbox, after.extension().outbox));
+  require_size(outbox.empty() ? "it" : "with its undelivered outbox, it", bytes, limit);
   if (is_delivery && status_.usage.key_bytes / 2 < kind_.options.bytes_max) return;
   // A key with a label is a workflow, which must be able to finish so that its space is freed.
   if (!activation.kept->extension().label.empty()) return;
@@ -284,7 +295,7 @@ void key_activations::commit_turn(key_activation& activation, turn_report& repor
     remembered = pack_other_answer(system, report.answer);
   }
   if (remembered) require_size("the reply to an idempotent request", remembered->size());
-  require_room(activation, stored.size());
+  require_room(activation, stored.size(), stored);
   number_outbox(activation, stored);
 
   const auto turn = std::move(activation.turn);
@@ -334,7 +345,16 @@ void key_activations::retry_reminder(key_activation& activation, const caf::erro
   complain("reminder of " + kind_.name, "the reminder \"" + name + "\" of the keyed service " + kind_.name +
                                             " failed and is retried in " + std::to_string(delay_ms) +
                                             " ms: " + error_sentence(cause));
-  set_alarm(stored.alarms, {name, time_of_day_ms(host_.home_system()) + delay_ms});
+  // The handler may have asked an actor that crashes another node.
+  const auto crashes =
+      static_cast<std::uint8_t>(is_version_6_ && is_node_loss(cause) ? stored.alarms.front().crashes + 1 : 0);
+  const auto now_ms = time_of_day_ms(host_.home_system());
+  const bool is_dead = crashes >= crash_policy::dead_letter_after;
+  if (is_dead) {
+    activation.dead_reminders.push_back({key, name, now_ms});
+    reminder_delays_[shard_of(key)].erase({key, name});
+  }
+  set_alarm(stored.alarms, {name, is_dead ? 0 : now_ms + delay_ms, crashes});
   activation.reminder_saved_by = not_sent_yet;
   save(activation, std::move(stored));
 }

@@ -27,12 +27,14 @@ bool declare_key_messages() {
   detail::add_message_schema<consensus::keys::key_answer>();
   detail::add_message_schema<consensus::once::named_call>();
   detail::add_message_schema<consensus::key_control::lock_request>();
+  detail::add_message_schema<consensus::dead_letters::suspect_call>();
   return detail::declare_block<consensus::migration::bulwark_messages>("bulwark's migrations") &&
          detail::declare_block<consensus::key_listing::bulwark_messages>("bulwark's key listings") &&
          detail::declare_block<consensus::key_scan::bulwark_messages>("bulwark's key scans") &&
          detail::declare_block<consensus::arbitration::bulwark_messages>("bulwark's transactions") &&
          detail::declare_block<consensus::keys::bulwark_messages>("bulwark's keyed services") &&
-         detail::declare_block<consensus::key_control::bulwark_messages>("bulwark's key hosts");
+         detail::declare_block<consensus::key_control::bulwark_messages>("bulwark's key hosts") &&
+         detail::declare_block<consensus::dead_letters::bulwark_messages>("bulwark's dead letters");
 }
 
 [[maybe_unused]] const bool knows_key_messages = declare_key_messages();
@@ -118,8 +120,6 @@ caf::resumable::resume_result keyed_actor_base::resume(actor_host host, std::siz
 }
 
 namespace consensus {
-
-replicated_state keys::table_state(std::string name) { return replicate<replicated_table>(std::move(name)); }
 
 namespace {
 

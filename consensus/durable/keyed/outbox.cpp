@@ -84,8 +84,6 @@ consensus::keys::outgoing outgoing_job(caf::actor_system& system, const std::str
   if (options.after > duration::zero())
     due_ms = consensus::time_of_day_ms(system) + consensus::whole_ms(options.after);
   if (options.at) due_ms = std::max(due_ms, consensus::whole_ms(options.at->time_since_epoch()));
-  if (due_ms >= duration::max() / std::chrono::milliseconds{1})
-    throw std::invalid_argument{"the time of the job is out of range"};
   return {consensus::keys::outgoing_kind::job,
           consensus::jobs::state_name,
           id,

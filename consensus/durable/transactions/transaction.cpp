@@ -5,8 +5,10 @@
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/load_shedding.hpp"
+#include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/tracing.hpp"
+#include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/transaction_service.hpp"
 #include "transaction_attempt.hpp"
 
@@ -25,12 +27,14 @@ struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
     } catch (const std::invalid_argument& problem) {
       return callback(caf::make_error(caf::sec::invalid_argument, std::string{problem.what()}));
     }
-    attempt->start(context, bool{error}, [self = shared_from_this()](caf::expected<packed> result) {
-      self->end_attempt(std::move(result));
-    });
+    // The attempt is alive while it calls its callback.
+    const auto on_end = [self = shared_from_this(), ended = attempt.get()](caf::expected<packed> result) {
+      self->end_attempt(std::move(result), ended->has_lost_node());
+    };
+    attempt->start(context, bool{error}, on_end);
   }
 
-  void end_attempt(caf::expected<packed> result) {
+  void end_attempt(caf::expected<packed> result, bool has_lost_node) {
     auto& counters = process_local<consensus::transaction_counters>();
     if (result || outcome_of(result.error()) == request_outcome::refused) {
       auto& counter = result ? counters.committed : counters.rejected;
@@ -41,6 +45,14 @@ struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
     if (outcome_of(result.error()) == request_outcome::unknown)
       context.deadline = std::min(context.deadline, attempt_began + detail::name_retention_min / 2);
     if (!error && is_shed(result.error())) return callback(std::move(result));
+    if (has_lost_node && (plan->on_crash || consensus::crash_policy::is_suspect(++crashes))) {
+      if (plan->on_crash) plan->on_crash();
+      ++counters.timed_out;
+      if (error && outcome_of(error) == request_outcome::unknown) return callback(error);
+      return callback(caf::make_error(
+          service_error::not_handled,
+          std::string{"the transaction was aborted, because a node died while it ran one of its handlers"}));
+    }
     error = detail::graver_of(std::move(error), result.error());
     const auto delay = delays.next(random_stream{random_bits()}.next01());
     if (const auto remaining = detail::time_for_step(context, duration::max());
@@ -59,6 +71,7 @@ struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
   backoff delays{
       {.initial = std::chrono::milliseconds{5}, .max = std::chrono::milliseconds{500}, .jitter = 0.5}};
   caf::error error;
+  std::uint8_t crashes = 0;
 };
 
 }  // namespace

@@ -6,8 +6,11 @@
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stored_message.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
+#include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "keyed/request_lookups.hpp"
+#include "keyed/suspects.hpp"
 #include "lease/lease_holder.hpp"
 #include "log/random_not_zero.hpp"
 
@@ -23,6 +26,8 @@ namespace {
 
 constexpr std::size_t written_keys_max = 32;
 constexpr std::size_t read_keys_max = 1024;
+/// Up to this many keys are locked one by one, which wastes no message if they are contended.
+constexpr std::size_t lock_batch_min = 4;
 constexpr std::size_t decision_bytes_max = 128u << 10;
 constexpr std::size_t rejection_text_bytes_max = 4096;
 
@@ -94,8 +99,38 @@ void transaction_attempt::acquire(participant_map::iterator next) {
       lock_request{lock_step::acquire, id_, consensus::whole_ms(timeout)})
       .start(attempt_context_, [this, self = shared_from_this(), next](const caf::expected<done>& granted) {
         if (!granted) return abort(granted.error());
+        if (participants_.size() > lock_batch_min && consensus::is_upgrade_finalized())
+          return acquire_free_keys(std::next(next));
         acquire(std::next(next));
       });
+}
+
+void transaction_attempt::acquire_free_keys(participant_map::iterator first) {
+  const lock_request request{.step = lock_step::acquire,
+                             .attempt = id_,
+                             .timeout_ms = consensus::whole_ms(plan_->options.attempt_timeout),
+                             .only_if_free = true};
+  std::vector<later<bool>> requests;
+  for (auto next = first; next != participants_.end() && requests.size() < lock_batch_size_; ++next) {
+    next->second.may_be_locked = true;
+    requests.push_back(ask<bool>(next->second.handle, duration::max(), request).reads_only());
+  }
+  const auto on_answers = [this, self = shared_from_this(),
+                           first](const caf::expected<std::vector<bool>>& grants) {
+    if (!grants) return abort(grants.error());
+    const auto kept =
+        static_cast<std::size_t>(std::find(grants->begin(), grants->end(), false) - grants->begin());
+    const auto next = std::next(first, static_cast<std::ptrdiff_t>(kept));
+    // To wait for a key while holding a later one could deadlock.
+    auto later_key = next;
+    for (auto index = kept; index < grants->size(); ++index, ++later_key) {
+      later_key->second.may_be_locked = false;
+      if ((*grants)[index]) caf::anon_send(later_key->second.handle, lock_request{lock_step::abort, id_});
+    }
+    lock_batch_size_ = std::clamp(2 * kept, lock_batch_min, lock_batch_max);
+    acquire(next);
+  };
+  when_all(std::move(requests)).start(attempt_context_, on_answers);
 }
 
 void transaction_attempt::end_step(attempt_limit::step kind) {
@@ -138,12 +173,15 @@ caf::expected<caf::message> transaction_attempt::begin_call(const caf::actor& ke
   }
   if (first_error_) return first_error_;
   ++calls_in_flight_;
-  return caf::make_message(
-      lock_request{.step = lock_step::call, .attempt = id_, .content = std::move(content)});
+  auto call =
+      caf::make_message(lock_request{.step = lock_step::call, .attempt = id_, .content = std::move(content)});
+  if (!consensus::crash_policy::is_suspect(plan_->crashes)) return call;
+  return caf::make_message(consensus::dead_letters::suspect_call{id_.number, std::move(call)});
 }
 
 void transaction_attempt::end_call(const caf::error& error) {
   --calls_in_flight_;
+  if (consensus::is_node_loss(error)) has_lost_node_ = true;
   if (!first_error_) first_error_ = error;
 }
 

@@ -27,12 +27,17 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
   /// committed, and otherwise `not_done`.
   void start(const asking& context, bool is_retry, later<packed>::taker callback);
 
+  /// Returns whether a node died while it was running one of the attempt's calls.
+  [[nodiscard]] bool has_lost_node() const { return has_lost_node_; }
+
   // These three implement the class transaction.
   [[nodiscard]] caf::expected<caf::message> begin_call(const caf::actor& key, caf::message content);
   void end_call(const caf::error& error);
   void add_to_outbox(const std::function<consensus::keys::outgoing(caf::actor_system&)>& make_entry);
 
  private:
+  static constexpr std::size_t lock_batch_max = 128;
+
   using decision = consensus::arbitration::decision;
 
   struct participant {
@@ -44,6 +49,8 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
   using participant_map = std::map<key_address, participant>;
 
   void acquire(participant_map::iterator next);
+  /// Asks the next keys at once, without waiting for any of them, and keeps those before the first busy one.
+  void acquire_free_keys(participant_map::iterator first);
   /// Reports how long the step that has just succeeded took.
   void end_step(consensus::attempt_limit::step kind);
   void run_body();
@@ -71,7 +78,9 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
   std::vector<consensus::keys::outgoing> outbox_;
   std::size_t calls_in_flight_ = 0;
   caf::error first_error_;
+  std::size_t lock_batch_size_ = lock_batch_max;
   bool is_in_body_ = false;
+  bool has_lost_node_ = false;
 };
 
 }  // namespace bulwark::detail

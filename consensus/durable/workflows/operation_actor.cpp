@@ -5,6 +5,8 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/relay.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
+#include "keyed/suspects.hpp"
 #include "lease/lease_holder.hpp"
 #include "transactions/transaction_attempt.hpp"
 
@@ -33,7 +35,9 @@ later<entry_result> run_step(const operation_attempt& attempt) {
   try {
     return attempt.operation->step()
         .then([attempt](const packed& value) { return final_result(attempt, value); })
-        .otherwise([attempt](const caf::error& cause) { return attempt.failure(error_sentence(cause)); });
+        .otherwise([attempt](const caf::error& cause) {
+          return attempt.failure(error_sentence(cause), is_node_loss(cause));
+        });
   } catch (const workflow_failed& refusal) {
     return entry_result{
         attempt.nonce, attempt.entry.number, entry_state::failed, {}, shortened(refusal.what())};
@@ -56,12 +60,14 @@ later<entry_result> run_named_transaction(caf::actor_system& system, const opera
     };
   auto options = operation.transaction;
   options.timeout = std::min(options.timeout, transaction_timeout_max);
+  const auto has_lost_node = std::make_shared<bool>();
   return bulwark::detail::run_transaction({attempt.replay->names, attempt.idempotency_key(), operation.keys,
-                                           body, options, value_limit(attempt.entry.branches), announce})
+                                           body, options, value_limit(attempt.entry.branches), announce,
+                                           attempt.entry.crashes, [has_lost_node] { *has_lost_node = true; }})
       .then([attempt](const packed& value) { return final_result(attempt, value); })
-      .otherwise([attempt](const caf::error& cause) {
+      .otherwise([attempt, has_lost_node](const caf::error& cause) {
         if (outcome_of(cause) == request_outcome::refused) return final_result(attempt, cause);
-        return attempt.failure(error_sentence(cause));
+        return attempt.failure(error_sentence(cause), *has_lost_node);
       });
 }
 
@@ -89,7 +95,9 @@ class operation_actor final : public service_actor {
     const auto discard = make_relay(home_system(), [](const letter&) {});
     handler_watch().report_to(discard.address());
     running_attempt = &attempt;
+    attempt.control->enter_function();
     auto future = run_step(attempt);
+    attempt.control->leave_function();
     running_attempt = nullptr;
     return future;
   }
@@ -97,7 +105,7 @@ class operation_actor final : public service_actor {
 
 }  // namespace
 
-entry_result operation_attempt::failure(const std::string& problem) const {
+entry_result operation_attempt::failure(const std::string& problem, bool has_lost_node) const {
   // A transaction is retried until it is decided, because an earlier attempt may have committed.
   const bool is_step = entry.kind == entry_kind::step;
   const bool is_last = is_step && entry.failures + 1 >= operation->options.attempts;
@@ -106,8 +114,11 @@ entry_result operation_attempt::failure(const std::string& problem) const {
   duration delay{};
   for (auto count = std::min(entry.failures, 1000u) + 1; count > 0; --count)
     delay = delays.next(random.next01());
-  return {nonce, entry.number,       is_last ? entry_state::failed : entry_state::pending,
-          {},    shortened(problem), whole_ms(delay)};
+  const bool is_crash = has_lost_node && is_upgrade_finalized();
+  auto delay_ms = whole_ms(delay);
+  if (is_crash) delay_ms = std::max(delay_ms, crash_policy::delay_ms(entry.crashes + 1));
+  const auto state = is_last ? entry_state::failed : entry_state::pending;
+  return {nonce, entry.number, state, {}, shortened(problem), delay_ms, is_crash};
 }
 
 caf::actor spawn_operation_actor(caf::actor_system& system) { return system.spawn<operation_actor>(); }

@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "step_control.hpp"
 #include "workflow_messages.hpp"
 #include "workflow_replay.hpp"
 
@@ -20,10 +21,11 @@ struct operation_attempt {
   instant start_by{};  ///< After this time, another run may have the workflow, so the attempt fails with
                        ///< `fenced`.
   bool is_cancelling = false;
+  std::shared_ptr<step_control> control = std::make_shared<step_control>();
 
   [[nodiscard]] std::string idempotency_key() const { return unique_name(replay->id, nonce, entry.number); }
   /// Returns the result of a failure that another attempt may overcome.
-  [[nodiscard]] entry_result failure(const std::string& problem) const;
+  [[nodiscard]] entry_result failure(const std::string& problem, bool has_lost_node = false) const;
 };
 
 /// Spawns an actor that answers one operation_attempt and exits. Operations may block or throw, and run in

@@ -2,20 +2,34 @@
 #include "bulwark/consensus/workflow.hpp"
 
 #include "bulwark/actors/cluster_time.hpp"
+#include "bulwark/consensus/core/workflow_groups.hpp"
 #include "operation_actor.hpp"
 #include "workflow_replay.hpp"
 
 namespace bulwark {
+
+namespace {
+
+const consensus::workflows::operation_attempt& current_step(const detail::workflow_replay& replay,
+                                                            const std::string& function) {
+  const auto* attempt = consensus::workflows::current_operation_attempt();
+  if (!attempt || attempt->replay.get() != &replay)
+    throw workflow_failed{function + " must be called directly in the function of a step"};
+  return *attempt;
+}
+
+}  // namespace
 
 const std::string& workflow::id() const { return replay_.id; }
 
 const services& workflow::names() const { return replay_.names; }
 
 std::string workflow::idempotency_key() const {
-  const auto* attempt = consensus::workflows::current_operation_attempt();
-  if (!attempt || attempt->replay.get() != &replay_)
-    throw workflow_failed{"idempotency_key() must be called directly in the function of a step"};
-  return attempt->idempotency_key();
+  return current_step(replay_, "idempotency_key()").idempotency_key();
+}
+
+std::stop_token workflow::stop_token() const {
+  return current_step(replay_, "stop_token()").control->token();
 }
 
 void workflow::await_time(std::int64_t after_ms, std::int64_t at_ms) {
@@ -49,6 +63,30 @@ consensus::workflows::journal_entry workflow::execute_one(detail::workflow_opera
   std::vector<detail::workflow_operation> operations;
   operations.push_back(std::move(operation));
   return std::move(execute(std::move(operations)).front());
+}
+
+std::vector<consensus::workflows::journal_entry> workflow::execute_race(
+    const std::vector<consensus::workflows::new_entry>& events) {
+  std::vector<detail::workflow_operation> operations;
+  for (auto entry : events) {
+    entry.is_race = true;
+    operations.push_back({std::move(entry)});
+  }
+  return execute(std::move(operations));
+}
+
+std::vector<consensus::workflows::journal_entry> workflow::execute_pool(
+    std::size_t count, std::size_t concurrency,
+    const std::function<detail::workflow_operation(std::size_t)>& make_operation) {
+  return replay_.execute_pool(count, concurrency, make_operation);
+}
+
+std::vector<packed> workflow::pool_results(const std::vector<consensus::workflows::journal_entry>& slots) {
+  std::vector<packed> values;
+  for (auto& result : consensus::workflows::results_of_pool(slots)) values.push_back(std::move(result.value));
+  if (!slots.empty() && values.size() != slots.front().task_count)
+    pause_on_result(slots.front(), "the journal has tasks without a result");
+  return values;
 }
 
 void workflow::restart(const std::string& kind, packed input) {

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/workflow_client.hpp"
 
+#include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/load_shedding.hpp"
+#include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/ask_once.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "jobs/job_status.hpp"
 #include "lease/lease_holder.hpp"
+#include "signal_receipt.hpp"
 #include "workflow_messages.hpp"
 
 namespace bulwark {
@@ -32,20 +36,81 @@ later<T> with_retries(const later<T>& request, duration timeout = workflow_reque
   return request.retry({.tries = 100, .is_repeatable = true}).within(timeout);
 }
 
-/// Without an idempotency key from the caller, only the retries of this function are deduplicated.
-template <class Message>
-auto ask_workflow_once(const caf::actor& instance, const Message& message,
-                       const std::string& idempotency_key = {}) {
+/// The retries of one call have only one effect.
+later<bool> control_once(const caf::actor& instance, workflows::control_action action) {
   return later<done>{done{}}.then([=] {
-    const auto key = idempotency_key.empty() ? std::to_string(random_bits()) : idempotency_key;
-    return with_retries(ask_once(instance, workflow_request_timeout, key, message));
+    return with_retries(ask_once(instance, workflow_request_timeout, std::to_string(random_bits()),
+                                 workflows::control_workflow{action}));
   });
 }
 
-std::string check_start(const std::string& id, const workflows::start_workflow& request) {
-  if (id.empty() || id.size() > workflows::name_bytes_max)
-    return "the workflow ID has " + std::to_string(id.size()) + " bytes; expected 1 to 200";
-  return workflows::check_size("the workflow's input", request.input);
+later<done> require_finalized(const char* feature) {
+  const auto check = [feature]() -> later<done> {
+    if (consensus::is_upgrade_finalized()) return done{};
+    return caf::make_error(service_error::not_handled, consensus::unfinalized_text(feature));
+  };
+  return later<done>{done{}}.then(check).reads_only();
+}
+
+std::string check_id(const std::string& id) {
+  if (!id.empty() && id.size() <= workflows::name_bytes_max) return {};
+  return "the workflow ID has " + std::to_string(id.size()) + " bytes; expected 1 to 200";
+}
+
+std::string check_start(const std::string& id, const packed& input) {
+  if (auto problem = check_id(id); !problem.empty()) return problem;
+  return workflows::check_size("the workflow's input", input);
+}
+
+/// Yields 0 if there is no such workflow.
+later<std::uint64_t> read_nonce(const caf::actor& instance) {
+  return with_retries(ask(instance, workflow_request_timeout, workflows::read_workflow{}))
+      .then([](const workflow_record& record) { return record.nonce; })
+      .otherwise([](const caf::error& cause) -> later<std::uint64_t> {
+        if (cause == workflow_error::no_such_workflow) return std::uint64_t{0};
+        return cause;
+      })
+      .reads_only();
+}
+
+/// Yields whether the signal has started the workflow.
+later<bool> send_signal_once(const caf::actor& instance, const workflows::send_signal& request,
+                             const std::string& key) {
+  using workflows::signal_receipt;
+  static_cast<void>(consensus::once::has_packer<std::string>);
+  const auto check_receipt = [=](const consensus::once::kept_answer& reply) -> later<bool> {
+    const auto encoded = detail::read_result<std::string>(reply.value);
+    const auto receipt = encoded ? signal_receipt::decode(*encoded) : std::nullopt;
+    if (!receipt) return false;  // An earlier release has stored the signal.
+    if (receipt->call == request.call) return receipt->has_started;
+    return read_nonce(instance).then([=, earlier = *receipt](std::uint64_t nonce) -> later<bool> {
+      // The key was used for a workflow that has since been deleted, or has started over.
+      if (nonce != earlier.nonce)
+        return send_signal_once(instance, request,
+                                std::to_string(stable_hash_of(key)) + '#' + std::to_string(earlier.nonce));
+      if (earlier.is_for(request)) return earlier.has_started;
+      return invalid_workflow("this idempotency key was already used for another signal to this workflow");
+    });
+  };
+  // With its key, the request can be repeated whatever becomes of the checks.
+  return with_retries(
+             consensus::once::ask_named(instance, workflow_request_timeout, key, caf::make_message(request)))
+      .reads_only()
+      .then(check_receipt);
+}
+
+void poll_for_start(const later<workflow_record>& read, const asking& context, instant end, duration pause,
+                    const later<workflow_record>::taker& callback) {
+  read.start(context, [=](caf::expected<workflow_record> record) {
+    const auto left = std::min(end, context.deadline) - context.self->clock().now();
+    if (record || record.error() != workflow_error::no_such_workflow || left <= duration::zero())
+      return callback(std::move(record));
+    detail::wait_then(context.self, std::min(pause, left), [=] {
+      if (context.self->clock().now() >= context.deadline) return callback(record);
+      poll_for_start(read, context, end, std::min<duration>(2 * pause, std::chrono::milliseconds{250}),
+                     callback);
+    });
+  });
 }
 
 /// The host of the workflow answers as soon as it finishes, and otherwise after a few seconds.
@@ -112,7 +177,7 @@ workflow_client::workflow_client(const services& names)
 later<bool> workflow_client::start_packed(const std::string& id, const std::string& kind,
                                           const packed& input) const {
   const workflows::start_workflow request{kind, with_schema(input)};
-  if (const auto problem = check_start(id, request); !problem.empty()) return invalid_workflow(problem);
+  if (const auto problem = check_start(id, request.input); !problem.empty()) return invalid_workflow(problem);
   return ask(instances_[id], workflow_request_timeout, request)
       .retry({.tries = 100, .is_repeatable = true, .is_final = is_shed})
       .within(workflow_request_timeout);
@@ -121,16 +186,52 @@ later<bool> workflow_client::start_packed(const std::string& id, const std::stri
 void workflow_client::start_packed_when_saved(keyed_actor_base* self, const std::string& id,
                                               const std::string& kind, const packed& input) const {
   const workflows::start_workflow request{kind, with_schema(input)};
-  if (const auto problem = check_start(id, request); !problem.empty()) throw std::invalid_argument{problem};
+  if (const auto problem = check_start(id, request.input); !problem.empty())
+    throw std::invalid_argument{problem};
   self->send_when_saved(instances_[id], request);
 }
 
 later<done> workflow_client::signal_packed(const std::string& id, const std::string& name,
                                            const packed& value, const std::string& idempotency_key) const {
-  const workflows::send_signal request{name, with_schema(value)};
-  if (const auto problem = workflows::check_size("the signal", request.value); !problem.empty())
-    return invalid_workflow(problem);
-  return ask_workflow_once(instances_[id], request, idempotency_key);
+  return send(id, {name, value}, idempotency_key).then([](bool) {});
+}
+
+later<bool> workflow_client::send(const std::string& id, workflows::send_signal request,
+                                  const std::string& idempotency_key) const {
+  const bool may_start = !request.start_kind.empty();
+  request.value = with_schema(std::move(request.value));
+  request.start_input = with_schema(std::move(request.start_input));
+  auto problem = workflows::check_size("the signal", request.value);
+  if (problem.empty() && may_start) problem = check_start(id, request.start_input);
+  if (!problem.empty()) return invalid_workflow(problem);
+  const auto send_now = [instance = instances_[id], request, idempotency_key] {
+    auto numbered = request;
+    numbered.call = random_bits();
+    return send_signal_once(instance, numbered,
+                            idempotency_key.empty() ? std::to_string(numbered.call) : idempotency_key);
+  };
+  return (may_start ? require_finalized("signal_with_start()") : later<done>{done{}}).then(send_now);
+}
+
+void workflow_client::signal_packed_when_saved(keyed_actor_base* self, const std::string& id,
+                                               const std::string& name, const packed& value) const {
+  const workflows::send_signal request{.name = name, .value = with_schema(value), .may_come_first = true};
+  auto problem = check_id(id);
+  if (problem.empty()) problem = workflows::check_size("the signal", request.value);
+  if (!consensus::is_upgrade_finalized()) problem = consensus::unfinalized_text("signal_when_saved()");
+  if (!problem.empty()) throw std::invalid_argument{problem};
+  self->send_when_saved(instances_[id], request);
+}
+
+later<workflow_record> workflow_client::await_start(const std::string& id,
+                                                    saturating_duration timeout) const {
+  const auto poll = [read = stored_status(id), timeout](const asking& context,
+                                                        const later<workflow_record>::taker& callback) {
+    const auto now = context.self->clock().now();
+    poll_for_start(read, context, now + std::clamp<duration>(timeout, {}, instant::max() - now),
+                   std::chrono::milliseconds{2}, callback);
+  };
+  return later<workflow_record>{poll, false};
 }
 
 later<workflow_record> workflow_client::status(const std::string& id, duration wait) const {
@@ -175,7 +276,7 @@ later<packed> workflow_client::packed_result(const std::string& id, const std::s
 }
 
 later<bool> workflow_client::cancel(const std::string& id) const {
-  return ask_workflow_once(instances_[id], workflows::control_workflow{workflows::control_action::cancel});
+  return control_once(instances_[id], workflows::control_action::cancel);
 }
 
 later<bool> workflow_client::force_cancel(const std::string& id) const {
@@ -186,20 +287,37 @@ later<bool> workflow_client::retry(const std::string& id) const {
   return control_with_run(id, workflows::control_action::retry);
 }
 
+later<bool> workflow_client::resume(const std::string& id) const {
+  return control_with_run(id, workflows::control_action::resume);
+}
+
+later<bool> workflow_client::purge(const std::string& id) const {
+  return require_finalized("purging workflows").then([instance = instances_[id]] {
+    return control_once(instance, workflows::control_action::purge);
+  });
+}
+
 later<bool> workflow_client::control_with_run(const std::string& id, workflows::control_action action) const {
-  return stored_status(id).then([*this, id, action](const workflow_record& before) {
-    using namespace consensus::jobs;
+  return stored_status(id).then([*this, id, action](const workflow_record& before) -> later<bool> {
+    using consensus::jobs::order;
+    using workflows::control_action;
     const job_queue runs{run_table_};
     const auto job_id = workflows::unique_name(id, before.nonce, before.run);
+    if (action == control_action::force_cancel) {
+      // The job would stay forever if it is dead-lettered or has no worker.
+      return control_once(instances_[id], action).then([=](bool has_changed) {
+        return runs.steer(order::cancel, job_id).then([has_changed](std::uint64_t) { return has_changed; });
+      });
+    }
     // This affects only a run that is dead-lettered, so a healthy step is not started a second time.
-    if (action == workflows::control_action::retry && before.state == workflow_state::running)
+    if (before.state == workflow_state::running)
       return runs.steer(order::retry, job_id).then([](std::uint64_t count) { return count > 0; });
-    auto change = ask_workflow_once(instances_[id], workflows::control_workflow{action});
-    if (action == workflows::control_action::retry) return change;
-    // The job would stay forever if it is dead-lettered or has no worker.
-    return change.then([=](bool has_changed) {
-      return runs.steer(order::cancel, job_id).then([has_changed](std::uint64_t) { return has_changed; });
-    });
+    if (action == control_action::retry || consensus::is_upgrade_finalized())
+      return control_once(instances_[id], action);
+    if (before.state == workflow_state::completed) return false;
+    if (!before.is_finished()) return control_once(instances_[id], control_action::retry);
+    return caf::make_error(service_error::not_handled,
+                           consensus::unfinalized_text("resuming a failed workflow"));
   });
 }
 

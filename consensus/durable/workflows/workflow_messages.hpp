@@ -11,9 +11,11 @@ namespace bulwark::consensus::workflows {
 /// This job queue has one job for each running workflow.
 inline constexpr const char* run_queue = "bulwark.workflow-runs";
 
+BULWARK_FIELDS(task_result)
 BULWARK_FIELDS(journal_entry)
 BULWARK_FIELDS(parent_link)
 BULWARK_FIELDS(new_entry)
+BULWARK_FIELDS(slot_refill)
 
 /// Creates the outbox entry for a message to a workflow.
 [[nodiscard]] keys::outgoing message_to_workflow(caf::actor_system& system, const std::string& id,

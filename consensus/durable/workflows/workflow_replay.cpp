@@ -2,10 +2,13 @@
 #include "workflow_replay.hpp"
 
 #include <algorithm>
-#include <span>
+#include <limits>
 
 #include "bulwark/actors/complaints.hpp"
-#include "transactions/transaction_attempt.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
+#include "bulwark/consensus/core/workflow_groups.hpp"
+#include "operation_checks.hpp"
+#include "task_pool.hpp"
 
 namespace bulwark::detail {
 
@@ -15,7 +18,6 @@ using workflows::entry_state;
 
 namespace {
 
-constexpr std::size_t branches_max = 64;
 constexpr std::size_t compensations_max = 1000;
 constexpr int swallowed_exceptions_max = 1000;
 /// Earlier releases did not undo a task whose result was too large. This change tells their journals apart.
@@ -23,38 +25,6 @@ constexpr const char* undo_oversized_change = "bulwark.undo-oversized-results";
 
 /// It does not derive from std::exception, so that ordinary handlers let it pass.
 struct workflow_suspended {};
-
-template <class Entry>
-std::string describe_entry(const Entry& entry, std::size_t branches = 1) {
-  auto text = std::string{"the "} + to_string(entry.kind);
-  if (!entry.name.empty()) text += " \"" + entry.name + '"';
-  if (branches > 1) text += " among " + std::to_string(branches) + " parallel tasks";
-  return text;
-}
-
-std::string check_operation(const workflow_operation& operation, std::size_t branches) {
-  if (branches > branches_max) return "parallel() takes at most 64 tasks";
-  if (operation.entry.kind != entry_kind::call && operation.entry.name.size() > workflows::name_bytes_max)
-    return "its name is longer than 200 bytes";
-  return workflows::check_size("its input", operation.entry.input, workflows::value_limit(branches));
-}
-
-/// `{.delays = {.initial = 30s}}` brings the general default of the longest delay, which is far shorter.
-void derive_longest_delay(backoff_options& delays) {
-  if (delays.max == backoff_options{}.max && delays.initial > delays.max)
-    delays.max = std::max(delays.initial, step_options{}.delays.max);
-}
-
-std::string check_options(const workflow_operation& operation) {
-  const auto& options = operation.options;
-  if (options.attempts == 0) return "attempts is 0; expected 1 or more";
-  if (options.timeout <= duration::zero() || options.timeout > step_timeout_max)
-    return "timeout is out of range; expected above zero, and at most 12 hours";
-  if (auto problem = options.delays.validate(); !problem.empty()) return problem;
-  if (operation.transaction.timeout <= duration::zero())
-    return "timeout is out of range; expected above zero";
-  return check_attempt_timeout(operation.transaction);
-}
 
 std::string mismatch_text(std::size_t position, const std::string& difference) {
   return "the code does not match the journal at entry " + std::to_string(position + 1) + ": " + difference +
@@ -87,7 +57,9 @@ workflow_replay::~workflow_replay() {
   complain(text, text);
 }
 
-void workflow_replay::resume(const workflows::workflow_record& record, workflows::update_run& request) {
+void workflow_replay::resume(const workflows::workflow_record& record, workflows::update_run& request,
+                             std::function<bool(std::uint64_t number)> is_running) {
+  is_running_ = std::move(is_running);
   record_ = &record;
   request_ = &request;
   fiber_.resume();
@@ -110,6 +82,7 @@ void workflow_replay::run_function() noexcept {
 
 void workflow_replay::require_active() {
   if (!fiber_.is_current()) throw workflow_failed{"a step must not use the operations of its workflow"};
+  if (is_making_task_) throw workflow_failed{"the function of parallel_for() must only create a task"};
   if (!is_unwinding_) return;
   // The stack is abandoned if the function will never let the exception pass.
   if (++swallowed_exceptions_ > swallowed_exceptions_max || std::uncaught_exceptions() > 0) fiber_.suspend();
@@ -188,9 +161,7 @@ bool workflow_replay::should_restart() const {
 
 /// The operation has not failed, and the next deploy can correct its options. So nothing is compensated.
 void workflow_replay::require_valid_options(const workflow_operation& operation) {
-  if (const auto problem = check_options(operation); !problem.empty())
-    pause("the options of " + describe_entry(operation.entry) + " are invalid: " + problem +
-          ". Deploy valid options");
+  if (const auto obstacle = find_obstacle(operation); !obstacle.empty()) pause(obstacle);
 }
 
 void workflow_replay::request_entries() {
@@ -217,7 +188,8 @@ void workflow_replay::verify_entries() {
     const auto& stored = record_->journal[position_ + index];
     const bool has_same_name = stored.name == wanted.name ||
                                (stored.kind == entry_kind::child && is_job_of_kind(stored.name, wanted.name));
-    if (stored.kind != wanted.kind || !has_same_name || stored.branches != branches)
+    if (stored.kind != wanted.kind || !has_same_name || stored.branches != branches ||
+        stored.is_race != wanted.is_race || stored.task_count != wanted.task_count)
       pause_on_mismatch(position_ + index, "the code has " + describe_entry(wanted, branches) +
                                                " where the journal has " +
                                                describe_entry(stored, stored.branches));
@@ -225,17 +197,21 @@ void workflow_replay::verify_entries() {
   }
 }
 
+std::span<const workflows::journal_entry> workflow_replay::own_entries() const {
+  return std::span{record_->journal}.subspan(position_, operations_.size());
+}
+
 std::vector<workflows::journal_entry> workflow_replay::await_entries() {
-  const auto branches = operations_.size();
   if (position_ == journal_end()) request_entries();
   verify_entries();
-  const auto own_entries = [&] { return std::span{record_->journal}.subspan(position_, branches); };
   while (std::ranges::any_of(own_entries(), &journal_entry::is_pending)) suspend();
+  return pass_entries();
+}
 
+std::vector<workflows::journal_entry> workflow_replay::pass_entries() {
   std::vector<journal_entry> entries{own_entries().begin(), own_entries().end()};
-  position_ += branches;
-  for (const auto& entry : entries)
-    replayed_bytes_ += entry.name.size() + entry.value.size() + entry.problem.size();
+  position_ += entries.size();
+  for (const auto& entry : entries) replayed_bytes_ += entry.size() - journal_entry{}.size();
   return entries;
 }
 
@@ -248,28 +224,85 @@ void workflow_replay::register_compensations(const std::vector<journal_entry>& e
     if (workflows::has_oversized_result(entries[index])) oversized.push_back(index);
   }
   if (oversized.empty() || !can_take_change(undo_oversized_change)) return;
+  if (position_ >= journal_end() && !consensus::is_upgrade_finalized()) return;
   operations_ = {{{entry_kind::change, undo_oversized_change}}};
   await_entries();
   for (const auto index : oversized) on_failure(operations[index].compensation);
 }
 
 std::vector<workflows::journal_entry> workflow_replay::execute(std::vector<workflow_operation> operations) {
-  if (fiber_.is_current()) operations_ = std::move(operations);
+  if (fiber_.is_current() && !is_making_task_) operations_ = std::move(operations);
   require_active();
   if (operations_.empty()) return {};
-  for (auto& operation : operations_) {
-    derive_longest_delay(operation.options.delays);
-    if (const auto problem = check_operation(operation, operations_.size()); !problem.empty())
-      throw workflow_failed{describe_entry(operation.entry) + " is invalid: " + problem};
-  }
+  for (auto& operation : operations_)
+    if (const auto problem = prepare_operation(operation, operations_.size()); !problem.empty())
+      throw workflow_failed{problem};
   auto entries = await_entries();
   register_compensations(entries, std::exchange(operations_, {}));
+  throw_failures(entries);
+  return entries;
+}
+
+void workflow_replay::throw_failures(const std::vector<journal_entry>& entries) {
   if (std::ranges::count(entries, entry_state::cancelled, &journal_entry::state) > 0) {
     report_failure({});
     stop();
   }
   for (const auto& entry : entries)
     if (entry.state == entry_state::failed) throw step_failed{describe_entry(entry), entry.problem};
+}
+
+void workflow_replay::await_pool(const task_pool& pool) {
+  const auto is_in_progress = [this](const journal_entry& slot) {
+    return slot.is_pending() || is_running_(slot.number);
+  };
+  for (is_in_pool_ = true;; suspend()) {
+    for (std::size_t index = 0; index < operations_.size(); ++index)
+      if (const auto task = own_entries()[index].task; operations_[index].entry.task != task)
+        operations_[index] = pool.operation(task);
+    verify_entries();
+    if (position_ + operations_.size() == record_->journal.size())
+      request_->refills = pool.refills(*record_, is_in_progress);
+    if (request_->refills.empty() && std::ranges::none_of(own_entries(), is_in_progress)) break;
+  }
+  is_in_pool_ = false;
+}
+
+std::vector<workflows::journal_entry> workflow_replay::execute_pool(
+    std::size_t count, std::size_t concurrency, const std::function<workflow_operation(std::size_t)>& make) {
+  require_active();
+  if (count == 0) return {};
+  if (count > std::numeric_limits<std::uint32_t>::max())
+    throw workflow_failed{"parallel_for() got too many items"};
+  const bool is_new = position_ == journal_end();
+  if (is_new && !record_->is_cancelling() && (concurrency == 0 || concurrency > branches_max))
+    pause("the concurrency of parallel_for() is " + std::to_string(concurrency) +
+          "; expected 1 to 64. Deploy a valid one");
+  if (!is_new && record_->journal[position_].task_count != count)
+    pause_on_mismatch(position_, "the code has a parallel_for() of " + std::to_string(count) +
+                                     " items where the journal has " +
+                                     describe_entry(record_->journal[position_]));
+  // A pool keeps its slots if a deploy changes the concurrency.
+  const std::size_t slots = is_new ? std::clamp<std::size_t>(concurrency, 1, std::min(count, branches_max))
+                                   : record_->journal[position_].branches;
+  const auto make_guarded = [this, &make](std::size_t task) {
+    is_making_task_ = true;
+    const std::shared_ptr<void> reset{nullptr, [this](void*) { is_making_task_ = false; }};
+    return make(task);
+  };
+  const task_pool pool{static_cast<std::uint32_t>(count), slots, compensations_max - compensations_.size(),
+                       make_guarded};
+  operations_.clear();
+  for (std::uint32_t task = 0; task < slots; ++task) operations_.push_back(pool.operation(task));
+  if (is_new) request_entries();
+  await_pool(pool);
+  auto entries = pass_entries();
+  pool.register_compensations(entries, [this](const std::function<void()>& undo) { on_failure(undo); });
+  throw_failures(entries);
+  if (workflows::started_tasks(entries) < count) {
+    report_failure(workflows::check_room_for_refill(*record_));
+    stop();
+  }
   return entries;
 }
 

@@ -3,13 +3,14 @@
 
 #include <memory>
 #include <set>
+#include <span>
 
 #include "bulwark/consensus/workflow_kind.hpp"
 #include "fiber.hpp"
 
 namespace bulwark::detail {
 
-inline constexpr duration step_timeout_max = std::chrono::hours{12};
+class task_pool;
 
 /// Returns the text of the exception that is being handled.
 [[nodiscard]] std::string current_exception_text();
@@ -34,9 +35,12 @@ class workflow_replay {
   /// Runs the function until it must wait for entries or has ended. New entries, or the end, are added to
   /// `request`.
   /// @pre !has_ended(), and the entries of the previous request are in the journal.
-  void resume(const consensus::workflows::workflow_record& record, consensus::workflows::update_run& request);
+  void resume(const consensus::workflows::workflow_record& record, consensus::workflows::update_run& request,
+              std::function<bool(std::uint64_t number)> is_running);
+  /// Returns whether resume() may be called while operations are running, to refill the slots of a pool.
+  [[nodiscard]] bool is_in_pool() const { return is_in_pool_ && !has_ended_; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
-  /// Returns the operation of a pending entry. It is valid until the next call of resume().
+  /// Returns the operation of a pending entry. It stays valid for as long as it is running.
   [[nodiscard]] const workflow_operation& operation_at(std::size_t position) const {
     return operations_.at(position - position_);
   }
@@ -44,6 +48,8 @@ class workflow_replay {
   // The following functions implement the class workflow.
 
   std::vector<journal_entry> execute(std::vector<workflow_operation> operations);
+  std::vector<journal_entry> execute_pool(std::size_t count, std::size_t concurrency,
+                                          const std::function<workflow_operation(std::size_t)>& make);
   void on_failure(const std::function<void()>& compensation);
   [[nodiscard]] bool has_change(const std::string& name);
   [[nodiscard]] bool should_restart() const;
@@ -69,6 +75,11 @@ class workflow_replay {
   void verify_entries();
   /// Returns the entries of `operations_` once none of them is pending, and moves behind them.
   std::vector<journal_entry> await_entries();
+  void await_pool(const task_pool& pool);
+  [[nodiscard]] std::span<const journal_entry> own_entries() const;
+  std::vector<journal_entry> pass_entries();
+  /// Ends the function if an entry was cancelled, and throws the first failure.
+  void throw_failures(const std::vector<journal_entry>& entries);
   void register_compensations(const std::vector<journal_entry>& entries,
                               const std::vector<workflow_operation>& operations);
   /// Returns whether the journal has this change at the current position, or can still record it there.
@@ -82,6 +93,7 @@ class workflow_replay {
   const std::shared_ptr<const workflow_kind> kind_;
   const consensus::workflows::workflow_record* record_ = nullptr;
   consensus::workflows::update_run* request_ = nullptr;
+  std::function<bool(std::uint64_t number)> is_running_;
   packed input_;
   std::size_t position_ = 0;
   std::size_t replayed_bytes_ = 0;
@@ -89,6 +101,8 @@ class workflow_replay {
   std::vector<std::uint32_t> compensations_;
   std::set<std::string> missed_changes_;  ///< has_change() has returned false for these.
   bool is_in_compensation_ = false;
+  bool is_in_pool_ = false;
+  bool is_making_task_ = false;
   bool has_ended_ = false;
   bool is_unwinding_ = false;
   int swallowed_exceptions_ = 0;

@@ -19,7 +19,15 @@ constexpr duration start_permit = std::chrono::seconds{2};
 constexpr duration takeover_delay = start_permit + start_permit / 10;
 /// After this time, a run gives its worker to other workflows.
 constexpr duration time_slice = std::chrono::seconds{10};
+/// A pool is never idle. It lets its running tasks finish after this time, so that its job does not time out.
+constexpr duration run_time_max = std::chrono::hours{1};
 constexpr duration save_timeout = std::chrono::seconds{30};
+
+struct running_operation {
+  caf::actor actor;
+  std::shared_ptr<step_control> control;
+  std::string name;
+};
 
 class workflow_run : public std::enable_shared_from_this<workflow_run> {
  public:
@@ -77,40 +85,57 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   void advance() {
     if (is_saving_) return;
     const request_tracing::scope traced{context_.trace};
-    if (operations_.empty() && !may_be_running_) {
+    if ((operations_.empty() || replay_->is_in_pool()) && !may_be_running_) {
       if (!replay_ || replay_->has_ended())
         replay_ = std::make_shared<bulwark::detail::workflow_replay>(names_, kind_, claim_.id);
-      replay_->resume(record_, unsaved_);
+      replay_->resume(record_, unsaved_,
+                      [this](std::uint64_t number) { return operations_.contains(number); });
     }
-    const bool must_release =
-        may_be_running_ || names_.is_draining() || (operations_.empty() && now() >= slice_end_);
+    const bool must_release = may_be_running_ || names_.is_draining() ||
+                              now() >= slice_end_ + (operations_.empty() ? duration::zero() : run_time_max);
     if (must_release && operations_.empty() && unsaved_.action == run_action::proceed)
       unsaved_.action = run_action::release;
-    if (!unsaved_.results.empty() || !unsaved_.entries.empty() || unsaved_.action != run_action::proceed)
+    if (!unsaved_.results.empty() || !unsaved_.entries.empty() || !unsaved_.refills.empty() ||
+        unsaved_.action != run_action::proceed)
       return save();
-    if (must_release) return;
+    if (record_.is_cancelling())
+      for (auto& [number, running] : operations_) running.control->request_stop();
+    if (must_release) return watch_workflow();
     if (now() >= permit_end_) return save();
     for (std::size_t position = 0; position < record_.journal.size(); ++position)
       if (const auto& entry = record_.journal[position];
           entry.is_runnable() && !operations_.contains(entry.number))
         start_operation({replay_, &replay_->operation_at(position), entry, record_.nonce, permit_end_,
                          record_.is_cancelling()});
-    watch_backoffs();
+    watch_workflow();
   }
 
-  /// The workflow's key ends a backoff, but starts no new run while this one is busy with other branches.
-  void watch_backoffs() {
-    const auto is_backing_off = [](const journal_entry& entry) { return entry.due_ms != 0; };
-    if (std::ranges::none_of(record_.journal, is_backing_off) || std::exchange(is_watching_, true)) return;
-    bulwark::detail::wait_then(context_.self, std::chrono::seconds{1}, [this, self = shared_from_this()] {
+  /// While this run is busy, the workflow's key does not tell it of the end of a backoff or of a child, nor
+  /// of a cancellation.
+  [[nodiscard]] bool needs_news() const {
+    const auto awaits_key = [](const journal_entry& entry) {
+      return entry.due_ms != 0 || (entry.task_count > 0 && entry.is_pending() && !entry.needs_worker());
+    };
+    const auto awaits_stop = [](const auto& running) { return running.second.control->is_token_in_use(); };
+    return std::ranges::any_of(record_.journal, awaits_key) ||
+           (!record_.is_cancelled && std::ranges::any_of(operations_, awaits_stop));
+  }
+
+  void watch_workflow() {
+    if (std::exchange(is_watching_, true)) return;
+    bulwark::detail::wait_then(context_.self, std::chrono::seconds{1}, [this, weak = weak_from_this()] {
+      const auto self = weak.lock();
+      if (!self || !callback_) return;
       is_watching_ = false;
-      if (callback_ && !is_saving_) save();
+      if (is_saving_) return;
+      if (needs_news()) return save();
+      watch_workflow();
     });
   }
 
   void start_operation(const operation_attempt& attempt) {
     const auto actor = spawn_operation_actor(context_.self->home_system());
-    operations_.emplace(attempt.entry.number, actor);
+    operations_.emplace(attempt.entry.number, running_operation{actor, attempt.control, attempt.entry.name});
     // A run outlasts a failed step, so the step itself is listed among the failed requests.
     using enum request_tracing::span_kind;
     const request_tracing::span span{context_.trace,
@@ -122,7 +147,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
                [this, self = shared_from_this(), attempt, span](caf::expected<entry_result> result) {
                  if (!callback_) return;
                  const auto finished = operations_.extract(attempt.entry.number).mapped();
-                 if (!result) kill_now(finished);
+                 if (!result) abandon(finished);
                  if (!result && result.error() != service_error::fenced) {
                    may_be_running_ = true;
                    result = attempt.failure(error_sentence(result.error()));
@@ -156,8 +181,13 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
     unsaved_.results.push_back(std::move(result));
   }
 
+  void abandon(const running_operation& running) const {
+    running.control->abandon("the step \"" + running.name + "\" of a workflow of the kind " + record_.kind);
+    kill_now(running.actor);
+  }
+
   void stop_operations() {
-    for (const auto& [number, actor] : std::exchange(operations_, {})) kill_now(actor);
+    for (const auto& [number, running] : std::exchange(operations_, {})) abandon(running);
   }
 
   void finish(caf::expected<packed> result) {
@@ -175,7 +205,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   workflow_record record_;  ///< It includes the unsaved results.
   update_run unsaved_;
   std::shared_ptr<bulwark::detail::workflow_replay> replay_;
-  std::map<std::uint64_t, caf::actor> operations_;  ///< The key is the number of the entry.
+  std::map<std::uint64_t, running_operation> operations_;  ///< The key is the number of the entry.
   instant permit_end_{};
   instant slice_end_{};
   bool is_saving_ = false;

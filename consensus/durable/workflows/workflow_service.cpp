@@ -4,6 +4,7 @@
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/core/workflow_instance.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
@@ -13,6 +14,8 @@
 #include "bulwark/consensus/workflow_kind.hpp"
 #include "keyed/arbiter_messages.hpp"
 #include "log/random_not_zero.hpp"
+#include "operation_checks.hpp"
+#include "signal_receipt.hpp"
 #include "workflow_messages.hpp"
 #include "workflow_run.hpp"
 
@@ -26,6 +29,8 @@ using instance_actor = keyed_actor<workflow_record>;
 /// This holds a full journal, the input, the result, the signals and the messages that start children.
 constexpr std::size_t instance_bytes_max = 768u << 10;
 constexpr const char* wake_reminder = "wake";
+/// The workflow handles no other message while it checks its job.
+constexpr duration run_check_timeout = std::chrono::seconds{1};
 
 void add_workflow_messages(caf::actor_system_config& config) {
   add_messages<bulwark_messages>(config);
@@ -53,10 +58,15 @@ class instance_keeper {
 
   void change(const std::function<void(workflow_instance&)>& decide) const {
     auto& record = self_->kept();
-    workflow_instance instance{self_->key(), record, time_of_day_ms(self_->home_system())};
+    workflow_instance instance{self_->key(), record, time_of_day_ms(self_->home_system()),
+                               is_upgrade_finalized()};
     decide(instance);
     const auto effects = instance.settle();
-    if (record.state == workflow_state::none) return;
+    if (record.state == workflow_state::none) {
+      // Signals that wait for a start expire like a finished workflow.
+      if (!record.signals.empty()) self_->set_label({}, retention_);
+      return;
+    }
     const request_tracing::scope traced{request_tracing::parse_traceparent(record.trace)};
     if (effects.run)
       self_->add_to_outbox({keys::outgoing_kind::job, run_queue,
@@ -76,36 +86,91 @@ class instance_keeper {
   }
 
   later<bool> start(const start_workflow& request) const {
-    if (const auto& kind = self_->kept().kind;
-        !kind.empty() && !bulwark::detail::is_job_of_kind(kind, request.kind))
-      return caf::make_error(caf::sec::invalid_argument,
-                             '"' + self_->key() + "\" is the ID of a workflow of the kind " + kind);
+    if (auto error = check_kind(request.kind)) return error;
     bool is_new = false;
-    change([&](workflow_instance& instance) {
-      is_new = instance.start(request, random_not_zero());
-      if (is_new) self_->kept().trace = request_tracing::current().traceparent();
-    });
+    change([&](workflow_instance& instance) { is_new = start(instance, request); });
     return is_new;
   }
 
-  later<done> signal(const send_signal& request) const {
-    if (auto error = check_exists()) return error;
+  later<std::string> signal(const send_signal& request) const {
+    const bool may_start = !request.start_kind.empty();
+    if (auto error = may_start ? check_kind(request.start_kind) : check_exists();
+        error && !request.may_come_first)
+      return error;
     if (self_->kept().is_finished())
       return caf::make_error(caf::sec::invalid_argument,
                              "the workflow \"" + self_->key() + "\" has already finished");
-    bool is_stored = false;
-    change([&](workflow_instance& instance) { is_stored = instance.signal(request); });
-    if (is_stored) return done{};
+    bool is_stored = false, is_new = false;
+    change([&](workflow_instance& instance) {
+      is_stored = instance.signal(request);
+      if (is_stored && may_start) is_new = start(instance, {request.start_kind, request.start_input});
+    });
+    if (is_stored) return signal_receipt::of(request, self_->kept().nonce, is_new).encode();
     return caf::make_error(service_error::overloaded,
                            std::string{"64 KiB of signals are already waiting for this workflow"});
   }
 
+  later<bool> control(control_action action) const {
+    if (auto error = check_exists()) return error;
+    const auto& record = self_->kept();
+    if (action == control_action::purge) {
+      if (!record.is_finished()) return refusal("purged", "it has not finished; cancel it first");
+      self_->erase();
+      self_->set_label({}, duration::zero());
+      return true;
+    }
+    if (action == control_action::resume && record.is_finished()) {
+      if (record.state == workflow_state::completed) return false;
+      if (!record.parent.id.empty())
+        return refusal("resumed", "it is a child; resume \"" + record.parent.id + '"');
+      if (const auto obstacle = check_resumable(record); !obstacle.empty())
+        return refusal("resumed", obstacle + "; `workflows retry --start-over` runs all its steps again");
+    }
+    bool has_changed = false;
+    change([&](workflow_instance& instance) { has_changed = instance.control(action); });
+    return has_changed;
+  }
+
+  /// A rescue backup may have a running workflow, but not its job.
+  later<done> wake(const job_queue& runs) const {
+    const auto& record = self_->kept();
+    const auto settle = [*this](bool is_run_lost) {
+      change([is_run_lost](workflow_instance& instance) {
+        if (is_run_lost) instance.replace_lost_run();
+      });
+    };
+    if (record.state != workflow_state::running) return later<bool>{false}.then(settle);
+    return runs.find(unique_name(self_->key(), record.nonce, record.run))
+        .within(run_check_timeout)
+        .then([](const jobs::job&) { return false; })
+        .otherwise([](const caf::error& cause) { return cause == job_error::no_such_job; })
+        .then(settle);
+  }
+
  private:
+  bool start(workflow_instance& instance, const start_workflow& request) const {
+    if (!instance.start(request, random_not_zero())) return false;
+    self_->kept().trace = request_tracing::current().traceparent();
+    return true;
+  }
+
+  [[nodiscard]] caf::error check_kind(const std::string& wanted) const {
+    const auto& kind = self_->kept().kind;
+    if (kind.empty() || bulwark::detail::is_job_of_kind(kind, wanted)) return {};
+    return caf::make_error(caf::sec::invalid_argument,
+                           '"' + self_->key() + "\" is the ID of a workflow of the kind " + kind);
+  }
+
+  [[nodiscard]] caf::error refusal(const std::string& action, const std::string& cause) const {
+    return caf::make_error(caf::sec::invalid_argument, "the workflow \"" + self_->key() + "\" cannot be " +
+                                                           action + ", because " + cause);
+  }
+
   instance_actor* self_;
   duration retention_;
 };
 
-caf::behavior keep_instance(instance_actor* self, duration retention) {
+caf::behavior keep_instance(instance_actor* self, duration retention, const services& names) {
   const instance_keeper keeper{self, retention};
   return handlers(
       self, [=](const start_workflow& request) { return keeper.start(request); },
@@ -121,17 +186,12 @@ caf::behavior keep_instance(instance_actor* self, duration retention) {
       [=](const entry_result& result) {
         keeper.change([&](workflow_instance& instance) { instance.receive(result); });
       },
-      [=](const control_workflow& request) -> later<bool> {
-        if (auto error = keeper.check_exists()) return error;
-        bool has_changed = false;
-        keeper.change([&](workflow_instance& instance) { has_changed = instance.control(request.action); });
-        return has_changed;
-      },
+      [=](const control_workflow& request) { return keeper.control(request.action); },
       [=](read_workflow) -> later<workflow_record> {
         if (auto error = keeper.check_exists()) return error;
         return self->kept();
       },
-      [=](const reminder&) { keeper.change([](workflow_instance&) {}); });
+      [=](const reminder&) { return keeper.wake(job_queue{names.own_state(run_queue)}); });
 }
 
 child workers_child(const services& names, const std::vector<workflow_kind>& kinds) {
@@ -181,15 +241,18 @@ application_part workflow_service(const std::vector<workflow_kind>& kinds,
       .kills_process = false,
       .bytes_max = options.bytes_max,
       .request_retention = std::min<duration>(options.retention, std::chrono::hours{24})};
-  auto instances = keyed_kind_of(instance_service, settings, keep_instance, options.retention);
-  instances.continues_work = [](const caf::message& content) {
-    return content.match_elements<workflows::claim_run>() || content.match_elements<workflows::update_run>();
+  const auto make_kind = [settings, retention = options.retention](const services& names) {
+    auto instances = keyed_kind_of(instance_service, settings, keep_instance, retention, names);
+    instances.continues_work = [](const caf::message& content) {
+      return content.match_elements<claim_run>() || content.match_elements<update_run>();
+    };
+    instances.saves_per_request = 2;
+    instances.needs_version_3 = true;
+    instances.key_bytes_max = instance_bytes_max;
+    instances.size_option = "workflow_storage_options::bytes_max";
+    return instances;
   };
-  instances.saves_per_request = 2;
-  instances.needs_version_3 = true;
-  instances.key_bytes_max = instance_bytes_max;
-  instances.size_option = "workflow_storage_options::bytes_max";
-  auto part = keyed_part(instance_service, [instances](const services&) { return instances; });
+  auto part = keyed_part(instance_service, make_kind);
   part.states.push_back(jobs::table_state(run_queue));
   part.children = [hosts = part.children, kinds](const services& names) {
     auto children = hosts(names);

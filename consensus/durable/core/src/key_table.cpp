@@ -12,6 +12,9 @@ namespace {
 /// The number of stored requests that one exchange checks for expiry.
 constexpr std::size_t sweep_steps = 32, hurried_sweep_steps = 4096;
 
+/// Tokens that were counted from 1 stay below this number, and those that follow the time are above it.
+constexpr std::uint64_t early_tokens_end = std::uint64_t{1} << 40;
+
 std::size_t weight_of(const std::string& key, const kept_key& stored) {
   return key_table::overhead_bytes + key.size() + stored.size();
 }
@@ -102,7 +105,8 @@ view key_table::apply(const exchange& command) {
              .to_give_up = shards_to_give_up(command.host.id),
              .is_full = indexed().bytes >= bytes_max_,
              .is_partition = progress.is_partition,
-             .is_migrating = progress.frozen != 0};
+             .is_migrating = progress.frozen != 0,
+             .is_version_6 = true};
   if (command.known_version != kept.version)
     for (const auto& shard_state : kept.shards) reply.grants.push_back(shard_state.owner);
   std::size_t bytes = 0;
@@ -190,6 +194,9 @@ void key_table::execute(const exchange& command) {
   }
   for (const auto& update : command.saves)
     if (is_owned(shard_of(update.key))) store(update);
+  for (const auto& reminder : command.dead_reminders)
+    if (is_owned(shard_of(reminder.key)))
+      kept.dead_reminders[scoped_name(reminder.key, reminder.name)] = reminder;
   for (const auto shard_id : command.given_up)
     if (is_owned(shard_id)) free(kept.shards[shard_id]);
   // The host of a partition drains only for as long as another node leads.
@@ -201,7 +208,8 @@ void key_table::execute(const exchange& command) {
     free_all_of(lost.id);
   }
   if (command.leaves && kept.roll.dismiss(command.host)) free_all_of(command.host.id);
-  grant_free_shards();
+  grant_free_shards(command.token_floor);
+  raise_early_tokens(command);
   choose_suspect(command);
 }
 
@@ -251,13 +259,23 @@ std::map<std::uint64_t, std::uint32_t> key_table::loads() const {
   return shard_counts;
 }
 
-void key_table::grant_free_shards() {
+void key_table::raise_early_tokens(const exchange& command) {
+  if (command.token_floor < early_tokens_end) return;
+  for (auto& shard_state : kept.shards) {
+    if (shard_state.owner.host != command.host.id || shard_state.owner.token >= early_tokens_end) continue;
+    kept.version = std::max(kept.version, command.token_floor);
+    shard_state.owner.token = ++kept.version;
+  }
+}
+
+void key_table::grant_free_shards(std::uint64_t token_floor) {
   auto shard_counts = loads();
   for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) {
     auto& shard_state = kept.shards[shard_id];
     if (shard_state.owner.host != 0 || shard_counts.empty()) continue;
     if (!migration::contains(kept.migration_progress.served(), shard_id)) continue;
     auto& [host, owned] = *least_loaded(shard_counts);
+    kept.version = std::max(kept.version, token_floor);
     shard_state.owner = {host, kept.roll.holders.at(host).node, ++kept.version};
     ++owned;
   }

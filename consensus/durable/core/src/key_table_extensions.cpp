@@ -12,11 +12,35 @@ namespace {
 constexpr std::int64_t uptime_step_max_ms = 1000;
 constexpr std::size_t receipt_sweep_steps = 64;
 
-key_listing::listed_key describe_key(const std::string& key, const key_extension& extension) {
+std::uint64_t count_dead_messages(const key_extension& extension) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(
+      extension.outbox, [](const outgoing& entry) { return entry.dead_since_ms != 0; }));
+}
+
+std::vector<key_listing::next_message> describe_outbox(const std::vector<outgoing>& outbox) {
+  std::vector<key_listing::next_message> described;
+  std::map<std::pair<std::string_view, std::string_view>, std::size_t> by_receiver;
+  for (const auto& entry : outbox) {
+    const auto [known, is_first] = by_receiver.try_emplace({entry.service, entry.key}, described.size());
+    if (is_first) {
+      described.push_back({entry.kind, entry.service, entry.key, entry.type, entry.position, 0, entry.crashes,
+                           entry.dead_since_ms});
+    } else {
+      ++described[known->second].followers;
+    }
+  }
+  std::ranges::stable_partition(described, [](const auto& next) { return next.dead_since_ms != 0; });
+  described.resize(std::min(described.size(), key_listing::next_messages_max));
+  return described;
+}
+
+key_listing::listed_key describe_key(const std::string& key, const key_extension& extension,
+                                     bool with_messages) {
   key_listing::listed_key listed{.key = key, .outbox_messages = extension.outbox.size()};
   if (!extension.prepared.empty()) listed.transaction = extension.prepared.front().attempt.name;
   if (!extension.outbox.empty())
     listed.first_receiver = extension.outbox.front().service + '/' + extension.outbox.front().key;
+  if (with_messages) listed.next_messages = describe_outbox(extension.outbox);
   return listed;
 }
 
@@ -45,6 +69,7 @@ std::string receipt_name(std::string_view key, std::string_view sender) {
 void key_table::index::add_extension(const std::string& key, const key_extension& extension) {
   prepared_keys += extension.prepared.size();
   outbox_messages += extension.outbox.size();
+  dead_messages += count_dead_messages(extension);
   if (extension.is_unfinished()) unfinished[shard_of(key)].insert(key);
   if (extension.expires_ms != 0) expiries.emplace(extension.expires_ms, key);
   if (!extension.label.empty()) by_label[extension.label].insert(key);
@@ -53,6 +78,7 @@ void key_table::index::add_extension(const std::string& key, const key_extension
 void key_table::index::remove_extension(const std::string& key, const key_extension& extension) {
   prepared_keys -= extension.prepared.size();
   outbox_messages -= extension.outbox.size();
+  dead_messages -= count_dead_messages(extension);
   unfinished[shard_of(key)].erase(key);
   if (extension.expires_ms != 0) expiries.erase({extension.expires_ms, key});
   if (const auto labelled = by_label.find(extension.label); labelled != by_label.end()) {
@@ -96,6 +122,7 @@ void key_table::describe_extensions(view& reply) const {
   reply.usage.request_bytes += kept.receipts.bytes;
   reply.usage.prepared_keys = current.prepared_keys;
   reply.usage.outbox_messages = current.outbox_messages;
+  reply.usage.dead_messages = current.dead_messages;
   for (std::uint32_t shard = 0; shard < shard_count; ++shard)
     if (!current.unfinished[shard].empty()) reply.unfinished_shards |= std::uint64_t{1} << shard;
 }
@@ -106,9 +133,12 @@ key_listing::key_page key_table::answer(const key_listing::list_keys& query) con
   const auto count_max = std::min(query.count, key_listing::page_size_max);
   key_listing::key_page page;
   const auto add_keys = [&](const std::set<std::string>& keys, const std::string& after) {
-    for (auto key = keys.upper_bound(after); key != keys.end() && page.keys.size() < count_max; ++key)
-      if (migration::contains(query.shards, shard_of(*key)))
-        page.keys.push_back(describe_key(*key, kept.shards[shard_of(*key)].keys.at(*key).extension()));
+    for (auto key = keys.upper_bound(after); key != keys.end() && page.keys.size() < count_max; ++key) {
+      if (!migration::contains(query.shards, shard_of(*key))) continue;
+      const auto& extension = kept.shards[shard_of(*key)].keys.at(*key).extension();
+      if (!query.only_dead_letters || count_dead_messages(extension) > 0)
+        page.keys.push_back(describe_key(*key, extension, query.with_messages));
+    }
   };
   for (const auto& [label, keys] : current.by_label) {
     page.label_counts[label] = keys.size();

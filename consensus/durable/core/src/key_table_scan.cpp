@@ -4,6 +4,13 @@
 
 #include "bulwark/consensus/core/key_table.hpp"
 
+void bulwark::consensus::key_scan::scan_reply::end_at(const std::string& last) {
+  if (last.empty() || (!next.empty() && next < last)) return;
+  next = last;
+  std::erase_if(keys, [&](const scanned_key& found) { return found.key > next; });
+  std::erase_if(in_doubt, [&](const key_in_doubt& found) { return found.key > next; });
+}
+
 namespace bulwark::consensus::keys {
 
 namespace {
@@ -38,6 +45,10 @@ key_scan::scan_reply key_table::answer(const key_scan::scan_query& query) const 
     add_head(std::next(current), end);
     const auto& [key, stored] = *current;
     reply.next = key;
+    for (const auto& change : stored.extension().prepared) {
+      reply.in_doubt.push_back({key, change.attempt.number});
+      bytes += key.size();
+    }
     key_scan::scanned_key found{key, stored.state, stored.alarms};
     std::erase_if(found.reminders, [](const alarm& pending) { return pending.name.empty(); });
     if (found.state.form.empty() && found.reminders.empty()) continue;

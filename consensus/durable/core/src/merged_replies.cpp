@@ -57,15 +57,14 @@ key_scan::scan_reply merge_replies(const key_scan::scan_query& query,
   const auto count_max = std::clamp<std::uint32_t>(query.count, 1, key_scan::page_size_max);
   key_scan::scan_reply merged{
       first_items(replies, &key_scan::scan_reply::keys, count_max + 1, &key_scan::scanned_key::key)};
-  if (merged.keys.size() > count_max) merged.next = merged.keys[count_max - 1].key;
   std::set<std::string> schemas;
   for (const auto& reply : replies) {
-    // The page ends where the first table has stopped, because that table's later keys are missing.
-    if (!reply.next.empty() && (merged.next.empty() || reply.next < merged.next)) merged.next = reply.next;
+    merged.in_doubt.insert(merged.in_doubt.end(), reply.in_doubt.begin(), reply.in_doubt.end());
     schemas.insert(reply.schemas.begin(), reply.schemas.end());
   }
-  if (!merged.next.empty())
-    std::erase_if(merged.keys, [&](const key_scan::scanned_key& found) { return found.key > merged.next; });
+  if (merged.keys.size() > count_max) merged.end_at(std::string{merged.keys[count_max - 1].key});
+  // The page ends where the first table has stopped, because that table's later keys are missing.
+  for (const auto& reply : replies) merged.end_at(reply.next);
   merged.schemas.assign(schemas.begin(), schemas.end());
   return merged;
 }

@@ -2,6 +2,7 @@
 #include "bulwark/consensus/core/outbox_sender.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "bulwark/actors/core/random.hpp"
 
@@ -30,6 +31,21 @@ instant outbox_sender::next_retry() const {
   auto earliest = instant::max();
   for (const auto& [address, state] : receivers_) earliest = std::min(earliest, state.send_at);
   return earliest;
+}
+
+std::size_t outbox_sender::bytes_stuck_elsewhere(const std::vector<outgoing>& outbox,
+                                                 const std::vector<outgoing>& added) const {
+  std::set<std::pair<std::string_view, std::string_view>> stuck;
+  for (const auto& [address, state] : receivers_)
+    if (state.delays.attempts() > 0) stuck.emplace(address.first, address.second);
+  for (const auto& entry : outbox)
+    if (entry.crashes > 0) stuck.emplace(entry.service, entry.key);
+  for (const auto& entry : added)
+    if (entry.position == outbox_position{}) stuck.erase({entry.service, entry.key});
+  std::size_t bytes = 0;
+  for (const auto& entry : outbox)
+    if (stuck.contains({entry.service, entry.key})) bytes += entry.size();
+  return bytes;
 }
 
 }  // namespace bulwark::consensus::keys

@@ -2,8 +2,11 @@
 #include "bulwark/consensus/core/workflow_instance.hpp"
 
 #include <algorithm>
+#include <bit>
 
+#include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/core/saturated_time.hpp"
+#include "bulwark/consensus/core/workflow_groups.hpp"
 
 namespace bulwark::consensus::workflows {
 
@@ -15,16 +18,39 @@ constexpr std::uint32_t mismatch_doublings_max = 6;
 constexpr std::size_t compensation_history_bytes_max = 64u << 10;
 constexpr const char* cancellation_text = "the workflow was cancelled";
 
+journal_entry entry_for(const new_entry& request, std::size_t branches) {
+  return {.kind = request.kind,
+          .name = request.name,
+          .branches = static_cast<std::uint32_t>(branches),
+          .value = request.input,
+          .is_race = request.is_race,
+          .task_count = request.task_count,
+          .task = request.task};
+}
+
+/// A running workflow checks its job at the ages of 1, 2, 4 and more minutes, and later about once an hour.
+/// The time does not change with each message, so a message without an effect needs no save.
+std::int64_t next_run_check_ms(std::int64_t started_ms, std::int64_t now_ms) {
+  constexpr std::int64_t minute_ms = 60'000;
+  constexpr std::uint64_t interval_max = 64;
+  const auto minutes = static_cast<std::uint64_t>(std::max<std::int64_t>(now_ms - started_ms, 0) / minute_ms);
+  const auto due =
+      minutes < interval_max ? std::bit_ceil(minutes + 1) : (minutes / interval_max + 1) * interval_max;
+  return started_ms + static_cast<std::int64_t>(due) * minute_ms;
+}
+
 }  // namespace
 
 bool workflow_instance::start(const start_workflow& request, std::uint64_t nonce) {
+  if (request.resumes && record_.is_finished()) resume_for_parent();
   if (record_.state != workflow_state::none) return false;
   record_ = {.kind = request.kind,
              .state = workflow_state::waiting,
              .nonce = nonce,
              .input = request.input,
              .started_ms = now_ms_,
-             .parent = request.parent};
+             .parent = request.parent,
+             .signals = std::move(record_.signals)};
   return true;
 }
 
@@ -35,7 +61,14 @@ void workflow_instance::claim(const claim_run& request) {
       request.run != record_.run)
     return;
   if (request.token <= record_.token) return;
-  if (record_.token != 0) record_.is_taken_over = true;
+  if (record_.token != 0) {
+    record_.is_taken_over = true;
+    // A call may crash the worker's node and other nodes in turn. Its job alone is dead-lettered for the
+    // former.
+    for (auto& entry : last_group(record_))
+      if (is_finalized_ && entry.is_runnable() && entry.crashes + 1 < crash_policy::dead_letter_after)
+        ++entry.crashes;
+  }
   record_.token = request.token;
   record_.sequence = 0;
 }
@@ -46,15 +79,13 @@ void workflow_instance::update(const update_run& request) {
   record_.is_taken_over = false;
   if (request.action != run_action::pause_on_mismatch) record_.mismatches = 0;
   for (const auto& result : request.results) apply_result(record_, result, now_ms_);
+  for (const auto& next : request.refills) refill(next);
   for (const auto& entry : request.entries) append(entry, request.entries.size());
   act(request);
 }
 
 void workflow_instance::append(const new_entry& request, std::size_t branches) {
-  auto& entry = record_.journal.emplace_back(journal_entry{.kind = request.kind,
-                                                           .name = request.name,
-                                                           .branches = static_cast<std::uint32_t>(branches),
-                                                           .value = request.input});
+  auto& entry = record_.journal.emplace_back(entry_for(request, branches));
   if (record_.is_cancelling()) {
     entry.state = entry_state::cancelled;
     return;
@@ -64,8 +95,21 @@ void workflow_instance::append(const new_entry& request, std::size_t branches) {
   begin(entry);
 }
 
+void workflow_instance::refill(const slot_refill& request) {
+  const auto slots = last_group(record_);
+  const auto slot = std::ranges::find(slots, request.number, &journal_entry::number);
+  if (slot == slots.end() || slot->state != entry_state::succeeded ||
+      next_pool_task(record_) != request.entry.task)
+    return;
+  auto results = results_of_slot(std::move(*slot));
+  *slot = entry_for(request.entry, slots.size());
+  slot->earlier_results = std::move(results);
+  begin(*slot);
+}
+
 void workflow_instance::begin(journal_entry& entry) {
   entry.number = ++record_.last_number;
+  if (is_finalized_) entry.started_ms = now_ms_;
   if (entry.kind == entry_kind::change) entry.state = entry_state::succeeded;
   if (entry.kind == entry_kind::child)
     effects_.messages.emplace_back(
@@ -126,7 +170,7 @@ void workflow_instance::begin_next_compensation() {
 void workflow_instance::finish(workflow_state state) {
   release(state);
   record_.compensations.clear();
-  record_.signals.clear();
+  if (state != workflow_state::failed) record_.signals.clear();  // A failed workflow may be resumed.
   record_.pause_reason.clear();
   record_.resume_ms = 0;
   const auto& parent = record_.parent;
@@ -159,19 +203,27 @@ bool workflow_instance::signal(const send_signal& request) {
     return entry.is_pending() && entry.kind == entry_kind::signal && entry.name == request.name;
   });
   if (bytes > signal_bytes_max && !is_awaited) return false;
-  record_.signals.push_back(request);
+  record_.signals.push_back({request.name, request.value});
   return true;
 }
 
 bool workflow_instance::control(control_action action) {
   if (record_.state == workflow_state::none) return false;
-  if (action == control_action::retry) return retry();
+  if (action == control_action::resume && record_.is_finished()) {
+    resume_failure();
+    return true;
+  }
+  if (action == control_action::retry || action == control_action::resume) return retry();
   if (record_.is_finished()) return false;
   if (action == control_action::cancel && (record_.is_cancelled || record_.is_compensating())) return false;
   record_.is_cancelled = true;
   if (record_.resume_ms != 0) record_.resume_ms = now_ms_;
+  if (std::ranges::any_of(last_group(record_), &journal_entry::is_dead_letter) &&
+      record_.state == workflow_state::paused)
+    record_.state = workflow_state::waiting;
   cancel_children();
   if (action == control_action::force_cancel) {
+    if (!record_.is_compensating()) record_.forward_end = static_cast<std::uint32_t>(record_.journal.size());
     record_.problem = "the workflow was cancelled without compensation";
     finish(workflow_state::cancelled);
   }
@@ -185,32 +237,70 @@ void workflow_instance::cancel_children() {
                                      control_workflow{control_action::cancel});
 }
 
+// -- second chances
+
 bool workflow_instance::retry() {
-  auto& journal = record_.journal;
   if (record_.state == workflow_state::completed || record_.state == workflow_state::running) return false;
   bool has_changed = record_.state != workflow_state::waiting;
   if (record_.is_finished()) {
     // The parent has already acted on the failure.
     if (!record_.parent.id.empty()) return false;
-    journal.clear();
-    record_.problem.clear();
-    record_.is_cancelled = false;
+    start_over();
   }
-  const bool has_failed_compensation = record_.state == workflow_state::paused && record_.resume_ms == 0;
-  if (has_failed_compensation && journal.size() > record_.compensation_start) {
-    for (auto entry = journal.end() - journal.back().branches; entry != journal.end(); ++entry) {
-      if (entry->state != entry_state::failed) continue;
-      entry->state = entry_state::pending;
-      entry->failures = 0;
-      // A step keeps its idempotency key. A transaction or a child would only repeat its failure under the
-      // old name.
-      if (entry->kind != entry_kind::step) begin(*entry);
-    }
+  if (record_.state == workflow_state::paused && record_.resume_ms == 0 && record_.is_compensating() &&
+      record_.journal.size() > record_.compensation_start)
+    repeat_failed_entries();
+  for (auto& entry : last_group(record_)) {
+    if (!entry.needs_worker() || !entry.is_pending()) continue;
+    if (std::exchange(entry.due_ms, 0) != 0 || entry.is_dead_letter()) has_changed = true;
+    entry.crashes = 0;
   }
-  for (auto& entry : journal)
-    if (entry.needs_worker() && std::exchange(entry.due_ms, 0) != 0) has_changed = true;
   release(workflow_state::waiting);
   return has_changed;
+}
+
+/// With another nonce, the idempotency keys of earlier signals no longer count.
+void workflow_instance::start_over() {
+  record_.nonce = random_stream::at(record_.nonce) | 1;
+  record_.journal.clear();
+  record_.signals.clear();
+  record_.problem.clear();
+  record_.is_cancelled = false;
+  release(workflow_state::waiting);
+}
+
+void workflow_instance::resume_failure() {
+  record_.problem.clear();
+  repeat_failed_entries();
+  release(workflow_state::waiting);
+}
+
+void workflow_instance::resume_for_parent() {
+  if (record_.state == workflow_state::completed) return finish(workflow_state::completed);
+  if (check_resumable(record_).empty()) return resume_failure();
+  start_over();
+}
+
+void workflow_instance::repeat_failed_entries() {
+  for (auto& entry : last_group(record_)) {
+    if (entry.state != entry_state::failed) continue;
+    entry.state = entry_state::pending;
+    entry.failures = entry.crashes = 0;
+    entry.ended_ms = 0;
+    // A step keeps its idempotency key, and a child its journal. A transaction would only repeat its failure
+    // under the old name.
+    if (entry.kind == entry_kind::child && is_finalized_) {
+      effects_.messages.emplace_back(
+          unique_name(entry.name, record_.nonce, entry.number),
+          start_workflow{entry.name, entry.value, {id_, record_.nonce, entry.number}, true});
+    } else if (entry.kind != entry_kind::step) {
+      begin(entry);
+    }
+  }
+}
+
+void workflow_instance::replace_lost_run() {
+  if (record_.state == workflow_state::running) release(workflow_state::waiting);
 }
 
 // -- time and wake-ups
@@ -220,7 +310,9 @@ void workflow_instance::settle_entry(journal_entry& entry) {
   const auto arrived = std::ranges::find(signals, entry.name, &send_signal::name);
   // Other entries may be having an effect right now, and the compensation depends on their outcome.
   const bool is_idle = entry.kind == entry_kind::sleep || entry.kind == entry_kind::signal ||
-                       (entry.kind == entry_kind::step && entry.due_ms != 0);
+                       (entry.kind == entry_kind::step && (entry.due_ms != 0 || entry.is_dead_letter()));
+  // A cancelled transaction is decided without calling a handler again.
+  if (record_.is_cancelling()) entry.crashes = 0;
   if (record_.is_cancelling() && is_idle) {
     entry.state = entry_state::cancelled;
   } else if (entry.kind == entry_kind::signal && arrived != signals.end()) {
@@ -237,26 +329,48 @@ void workflow_instance::settle_entry(journal_entry& entry) {
   entry.due_ms = 0;
 }
 
+void workflow_instance::settle_state() {
+  const auto& journal = record_.journal;
+  const bool has_work = std::ranges::none_of(journal, &journal_entry::is_pending) ||
+                        std::ranges::any_of(journal, &journal_entry::is_runnable) || needs_refill(record_);
+  if (record_.state == workflow_state::running && !has_work) release(workflow_state::waiting);
+  if (record_.state != workflow_state::waiting) return;
+  if (has_work) {
+    record_.state = workflow_state::running;
+    effects_.run = claim_run{id_, record_.nonce, ++record_.run};
+  } else if (const auto dead = std::ranges::find_if(journal, &journal_entry::is_dead_letter);
+             dead != journal.end()) {
+    pause(std::string{"the "} + to_string(dead->kind) + " \"" + dead->name + "\" has crashed a node " +
+          std::to_string(dead->crashes) + " times; use `workflows retry` or `workflows cancel`");
+  }
+}
+
+void workflow_instance::note_end_times() {
+  for (auto& entry : record_.journal)
+    if (entry.started_ms != 0 && entry.ended_ms == 0 && !entry.is_pending())
+      entry.ended_ms = std::max(now_ms_, entry.started_ms);
+}
+
 instance_effects workflow_instance::settle() {
+  note_end_times();
   if (record_.state == workflow_state::none || record_.is_finished()) return std::move(effects_);
   if (record_.resume_ms != 0 && record_.resume_ms <= now_ms_) record_.state = workflow_state::waiting;
   if (record_.state != workflow_state::paused) {
     record_.resume_ms = 0;
     record_.pause_reason.clear();
   }
-  auto& wake_ms = effects_.wake_ms;
-  wake_ms = record_.resume_ms;
+  const auto wake_by = [&wake_ms = effects_.wake_ms](std::int64_t due_ms) {
+    if (due_ms != 0 && (wake_ms == 0 || due_ms < wake_ms)) wake_ms = due_ms;
+  };
+  wake_by(record_.resume_ms);
+  decide_race(record_, now_ms_);
   for (auto& entry : record_.journal) {
     if (entry.is_pending()) settle_entry(entry);
-    if (entry.due_ms != 0 && (wake_ms == 0 || entry.due_ms < wake_ms)) wake_ms = entry.due_ms;
+    wake_by(entry.due_ms);
   }
-  const bool has_work = std::ranges::none_of(record_.journal, &journal_entry::is_pending) ||
-                        std::ranges::any_of(record_.journal, &journal_entry::is_runnable);
-  if (record_.state == workflow_state::running && !has_work) release(workflow_state::waiting);
-  if (record_.state == workflow_state::waiting && has_work) {
-    record_.state = workflow_state::running;
-    effects_.run = claim_run{id_, record_.nonce, ++record_.run};
-  }
+  note_end_times();
+  settle_state();
+  if (record_.state == workflow_state::running) wake_by(next_run_check_ms(record_.started_ms, now_ms_));
   return std::move(effects_);
 }
 

@@ -28,8 +28,14 @@ const char* to_string(entry_kind kind) {
 }
 
 const char* to_string(entry_state state) {
-  constexpr std::array names{"pending", "succeeded", "failed", "timed_out", "cancelled"};
+  constexpr std::array names{"pending", "succeeded", "failed", "timed_out", "cancelled", "skipped"};
   return names.at(static_cast<std::size_t>(state));
+}
+
+std::size_t journal_entry::size() const {
+  auto bytes = 64 + name.size() + value.size() + problem.size();
+  for (const auto& earlier : earlier_results) bytes += 16 + earlier.value.size();
+  return bytes;
 }
 
 std::size_t workflow_record::journal_bytes() const {
@@ -75,6 +81,26 @@ std::string check_room(const workflow_record& record, const std::vector<new_entr
   return "the journal is full (1000 entries or 160 KiB); use restart_with() or child workflows in long loops";
 }
 
+std::string check_room_for_refill(const workflow_record& record) {
+  const auto& journal = record.journal;
+  const auto slots = journal.back().branches;
+  auto bytes = record.journal_bytes() + slots * value_limit(slots);
+  for (auto slot = journal.end() - slots; slot != journal.end(); ++slot) bytes -= slot->value.size();
+  if (bytes <= journal_bytes_max + (record.is_compensating() ? compensation_reserve_bytes : 0)) return {};
+  return "the results of parallel_for() have filled the journal (160 KiB); return less from each task, or "
+         "divide the tasks among child workflows";
+}
+
+std::string check_resumable(const workflow_record& record) {
+  if (record.state != workflow_state::failed) return std::string{"it is "} + to_string(record.state);
+  // The entries of a long compensation may have been dropped, but their numbers stay used.
+  std::uint64_t newest_number = 0;
+  for (const auto& entry : record.journal) newest_number = std::max(newest_number, entry.number);
+  const bool has_dropped_entries = !record.journal.empty() && record.last_number > newest_number;
+  if (record.journal.size() > record.forward_end || has_dropped_entries) return "it has been compensated";
+  return {};
+}
+
 std::string shortened(std::string problem) {
   if (problem.size() <= problem_bytes_max) return problem;
   auto length = problem_bytes_max;
@@ -88,6 +114,7 @@ void apply_result(workflow_record& record, const entry_result& result, std::int6
   if (result.nonce != record.nonce || entry == record.journal.end() || !entry->is_pending()) return;
   entry->state = result.state;
   entry->problem = shortened(result.problem);
+  if (result.is_crash) ++entry->crashes;
   entry->due_ms = entry->is_pending() ? now_ms + result.retry_after_ms : 0;
   if (auto problem = check_result_size(*entry, result.value); !problem.empty()) {
     entry->state = entry_state::failed;

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "bulwark/actors/core/saturated_time.hpp"
 #include "bulwark/consensus/core/job_messages.hpp"
 #include "bulwark/consensus/job_kind.hpp"
 
@@ -15,11 +16,11 @@ namespace bulwark {
 
 /// Sets the schedule and priority of a job.
 struct submit_options {
-  duration after{};  ///< The job runs no earlier than this long after its submission.
-  std::optional<std::chrono::system_clock::time_point> at{};  ///< The job runs no earlier than this time.
+  saturating_duration after{};          ///< The job runs no earlier than this long after its submission.
+  std::optional<saturating_time> at{};  ///< The job runs no earlier than this time.
   /// If this is above zero, the job recurs with this period until it is cancelled. A run starts only after
   /// the previous run has succeeded or failed its last attempt. Missed runs are skipped.
-  duration every{};
+  saturating_duration every{};
   std::int32_t priority = 0;  ///< Among the due jobs of one kind, the highest priority runs first.
   /// Moves an existing recurring job to this `at` even if its period stays the same.
   bool moves_anchor = false;
@@ -66,6 +67,11 @@ class job_queue {
       return detail::read_result<answer_to<Job>>(output);
     });
   }
+  template <class Job, class Rep, class Period>
+  later<answer_to<Job>> result(const std::string& id, std::chrono::duration<Rep, Period> timeout) const {
+    return result<Job>(id, saturated_duration(timeout));
+  }
+
   /// Works like result(), but yields the serialized result.
   later<packed> packed_result(const std::string& id, std::string kind, duration timeout) const;
 

@@ -50,6 +50,8 @@ struct lock_request {
   std::int64_t timeout_ms = 0;  ///< For `acquire`: how long the hold may last.
   std::uint32_t calls = 0;      ///< For `prepare`: how many calls the attempt has made.
   caf::message content{};       ///< For `call`.
+  /// For `acquire`: the key must not make it wait, and answers whether it has granted the lock.
+  bool only_if_free = false;
 };
 
 /// Carries a message from an outbox. The host passes it to the key's handler unless it has a receipt for it.
@@ -71,3 +73,26 @@ struct when_finished {
 
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::key_control, 175, deadlock_probe, revive_reminder,
                               lock_request, delivery, when_finished)
+
+/// These messages are addressed to a key, too. They need the newest cluster version.
+namespace bulwark::consensus::dead_letters {
+
+/// Wraps a delivery or the call of a transaction that may crash its node; see crash_policy.hpp. The host
+/// refuses it while its process runs another suspect.
+struct suspect_call {
+  std::uint64_t id = 0;
+  caf::message content{};
+};
+
+enum class outbox_action : std::uint8_t { retry, discard, discard_all };
+
+/// Acts on an entry of the key's outbox that is the oldest for its receiver.
+struct steer_outbox {
+  using answer = std::uint64_t;  ///< The number of entries that have changed.
+  outbox_action action = outbox_action::retry;
+  keys::outbox_position position{};
+};
+
+}  // namespace bulwark::consensus::dead_letters
+
+BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::dead_letters, 198, suspect_call, steer_outbox)

@@ -37,12 +37,15 @@ template <class State>
 void bulwark_knows_fields(const scan_page<State>*) {}
 
 namespace detail {
+/// An operator's tool does not wait for transactions, because it must work while one of them is stuck.
 later<consensus::key_scan::scan_reply> scan_packed(const services& names, const std::string& service,
-                                                   const scan_options& options);
-}
+                                                   const scan_options& options,
+                                                   bool awaits_transactions = true);
+}  // namespace detail
 
 /// Yields one page of a keyed service's saved states in the byte order of their keys, without activating any
-/// actor. Keys with the default state are left out. See docs/keyed.md.
+/// actor. It shows every change that was acknowledged before the call. Keys with the default state are left
+/// out. See docs/keyed.md.
 template <class State>
 later<scan_page<State>> scan_keys(const services& names, const std::string& service,
                                   const scan_options& options = {}) {

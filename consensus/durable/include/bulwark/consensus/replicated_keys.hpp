@@ -15,6 +15,7 @@
 #include "bulwark/consensus/replicated_machine.hpp"
 
 namespace bulwark::consensus::key_listing {
+BULWARK_FIELDS(next_message)
 BULWARK_FIELDS(listed_key)
 }  // namespace bulwark::consensus::key_listing
 
@@ -22,6 +23,7 @@ BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::key_listing, 173, list_keys, k
 
 namespace bulwark::consensus::key_scan {
 BULWARK_FIELDS(scanned_key)
+BULWARK_FIELDS(key_in_doubt)
 }  // namespace bulwark::consensus::key_scan
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::key_scan, 192, scan_query, scan_reply, erase_key)
 

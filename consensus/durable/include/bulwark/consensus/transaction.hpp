@@ -83,6 +83,10 @@ struct transaction_plan {
   std::size_t answer_bytes_max = 128u << 10;
   /// Creates a message that is sent if and only if this outcome is decided. It may be empty.
   std::function<consensus::keys::outgoing(const caf::expected<packed>&)> announce{};
+  /// Nodes have died in this many calls of its handlers. See crash_policy.hpp.
+  std::uint8_t crashes = 0;
+  /// If this is set, the next such loss calls it and ends the transaction, which the caller then repeats.
+  std::function<void()> on_crash{};
 };
 
 later<packed> run_transaction(transaction_plan plan);

@@ -3,7 +3,10 @@
 
 #include <chrono>
 #include <optional>
+#include <ranges>
+#include <stop_token>
 #include <tuple>
+#include <variant>
 
 #include "bulwark/actors/core/saturated_time.hpp"
 #include "bulwark/consensus/workflow_task.hpp"
@@ -39,6 +42,10 @@ class workflow {
   /// directly in the step's function.
   [[nodiscard]] std::string idempotency_key() const;
 
+  /// Returns a token that is stopped when the attempt of a step times out or loses its workflow, and about a
+  /// second after the workflow is cancelled. Call it directly in the step's function.
+  [[nodiscard]] std::stop_token stop_token() const;
+
   /// Sends a message to a keyed actor, where it takes effect exactly once, and returns the answer.
   template <class Message>
   answer_to<Message> call(const caf::actor& key, const Message& message,
@@ -73,6 +80,34 @@ class workflow {
     std::vector<Result> results;
     for (const auto& entry : execute(std::move(operations))) results.push_back(result_of<Result>(entry));
     return results;
+  }
+
+  /// Runs the task `make_task(item)` for each item of a random-access range, at most `concurrency` (1 to 64)
+  /// at a time, and returns their results in the order of the items. After a failure it starts no more tasks,
+  /// waits for those that are running, and throws. `make_task` must be deterministic, and use no operations.
+  template <class Range, class MakeTask>
+  auto parallel_for(const Range& items, std::size_t concurrency, const MakeTask& make_task) {
+    const auto first = std::ranges::begin(items);
+    using result = typename decltype(make_task(*first))::result_type;
+    const auto count = static_cast<std::size_t>(std::ranges::size(items));
+    const auto slots = execute_pool(count, concurrency, [&](std::size_t index) {
+      return make_task(first[static_cast<std::ranges::range_difference_t<Range>>(index)]).operation;
+    });
+    std::vector<result> results;
+    if constexpr (std::is_same_v<result, done>) {
+      results.resize(count);
+    } else {
+      for (const auto& value : pool_results(slots))
+        results.push_back(result_of<result>(slots.front(), value));
+    }
+    return results;
+  }
+
+  /// Waits for the first of up to 64 signals and timers, from on_signal() and on_timer(). The index of the
+  /// variant says which it was. The other signals stay queued.
+  template <class... Results>
+  std::variant<Results...> first_of(const workflow_event<Results>&... events) {
+    return outcome_of_race<std::variant<Results...>>(execute_race({events.entry...}));
   }
 
   // These functions and wait_for() take any unit. No wait lasts beyond the year 9999.
@@ -136,13 +171,28 @@ class workflow {
   static constexpr std::int64_t no_timeout = -1;
 
   template <class Result>
-  Result result_of(const consensus::workflows::journal_entry& entry) {
+  Result result_of(const consensus::workflows::journal_entry& entry, const packed& value) {
     try {
-      return detail::unpack_result<Result>(without_schema(entry.value));
+      return detail::unpack_result<Result>(without_schema(value));
     } catch (const schema_error& problem) {
       pause_on_result(entry, problem.what());
     }
   }
+
+  template <class Result>
+  Result result_of(const consensus::workflows::journal_entry& entry) {
+    return result_of<Result>(entry, entry.value);
+  }
+
+  template <class Variant, std::size_t Index = 0>
+  Variant outcome_of_race(const std::vector<consensus::workflows::journal_entry>& entries) {
+    if constexpr (Index + 1 < std::variant_size_v<Variant>)
+      if (entries[Index].state != consensus::workflows::entry_state::succeeded)
+        return outcome_of_race<Variant, Index + 1>(entries);
+    return Variant{std::in_place_index<Index>,
+                   result_of<std::variant_alternative_t<Index, Variant>>(entries[Index])};
+  }
+
   template <class Result>
   Result run(workflow_task<Result> task) {
     return result_of<Result>(execute_one(std::move(task.operation)));
@@ -157,6 +207,13 @@ class workflow {
   std::vector<consensus::workflows::journal_entry> execute(
       std::vector<detail::workflow_operation> operations);
   consensus::workflows::journal_entry execute_one(detail::workflow_operation operation);
+  std::vector<consensus::workflows::journal_entry> execute_race(
+      const std::vector<consensus::workflows::new_entry>& events);
+  /// Returns the final entries of the pool's slots.
+  std::vector<consensus::workflows::journal_entry> execute_pool(
+      std::size_t count, std::size_t concurrency,
+      const std::function<detail::workflow_operation(std::size_t)>& make_operation);
+  std::vector<packed> pool_results(const std::vector<consensus::workflows::journal_entry>& slots);
   void await_time(std::int64_t after_ms, std::int64_t at_ms);
   consensus::workflows::journal_entry await_signal(const std::string& name, std::int64_t timeout_ms);
   [[noreturn]] void restart(const std::string& kind, packed input);

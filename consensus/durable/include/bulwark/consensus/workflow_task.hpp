@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/actors/core/saturated_time.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/core/workflow_record.hpp"
 #include "bulwark/consensus/transaction.hpp"
@@ -51,6 +52,8 @@ struct workflow_operation {
 /// Describes a branch of workflow::parallel().
 template <class Result>
 struct [[nodiscard]] workflow_task {
+  using result_type = Result;
+
   /// If this branch succeeds, the function is passed to workflow::on_failure(), even if another branch fails.
   workflow_task undone_by(const std::function<void()>& compensation) const {
     auto copy = *this;
@@ -99,6 +102,29 @@ workflow_task<answer_to<Input>> child_task(const Input& input) {
   return {{{.kind = consensus::workflows::entry_kind::child,
             .name = detail::job_kind_name<Input>(),
             .input = with_schema(pack(input))}}};
+}
+
+/// Describes a branch of workflow::first_of().
+template <class Result>
+struct [[nodiscard]] workflow_event {
+  consensus::workflows::new_entry entry;
+};
+
+template <class Signal>
+workflow_event<Signal> on_signal() {
+  return {{consensus::workflows::entry_kind::signal, detail::job_kind_name<Signal>()}};
+}
+
+template <class Rep, class Period>
+workflow_event<done> on_timer(std::chrono::duration<Rep, Period> delay) {
+  return {{.kind = consensus::workflows::entry_kind::sleep, .after_ms = saturated_ms(delay)}};
+}
+
+template <class Unit>
+workflow_event<done> on_timer(std::chrono::sys_time<Unit> time) {
+  return {{.kind = consensus::workflows::entry_kind::sleep,
+           .after_ms = 0,
+           .at_ms = saturated_ms(time.time_since_epoch())}};
 }
 
 }  // namespace bulwark

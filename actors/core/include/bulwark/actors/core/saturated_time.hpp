@@ -28,4 +28,30 @@ template <class Rep, class Period>
   return rounded > std::chrono::floor<std::chrono::milliseconds>(duration::max()) ? duration::max() : rounded;
 }
 
+/// A duration that any unit converts to without overflow. It stops at about 292 years, in either direction.
+struct saturating_duration : duration {
+  constexpr saturating_duration() : duration{duration::zero()} {}
+
+  template <class Rep, class Period>
+  constexpr saturating_duration(std::chrono::duration<Rep, Period> length)  // NOLINT(*-explicit-*)
+      : duration{duration::max()} {
+    constexpr double seconds_max = 9.2e9;
+    const auto seconds = std::chrono::duration<double>{length}.count();
+    duration& value = *this;
+    if (seconds < seconds_max)
+      value = seconds > -seconds_max ? std::chrono::duration_cast<duration>(length) : -duration::max();
+  }
+};
+
+/// A time of day that any unit converts to without overflow. It stops in the years 1677 and 2262.
+struct saturating_time : std::chrono::system_clock::time_point {
+  constexpr saturating_time() = default;
+  explicit constexpr saturating_time(saturating_duration since_1970)
+      : std::chrono::system_clock::time_point{since_1970} {}
+
+  template <class Unit>
+  constexpr saturating_time(std::chrono::sys_time<Unit> time)  // NOLINT(*-explicit-*)
+      : saturating_time{saturating_duration{time.time_since_epoch()}} {}
+};
+
 }  // namespace bulwark

@@ -3,10 +3,10 @@
 
 #include <cstdint>
 
-/// Finds the job or reminder that crashes its process. Whatever ran on a node that was lost gets one crash
-/// counted. The first has no effect, since nodes are lost for many reasons. After the second, the work is a
-/// suspect: it is delayed, and a process runs only one suspect at a time. An attempt that ends without a
-/// crash clears the count.
+/// Finds the job, reminder, outbox message or workflow operation that crashes its process. Whatever ran on a
+/// node that was lost gets one crash counted. The first has no effect, since nodes are lost for many reasons.
+/// After the second, the work is a suspect: it is delayed, and a process runs only one suspect at a time. An
+/// attempt that ends without a crash clears the count.
 namespace bulwark::consensus::crash_policy {
 
 inline constexpr std::uint8_t suspect_after = 2;

@@ -55,6 +55,15 @@ struct outgoing {
   outbox_position position{};
   std::string trace{};  ///< The traceparent of the request that created the entry. It was added in version 4.
 
+  // Version 6
+  /// See crash_policy.hpp. An attempt in progress is counted already, because the sender may die in it.
+  std::uint8_t crashes = 0;
+  std::int64_t dead_since_ms = 0;  ///< If this is not 0, the entry waits for an operator.
+
+  [[nodiscard]] bool has_receiver_of(const outgoing& other) const noexcept {
+    return service == other.service && key == other.key;
+  }
+
   [[nodiscard]] std::size_t size() const noexcept {
     return 256 + service.size() + key.size() + type.size() + value.size() + attempt.name.size();
   }

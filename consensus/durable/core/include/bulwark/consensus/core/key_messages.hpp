@@ -112,6 +112,7 @@ struct table_usage {
   dead_reminder first_dead_reminder{};
   std::uint64_t prepared_keys = 0;
   std::uint64_t outbox_messages = 0;
+  std::uint64_t dead_messages = 0;  ///< It was added in version 6.
 };
 
 /// The reply to a host's exchange.
@@ -145,6 +146,9 @@ struct view {
   bool is_partition = false;
   bool is_migrating = false;  ///< The root is moving its shards to partitions.
   bool has_migrated = false;  ///< All shards have left the root, which needs no hosts any more.
+
+  // Version 6
+  bool is_version_6 = false;
 };
 
 /// Renews a host's lease, saves and loads keys and releases shards, all in one command.
@@ -177,6 +181,12 @@ struct exchange {
 
   // Version 5
   bool keeps_receipts = false;  ///< Some partition is down, so its keys cannot repeat their messages.
+
+  // Version 6
+  /// New fencing tokens are above this number, which follows the time of day. So they keep increasing even if
+  /// the table is dropped, or restored from an older backup than the tables that have seen its tokens.
+  std::uint64_t token_floor = 0;
+  std::vector<dead_reminder> dead_reminders{};  ///< These have crashed other nodes than their own.
 };
 
 inline constexpr std::size_t dead_reminders_per_page = 1000;

@@ -18,10 +18,23 @@ struct scanned_key {
   std::vector<keys::alarm> reminders{};
 };
 
+/// A key whose saved state may be older than a transaction that has committed.
+struct key_in_doubt {
+  std::string key{};
+  std::uint64_t attempt = 0;
+
+  friend bool operator==(const key_in_doubt&, const key_in_doubt&) = default;
+};
+
 struct scan_reply {
   std::vector<scanned_key> keys{};
   std::string next{};  ///< If this is not empty, more keys may follow it.
   std::vector<std::string> schemas{};
+  /// This covers the range of the page, including keys that have no state yet. It was added in version 6.
+  std::vector<key_in_doubt> in_doubt{};
+
+  /// Drops all keys after `last`, which becomes the cursor, unless the page ends earlier or `last` is empty.
+  void end_at(const std::string& last);
 };
 
 /// Lists the keys that have a saved state or a reminder, in byte order. The cursor is a key, so it means the

@@ -66,6 +66,7 @@ class key_table {
     std::map<std::string, std::set<std::string>> by_label{};
     std::uint64_t prepared_keys = 0;
     std::uint64_t outbox_messages = 0;
+    std::uint64_t dead_messages = 0;
 
     void add(const std::string& key, const kept_key& stored);
     void remove(const std::string& key, const kept_key& stored);
@@ -112,7 +113,9 @@ class key_table {
   void free(shard& released);
   /// Returns the number of shards of each host that is not draining.
   [[nodiscard]] std::map<std::uint64_t, std::uint32_t> loads() const;
-  void grant_free_shards();
+  void grant_free_shards(std::uint64_t token_floor);
+  /// Gives new tokens to the shards that the host has had since before there was a floor.
+  void raise_early_tokens(const exchange& command);
   [[nodiscard]] std::vector<std::uint32_t> surplus_of(std::uint64_t host) const;
 
   std::size_t bytes_max_;

@@ -21,7 +21,16 @@ class outbox_sender {
   void on_confirmed(const outgoing& entry) { receivers_.erase({entry.service, entry.key}); }
   /// Returns how often the entry has failed.
   std::uint32_t on_failed(const outgoing& entry, instant now);
+  /// Takes back an entry that take_due() has returned, and returns it again from this time on.
+  void postpone(const outgoing& entry, instant until) {
+    receivers_[{entry.service, entry.key}].send_at = until;
+  }
   [[nodiscard]] instant next_retry() const;
+
+  /// Returns the size of the entries for receivers that are failing, and that none of the `added` entries is
+  /// for. Entries that have a position do not count as added.
+  [[nodiscard]] std::size_t bytes_stuck_elsewhere(const std::vector<outgoing>& outbox,
+                                                  const std::vector<outgoing>& added) const;
 
  private:
   struct receiver {

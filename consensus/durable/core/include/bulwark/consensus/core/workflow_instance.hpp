@@ -25,8 +25,10 @@ struct instance_effects {
 /// workflow.
 class workflow_instance {
  public:
-  workflow_instance(const std::string& id, workflow_record& record, std::int64_t now_ms)
-      : id_{id}, record_{record}, now_ms_{now_ms} {}
+  /// Unless the upgrade `is_finalized`, earlier releases can still change the record afterwards.
+  workflow_instance(const std::string& id, workflow_record& record, std::int64_t now_ms,
+                    bool is_finalized = true)
+      : id_{id}, record_{record}, now_ms_{now_ms}, is_finalized_{is_finalized} {}
 
   /// `nonce` must be random.
   bool start(const start_workflow& request, std::uint64_t nonce);
@@ -36,12 +38,16 @@ class workflow_instance {
   void receive(const entry_result& result);
   /// Returns false if there is no room for it.
   [[nodiscard]] bool signal(const send_signal& request);
+  /// @pre To resume a finished workflow, check_resumable() has no objection. The action is not `purge`.
   bool control(control_action action);
+  /// The job of a running workflow does not exist, as after the restore of an inconsistent backup.
+  void replace_lost_run();
 
   [[nodiscard]] instance_effects settle();
 
  private:
   void append(const new_entry& request, std::size_t branches);
+  void refill(const slot_refill& request);
   void begin(journal_entry& entry);
   void act(const update_run& request);
   void fail(const update_run& request);
@@ -50,12 +56,19 @@ class workflow_instance {
   void finish(workflow_state state);
   void cancel_children();
   bool retry();
+  void start_over();
+  void resume_failure();
+  void resume_for_parent();
+  void repeat_failed_entries();
   void release(workflow_state state);
   void settle_entry(journal_entry& entry);
+  void settle_state();
+  void note_end_times();
 
   const std::string& id_;
   workflow_record& record_;
   const std::int64_t now_ms_;
+  const bool is_finalized_;
   instance_effects effects_;
 };
 

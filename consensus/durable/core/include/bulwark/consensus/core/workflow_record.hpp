@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "bulwark/actors/core/packed_value.hpp"
+#include "bulwark/consensus/core/crash_policy.hpp"
 
 /// Defines the state of a workflow and the messages that change it. They are stored, so fields and
 /// enumerators may only be appended. All values have their schemas embedded; see with_schema().
@@ -21,11 +22,17 @@ inline constexpr std::size_t signal_bytes_max = 64u << 10;  ///< This limits all
 
 enum class workflow_state : std::uint8_t { none, running, waiting, paused, completed, failed, cancelled };
 enum class entry_kind : std::uint8_t { step, call, transaction, sleep, signal, child, change };
-enum class entry_state : std::uint8_t { pending, succeeded, failed, timed_out, cancelled };
+enum class entry_state : std::uint8_t { pending, succeeded, failed, timed_out, cancelled, skipped };
 
 [[nodiscard]] const char* to_string(workflow_state state);
 [[nodiscard]] const char* to_string(entry_kind kind);
 [[nodiscard]] const char* to_string(entry_state state);
+
+/// The result of a task of a pool. An empty `form` stands for that of the result before it.
+struct task_result {
+  std::uint32_t task = 0;
+  packed value{};
+};
 
 /// One operation of a workflow. It is saved before it begins, and again with its result.
 struct journal_entry {
@@ -39,10 +46,26 @@ struct journal_entry {
   std::uint32_t failures = 0;
   std::int64_t due_ms = 0;  ///< The end of a sleep, a timeout or a backoff, or 0.
 
+  // Version 3. These keep their defaults until the upgrade is finalized.
+  std::int64_t started_ms = 0;
+  std::int64_t ended_ms = 0;
+  std::uint8_t crashes = 0;  ///< See crash_policy.hpp.
+  bool is_race = false;      ///< Only the first of the parallel entries succeeds, and the others are skipped.
+  /// If this is above 0, the parallel entries are the slots of a pool that runs this many tasks. A slot whose
+  /// task has succeeded takes the next one, so each task that has left its slot has succeeded.
+  std::uint32_t task_count = 0;
+  std::uint32_t task = 0;
+  std::vector<task_result> earlier_results{};  ///< Tasks without a result are left out.
+
   [[nodiscard]] bool is_pending() const { return state == entry_state::pending; }
   [[nodiscard]] bool needs_worker() const { return kind <= entry_kind::transaction; }
-  [[nodiscard]] bool is_runnable() const { return is_pending() && needs_worker() && due_ms == 0; }
-  [[nodiscard]] std::size_t size() const { return 64 + name.size() + value.size() + problem.size(); }
+  [[nodiscard]] bool is_dead_letter() const {
+    return is_pending() && crashes >= crash_policy::dead_letter_after;
+  }
+  [[nodiscard]] bool is_runnable() const {
+    return is_pending() && needs_worker() && due_ms == 0 && !is_dead_letter();
+  }
+  [[nodiscard]] std::size_t size() const;
 };
 
 /// Names the entry of a parent that waits for a child.
@@ -53,8 +76,15 @@ struct parent_link {
 };
 
 struct send_signal {
+  using answer = std::string;  ///< A signal_receipt. Earlier releases answer with nothing.
   std::string name{};
   packed value{};
+
+  // Version 3. A stored signal has none of these.
+  std::uint64_t call = 0;       ///< This is random, and lets the sender recognize its own receipt.
+  bool may_come_first = false;  ///< If the workflow does not exist, the signal waits for its start.
+  std::string start_kind{};  ///< If this is set, a workflow that does not exist is started with the signal.
+  packed start_input{};
 };
 
 struct workflow_record {
@@ -96,13 +126,16 @@ struct start_workflow {
   std::string kind{};
   packed input{};
   parent_link parent{};
+  bool resumes =
+      false;  ///< The parent is resumed, so a child that has ended goes on. It came with version 3.
 };
 
 struct read_workflow {
   using answer = workflow_record;
 };
 
-enum class control_action : std::uint8_t { cancel, force_cancel, retry };
+/// Earlier releases would take `resume` and `purge` for `cancel`, so these need the newest cluster version.
+enum class control_action : std::uint8_t { cancel, force_cancel, retry, resume, purge };
 
 struct control_workflow {
   using answer = bool;  ///< This is false if nothing has changed.
@@ -117,6 +150,7 @@ struct entry_result {
   packed value{};
   std::string problem{};
   std::int64_t retry_after_ms = 0;
+  bool is_crash = false;  ///< A node died while it worked for this attempt. It came with version 3.
 };
 
 /// This is the input of a run's job. With a token, it claims the workflow for one attempt of that job.
@@ -134,6 +168,17 @@ struct new_entry {
   std::int64_t after_ms = -1;  ///< The length of a sleep or a timeout, unless it is negative.
   std::int64_t at_ms = 0;      ///< A sleep does not end before this time.
   packed input{};
+
+  // Version 3; see journal_entry.
+  bool is_race = false;
+  std::uint32_t task_count = 0;
+  std::uint32_t task = 0;
+};
+
+/// Gives a slot of a pool its next task.
+struct slot_refill {
+  std::uint64_t number = 0;  ///< This identifies the slot's entry, which has succeeded.
+  new_entry entry{};
 };
 
 enum class run_action : std::uint8_t {
@@ -158,6 +203,7 @@ struct update_run {
   packed value{};  ///< The workflow's result, or its next input.
   std::string problem{};
   std::vector<std::uint32_t> compensations{};
+  std::vector<slot_refill> refills{};  ///< It came with version 3.
 };
 
 /// Returns a name that no other entry or run of any workflow has.
@@ -173,6 +219,12 @@ struct update_run {
 [[nodiscard]] bool has_oversized_result(const journal_entry& entry);
 /// Says why the journal has no room for the entries and their results, or returns an empty string.
 [[nodiscard]] std::string check_room(const workflow_record& record, const std::vector<new_entry>& entries);
+/// Says why the journal has no room for a pool's next results, or returns an empty string.
+[[nodiscard]] std::string check_room_for_refill(const workflow_record& record);
+
+/// Says why a finished workflow cannot go on from where it has failed, or returns an empty string.
+[[nodiscard]] std::string check_resumable(const workflow_record& record);
+
 /// Has no effect unless the entry is pending.
 void apply_result(workflow_record& record, const entry_result& result, std::int64_t now_ms);
 /// Cuts the text to problem_bytes_max, between two UTF-8 characters.

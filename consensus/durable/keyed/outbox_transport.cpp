@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "outbox_transport.hpp"
+
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/stored_message.hpp"
+#include "bulwark/consensus/job_queue.hpp"
+#include "suspects.hpp"
+#include "topics/topic_broker.hpp"
+
+namespace bulwark::consensus::keys {
+
+namespace {
+
+constexpr duration delivery_timeout = std::chrono::seconds{30};
+
+later<done> submit_from_outbox(const node_context& node, const outgoing& entry) {
+  const auto [table, runner] = node.find_job_queue(entry.service);
+  if (!table)
+    return caf::make_error(service_error::not_handled, std::string{"this program has no job queue"});
+  submit_options options{.priority = entry.priority};
+  if (entry.due_ms != 0) options.at.emplace(std::chrono::milliseconds{entry.due_ms});
+  return job_queue{table, runner}
+      .submit_packed(entry.key, entry.type, without_schema(entry.value), options)
+      .then([](bool) {});
+}
+
+later<done> publish_from_outbox(const node_context& node, const std::string& sender,
+                                const std::vector<outgoing>& entries) {
+  std::vector<topics::publication> batch;
+  batch.reserve(entries.size());
+  for (const auto& entry : entries)
+    batch.push_back({entry.key, entry.type, entry.value, sender, entry.position});
+  return topics::publish(node.topic_broker, std::move(batch));
+}
+
+}  // namespace
+
+caf::expected<caf::actor> find_key(const node_context& node, const std::string& service,
+                                   const std::string& key) {
+  if (auto host = node.find_key_host(service)) return keyed_ref{std::move(host)}[key];
+  return caf::make_error(service_error::not_handled, "this program has no keyed service " + service);
+}
+
+later<done> transmit(const node_context& node, const std::string& sender,
+                     const std::vector<outgoing>& entries, bool is_suspect) {
+  using namespace key_control;
+  const auto& entry = entries.front();
+  if (entry.kind == outgoing_kind::publication) return publish_from_outbox(node, sender, entries);
+  if (entry.kind == outgoing_kind::job) return submit_from_outbox(node, entry);
+  const auto receiver = find_key(node, entry.service, entry.key);
+  if (entry.kind == outgoing_kind::commit)
+    return ask(receiver, delivery_timeout, lock_request{lock_step::commit, entry.attempt});
+  if (entry.kind == outgoing_kind::idempotent_message)
+    return ask(receiver, delivery_timeout, delivery{.type = entry.type, .value = entry.value});
+  delivery message{sender, entry.position, entry.type, entry.value};
+  if (!is_suspect) return ask(receiver, delivery_timeout, std::move(message));
+  return ask(receiver, delivery_timeout,
+             dead_letters::suspect_call{entry.position.serial, caf::make_message(std::move(message))});
+}
+
+delivery_failure classify_failure(const caf::error& error) {
+  if (is_node_loss(error)) return delivery_failure::node_lost;
+  if (outcome_of(error) == request_outcome::not_done || error == caf::sec::request_timeout)
+    return delivery_failure::not_handled;
+  return delivery_failure::handled;
+}
+
+}  // namespace bulwark::consensus::keys

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include "bulwark/actors/later.hpp"
+#include "bulwark/consensus/core/outbox_crashes.hpp"
+#include "bulwark/consensus/node_context.hpp"
+
+/// Takes the entries of outboxes to their receivers.
+namespace bulwark::consensus::keys {
+
+[[nodiscard]] caf::expected<caf::actor> find_key(const node_context& node, const std::string& service,
+                                                 const std::string& key);
+
+/// `sender` is the scoped_name() of the sender's service and key. Several entries must be publications to one
+/// topic.
+later<done> transmit(const node_context& node, const std::string& sender,
+                     const std::vector<outgoing>& entries, bool is_suspect);
+
+[[nodiscard]] delivery_failure classify_failure(const caf::error& error);
+
+}  // namespace bulwark::consensus::keys

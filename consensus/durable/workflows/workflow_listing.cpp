@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/actors/cluster_time.hpp"
+#include "bulwark/consensus/key_scan.hpp"
+#include "bulwark/consensus/workflow_client.hpp"
+#include "workflow_messages.hpp"
+
+namespace bulwark {
+
+namespace {
+
+bool is_selected(const workflow_filter& filter, const workflow_record& record, std::int64_t now_ms) {
+  const auto age_ms = std::max<std::int64_t>(now_ms - record.started_ms, 0);
+  return record.state != workflow_state::none &&
+         (filter.kind.empty() || detail::is_job_of_kind(record.kind, filter.kind)) &&
+         (filter.states.empty() || std::ranges::count(filter.states, record.state) > 0) &&
+         age_ms >= saturated_ms(filter.older_than) &&
+         (filter.newer_than == duration::zero() || age_ms < saturated_ms(filter.newer_than));
+}
+
+}  // namespace
+
+later<workflow_page> list_workflows(const services& names, const workflow_filter& filter,
+                                    const std::string& after) {
+  const auto select = [filter](const consensus::key_scan::scan_reply& scanned,
+                               const std::set<std::string>& dead_letters) -> caf::expected<workflow_page> {
+    workflow_page page{.next = scanned.next};
+    const auto now_ms = cluster_time().likely_ms;
+    for (const auto& found : scanned.keys) {
+      if (found.state.form.empty()) continue;
+      auto record = detail::read_result<workflow_record>(found.state);
+      if (!record) return record.error();
+      if (record->state == workflow_state::running && dead_letters.contains(found.key)) {
+        record->state = workflow_state::paused;
+        record->pause_reason =
+            "it kept crashing its node; use `workflows retry` or `workflows cancel --force`";
+      }
+      if (is_selected(filter, *record, now_ms)) page.workflows.push_back({found.key, std::move(*record)});
+    }
+    return page;
+  };
+  const scan_options options{.after = after, .limit = consensus::key_scan::page_size_max};
+  return when_all(detail::scan_packed(names, consensus::workflows::instance_service, options),
+                  workflow_client{names}.dead_letters())
+      .then(select)
+      .reads_only();
+}
+
+}  // namespace bulwark
