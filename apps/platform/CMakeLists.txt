@@ -149,6 +149,7 @@ bulwark_library(cluster COLD
     cli/metrics_command.cpp
     cli/node_requests.cpp
     cli/offline_node.cpp
+    cli/outbox_command.cpp
     cli/page_command.cpp
     cli/partition_command.cpp
     cli/partitions_command.cpp
@@ -180,7 +181,7 @@ bulwark_library(cluster COLD
     cli/voters_command.cpp)
 # The exceptions parse their own command lines, and the program adds them to `application::commands`.
 include(declare_commands)
-bulwark_declare_commands(bulwark_cluster EXCEPT jobs keys part reminders schedules states trace transactions workflows)
+bulwark_declare_commands(bulwark_cluster EXCEPT jobs keys outbox part reminders schedules states trace transactions workflows)
 bulwark_library(command_line DEPENDS bulwark::cluster)
 
 # The components of a node. apps/bulwark assembles them.
@@ -291,9 +292,11 @@ bulwark_library(parts
     parts/admin_service.cpp
     parts/job_admin.cpp
     parts/key_admin.cpp
+    parts/outbox_admin.cpp
     parts/part_operations.cpp
     parts/reminder_admin.cpp
     parts/schedules/cron.cpp
+    parts/schedules/schedule_admin.cpp
     parts/schedules/schedule_plan.cpp
     parts/schedules/schedules.cpp
     parts/schedules/time_zones.cpp
@@ -301,6 +304,7 @@ bulwark_library(parts
     parts/trace_export.cpp
     parts/transaction_admin.cpp
     parts/workflow_admin.cpp
+    parts/workflow_json.cpp
     parts/workflow_routes.cpp)
 
 set(web_folder "${CMAKE_CURRENT_SOURCE_DIR}/dashboard/web/src")

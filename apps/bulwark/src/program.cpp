@@ -30,6 +30,7 @@
 #include "node/option_parser.hpp"
 #include "node_assembly.hpp"
 #include "parts/key_admin.hpp"
+#include "parts/outbox_admin.hpp"
 #include "parts/trace_export.hpp"
 
 namespace bulwark {
@@ -119,7 +120,8 @@ application patient(application app) {
 /// names.
 application with_administration(application app) {
   const auto declared = with_parts_taken_in(app);
-  std::vector parts{reminder_admin(declared.states), key_admin(declared.states)};
+  std::vector parts{reminder_admin(declared.states), key_admin(declared.states),
+                    outbox_admin(declared.states)};
   if (declared.children) parts.push_back(trace_export());
   std::vector<program_command> commands;
   for (auto& part : parts) {

@@ -65,7 +65,8 @@ void print_rows(const nlohmann::ordered_json& rows, const std::vector<std::strin
   for (const auto& row : rows) {
     std::vector<cluster::table::cell> cells;
     cells.reserve(fields.size());
-    for (const auto& name : fields) cells.push_back({text_of_cell(row.at(name))});
+    for (const auto& name : fields)
+      cells.push_back({text_of_cell(row.value(name, nlohmann::ordered_json{}))});
     output.add(std::move(cells));
   }
   std::cout << output.render(false);

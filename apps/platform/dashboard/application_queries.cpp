@@ -55,6 +55,8 @@ json workflow_details_request(const json& arguments) {
   return {{"action", "show"}, {"id", text_or_empty(arguments, "id")}};
 }
 
+json schedule_list_request(const json& /*arguments*/) { return json::object(); }
+
 json key_counts_request(const json& /*arguments*/) { return {{"action", "services"}}; }
 
 json key_list_request(const json& arguments) {
@@ -136,7 +138,7 @@ json workflow_counts_fields(const json& response, bool /*is_operator*/) {
 /// The error of a workflow needs a token, because it names the key of a failed call.
 json workflow_row_fields(const json& workflow, bool is_operator) {
   auto fields = copy_fields(workflow, {"id", "kind", "state", "started", "at", "parent", "trace",
-                                       "waiting_signals", "compensations_left"});
+                                       "waiting_signals", "compensations_left", "can_resume"});
   if (is_operator) fields["problem"] = text_or_empty(workflow, "problem");
   if (const auto position = text_or_empty(workflow, "at"); !is_operator && position.starts_with("call "))
     fields["at"] = call_without_key(position);
@@ -153,8 +155,9 @@ json workflow_list_fields(const json& response, bool is_operator) {
 
 json workflow_details_fields(const json& response, bool is_operator) {
   auto fields = workflow_row_fields(response, is_operator);
-  fields["steps"] =
-      copy_rows(response, "steps", {"entry", "kind", "name", "state", "failures", "due", "problem"});
+  fields["steps"] = copy_rows(response, "steps",
+                              {"entry", "kind", "name", "state", "failures", "due", "problem", "started",
+                               "took_ms", "is_compensation", "task"});
   if (is_operator) {
     fields["input"] = formatted_value(response, "input");
     fields["result"] = formatted_value(response, "result");
@@ -165,6 +168,12 @@ json workflow_details_fields(const json& response, bool is_operator) {
     if (text_or_empty(step, "kind") == "call") step["name"] = call_without_key(text_or_empty(step, "name"));
   }
   return fields;
+}
+
+json schedule_list_fields(const json& response, bool /*is_operator*/) {
+  return {{"schedules", copy_rows(response, "schedules",
+                                  {"name", "cron", "time_zone", "kind", "starts", "state", "next", "fired",
+                                   "skipped", "last_id", "backfills_until"})}};
 }
 
 json key_counts_fields(const json& response, bool /*is_operator*/) {
@@ -204,6 +213,7 @@ constexpr auto application_queries = std::to_array<application_query>({
     {"workflow_counts", workflow_admin_name, workflow_counts_request, workflow_counts_fields},
     {"workflows", workflow_admin_name, workflow_list_request, workflow_list_fields},
     {"workflow", workflow_admin_name, workflow_details_request, workflow_details_fields},
+    {"schedules", schedule_admin_name, schedule_list_request, schedule_list_fields},
     {"key_counts", key_admin_name, key_counts_request, key_counts_fields},
     {.name = "keys",
      .service = key_admin_name,

@@ -125,7 +125,7 @@ web_answer answer_change(const monitor_options& options, const web_request& requ
   const auto user = authenticated_user(options, request);
   if (!user) return reject_page_token(options, request);
   json operation{{"do", ""}};
-  for (const auto* name : {"do", "node", "actor", "job", "workflow"})
+  for (const auto* name : {"do", "node", "actor", "job", "workflow", "schedule"})
     if (const auto text = cluster::field<std::string>(body, name)) operation[name] = *text;
   spdlog::info("page: {} at {} asks for {}", one_line(*user), request.peer,
                one_line(cluster::compact(operation).substr(0, 600)));

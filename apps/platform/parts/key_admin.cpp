@@ -63,12 +63,12 @@ later<json_value> administer_keys(const services& names, const key_request& requ
   if (is_internal_service(request.service))
     throw json_mismatch{"service", "it belongs to bulwark; `keys` lists those of the application"};
   if (request.action == "list")
-    return detail::scan_packed(names, request.service, {request.prefix, request.after, request.limit})
+    return detail::scan_packed(names, request.service, {request.prefix, request.after, request.limit}, false)
         .then(describe_page);
   if (request.action != "show" && request.action != "delete")
     throw json_mismatch{"action", "expected services, list, show or delete"};
   // The scan succeeds only once every node knows it, so the key's host also knows how to delete.
-  return detail::scan_packed(names, request.service, {.prefix = request.key, .limit = 1})
+  return detail::scan_packed(names, request.service, {.prefix = request.key, .limit = 1}, false)
       .then([=](const scan_reply& page) -> later<json_value> {
         if (page.keys.empty() || page.keys.front().key != request.key)
           return caf::make_error(

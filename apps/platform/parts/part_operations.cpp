@@ -40,6 +40,14 @@ actor_handler workflow_change_handler(const char* action, const char* unchanged_
   };
 }
 
+actor_handler schedule_change_handler(const char* action, const char* unchanged_error) {
+  return [=](control_actor& self, operation_call& call) {
+    const auto name = cluster::field<std::string>(call.request, "schedule").value_or("");
+    request_admin_change(self, wrap_admin_request(schedule_admin_name, {{"action", action}, {"name", name}}),
+                         call.reply, unchanged_error);
+  };
+}
+
 }  // namespace
 
 std::vector<admin_operation> part_operations() {
@@ -51,7 +59,12 @@ std::vector<admin_operation> part_operations() {
       row("retry_job", job_change_handler("retry", "there is no such job that is waiting or dead-lettered")),
       row("cancel_job", job_change_handler("cancel", "there is no such job")),
       row("retry_workflow",
-          workflow_change_handler("retry", "there is no such workflow that can be retried")),
+          workflow_change_handler("resume", "there is no such workflow that can be retried")),
+      row("start_workflow_over",
+          workflow_change_handler("start_over", "there is no such workflow that can start over")),
+      row("pause_schedule", schedule_change_handler("pause", "the schedule is paused already")),
+      row("resume_schedule", schedule_change_handler("resume", "the schedule is not paused")),
+      row("run_schedule", schedule_change_handler("run", "the schedule has not started a run")),
       row("cancel_workflow",
           workflow_change_handler("cancel", "there is no such workflow that can be cancelled")),
   };

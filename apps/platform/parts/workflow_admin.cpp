@@ -4,18 +4,20 @@
 
 #include "admin/job_admin_service_name.hpp"
 #include "admin_service.hpp"
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/consensus/abandoned_steps.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/consensus/status_notes.hpp"
 #include "bulwark/jobs_command.hpp"
 #include "bulwark/parts/durable_workflows.hpp"
 #include "frontends/json_text.hpp"
+#include "workflow_json.hpp"
 
 namespace bulwark {
 
 namespace {
 
 using consensus::key_listing::key_page;
-using consensus::workflows::journal_entry;
 using workflow_kinds = std::shared_ptr<const std::vector<workflow_kind>>;
 
 struct workflow_request {
@@ -26,6 +28,12 @@ struct workflow_request {
   std::string signal{};
   std::string value{};
   bool is_forced = false;
+  std::string kind{};
+  std::int64_t older_than_s = 0;
+  std::int64_t newer_than_s = 0;
+  std::string after{};
+  bool skips_ended_children = false;
+  std::vector<std::string> ids{};  ///< If there are any, the action applies to each of them.
 };
 BULWARK_FIELDS(workflow_request)
 
@@ -47,59 +55,6 @@ const detail::workflow_types* types_of(const workflow_kinds& kinds, const workfl
   for (const auto& kind : *kinds)
     if (detail::is_job_of_kind(record.kind, kind.types.input.name)) return &kind.types;
   return nullptr;
-}
-
-/// A child is shown by its ID.
-std::string entry_name(const workflow_record& record, const journal_entry& entry) {
-  if (entry.kind != consensus::workflows::entry_kind::child) return entry.name;
-  return consensus::workflows::unique_name(entry.name, record.nonce, entry.number);
-}
-
-json_value::object workflow_summary(const std::string& id, const workflow_record& record) {
-  auto problem = record.pause_reason.empty() ? record.problem : record.pause_reason;
-  json_value position;
-  const auto pending = std::ranges::find_if(record.journal, &journal_entry::is_pending);
-  if (pending != record.journal.end() && !record.is_finished()) {
-    position = {to_string(pending->kind) + (pending->name.empty() ? "" : ' ' + entry_name(record, *pending))};
-    if (problem.empty()) problem = pending->problem;
-  }
-  return {{"id", {id}},
-          {"kind", {record.kind}},
-          {"state", {std::string{to_string(record.state)}}},
-          {"started", json_time(record.started_ms)},
-          {"at", position},
-          {"problem", {problem}}};
-}
-
-json_value workflow_details(const std::string& id, const workflow_record& record,
-                            const detail::workflow_types* types) {
-  const auto decode = [](const detail::json_codec& codec, const packed& value) -> json_value {
-    try {
-      return codec.write(value);
-    } catch (const std::exception&) {
-      return {};  // The value comes from another version, or cannot be shown as JSON.
-    }
-  };
-  auto fields = workflow_summary(id, record);
-  fields.push_back({"input", types ? decode(types->input, record.input) : json_value{}});
-  fields.push_back({"result", types && record.state == workflow_state::completed
-                                  ? decode(types->result, record.result)
-                                  : json_value{}});
-  fields.push_back({"parent", {record.parent.id}});
-  fields.push_back({"trace", json_trace_id(record.trace)});
-  fields.push_back({"waiting_signals", as_json(record.signals.size())});
-  fields.push_back({"compensations_left", as_json(record.compensations.size())});
-  json_value::list steps;
-  for (const auto& entry : record.journal)
-    steps.push_back({json_value::object{{"entry", as_json(steps.size() + 1)},
-                                        {"kind", {std::string{to_string(entry.kind)}}},
-                                        {"name", {entry_name(record, entry)}},
-                                        {"state", {std::string{to_string(entry.state)}}},
-                                        {"failures", as_json(entry.failures)},
-                                        {"due", json_time(entry.due_ms)},
-                                        {"problem", {entry.problem}}}});
-  fields.push_back({"steps", {std::move(steps)}});
-  return {std::move(fields)};
 }
 
 using workflow_counts = std::map<std::string, std::uint64_t>;
@@ -157,7 +112,7 @@ later<std::set<std::string>> select_workflows(const services& names, const workf
   return when_all(std::move(queries)).then(merge).reads_only();
 }
 
-later<json_value> list_workflows(const services& names, const workflow_request& request) {
+later<json_value> list_by_state(const services& names, const workflow_request& request) {
   const workflow_client client{names};
   return client.dead_letters()
       .then([names, request](const std::set<std::string>& dead_letters) {
@@ -173,6 +128,72 @@ later<json_value> list_workflows(const services& names, const workflow_request& 
           return json_value{json_value::object{{"workflows", {std::move(rows)}}, {"has_more", {has_more}}}};
         });
       });
+}
+
+bool has_requested_state(const workflow_request& request, workflow_state state) {
+  return request.states.empty() || std::ranges::count(request.states, to_string(state)) > 0;
+}
+
+/// Unlike list_by_state(), this reads all workflows, one page at a time.
+later<json_value> find_workflows(const services& names, const workflow_request& request) {
+  const auto describe = [request](const workflow_page& page) {
+    json_value::list rows;
+    for (const auto& [id, record] : page.workflows) {
+      const bool is_skipped =
+          request.skips_ended_children && record.is_finished() && !record.parent.id.empty();
+      if (has_requested_state(request, record.state) && !is_skipped)
+        rows.push_back({workflow_summary(id, record)});
+    }
+    return json_value{json_value::object{{"workflows", {std::move(rows)}}, {"next", {page.next}}}};
+  };
+  const workflow_filter filter{.kind = request.kind,
+                               .older_than = std::chrono::seconds{request.older_than_s},
+                               .newer_than = std::chrono::seconds{request.newer_than_s}};
+  return list_workflows(names, filter, request.after).then(describe);
+}
+
+/// A workflow that has left the requested states since it was selected stays as it is.
+later<bool> change_workflow(const workflow_client& client, const workflow_request& request,
+                            const std::string& id) {
+  const auto change = [client, request, id](const workflow_record& record) -> later<bool> {
+    if (!has_requested_state(request, record.state)) return false;
+    if (request.action == "cancel") return request.is_forced ? client.force_cancel(id) : client.cancel(id);
+    if (request.action == "purge") return client.purge(id);
+    if (request.action != "start_over") return client.resume(id);
+    if (record.state != workflow_state::failed && record.state != workflow_state::cancelled)
+      return caf::make_error(caf::sec::invalid_argument,
+                             "only a failed or cancelled workflow can start over, but \"" + id + "\" is " +
+                                 to_string(record.state));
+    if (!record.parent.id.empty())
+      return caf::make_error(caf::sec::invalid_argument,
+                             '"' + id + "\" is a child; retry \"" + record.parent.id + "\" instead");
+    return client.retry(id);
+  };
+  return client.status(id).then(change);
+}
+
+later<json_value> change_workflows(const workflow_client& client, workflow_request request) {
+  using outcome = std::pair<bool, std::string>;
+  const auto ids = std::exchange(request.ids, {});
+  std::vector<later<outcome>> changes;
+  changes.reserve(ids.size());
+  for (const auto& id : ids)
+    changes.push_back(change_workflow(client, request, id)
+                          .then([](bool has_changed) {
+                            return outcome{has_changed, {}};
+                          })
+                          .otherwise([](const caf::error& cause) {
+                            return outcome{false, error_sentence(cause)};
+                          }));
+  return when_all(std::move(changes)).then([ids](const std::vector<outcome>& outcomes) {
+    json_value::list errors;
+    for (std::size_t index = 0; index < ids.size(); ++index)
+      if (const auto& problem = outcomes[index].second; !problem.empty())
+        errors.push_back({json_value::object{{"id", {ids[index]}}, {"problem", {problem}}}});
+    return json_value{
+        json_value::object{{"changed", as_json(std::ranges::count(outcomes, true, &outcome::first))},
+                           {"errors", {std::move(errors)}}}};
+  });
 }
 
 later<bool> signal_by_command(const workflow_client& client, const workflow_request& request,
@@ -197,26 +218,42 @@ later<json_value> administer_workflows(const services& names, const workflow_kin
     return json_value{json_value::object{{"changed", as_json(has_changed ? 1 : 0)}}};
   };
   if (request.action == "count") return count_workflows(names);
-  if (request.action == "list") return list_workflows(names, request);
-  if (request.action == "retry") return client.retry(request.id).then(report);
-  if (request.action == "cancel" && request.is_forced) return client.force_cancel(request.id).then(report);
-  if (request.action == "cancel") return client.cancel(request.id).then(report);
+  if (request.action == "list") return list_by_state(names, request);
+  if (request.action == "find") return find_workflows(names, request);
+  // The commands of earlier releases send "retry", which no longer starts a workflow over.
+  if (std::set<std::string>{"cancel", "purge", "resume", "retry", "start_over"}.contains(request.action))
+    return request.ids.empty() ? change_workflow(client, request, request.id).then(report)
+                               : change_workflows(client, request);
   if (request.action != "show" && request.action != "signal")
-    throw json_mismatch{"action", "expected count, list, show, signal, cancel or retry"};
+    throw json_mismatch{"action",
+                        "expected count, list, find, show, signal, cancel, resume, start_over or purge"};
   return client.status(request.id).then([=](const workflow_record& record) -> later<json_value> {
     if (request.action == "show") return workflow_details(request.id, record, types_of(kinds, record));
     return signal_by_command(client, request, types_of(kinds, record)).then(report);
   });
 }
 
+metric_sample report_abandoned_steps() {
+  const auto [count, oldest] = consensus::workflows::find_abandoned_steps();
+  consensus::set_status("abandoned-steps",
+                        count == 0 ? ""
+                                   : oldest + " still holds a thread, although its attempt has ended (" +
+                                         std::to_string(count) + " in all); let it check flow.stop_token()");
+  return {"bulwark_workflow_abandoned_steps",
+          "Steps on this node that hold a thread after their attempts have ended.",
+          {},
+          {},
+          static_cast<double>(count)};
+}
+
 later<std::vector<metric_sample>> measure_workflows(const services& names) {
-  return count_by_state(names).then([](workflow_counts counts) {
+  return count_by_state(names).then([abandoned = report_abandoned_steps()](workflow_counts counts) {
     const auto paused = counts[to_string(workflow_state::paused)];
     consensus::set_status("paused-workflows", paused == 0
                                                   ? ""
                                                   : "workflows are paused (" + std::to_string(paused) +
                                                         " in all); see `workflows list --state paused`");
-    std::vector<metric_sample> samples;
+    std::vector samples{abandoned};
     for (const auto& state : all_workflow_states())
       samples.push_back({"bulwark_workflows", "Workflows of the cluster that have not expired.", "state",
                          state, static_cast<double>(counts[state])});
@@ -234,7 +271,7 @@ application_part durable_workflows(const std::vector<workflow_kind>& kinds,
   };
   return with_admin(
       consensus::workflow_service(kinds, storage), {workflow_admin_name, answer, measure_workflows},
-      {"workflows", "Count, list, show, signal, cancel or retry workflows", run_workflows_command});
+      {"workflows", "Count, list, show, signal, cancel, retry or purge workflows", run_workflows_command});
 }
 
 }  // namespace bulwark

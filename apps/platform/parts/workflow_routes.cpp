@@ -12,9 +12,8 @@ duration wait_in_query(const http_call& call) {
 }
 
 /// A route must not reveal or signal workflows of a kind that is not offered.
-later<workflow_record> find_of_kind(const workflow_client& client, const std::string& kind,
-                                    const std::string& id, duration wait) {
-  return client.status(id, wait)
+later<workflow_record> only_of_kind(const later<workflow_record>& found, const std::string& kind) {
+  return found
       .then([kind](workflow_record record) -> caf::expected<workflow_record> {
         if (detail::is_job_of_kind(record.kind, kind)) return record;
         return caf::make_error(workflow_error::no_such_workflow,
@@ -45,7 +44,7 @@ later<json_value> describe_by_http(const workflow_client& client, const detail::
     }
     return json_value{std::move(fields)};
   };
-  return find_of_kind(client, types.input.name, call.key, wait_in_query(call)).then(describe);
+  return only_of_kind(client.status(call.key, wait_in_query(call)), types.input.name).then(describe);
 }
 
 }  // namespace
@@ -68,12 +67,12 @@ std::vector<http_route> detail::workflow_routes(const services& names, const wor
     const auto send = [client, kind, signal](const http_call& call) {
       auto delivery =
           client.signal_packed(call.key, signal.name, signal.read(call.body), call.idempotency_key);
-      return find_of_kind(client, kind, call.key, {})
+      return only_of_kind(client.await_start(call.key, wait_in_query(call)), kind)
           .then([delivery](const workflow_record&) { return delivery; })
           .then([] { return as_json(done{}); });
     };
     routes.push_back(
-        {"POST", path + '/' + signal.name, signal.schema(), json_schema<done>(), {}, true, send});
+        {"POST", path + '/' + signal.name, signal.schema(), json_schema<done>(), {"wait_ms"}, true, send});
   }
   return routes;
 }
@@ -95,8 +94,8 @@ rest::endpoint detail::workflow_endpoint(const std::string& pattern, const std::
   } else {
     if (selected == workflow_route::start) defined.message_schema = types.input.schema;
     defined.answer_schema = [types] { return status_schema_of(types); };
-    defined.query_names = {"wait_ms"};
   }
+  defined.query_names = {"wait_ms"};
   return rest::endpoint{std::move(defined)}.deduplicates();
 }
 

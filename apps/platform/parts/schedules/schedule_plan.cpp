@@ -2,6 +2,7 @@
 #include "schedule_plan.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace bulwark::scheduling {
 
@@ -15,31 +16,59 @@ bool adopt_definition(schedule_record& record, const cron& times, std::int64_t n
   return true;
 }
 
-schedule_decision decide_schedule(schedule_record& record, const cron& times, const schedule_options& options,
-                                  std::int64_t now, bool is_busy) {
+void end_pause(schedule_record& record, const cron& times, std::int64_t now) {
+  if (std::exchange(record.is_paused, false) && record.next <= now) record.next = times.next_after(now);
+}
+
+namespace {
+
+schedule_decision decide_regular_time(schedule_record& record, const cron& times,
+                                      const schedule_options& options, std::int64_t now, bool is_busy) {
   // The limit keeps a turn short after a long outage.
   for (int left = 10'000; left > 0 && record.next <= now; --left) {
     const auto due = record.next;
     const auto following = times.next_after(due);
     const bool is_missed = std::chrono::seconds{now - due} > options.grace;
-    const bool is_dropped = is_missed && (options.missed == missed_runs::skip ||
-                                          (options.missed == missed_runs::run_latest && following <= now));
+    const bool is_dropped =
+        record.is_paused || (is_missed && (options.missed == missed_runs::skip ||
+                                           (options.missed == missed_runs::run_latest && following <= now)));
     const bool overlaps = is_busy && options.overlap != overlapping_runs::allow;
     if (!is_dropped && !overlaps) {
       record.next = following;
       record.last = due;
       record.last_fired_at = now;
+      record.extra_run = 0;
       ++record.fired;
       return {due, following};
     }
     // It was not the unfinished run that kept a missed time from firing, or one that had passed when that run
-    // started. So these wait for it.
-    const bool is_backlog = is_missed || due <= record.last_fired_at;
+    // started. So these wait for it, and a backfill displaces no regular time either.
+    const bool is_backlog = is_missed || due <= record.last_fired_at || record.backfill_until != 0;
     if (!is_dropped && (options.overlap == overlapping_runs::wait || is_backlog)) return {.wake = now + 1};
     record.next = following;
     ++record.skipped;
   }
   return {.wake = record.next};
+}
+
+}  // namespace
+
+schedule_decision decide_schedule(schedule_record& record, const cron& times, const schedule_options& options,
+                                  std::int64_t now, bool is_busy) {
+  auto decision = decide_regular_time(record, times, options, now, is_busy);
+  if (record.backfill_until == 0) return decision;
+  if (decision.fire || (is_busy && options.overlap != overlapping_runs::allow)) {
+    decision.wake = std::min(decision.wake, now + 1);
+    return decision;
+  }
+  const auto due = times.next_after(record.backfill_after);
+  if (due > record.backfill_until) {
+    record.backfill_after = record.backfill_until = 0;
+    return decision;
+  }
+  record.backfill_after = record.extra_run = due;
+  ++record.fired;
+  return {due, now};
 }
 
 }  // namespace bulwark::scheduling

@@ -21,6 +21,15 @@ struct schedule_record {
   std::uint64_t fired = 0;
   std::uint64_t skipped = 0;
   bool is_undeclared = false;  ///< Its host does not declare it, and no other node has mentioned it since.
+
+  // Version 2. These keep their defaults until the upgrade is finalized.
+  bool is_paused = false;
+  std::int64_t extra_run = 0;       ///< The time of the latest run, if an operator has asked for it, or 0.
+  std::int64_t backfill_after = 0;  ///< A backfill fires the times after this one, up to backfill_until.
+  std::int64_t backfill_until = 0;  ///< This is 0 unless a backfill is in progress.
+
+  /// Returns the time in the ID of the run that was started last, or 0.
+  [[nodiscard]] std::int64_t latest_run() const { return extra_run != 0 ? extra_run : last; }
 };
 
 struct schedule_decision {
@@ -32,7 +41,11 @@ struct schedule_decision {
 /// new definition has it, too. Returns whether anything has changed.
 bool adopt_definition(schedule_record& record, const cron& times, std::int64_t now);
 
-/// Fires at most one time. `is_busy` says whether the previous run is unfinished.
+/// Skips the times that have passed during the pause, and ends it.
+void end_pause(schedule_record& record, const cron& times, std::int64_t now);
+
+/// Fires at most one time. Regular times go before those of a backfill. `is_busy` says whether the previous
+/// run is unfinished.
 [[nodiscard]] schedule_decision decide_schedule(schedule_record& record, const cron& times,
                                                 const schedule_options& options, std::int64_t now,
                                                 bool is_busy);

@@ -3,31 +3,18 @@
 
 #include <map>
 
-#include "admin/job_admin_service_name.hpp"
-#include "bulwark/actors/cluster_time.hpp"
+#include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/workflow_client.hpp"
 #include "bulwark/jobs_command.hpp"
-#include "parts/admin_service.hpp"
-#include "schedule_plan.hpp"
-
-namespace bulwark::scheduling {
-
-/// Tells the key of a schedule that some node declares it.
-struct check_schedule {
-  using answer = schedule_record;
-};
-
-}  // namespace bulwark::scheduling
-
-BULWARK_MESSAGES_UNREGISTERED(bulwark::scheduling, 190, schedule_record, check_schedule)
+#include "schedule_admin.hpp"
+#include "schedule_messages.hpp"
 
 namespace bulwark {
 
 namespace scheduling {
 namespace {
 
-constexpr const char* schedule_service = "bulwark.schedules";
 constexpr const char* due_reminder = "due";
 constexpr std::size_t schedule_name_bytes_max = 100;
 constexpr std::size_t schedules_max = 256;
@@ -36,7 +23,8 @@ constexpr duration removal_delay = std::chrono::minutes{1};
 
 bool declare_schedule_messages() {
   detail::add_message_schema<schedule_record>();
-  return detail::declare_block<bulwark_messages>("bulwark's schedules");
+  return detail::declare_block<bulwark_messages>("bulwark's schedules") &&
+         detail::declare_block<control::bulwark_messages>("bulwark's commands for schedules");
 }
 
 [[maybe_unused]] const bool knows_schedule_messages = declare_schedule_messages();
@@ -74,18 +62,12 @@ std::shared_ptr<const schedule_map> parse_schedules(const services& names,
   return parsed;
 }
 
-std::int64_t unix_seconds() { return cluster_time().likely_ms / 1000; }
-
-std::string run_id(const std::string& name, std::int64_t time) {
-  return name + '@' + std::get<std::string>(json_time(1000 * time).is);
-}
-
 later<bool> is_last_run_unfinished(const services& names, const schedule& declaration,
                                    const schedule_record& record) {
-  if (record.last == 0 || declaration.options.overlap == overlapping_runs::allow ||
+  if (record.latest_run() == 0 || declaration.options.overlap == overlapping_runs::allow ||
       record.last_is_workflow != declaration.action.is_workflow)
     return false;
-  const auto id = run_id(declaration.name, record.last);
+  const auto id = run_id(declaration.name, record.latest_run());
   const auto unless_expired = [](const caf::error& cause) -> later<bool> {
     if (cause == job_error::no_such_job || cause == workflow_error::no_such_workflow) return false;
     return cause;
@@ -116,6 +98,56 @@ void start_run(schedule_actor* self, const services& names, const schedule_actio
   }
 }
 
+later<std::int64_t> run_now(schedule_actor* self, const services& names, const schedule& declaration,
+                            bool may_overlap) {
+  const auto start = [self, names, &declaration](bool is_busy) -> later<std::int64_t> {
+    auto& record = self->kept();
+    if (is_busy)
+      return caf::make_error(caf::sec::invalid_argument, "the run " +
+                                                             run_id(self->key(), record.latest_run()) +
+                                                             " is unfinished; add --force to start another");
+    const auto now = unix_seconds();
+    if (record.latest_run() == now) return now;  // This second has its run already.
+    start_run(self, names, declaration.action, now);
+    record.extra_run = now;
+    ++record.fired;
+    return now;
+  };
+  return (may_overlap ? later<bool>{false} : is_last_run_unfinished(names, declaration, self->kept()))
+      .then(start);
+}
+
+later<std::int64_t> steer_own_schedule(schedule_actor* self, const services& names,
+                                       const parsed_schedule& own, const control::steer_schedule& request) {
+  using control::schedule_verb;
+  auto& record = self->kept();
+  bool has_changed = true;
+  switch (request.verb) {
+    case schedule_verb::run:
+    case schedule_verb::run_despite_overlap:
+      return run_now(self, names, own.declaration, request.verb == schedule_verb::run_despite_overlap);
+    case schedule_verb::pause: has_changed = !std::exchange(record.is_paused, true); break;
+    case schedule_verb::resume:
+      has_changed = record.is_paused;
+      end_pause(record, own.times, unix_seconds());
+      break;
+    case schedule_verb::backfill:
+      if (record.backfill_until != 0)
+        return caf::make_error(
+            caf::sec::invalid_argument,
+            std::string{"a backfill is in progress; wait for it, or end it with --cancel"});
+      record.backfill_after = request.from - 1;
+      record.backfill_until = request.to;
+      self->set_alarm({due_reminder, 1000 * unix_seconds()});
+      break;
+    case schedule_verb::cancel_backfill:
+      has_changed = record.backfill_until != 0;
+      record.backfill_after = record.backfill_until = 0;
+      break;
+  }
+  return std::int64_t{has_changed};
+}
+
 caf::behavior keep_undeclared_schedule(schedule_actor* self) {
   return handlers(
       self,
@@ -123,6 +155,11 @@ caf::behavior keep_undeclared_schedule(schedule_actor* self) {
         if (std::exchange(self->kept().is_undeclared, false))
           self->remind(due_reminder, std::chrono::seconds{1});
         return self->kept();
+      },
+      [](const control::steer_schedule&) -> later<std::int64_t> {
+        return caf::make_error(
+            service_error::not_handled,
+            std::string{"the schedule's node does not declare it; finish the deploy first"});
       },
       [self](const reminder&) {
         if (std::exchange(self->kept().is_undeclared, true)) return self->erase();
@@ -138,13 +175,17 @@ caf::behavior keep_schedule(schedule_actor* self, const services& names,
     auto& record = self->kept();
     const bool was_undeclared = std::exchange(record.is_undeclared, false);
     if (adopt_definition(record, own->times, unix_seconds()) || was_undeclared)
-      self->set_alarm({due_reminder, 1000 * record.next});
+      self->set_alarm({due_reminder, 1000 * (record.backfill_until != 0 ? unix_seconds() : record.next)});
   };
   return handlers(
       self,
       [=](check_schedule) {
         adopt();
         return self->kept();
+      },
+      [=](const control::steer_schedule& request) {
+        adopt();
+        return steer_own_schedule(self, names, *own, request);
       },
       [=](const reminder&) {
         adopt();
@@ -155,57 +196,6 @@ caf::behavior keep_schedule(schedule_actor* self, const services& names,
           self->set_alarm({due_reminder, 1000 * decision.wake});
         });
       });
-}
-
-later<std::vector<schedule_record>> check_schedules(const services& names,
-                                                    const std::vector<schedule>& declared) {
-  std::vector<later<schedule_record>> checks;
-  checks.reserve(declared.size());
-  for (const auto& entry : declared)
-    checks.push_back(
-        ask(names.keyed(schedule_service)[entry.name], admin_timeout, check_schedule{}).reads_only().retry());
-  return when_all(std::move(checks));
-}
-
-json_value describe_schedules(const std::vector<schedule>& declared,
-                              const std::vector<schedule_record>& records) {
-  json_value::list rows;
-  for (std::size_t index = 0; index < declared.size(); ++index) {
-    const auto& entry = declared[index];
-    auto record = records[index];
-    const cron times{entry.cron, entry.time_zone};
-    adopt_definition(record, times, unix_seconds());
-    json_value::list upcoming;
-    for (auto time = record.next; upcoming.size() < 5; time = times.next_after(time))
-      upcoming.push_back({times.local_text(time)});
-    rows.push_back({json_value::object{
-        {"name", {entry.name}},
-        {"cron", {entry.cron}},
-        {"time_zone", {entry.time_zone}},
-        {"kind", {entry.action.kind}},
-        {"next", upcoming.front()},
-        {"upcoming", {upcoming}},
-        {"fired", {record.fired}},
-        {"skipped", {record.skipped}},
-        {"last_id", record.last == 0 ? json_value{} : json_value{run_id(entry.name, record.last)}}}});
-  }
-  return {json_value::object{{"schedules", {std::move(rows)}}}};
-}
-
-std::vector<metric_sample> measure_schedules(const std::vector<schedule>& declared,
-                                             const std::vector<schedule_record>& records) {
-  std::vector<metric_sample> samples;
-  for (std::size_t index = 0; index < declared.size(); ++index) {
-    const auto add = [&](const char* name, const char* help, auto value) {
-      samples.push_back({name, help, "schedule", declared[index].name, static_cast<double>(value)});
-    };
-    add("bulwark_schedule_fired_total", "Times at which the schedule has started a run.",
-        records[index].fired);
-    add("bulwark_schedule_skipped_total", "Times that were skipped because they were missed or overlapped.",
-        records[index].skipped);
-    add("bulwark_schedule_next_timestamp_seconds", "The schedule's next time.", records[index].next);
-  }
-  return samples;
 }
 
 }  // namespace
@@ -220,16 +210,8 @@ application_part schedules(const std::vector<schedule>& declared) {
     kind.waits_for_outbox = true;  // Otherwise a run that is not yet submitted would look finished.
     return kind;
   };
-  const auto answer = [declared](const services& names, const json_value&) {
-    return check_schedules(names, declared).then(std::bind_front(describe_schedules, declared));
-  };
-  // These periodic checks also create new schedules and apply changed ones.
-  const auto measure = [declared](const services& names) {
-    return check_schedules(names, declared).then(std::bind_front(measure_schedules, declared));
-  };
-  return with_admin(consensus::keyed_part(schedule_service, make_kind),
-                    {schedule_admin_name, answer, measure},
-                    {"schedules", "Show the schedules with their next times", run_schedules_command});
+  return with_admin(consensus::keyed_part(schedule_service, make_kind), schedule_admin(declared),
+                    {"schedules", "Show, pause, resume, run or backfill schedules", run_schedules_command});
 }
 
 }  // namespace bulwark

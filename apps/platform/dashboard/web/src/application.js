@@ -3,6 +3,7 @@
 import {h} from './dom.js';
 import {jobsView} from './jobs.js';
 import {keysView} from './keys.js';
+import {schedulesView} from './schedules.js';
 import {servicesView} from './services.js';
 import {tracesView} from './traces.js';
 import {workflowsView} from './workflows.js';
@@ -12,6 +13,7 @@ const allTabs = [
   {id: 'services', title: 'Services', content: servicesView},
   {id: 'jobs', title: 'Jobs', content: jobsView},
   {id: 'workflows', title: 'Workflows', content: workflowsView},
+  {id: 'schedules', title: 'Schedules', content: schedulesView},
   {id: 'keys', title: 'Keys', content: keysView},
   {id: 'traces', title: 'Traces', content: tracesView},
 ];

@@ -13,10 +13,19 @@ interface Job {
   attempts?: { attempt: number; node: string; at: string | null; problem: string }[]; trace?: string | null; input?: UserValue; result?: UserValue;
 }
 
-interface WorkflowStep { entry: number; kind: string; name: string; state: string; failures: number; due: string | null; problem?: string }
+interface WorkflowStep {
+  entry: number; kind: string; name: string; state: string; failures: number; due: string | null; problem?: string;
+  started?: string | null; took_ms?: number | null; is_compensation?: boolean; task?: string | null;
+}
 interface Workflow { id: string; kind: string; state: string; started: string | null; at: string | null; problem?: string }
 interface WorkflowDetails extends Workflow {
   parent: string; waiting_signals: number; compensations_left: number; steps: WorkflowStep[]; trace?: string | null; input?: UserValue; result?: UserValue;
+  can_resume?: boolean;
+}
+
+interface Schedule {
+  name: string; cron: string; time_zone: string; kind: string; next: string; fired: number; skipped: number; last_id: string | null;
+  starts?: 'job' | 'workflow'; state?: 'active' | 'paused'; backfills_until?: string | null;
 }
 
 interface Key { key: string; bytes: number }
@@ -36,6 +45,7 @@ interface RequestSummary { name: string; bounds: number[]; total: RequestCounts;
 interface QueryResponses {
   jobs: Page<Job>; job: Job;
   workflow_counts: { states: { state: string; workflows: number }[] }; workflows: Page<Workflow>; workflow: WorkflowDetails;
+  schedules: { schedules: Schedule[] };
   key_counts: { services: { service: string; keys: number; bytes: number }[] }; keys: Page<Key>; key: KeyDetails;
   requests: PerNode<{ requests: RequestTotals[] }>; traces: PerNode<{ spans: Span[] }>; trace: PerNode<{ spans: Span[] }>;
 }
@@ -44,7 +54,7 @@ interface QueryResponses {
 interface QueryResult<Data> { data?: Data; error?: string }
 type QueryRequest = Record<string, string>;
 
-type Tab = 'services' | 'jobs' | 'workflows' | 'keys' | 'traces';
+type Tab = 'services' | 'jobs' | 'workflows' | 'schedules' | 'keys' | 'traces';
 /** Holds the filters of a tab, the cursors of the pages after the first, and the ID of the selected row. */
 interface TabState { filters: Record<string, string | undefined>; cursors: string[]; selected: string }
 

@@ -35,6 +35,7 @@ export function tabsOf(report, root) {
   if (services.size > 0 || root?.children?.some(child => child.id === 'app')) tabs.push('services', 'traces');
   if (services.has('job-desk')) tabs.push('jobs');
   if (services.has('workflow-admin')) tabs.push('workflows');
+  if (services.has('schedule-admin')) tabs.push('schedules');
   if (services.has('key-admin') && [...services].some(([name, {kind}]) => kind === 'keyed actors' && !isInternal(name))) tabs.push('keys');
   return tabs;
 }

@@ -5,7 +5,8 @@ import {exact, listed} from './format.js';
 import {hint, statusIcon, table} from './widgets.js';
 
 /** @type {Record<string, Tone>} */
-const stateTones = {running: 'good', done: 'good', completed: 'good', succeeded: 'good', paused: 'warn', timed_out: 'warn', failed: 'bad', put_aside: 'bad'};
+const stateTones = {
+  active: 'good', running: 'good', done: 'good', completed: 'good', succeeded: 'good', paused: 'warn', timed_out: 'warn', failed: 'bad', put_aside: 'bad'};
 
 export const stateName = (/** @type {string} */ state) => state === 'put_aside' ? 'dead-lettered' : state.replaceAll('_', ' ');
 export const stateLabel = (/** @type {string} */ state) => h('span.state', {}, statusIcon(stateTones[state] ?? 'off'), stateName(state));

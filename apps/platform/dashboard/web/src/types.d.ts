@@ -53,8 +53,9 @@ interface ClusterReport {
 interface Cursor { life: string; events: number; samples: number }
 interface ReportQuery { seen: Record<string, Cursor>; node: string; tree: boolean; routers: true; actor?: string; jobs: boolean }
 interface Action {
-  do: 'kill' | 'drain' | 'move_leader' | 'retry_job' | 'cancel_job' | 'retry_workflow' | 'cancel_workflow';
-  node?: string; actor?: string; job?: string; workflow?: string;
+  do: 'kill' | 'drain' | 'move_leader' | 'retry_job' | 'cancel_job' | 'retry_workflow' | 'cancel_workflow' | 'start_workflow_over' |
+    'pause_schedule' | 'resume_schedule' | 'run_schedule';
+  node?: string; actor?: string; job?: string; workflow?: string; schedule?: string;
 }
 
 /** Times use the browser's clock, in milliseconds since 1970. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Lets the user browse workflows by state, follow their steps, and retry or cancel a workflow.
 import {h} from './dom.js';
-import {counted, dateAndTime} from './format.js';
+import {counted, dateAndTime, latency} from './format.js';
 import {detailsLink, detailsPane, errorText, excerpt, filterButtons, inputAndResult, listWithDetails, pagedTable, searchForm, stateLabel,
         whenLoaded} from './tab_widgets.js';
 import {changeButton, factList, hint} from './widgets.js';
@@ -9,19 +9,21 @@ import {changeButton, factList, hint} from './widgets.js';
 const stepsMax = 200;
 
 /** Describes what a retry would do, or returns '' if there is nothing to retry. @param {WorkflowDetails} workflow */
-function retryEffect({state, parent, steps}) {
+function retryEffect({state, can_resume, steps}) {
   if (state === 'paused') return 'The workflow resumes where it was paused.';
-  if (state === 'failed' && parent) return '';
-  if (state === 'failed' || state === 'cancelled') return 'The workflow starts over. All its steps run again, with new idempotency keys.';
-  return steps.some(step => step.state === 'pending' && step.failures > 0) ? 'The failing step runs again now.' : '';
+  if (can_resume) return 'The workflow goes on at the step that has failed. Steps that have succeeded do not run again.';
+  return state === 'waiting' && steps.some(step => step.state === 'pending' && step.failures > 0) ? 'The failing step runs again now.' : '';
 }
 
 /** @param {TabContext} context @param {WorkflowDetails} workflow */
 function workflowActions({view, controls}, workflow) {
-  const {id, state} = workflow, effect = retryEffect(workflow);
+  const {id, state, parent} = workflow, effect = retryEffect(workflow);
   return [
     effect && changeButton(view, controls, 'Retry', {
       action: {do: 'retry_workflow', workflow: id}, title: `Retry the workflow ${id}?`, confirmLabel: 'Retry it', text: effect}),
+    ['failed', 'cancelled'].includes(state) && !parent && changeButton(view, controls, 'Start over', {
+      action: {do: 'start_workflow_over', workflow: id}, title: `Start the workflow ${id} over?`, confirmLabel: 'Run all steps again',
+      text: 'All its steps run again with new idempotency keys, including those that have succeeded.'}),
     ['running', 'waiting', 'paused'].includes(state) && changeButton(view, controls, 'Cancel', {
       action: {do: 'cancel_workflow', workflow: id}, title: `Cancel the workflow ${id}?`, confirmLabel: 'Cancel the workflow', dismissLabel: 'Keep it',
       text: 'The workflow stops before its next operation and runs its compensations.'})];
@@ -29,8 +31,10 @@ function workflowActions({view, controls}, workflow) {
 
 /** @param {TabContext} context @param {WorkflowStep} step */
 const stepItem = (context, step) => h('li.step', {key: step.entry},
-  h('p', {}, h('span.badge', {}, `${step.entry}. ${step.kind} `),
+  h('p', {}, h('span.badge', {}, `${step.entry}. ${step.is_compensation ? 'compensation: ' : ''}${step.kind} `),
     step.kind === 'child' ? detailsLink(context, 'workflows', step.name) : h('strong', {}, step.name),
+    step.task && h('span.badge', {}, ` · task ${step.task}`),
+    step.started && h('span.badge', {}, ` · ${dateAndTime(step.started)}`, typeof step.took_ms === 'number' && `, took ${latency(step.took_ms)}`),
     step.failures > 0 && h('span.badge', {}, ` · ${counted(step.failures, 'failed attempt')}`),
     step.state === 'pending' && step.due && h('span.badge', {}, ` · due ${dateAndTime(step.due)}`)),
   stateLabel(step.state),
