@@ -5,7 +5,10 @@
 namespace travel {
 struct journey {
   std::string city{};
+  std::vector<std::string> guests{};
 };
+struct approved {};
+struct rejected {};
 struct hotel_booking {
   using answer = std::string;
   std::string city{};
@@ -14,7 +17,7 @@ struct subscription {
   int month = 0;
 };
 }  // namespace travel
-BULWARK_MESSAGES(travel, 1000, journey, hotel_booking, subscription)
+BULWARK_MESSAGES(travel, 1000, journey, hotel_booking, subscription, approved, rejected)
 
 using namespace bulwark;
 using namespace travel;
@@ -23,6 +26,7 @@ using namespace std::chrono_literals;
 int book_flight(const journey& trip);
 void cancel_flight(const journey& trip);
 void check_visa(const journey& trip);
+void invite(const std::string& guest);
 void send_bill(const subscription& plan);
 
 void book(workflow& flow, const journey& trip) {
@@ -32,6 +36,11 @@ void book(workflow& flow, const journey& trip) {
         flow.step("cancel", [&] { cancel_flight(trip); });
       }),
                     child_task(hotel_booking{trip.city}));
+  const auto event = flow.first_of(on_signal<approved>(), on_signal<rejected>(), on_timer(48h));
+  if (!std::holds_alternative<approved>(event)) throw workflow_failed{"not approved"};
+  flow.parallel_for(trip.guests, 8, [&](const std::string& guest) {
+    return step_task("invite", [guest] { invite(guest); });
+  });
 }
 
 void bill_monthly(workflow& flow, subscription plan) {
@@ -43,5 +52,6 @@ void bill_monthly(workflow& flow, subscription plan) {
 }
 
 application_part travel_workflows() {
-  return durable_workflows({workflow_for<journey>(book), workflow_for<subscription>(bill_monthly)});
+  return durable_workflows(
+      {workflow_for<journey, approved, rejected>(book), workflow_for<subscription>(bill_monthly)});
 }

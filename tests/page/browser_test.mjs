@@ -154,7 +154,7 @@ test('workflows show their steps and keys their states, and a reader sees neithe
   await auditTab(page);
   await openTab(page, 'Workflows');
   await press(page, id);
-  await page.shows('#details', /call stock\/\*\/reservesucceeded.*chargesucceeded.*signal confirmed.*pending.*need a valid operator token/);
+  await page.shows('#details', /call stock\/\*\/reserve · .*, took .*succeeded.*charge · .*, took .*succeeded.*signal confirmed.*pending.*need a valid operator token/);
   assert.equal(await page.locator('button.change').count(), 0);
   await openTab(page, 'Keys');
   await page.shows('#keys', /stock2.*need a valid operator token/);
@@ -172,10 +172,34 @@ test('workflows show their steps and keys their states, and a reader sees neithe
   await auditTab(page);
   await press(page, /^Cancel: /);
   await press(page, /^Cancel the workflow/);
-  await page.shows('#details', /Statecancelled.*refundsucceeded/);
-  await press(page, /^Retry: /);
-  await press(page, 'Retry it');
+  await page.shows('#details', /Statecancelled.*compensation: step refund · .*succeeded/);
+  assert.equal(await page.getByRole('button', {name: /^Retry: /}).count(), 0);
+  await press(page, /^Start over: /);
+  await press(page, 'Run all steps again');
   await page.shows('#details', /Statewaiting/);
+});
+
+test('schedules are listed, and an operator pauses, runs and resumes one', async t => {
+  const cluster = await clusterFor(t, 'example_bank', 3, base => ['--http-base-port', base + 120]);
+  const page = await pageFor(t, await cluster.run('page'));
+  await openTab(page, 'Schedules');
+  await page.shows('#schedules', /nightlyactive30 2 \* \* \* Europe\/Berlinjob total/);
+  assert.equal(await page.locator('button.change').count(), 0);
+
+  await page.goto(await cluster.run('page', '--operate'));
+  await openTab(page, 'Schedules');
+  await press(page, /^Pause: /);
+  await press(page, 'Pause it');
+  await page.shows('#schedules', /nightlypaused/);
+  await press(page, /^Run now: /);
+  await press(page, 'Run it');
+  await page.shows('#schedules', /nightly@\d+/);
+  await auditTab(page);
+  await press(page, /^Resume: /);
+  await press(page, 'Resume it');
+  await page.shows('#schedules', /nightlyactive/);
+  await press(page, /^nightly@/);
+  await page.shows('#details', /Statedone/);
 });
 
 test('routers show their workers, and keyed services where they live', async t => {

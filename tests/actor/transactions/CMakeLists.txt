@@ -5,3 +5,10 @@ bulwark_test(transactions_test LABELS fast TIMEOUT 1800
   SOURCES clocks_test.cpp cron_test.cpp schedules_test.cpp transaction_faults_test.cpp transactions_test.cpp workflow_endings_test.cpp
     workflow_faults_test.cpp workflows_test.cpp
   PCH <caf/all.hpp>)
+
+bulwark_test(guarantees_test LABELS fast TIMEOUT 1800
+  SLOW_CASES */1 */crashing_handlers.* *_limits.* *_faults* *thousands*
+  DEPENDS bulwark::test_cluster bulwark_platform_internals
+  SOURCES crashing_handlers_test.cpp keyed_guarantees_test.cpp limits_test.cpp unfinalized_test.cpp workflow_control_test.cpp
+    workflow_waiting_test.cpp
+  PCH <caf/all.hpp>)

@@ -20,6 +20,21 @@ using testing::IsEmpty;
 /// The parameter is the number of partitions.
 class with_partitions : public testing::TestWithParam<std::uint32_t> {};
 
+/// Three nodes, of which the last has a wrong clock: a day behind with partitions, and a day ahead without.
+struct skewed_cluster : test_cluster {
+  skewed_cluster(const application& app, const test_cluster_options& options)
+      : test_cluster{3, app, options} {
+    skew_clock(3, options.partitions > 0 ? -25h : 25h);
+  }
+};
+
+/// Every other seed has a few faults that last longer than any lease or timeout, and the rest many short
+/// ones.
+inline fault_options short_or_long_faults() {
+  if (random_source{}() % 2 == 0) return {};
+  return {.count_max = 3, .length_max = 25s};
+}
+
 inline account look_at(test_cluster& cluster, const std::string& key) {
   return cluster.await_with_retries(
       [&](const services& names) { return ask(account_of(names, key), 10s, look{}); });

@@ -68,20 +68,25 @@ std::string random_letters(std::size_t count) {
   return letters.substr(0, count);
 }
 
-TEST(transaction_faults, money_is_conserved) {
-  explore({.seeds = sized(5u, 100u)}, [] {
-    test_cluster cluster{3, bank_application()};
+using transaction_faults = with_partitions;
+
+TEST_P(transaction_faults, money_is_conserved) {
+  explore({.seeds = sized(3u, 50u)}, [] {
+    skewed_cluster cluster{bank_application(), {.partitions = GetParam()}};
     std::map<int, call_handle<int>> transfers;
     std::vector<call_handle<int>> audits;
-    cluster.under_faults([&] {
-      for (int number = 1; number <= 30; ++number) {
-        const auto node = cluster.any_live_node();
-        const auto keys = random_letters(2);
-        transfers[number] = node.start(transfer(node.services(), number, {keys[0]}, {keys[1]}, 2 * number));
-        audits.push_back(node.start(audit(node.services(), "abcd")));
-        cluster.wait_for_calls(4);
-      }
-    });
+    cluster.under_faults(
+        [&] {
+          for (int number = 1; number <= 30; ++number) {
+            const auto node = cluster.any_live_node();
+            const auto keys = random_letters(2);
+            transfers[number] =
+                node.start(transfer(node.services(), number, {keys[0]}, {keys[1]}, 2 * number));
+            audits.push_back(node.start(audit(node.services(), "abcd")));
+            cluster.wait_for_calls(4);
+          }
+        },
+        short_or_long_faults());
     const auto committed = expect_consistent_books(cluster, "abcd");
     EXPECT_FALSE(committed.empty());
     for (const auto& [number, call] : transfers) expect_truthful_answer(*call, number, committed);
@@ -106,21 +111,23 @@ struct list_lengths {
   bool operator==(const list_lengths&) const = default;
 };
 
-TEST(transaction_faults, list_appends_are_strictly_serializable) {
-  explore({.seeds = sized(5u, 100u)}, [] {
-    test_cluster cluster{3, bank_application()};
+TEST_P(transaction_faults, list_appends_are_strictly_serializable) {
+  explore({.seeds = sized(3u, 50u)}, [] {
+    skewed_cluster cluster{bank_application(), {.partitions = GetParam()}};
     history<list_lengths> calls;
     const auto start = [&](int value, const list_lengths::request& operation) {
       const auto node = cluster.any_live_node();
       calls.record(operation,
                    node.start(append_and_read(node.services(), value, operation.first, operation.second)));
     };
-    cluster.under_faults([&] {
-      for (int value = 1; value <= 40; ++value) {
-        start(value, {random_letters(1 + random_source{}() % 3), random_source{}() % 3});
-        cluster.wait_for_calls(2);
-      }
-    });
+    cluster.under_faults(
+        [&] {
+          for (int value = 1; value <= 40; ++value) {
+            start(value, {random_letters(1 + random_source{}() % 3), random_source{}() % 3});
+            cluster.wait_for_calls(2);
+          }
+        },
+        short_or_long_faults());
     start(0, {"abcd", 0});
     cluster.wait_for_calls();
     EXPECT_TRUE(calls.is_linearizable());
@@ -128,21 +135,25 @@ TEST(transaction_faults, list_appends_are_strictly_serializable) {
   });
 }
 
-TEST(transaction_faults, an_outbox_delivers_once_and_in_order) {
-  explore({.seeds = sized(5u, 100u)}, [] {
-    test_cluster cluster{3, bank_application()};
-    cluster.under_faults([&] {
-      for (int value = 1; value <= 30; ++value) {
-        cluster.start(account_of(cluster.any_live_node().services(), "a"), relay{value, "b"});
-        cluster.wait_for_calls(2);
-      }
-    });
+TEST_P(transaction_faults, an_outbox_delivers_once_and_in_order) {
+  explore({.seeds = sized(3u, 50u)}, [] {
+    skewed_cluster cluster{bank_application(), {.partitions = GetParam()}};
+    cluster.under_faults(
+        [&] {
+          for (int value = 1; value <= 30; ++value) {
+            cluster.start(account_of(cluster.any_live_node().services(), "a"), relay{value, "b"});
+            cluster.wait_for_calls(2);
+          }
+        },
+        short_or_long_faults());
     expect_no_locks_or_messages(cluster);
     const auto sent = look_at(cluster, "a").log;
     EXPECT_EQ(look_at(cluster, "b").log, sent);
     EXPECT_EQ(job_ids(cluster).size(), sent.size());
   });
 }
+
+INSTANTIATE_TEST_SUITE_P(partitions, transaction_faults, testing::Values(0, 4));
 
 }  // namespace
 }  // namespace bank

@@ -1,32 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 // Goal: a workflow is compensated when it must be and only then, waits as long as it was told, and says truly
 // why it has stopped. A test deploys new code by assigning to `code`.
-#include "bank_cluster.hpp"
 #include "bulwark/parts/schedules.hpp"
+#include "workflow_fixture.hpp"
 
 namespace bank {
 namespace {
 
-struct workflow_endings : with_partitions {
-  order_function code;
-  std::vector<std::string> effects;
-  test_cluster cluster{
-      3,
-      workflow_application([this](workflow& flow, const order& input) { return code(flow, input); }),
-      {.partitions = GetParam()}};
-  const test_node node = cluster.node(1);
-  const workflow_client client{node.services()};
-
-  void act(workflow& flow, const std::string& name, const step_options& options = {}) {
-    flow.step(
-        name, [&] { effects.push_back(name); }, options);
-  }
-  void start(int number = 1, const std::string& id = "w") { node.await(client.start(id, order{number})); }
-  void approve() { node.await(client.signal("w", approval{})); }
-  workflow_record status(duration wait = 1s, const std::string& id = "w") {
-    return node.await(client.status(id, wait));
-  }
-};
+using workflow_endings = workflow_fixture;
 
 TEST_P(workflow_endings, a_long_first_delay_raises_the_default_of_the_longest) {
   std::vector<duration> attempts;

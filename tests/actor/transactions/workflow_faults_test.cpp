@@ -53,16 +53,20 @@ class order_book {
   std::map<int, std::map<std::string, std::uint64_t>> last_effects_;
 };
 
-TEST(workflow_faults, random_faults_and_a_rolling_upgrade) {
-  explore({.seeds = sized(3u, 200u)}, [] {
+using workflow_faults = with_partitions;
+
+TEST_P(workflow_faults, random_faults_and_a_rolling_upgrade) {
+  explore({.seeds = sized(2u, 80u)}, [] {
     order_book orders;
-    test_cluster cluster{3, orders.release(1)};
-    cluster.under_faults([&] {
-      for (int batch = 0; batch < 19; ++batch) {
-        orders.place(cluster, 2);
-        cluster.advance(10ms);
-      }
-    });
+    skewed_cluster cluster{orders.release(1), {.partitions = GetParam()}};
+    cluster.under_faults(
+        [&] {
+          for (int batch = 0; batch < 19; ++batch) {
+            orders.place(cluster, 2);
+            cluster.advance(10ms);
+          }
+        },
+        short_or_long_faults());
     for (const auto node : cluster.nodes()) {
       orders.place(cluster, 4);
       cluster.upgrade(node, orders.release(2));
@@ -72,11 +76,11 @@ TEST(workflow_faults, random_faults_and_a_rolling_upgrade) {
   });
 }
 
-TEST(workflow_faults, a_node_dies_or_freezes_after_any_turn) {
-  for (std::size_t turns = 0; turns < 4000 && !HasFailure(); turns += sized(401u, 13u)) {
+TEST_P(workflow_faults, a_node_dies_or_freezes_after_any_turn) {
+  for (std::size_t turns = 0; turns < 4000 && !HasFailure(); turns += sized(801u, 31u)) {
     SCOPED_TRACE("after " + std::to_string(turns) + " turns");
     order_book orders;
-    test_cluster cluster{3, orders.release(1)};
+    skewed_cluster cluster{orders.release(1), {.partitions = GetParam()}};
     orders.place(cluster, 4);
     cluster.step(turns);
     const auto victim = static_cast<std::uint32_t>(1 + turns % 3);
@@ -90,6 +94,8 @@ TEST(workflow_faults, a_node_dies_or_freezes_after_any_turn) {
     orders.expect_all_settled(cluster);
   }
 }
+
+INSTANTIATE_TEST_SUITE_P(partitions, workflow_faults, testing::Values(0, 4));
 
 }  // namespace
 }  // namespace bank

@@ -7,12 +7,13 @@
 namespace bank {
 namespace {
 
-struct workflow_rules : testing::Test {
+struct workflow_rules : with_partitions {
   order_function code;
   std::vector<std::string> effects;
-  test_cluster cluster{
-      3, workflow_application([this](workflow& flow, const order& input) { return code(flow, input); },
-                              {.retention = 20s})};
+  skewed_cluster cluster{
+      workflow_application([this](workflow& flow, const order& input) { return code(flow, input); },
+                           {.retention = 20s}),
+      {.partitions = GetParam()}};
   const test_node node = cluster.node(1);
   const workflow_client client{node.services()};
 
@@ -30,7 +31,7 @@ struct workflow_rules : testing::Test {
   workflow_record status() { return node.await(client.status("w", 500ms)); }
 };
 
-TEST_F(workflow_rules, steps_run_once_across_sleeps_and_an_id_starts_once) {
+TEST_P(workflow_rules, steps_run_once_across_sleeps_and_an_id_starts_once) {
   code = [&](workflow& flow, const order& input) {
     const auto began = flow.now();
     for (int round = 1; round <= input.number; ++round) {
@@ -49,7 +50,7 @@ TEST_F(workflow_rules, steps_run_once_across_sleeps_and_an_id_starts_once) {
   EXPECT_THAT(failure(), HasSubstr("there is no workflow \"w\""));
 }
 
-TEST_F(workflow_rules, a_step_is_retried_with_backoff_and_one_idempotency_key) {
+TEST_P(workflow_rules, a_step_is_retried_with_backoff_and_one_idempotency_key) {
   code = [&](workflow& flow, const order&) {
     const auto flaky = [&]() -> later<int> {
       effects.push_back(flow.idempotency_key());
@@ -68,7 +69,7 @@ TEST_F(workflow_rules, a_step_is_retried_with_backoff_and_one_idempotency_key) {
   EXPECT_THAT(effects, ElementsAre(effects.at(0), effects[0], effects[0], testing::Ne(effects[0])));
 }
 
-TEST_F(workflow_rules, failures_are_exceptions_and_a_handler_may_wait) {
+TEST_P(workflow_rules, failures_are_exceptions_and_a_handler_may_wait) {
   code = [&](workflow& flow, const order&) {
     try {
       return flow.call(flow.keyed("account")["a"], change{-500});
@@ -86,7 +87,7 @@ TEST_F(workflow_rules, failures_are_exceptions_and_a_handler_may_wait) {
   EXPECT_EQ(result(), 600);
 }
 
-TEST_F(workflow_rules, catching_everything_does_not_break_suspension) {
+TEST_P(workflow_rules, catching_everything_does_not_break_suspension) {
   code = [&](workflow& flow, const order&) {
     try {
       flow.sleep(1s);
@@ -112,7 +113,7 @@ TEST_F(workflow_rules, catching_everything_does_not_break_suspension) {
   EXPECT_THAT(effects, IsEmpty());
 }
 
-TEST_F(workflow_rules, signals_wait_in_order_and_time_out) {
+TEST_P(workflow_rules, signals_wait_in_order_and_time_out) {
   code = [](workflow& flow, const order&) {
     flow.sleep(1s);
     int digits = 0;
@@ -130,7 +131,7 @@ TEST_F(workflow_rules, signals_wait_in_order_and_time_out) {
   EXPECT_THAT(error_of(cluster, client.signal("w", approval{})), HasSubstr("already finished"));
 }
 
-TEST_F(workflow_rules, compensations_run_in_reverse_with_their_own_variables) {
+TEST_P(workflow_rules, compensations_run_in_reverse_with_their_own_variables) {
   code = [&](workflow& flow, const order&) -> int {
     for (int round = 1; round <= 2; ++round) {
       const auto name = "undo " + std::to_string(flow.step("do", [&] { return round; }));
@@ -153,7 +154,7 @@ TEST_F(workflow_rules, compensations_run_in_reverse_with_their_own_variables) {
   EXPECT_EQ(look_at(cluster, "a").balance, 99);
 }
 
-TEST_F(workflow_rules, a_failed_compensation_pauses_until_it_is_retried) {
+TEST_P(workflow_rules, a_failed_compensation_pauses_until_it_is_retried) {
   code = [&](workflow& flow, const order&) -> int {
     flow.on_failure([&] {
       act(flow, "once");
@@ -170,7 +171,7 @@ TEST_F(workflow_rules, a_failed_compensation_pauses_until_it_is_retried) {
   EXPECT_EQ(look_at(cluster, "a").balance, 600);
 }
 
-TEST_F(workflow_rules, steps_children_and_transactions_run_in_parallel) {
+TEST_P(workflow_rules, steps_children_and_transactions_run_in_parallel) {
   code = [](workflow& flow, const order& input) {
     if (input.number > 0)
       return flow.step("slow", [&] { return wait_for(1s).then([&] { return input.number; }); });
@@ -189,7 +190,7 @@ TEST_F(workflow_rules, steps_children_and_transactions_run_in_parallel) {
   EXPECT_LT(cluster.elapsed() - started, 2500ms);
 }
 
-TEST_F(workflow_rules, cancellation_awaits_the_running_step_and_compensates_children_first) {
+TEST_P(workflow_rules, cancellation_awaits_the_running_step_and_compensates_children_first) {
   code = [&](workflow& flow, const order& input) {
     if (input.number == 0) flow.step("slow", [] { return wait_for(3s); });
     flow.on_failure([&] { act(flow, "undo " + std::to_string(input.number)); });
@@ -205,7 +206,7 @@ TEST_F(workflow_rules, cancellation_awaits_the_running_step_and_compensates_chil
   EXPECT_FALSE(node.await(client.cancel("w")));
 }
 
-TEST_F(workflow_rules, cancellation_ends_a_wait_and_force_skips_compensation) {
+TEST_P(workflow_rules, cancellation_ends_a_wait_and_force_skips_compensation) {
   code = [&](workflow& flow, const order&) {
     flow.on_failure([&] { act(flow, flow.id()); });
     return flow.wait_for<approval>().value;
@@ -219,7 +220,7 @@ TEST_F(workflow_rules, cancellation_ends_a_wait_and_force_skips_compensation) {
   EXPECT_THAT(effects, ElementsAre("w"));
 }
 
-TEST_F(workflow_rules, changed_code_pauses_and_has_change_lets_both_versions_run) {
+TEST_P(workflow_rules, changed_code_pauses_and_has_change_lets_both_versions_run) {
   code = [&](workflow& flow, const order&) {
     flow.step("price", [] { return 5; });
     return flow.wait_for<approval>().value;
@@ -255,7 +256,7 @@ TEST_F(workflow_rules, changed_code_pauses_and_has_change_lets_both_versions_run
   EXPECT_THAT(effects, ElementsAre("new"));
 }
 
-TEST_F(workflow_rules, an_endless_loop_restarts_or_fills_its_journal) {
+TEST_P(workflow_rules, an_endless_loop_restarts_or_fills_its_journal) {
   code = [&](workflow& flow, const order& input) {
     flow.on_failure([&] { act(flow, "undo"); });
     for (int round = input.number; round < 40; ++round) {
@@ -273,7 +274,7 @@ TEST_F(workflow_rules, an_endless_loop_restarts_or_fills_its_journal) {
   EXPECT_THAT(effects, ElementsAre("undo"));
 }
 
-TEST_F(workflow_rules, a_call_waits_for_a_missing_handler_and_can_be_cancelled) {
+TEST_P(workflow_rules, a_call_waits_for_a_missing_handler_and_can_be_cancelled) {
   code = [&](workflow& flow, const order& input) {
     flow.on_failure([&] { act(flow, "undo"); });
     return flow.call(flow.keyed("account")["a"], input);
@@ -286,7 +287,7 @@ TEST_F(workflow_rules, a_call_waits_for_a_missing_handler_and_can_be_cancelled) 
   EXPECT_THAT(effects, ElementsAre("undo"));
 }
 
-TEST_F(workflow_rules, a_slow_branch_neither_delays_the_retries_of_another_nor_is_repeated) {
+TEST_P(workflow_rules, a_slow_branch_neither_delays_the_retries_of_another_nor_is_repeated) {
   code = [&](workflow& flow, const order&) {
     const auto flaky = [&] {
       effects.emplace_back("attempt");
@@ -317,7 +318,7 @@ TEST(workflow_limits, a_full_table_starts_no_workflow_but_lets_children_run) {
   EXPECT_EQ(cluster.node(1).await(client.result<order>("1", 10s)), 7);
 }
 
-TEST_F(workflow_rules, mistakes_are_named) {
+TEST_P(workflow_rules, mistakes_are_named) {
   code = [](workflow& flow, const order& input) {
     if (input.number == 0) flow.step("nested", [&] { flow.sleep(1s); });
     if (input.number == 1) flow.step("large", [] { return std::string(40'000, 'x'); });
@@ -342,7 +343,7 @@ TEST_F(workflow_rules, mistakes_are_named) {
   EXPECT_EQ(warnings_of(node), "");
 }
 
-TEST_F(workflow_rules, http_starts_signals_and_awaits) {
+TEST_P(workflow_rules, http_starts_signals_and_awaits) {
   code = [](workflow& flow, const order& input) { return input.number * flow.wait_for<approval>().value; };
   EXPECT_EQ(node.get("/workflows/order/w").status, 404u);
   EXPECT_EQ(node.post("/workflows/order/w", R"({"number": "six"})").status, 400u);
@@ -351,6 +352,8 @@ TEST_F(workflow_rules, http_starts_signals_and_awaits) {
   EXPECT_EQ(cluster.node(3).get("/workflows/order/w?wait_ms=5000").body,
             R"({"id":"w","state":"completed","problem":"","result":42})");
 }
+
+INSTANTIATE_TEST_SUITE_P(partitions, workflow_rules, testing::Values(0, 4));
 
 }  // namespace
 }  // namespace bank

@@ -41,6 +41,8 @@ bulwark_program(bank_nodes DEPENDS bulwark::program SOURCES bank_nodes.cpp PCH <
 target_include_directories(bank_nodes PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
 bulwark_unittest_cases(parts.bank bank.py TIMEOUT 900 ENVIRONMENT BANK=$<TARGET_FILE:bank_nodes>)
 bulwark_unittest_cases(parts.partitions partitions.py TIMEOUT 600 SLOTS 2 ENVIRONMENT BANK=$<TARGET_FILE:bank_nodes>)
+bulwark_script_test(parts.earlier_workflows TIMEOUT 900 ENVIRONMENT BANK=$<TARGET_FILE:bank_nodes>
+  COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/earlier_workflows.py)
 bulwark_tests_need(bank_nodes)
 
 bulwark_program(web_nodes DEPENDS bulwark::program_without_store SOURCES web_nodes.cpp PCH <caf/all.hpp>)

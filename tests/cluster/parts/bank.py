@@ -190,10 +190,40 @@ class Bank(unittest.TestCase):
             self.assertEqual(command(cluster, "workflows", "cancel", "w2"), {"changed": 1})
             until(lambda: workflow_counts(cluster) == {"waiting": count - 2, "completed": 1, "cancelled": 1}, "two have finished")
             self.assertRegex(cluster.run("workflows show", "w1").stdout, r"(?s)result +7.*signal +approval +succeeded")
-            self.assertEqual(command(cluster, "workflows", "retry", "w2"), {"changed": 1})
+            self.assertIn("--start-over", cluster.run("workflows retry", "w2").stderr)
+            self.assertEqual(command(cluster, "workflows", "retry", "--start-over", "w2"), {"changed": 1})
             until(lambda: f'state="waiting"}} {count - 1}' in cluster.run("metrics").stdout, "the metrics count them")
             self.assertIn("bulwark_transaction_attempts_total", cluster.run("metrics").stdout)
             self.assertEqual(cluster.run("hash", "--timeout", 60_000).returncode, 0)
+
+    def test_changes_in_bulk(self):
+        with Launched(PROGRAM, 3, http=False) as cluster:
+            ask(cluster, "start paid 1")
+            say(cluster.lines(1), [f"start w%{number} 0" for number in range(1100)], 60)
+            until(lambda: workflow_counts(cluster) == {"waiting": 1100, "completed": 1}, "all have started")
+            self.assertEqual(cluster.run("workflows cancel").returncode, 2)
+            self.assertEqual(cluster.run("workflows list", "--older-than", 7).returncode, 2)
+            for selection, count in ((["--all"], 1100), (["--kind", "other"], 0), (["--older-than", "1h"], 0), (["--newer-than", "1h"], 1100)):
+                self.assertRegex(cluster.run("workflows cancel", *selection).stdout, f"^{count} selected")
+            self.assertEqual(workflow_counts(cluster), {"waiting": 1100, "completed": 1})
+            self.assertEqual(command(cluster, "workflows", "cancel", "--kind", "order", "--yes")["changed"], 1100)
+            until(lambda: workflow_counts(cluster) == {"cancelled": 1100, "completed": 1}, "all are cancelled")
+            refused = cluster.run("workflows retry", "--state", "cancelled", "--yes")
+            self.assertEqual((refused.returncode, "--start-over" in refused.stdout), (1, True), refused.stdout)
+            self.assertEqual(command(cluster, "workflows", "purge", "--state", "cancelled", "--yes")["changed"], 1100)
+            until(lambda: workflow_counts(cluster) == {"completed": 1}, "they are gone")
+
+    def test_a_message_that_aborts_and_a_step_that_hangs(self):
+        with Launched(PROGRAM, 3, http=False) as cluster:
+            ask(cluster, "start hanging -1")
+            until(lambda: "still holds a thread" in cluster.run("status").stdout, "the status names the abandoned step")
+            self.assertRegex(cluster.run("metrics").stdout, r"bulwark_workflow_abandoned_steps.* 1\n")
+            say(cluster.lines(1), ["poison sender"])
+            dead = until(lambda: command(cluster, "outbox", "list", "--dead").get("messages"), "the message is dead-lettered", 150)[0]
+            self.assertEqual((dead["key"], dead["receiver"]), ("sender", "blocker/victim"))
+            until(lambda: "dead-lettered" in cluster.run("status").stdout, "the status reports it")
+            self.assertEqual(command(cluster, "outbox", "discard", dead["service"], dead["key"], dead["id"]), {"changed": 1})
+            until(lambda: overview(cluster, "transaction") == SETTLED and cluster.run("status").returncode == 0, "the cluster is healthy")
 
 
 if __name__ == "__main__":

@@ -32,25 +32,36 @@ later<std::string> handle_line(const services& names, const std::string& line) {
   if (verb == "append")
     return append_and_read(names, number, keys, static_cast<std::size_t>(amount)).then(text_of_numbers);
   if (verb == "block") return ask(names.keyed("blocker")[keys], 20s, append{number}).then(text_of_number);
+  if (verb == "poison")
+    return ask(names.keyed("blocker")[keys], 20s, relay{-1, "victim"}).then([] { return std::string{"0"}; });
   if (verb == "start") return workflow_client{names}.start(keys, order{number}).then(text_of_number);
   return ask(account_of(names, keys), 10s, look{}).then([](const account& state) {
     return std::to_string(state.balance) + ' ' + text_of_numbers(state.log);
   });
 }
 
-caf::behavior blocking(keyed_actor<account>* self) {
-  return handlers(self, [](const append& request) {
-    std::this_thread::sleep_for(std::chrono::milliseconds{request.value});
-    return 0;
-  });
+/// A negative time aborts the process.
+caf::behavior blocking(keyed_actor<account>* self, const services& names) {
+  return handlers(
+      self,
+      [](const append& request) {
+        if (request.value < 0) std::abort();
+        std::this_thread::sleep_for(std::chrono::milliseconds{request.value});
+        return 0;
+      },
+      [self, names](const relay& request) {
+        self->send_when_saved(names.keyed("blocker")[request.to], append{request.value});
+      });
 }
 
 void record_effect(int number, const std::string& step, std::uint64_t payment) {
   std::ofstream{effects_path, std::ios::app} << number << ' ' << step << ' ' << payment << '\n';
 }
 
-/// The order 0 only waits for a signal.
+/// The order 0 only waits for a signal, and a negative one has a step that outlasts its timeout.
 int run_order(workflow& flow, const order& placed) {
+  if (placed.number < 0)
+    flow.step("hang", [] { std::this_thread::sleep_for(10s); }, {.attempts = 1, .timeout = 100ms});
   if (placed.number == 0) return flow.wait_for<approval>(24h).value().value;
   return process_order(flow, placed, record_effect, release);
 }

@@ -52,12 +52,20 @@ class EarlierRelease(unittest.TestCase):
             if knows_partitions:
                 deploy(OLD)
             deploy(os.environ["PARTS"])
+            self.assertIn("upgrade finalize", cluster.status())
+            if knows_partitions:
+                cluster.install(OLD)
+                cluster.must("restart", "n2")
+                cluster.install(os.environ["PARTS"])
+                self.assertIn("n2 runs an earlier release", cluster.run("upgrade finalize").stderr)
+                cluster.must("restart", "n2")
+            cluster.must("upgrade finalize")
+            deploy(os.environ["PARTS"])
         self.assertEqual(cluster.post("/states/ledger/total"), 5 + sum(counts))
         until(lambda: f'"done":{1 + sum(counts)},' in cluster.must("jobs", "-o", "json"), "every job is done once")
-        if not knows_partitions:
-            cluster.install(OLD)
-            cluster.run("restart", "n1")
-            self.assertIn('format "2" is not known', cluster.must("logs", "n1"))
+        cluster.install(OLD)
+        cluster.run("restart", "n1")
+        self.assertIn('format "3" is not known', cluster.must("logs", "n1"))
 
 
 if __name__ == "__main__":
