@@ -8,6 +8,7 @@
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/core/random.hpp"
+#include "bulwark/actors/link_loss.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/own_turn.hpp"
@@ -233,6 +234,7 @@ class link final : public system_actor {
   void lost(const std::string& why) {
     BULWARK_INVARIANT(report_.up);
     spdlog::warn("link n{}: lost: {}", options_.peer, why);
+    note_link_loss();
     demonitor(remote_);
     remote_ = nullptr;
     report_.up = false;

@@ -11,6 +11,7 @@
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/limited_id.hpp"
 #include "bulwark/actors/core/pending_table.hpp"
+#include "bulwark/actors/link_loss.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/request_context.hpp"
@@ -82,7 +83,10 @@ class remote_gate final : public proxy_actor {
 
   const char* name() const override { return "bulwark.remote_gate"; }
 
-  void target_ended(const caf::error&) { shut(); }
+  void target_ended(const caf::error& reason) {
+    if (reason == caf::exit_reason::remote_link_unreachable) note_link_loss();
+    shut();
+  }
   void on_unreachable() override { shut(); }
   void shut() { end(caf::make_error(caf::exit_reason::remote_link_unreachable)); }
 

@@ -48,7 +48,9 @@ void note_nodes(const cluster_view& view, const voting_view& group, bool has_quo
     if (node.state == "removed") {
       if (group.votes(node.id)) result.notes.push_back(node.id + " is removed, and still has a vote");
     } else if (node.state != "up") {
-      note_problem(result, node.id + " is " + node.state + (node.reason.empty() ? "" : ": " + node.reason),
+      note_problem(result,
+                   node.id + " is " + node.state +
+                       (node.reason.empty() || node.state == "paused" ? "" : ": " + node.reason),
                    advice_on_node(view, node, has_quorum));
     } else if (!node.answered) {
       const auto cause = node.may_vote_unasked && !node.reason.empty() ? ": " + node.reason : "";

@@ -51,6 +51,17 @@ std::optional<nlohmann::json> ask_in_turn(const cluster_directory& directory,
   return response;
 }
 
+/// A frozen node accepts the connection, and a request that it has received must not go to another node. So
+/// this moves the nodes before the first one that answers a harmless question to the end.
+void prefer_responsive_node(const cluster_directory& directory, std::vector<std::string>& nodes,
+                            std::chrono::milliseconds timeout) {
+  if (nodes.size() < 2) return;
+  const auto probe = compact({{"do", "status"}, {"brief", true}});
+  std::ranges::rotate(nodes, std::ranges::find_if(nodes, [&](const std::string& id) {
+                        return ask(to_node(directory, id, probe), timeout).ok();
+                      }));
+}
+
 }  // namespace
 
 std::string ask_service(const common_options& common, const std::string& service, const std::string& text,
@@ -61,6 +72,7 @@ std::string ask_service(const common_options& common, const std::string& service
   std::vector<std::string> nodes;
   for (const auto& entry : config.nodes)
     if (node.empty() || entry.id == node) nodes.push_back(entry.id);
+  prefer_responsive_node(directory, nodes, common.timeout);
   const auto timeout = std::max<std::chrono::milliseconds>(common.timeout, service_reply_timeout);
   const auto request = compact({{"do", "ask"}, {"service", service}, {"text", text}});
   const auto deadline = std::chrono::steady_clock::now() + name_lookup_timeout;

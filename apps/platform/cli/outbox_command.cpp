@@ -40,7 +40,7 @@ int run_outbox_command(int argc, char** argv) {
     print_reply(common, reply, [&] {
       if (action == "list")
         return print_rows(reply.at("messages"),
-                          {"service", "key", "id", "receiver", "type", "state", "behind"});
+                          {"service", "key", "id", "receiver", "type", "state", "behind", "value"});
       std::cout << reply.at("changed") << " changed\n";
     });
   });

@@ -31,7 +31,7 @@ nlohmann::ordered_json schedule_request_for(const schedule_arguments& args) {
 void print_schedule_reply(const schedule_arguments& args, const nlohmann::ordered_json& reply) {
   if (args.action == "list") {
     print_rows(reply.at("schedules"), {"name", "cron", "time_zone", "next", "fired", "skipped", "last_id",
-                                       "state", "backfills_until"});
+                                       "state", "backfills_until", "problem"});
   } else if (reply.contains("id")) {
     std::cout << "started " << cluster::one_line(text_of_cell(reply.at("id"))) << '\n';
   } else if (!reply.contains("selected")) {
@@ -56,7 +56,7 @@ int run_schedules_command(int argc, char** argv) {
     return command;
   };
   app.add_subcommand("list", "Show the schedules with their last and next times (default)");
-  add_change("pause", "Skip the schedule's times until it is resumed");
+  add_change("pause", "Skip the schedule's times until it is resumed; a backfill goes on");
   add_change("resume", "Let a paused schedule fire again, from its next time on");
   add_change("run", "Start a run now")
       ->add_flag("--force", args.is_forced, "Start it even if the previous run is unfinished");

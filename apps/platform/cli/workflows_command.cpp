@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <CLI/CLI.hpp>
+#include <charconv>
 #include <iostream>
 #include <span>
 
 #include "admin/job_admin_service_name.hpp"
+#include "bulwark/cluster/plain_text.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/jobs_command.hpp"
 #include "part_command.hpp"
@@ -34,13 +36,21 @@ struct workflow_arguments {
   }
 };
 
+/// Replaces an age with its number of seconds, or returns what is wrong with it.
+std::string convert_age(std::string& text) {
+  const std::map<std::string_view, std::int64_t> seconds{{"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86'400}};
+  std::uint32_t count = 0;
+  const auto* const end = text.data() + text.size();
+  const auto unit = seconds.find({std::from_chars(std::as_const(text).data(), end, count).ptr, end});
+  if (count == 0 || unit == seconds.end())
+    return "expected a whole number above 0 and one of the units s, m, h and d, such as 90m";
+  text = std::to_string(count * unit->second);
+  return {};
+}
+
 void add_workflow_filters(CLI::App& command, workflow_arguments& args) {
-  const std::map<std::string, std::int64_t> seconds{{"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86'400}};
   const auto add_age = [&](const std::string& name, std::int64_t& age, const std::string& help) {
-    command.add_option(name, age, help)
-        ->transform(CLI::AsNumberWithUnit(seconds, CLI::AsNumberWithUnit::UNIT_REQUIRED, "s|m|h|d"))
-        ->check(CLI::PositiveNumber.description(""))
-        ->type_name("AGE");
+    command.add_option(name, age, help)->transform(CLI::Validator{convert_age, ""})->type_name("AGE");
   };
   command.add_option("--kind", args.kind, "Select workflows of this kind");
   command.add_option("--state", args.states, "Select workflows in these states")
@@ -57,6 +67,7 @@ void visit_workflows(const cluster::common_options& common, const workflow_argum
   std::string cursor;
   for (const char character : args.id)
     cursor += character == '%' ? std::string{"%25"} : std::string{character};
+  bool is_first = true;
   do {
     const auto page = ask_part(common, workflow_admin_name,
                                {{"action", "find"},
@@ -66,6 +77,8 @@ void visit_workflows(const cluster::common_options& common, const workflow_argum
                                 {"newer_than_s", args.newer_than_s},
                                 {"skips_ended_children", args.action == "retry"},
                                 {"after", cursor}});
+    if (std::exchange(is_first, false) && page.contains("note"))
+      std::cerr << cluster::one_line(text_of_cell(page.at("note"))) << '\n';
     for (const auto& workflow : page.at("workflows"))
       if (!visit(workflow)) return;
     cursor = page.at("next");
@@ -98,10 +111,10 @@ void change_selected_workflows(const cluster::common_options& common, workflow_a
     ids.push_back(workflow.at("id"));
     return true;
   });
+  const auto effect = args.starts_over ? "run all their steps again" : args.action + " them";
   if (!common.json)
     std::cout << ids.size() << " selected"
-              << (args.is_confirmed || ids.empty() ? "" : "; add --yes to " + args.action + " them")
-              << std::endl;
+              << (args.is_confirmed || ids.empty() ? "" : "; add --yes to " + effect) << std::endl;
   std::uint64_t changed = 0, failed = 0;
   auto errors = ordered_json::array();
   for (std::size_t first = 0; args.is_confirmed && first < ids.size(); first += workflows_per_change) {
@@ -118,6 +131,8 @@ void change_selected_workflows(const cluster::common_options& common, workflow_a
   print_reply(common,
               {{"selected", ids.size()}, {"changed", changed}, {"failed", failed}, {"errors", errors}}, [&] {
                 if (args.is_confirmed) std::cout << changed << " changed\n";
+                if (const auto rest = ids.size() - changed - failed; args.is_confirmed && rest > 0)
+                  std::cout << rest << " needed no change, or had left the selected states\n";
                 if (failed > 0) print_rows(errors, {"id", "problem"});
               });
   if (failed > 0)
@@ -150,6 +165,7 @@ void print_workflow_reply(const std::string& action, const ordered_json& reply) 
     print_workflow_details(reply);
   } else {
     std::cout << reply.at("changed") << " changed\n";
+    if (reply.contains("note")) std::cout << text_of_cell(reply.at("note")) << '\n';
   }
 }
 

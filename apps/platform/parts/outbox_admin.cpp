@@ -7,6 +7,7 @@
 #include "admin_service.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/jobs_command.hpp"
+#include "stored_value_json.hpp"
 
 namespace bulwark {
 
@@ -45,6 +46,8 @@ std::string receiver_of(const consensus::key_listing::next_message& message) {
 
 json_value describe_message(const std::string& service, const std::string& key,
                             const consensus::key_listing::next_message& message) {
+  const bool shows_value = message.kind == outgoing_kind::message && !message.value.form.empty() &&
+                           !message.service.starts_with("bulwark.");
   return {
       json_value::object{{"service", {service}},
                          {"key", {key}},
@@ -53,7 +56,8 @@ json_value describe_message(const std::string& service, const std::string& key,
                          {"type", {message.kind == outgoing_kind::commit ? "commit" : message.type}},
                          {"state", {std::string{message.dead_since_ms != 0 ? "dead-lettered" : "pending"}}},
                          {"dead_since", json_time(message.dead_since_ms)},
-                         {"behind", as_json(message.followers)}}};
+                         {"behind", as_json(message.followers)},
+                         {"value", shows_value ? stored_value_as_json(message.value) : json_value{}}}};
 }
 
 /// Dead letters get a query of their own, so that a backlog elsewhere does not hide them.

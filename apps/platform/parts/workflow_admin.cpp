@@ -135,8 +135,11 @@ bool has_requested_state(const workflow_request& request, workflow_state state) 
 }
 
 /// Unlike list_by_state(), this reads all workflows, one page at a time.
-later<json_value> find_workflows(const services& names, const workflow_request& request) {
-  const auto describe = [request](const workflow_page& page) {
+later<json_value> find_workflows(const services& names, const workflow_kinds& kinds,
+                                 const workflow_request& request) {
+  // Workflows of a kind that was removed may still be stored, so this is no error.
+  const bool is_kind_unknown = !request.kind.empty() && !types_of(kinds, {.kind = request.kind});
+  const auto describe = [request, is_kind_unknown](const workflow_page& page) {
     json_value::list rows;
     for (const auto& [id, record] : page.workflows) {
       const bool is_skipped =
@@ -144,7 +147,10 @@ later<json_value> find_workflows(const services& names, const workflow_request& 
       if (has_requested_state(request, record.state) && !is_skipped)
         rows.push_back({workflow_summary(id, record)});
     }
-    return json_value{json_value::object{{"workflows", {std::move(rows)}}, {"next", {page.next}}}};
+    json_value::object fields{{"workflows", {std::move(rows)}}, {"next", {page.next}}};
+    if (is_kind_unknown)
+      fields.push_back({"note", {"The program declares no workflow of the kind \"" + request.kind + "\"."}});
+    return json_value{std::move(fields)};
   };
   const workflow_filter filter{.kind = request.kind,
                                .older_than = std::chrono::seconds{request.older_than_s},
@@ -170,6 +176,21 @@ later<bool> change_workflow(const workflow_client& client, const workflow_reques
     return client.retry(id);
   };
   return client.status(id).then(change);
+}
+
+later<json_value> change_one_workflow(const workflow_client& client, const workflow_request& request) {
+  return client.status(request.id).then([client, request](const workflow_record& before) {
+    const bool only_replays =
+        request.action == "resume" && before.is_finished() && !ends_with_failure(before);
+    return change_workflow(client, request, request.id).then([only_replays](bool has_changed) {
+      json_value::object fields{{"changed", as_json(has_changed ? 1 : 0)}};
+      if (has_changed && only_replays)
+        fields.push_back({"note",
+                          {std::string{"Its last operation had succeeded, so none is repeated. It fails "
+                                       "again unless its code has changed."}}});
+      return json_value{std::move(fields)};
+    });
+  });
 }
 
 later<json_value> change_workflows(const workflow_client& client, workflow_request request) {
@@ -219,11 +240,10 @@ later<json_value> administer_workflows(const services& names, const workflow_kin
   };
   if (request.action == "count") return count_workflows(names);
   if (request.action == "list") return list_by_state(names, request);
-  if (request.action == "find") return find_workflows(names, request);
+  if (request.action == "find") return find_workflows(names, kinds, request);
   // The commands of earlier releases send "retry", which no longer starts a workflow over.
   if (std::set<std::string>{"cancel", "purge", "resume", "retry", "start_over"}.contains(request.action))
-    return request.ids.empty() ? change_workflow(client, request, request.id).then(report)
-                               : change_workflows(client, request);
+    return request.ids.empty() ? change_one_workflow(client, request) : change_workflows(client, request);
   if (request.action != "show" && request.action != "signal")
     throw json_mismatch{"action",
                         "expected count, list, find, show, signal, cancel, resume, start_over or purge"};

@@ -40,17 +40,18 @@ json_value describe_step(const workflow_record& record, std::size_t position) {
 
 json_value::object workflow_summary(const std::string& id, const workflow_record& record) {
   auto problem = record.pause_reason.empty() ? record.problem : record.pause_reason;
-  json_value position;
-  const auto pending = std::ranges::find_if(record.journal, &journal_entry::is_pending);
-  if (pending != record.journal.end() && !record.is_finished()) {
-    position = {to_string(pending->kind) + (pending->name.empty() ? "" : ' ' + entry_name(record, *pending))};
-    if (problem.empty()) problem = pending->problem;
+  std::string position;
+  for (const auto& entry : record.journal) {
+    if (!entry.is_pending() || record.is_finished() || (!position.empty() && !entry.is_race)) continue;
+    if (!position.empty()) position += " or ";
+    position += to_string(entry.kind) + (entry.name.empty() ? "" : ' ' + entry_name(record, entry));
+    if (problem.empty()) problem = entry.problem;
   }
   return {{"id", {id}},
           {"kind", {record.kind}},
           {"state", {std::string{to_string(record.state)}}},
           {"started", json_time(record.started_ms)},
-          {"at", position},
+          {"at", position.empty() ? json_value{} : json_value{position}},
           {"problem", {problem}}};
 }
 

@@ -173,6 +173,11 @@ bool key_activations::run_waiting(key_activation& activation) {
       continue;
     }
     if (waiting.empty() || (is_blocked(activation) && !waiting.front().passes_lock())) return true;
+    if (waiting.front().is_reminder && kind_.waits_for_outbox &&
+        !activation.kept->extension().outbox.empty()) {
+      if (waiting.size() == 1) return true;
+      waiting.splice(waiting.end(), waiting, waiting.begin());
+    }
     if (!permit_->may_act(host_.clock().now())) {
       move_to_queue(activation, &stalled_);
       return false;

@@ -11,6 +11,7 @@
 #include "bulwark/consensus/unreplicated.hpp"
 #include "key_activations.hpp"
 #include "outbox_transport.hpp"
+#include "suspects.hpp"
 #include "topics/topic_broker.hpp"
 
 namespace bulwark::consensus::keys {

@@ -24,7 +24,6 @@ caf::error lost_hold_error() {
 
 bool key_activations::is_blocked(key_activation& activation) const {
   if (!activation.duties && !activation.kept->extension().is_unfinished()) return false;
-  if (kind_.waits_for_outbox && !activation.kept->extension().outbox.empty()) return true;
   return duties_of(activation).lock.blocks(*activation.kept);
 }
 

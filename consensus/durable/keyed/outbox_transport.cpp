@@ -4,7 +4,6 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/job_queue.hpp"
-#include "suspects.hpp"
 #include "topics/topic_broker.hpp"
 
 namespace bulwark::consensus::keys {
@@ -56,13 +55,6 @@ later<done> transmit(const node_context& node, const std::string& sender,
   if (!is_suspect) return ask(receiver, delivery_timeout, std::move(message));
   return ask(receiver, delivery_timeout,
              dead_letters::suspect_call{entry.position.serial, caf::make_message(std::move(message))});
-}
-
-delivery_failure classify_failure(const caf::error& error) {
-  if (is_node_loss(error)) return delivery_failure::node_lost;
-  if (outcome_of(error) == request_outcome::not_done || error == caf::sec::request_timeout)
-    return delivery_failure::not_handled;
-  return delivery_failure::handled;
 }
 
 }  // namespace bulwark::consensus::keys

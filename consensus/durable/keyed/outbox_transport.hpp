@@ -2,7 +2,7 @@
 #pragma once
 
 #include "bulwark/actors/later.hpp"
-#include "bulwark/consensus/core/outbox_crashes.hpp"
+#include "bulwark/consensus/key_control.hpp"
 #include "bulwark/consensus/node_context.hpp"
 
 /// Takes the entries of outboxes to their receivers.
@@ -15,7 +15,5 @@ namespace bulwark::consensus::keys {
 /// topic.
 later<done> transmit(const node_context& node, const std::string& sender,
                      const std::vector<outgoing>& entries, bool is_suspect);
-
-[[nodiscard]] delivery_failure classify_failure(const caf::error& error);
 
 }  // namespace bulwark::consensus::keys

@@ -3,6 +3,8 @@
 
 #include <mutex>
 
+#include "bulwark/actors/link_loss.hpp"
+#include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 
 namespace bulwark::consensus {
@@ -19,7 +21,14 @@ struct isolated_suspect {
 
 bool is_node_loss(const caf::error& error) {
   return error == caf::exit_reason::remote_link_unreachable ||
-         (error == caf::sec::request_receiver_down && error.context().empty());
+         (error == caf::sec::request_receiver_down && error.context().empty() && has_just_lost_link());
+}
+
+attempt_failure classify_failure(const caf::error& error) {
+  if (is_node_loss(error)) return attempt_failure::node_lost;
+  if (outcome_of(error) == request_outcome::not_done || error == caf::sec::request_timeout)
+    return attempt_failure::not_handled;
+  return attempt_failure::handled;
 }
 
 std::shared_ptr<const void> isolate_suspect(const std::shared_ptr<std::atomic<bool>>& runs_suspect,

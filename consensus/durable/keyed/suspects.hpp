@@ -4,14 +4,16 @@
 #include <atomic>
 #include <memory>
 
+#include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/key_control.hpp"
 
 /// Helps those who repeat a call to a key to follow the crash_policy.
 namespace bulwark::consensus {
 
-/// Returns whether a request has failed because its receiver was lost without an answer. Hosts that survive a
-/// failure describe it in the error.
+/// Returns whether a request has failed just now because the node of its receiver was lost.
 [[nodiscard]] bool is_node_loss(const caf::error& error);
+
+[[nodiscard]] attempt_failure classify_failure(const caf::error& error);
 
 /// Makes `id` the one suspect of this process, for as long as any result for it exists. Returns null if
 /// another suspect is running.

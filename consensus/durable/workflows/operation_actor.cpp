@@ -36,13 +36,13 @@ later<entry_result> run_step(const operation_attempt& attempt) {
     return attempt.operation->step()
         .then([attempt](const packed& value) { return final_result(attempt, value); })
         .otherwise([attempt](const caf::error& cause) {
-          return attempt.failure(error_sentence(cause), is_node_loss(cause));
+          return attempt.failure(error_sentence(cause), classify_failure(cause));
         });
   } catch (const workflow_failed& refusal) {
     return entry_result{
         attempt.nonce, attempt.entry.number, entry_state::failed, {}, shortened(refusal.what())};
   } catch (...) {
-    return attempt.failure(bulwark::detail::current_exception_text());
+    return attempt.failure(bulwark::detail::current_exception_text(), attempt_failure::handled);
   }
 }
 
@@ -67,7 +67,8 @@ later<entry_result> run_named_transaction(caf::actor_system& system, const opera
       .then([attempt](const packed& value) { return final_result(attempt, value); })
       .otherwise([attempt, has_lost_node](const caf::error& cause) {
         if (outcome_of(cause) == request_outcome::refused) return final_result(attempt, cause);
-        return attempt.failure(error_sentence(cause), *has_lost_node);
+        return attempt.failure(error_sentence(cause),
+                               *has_lost_node ? attempt_failure::node_lost : attempt_failure::not_handled);
       });
 }
 
@@ -92,8 +93,8 @@ class operation_actor final : public service_actor {
   later<entry_result> run(const operation_attempt& attempt) {
     if (attempt.entry.kind != entry_kind::step) return run_named_transaction(home_system(), attempt);
     // Steps may block, so blocking is not logged.
-    const auto discard = make_relay(home_system(), [](const letter&) {});
-    handler_watch().report_to(discard.address());
+    discards_reports_ = make_relay(home_system(), [](const letter&) {});
+    handler_watch().report_to(discards_reports_.address());
     running_attempt = &attempt;
     attempt.control->enter_function();
     auto future = run_step(attempt);
@@ -101,11 +102,13 @@ class operation_actor final : public service_actor {
     running_attempt = nullptr;
     return future;
   }
+
+  caf::actor discards_reports_;
 };
 
 }  // namespace
 
-entry_result operation_attempt::failure(const std::string& problem, bool has_lost_node) const {
+entry_result operation_attempt::failure(const std::string& problem, attempt_failure kind) const {
   // A transaction is retried until it is decided, because an earlier attempt may have committed.
   const bool is_step = entry.kind == entry_kind::step;
   const bool is_last = is_step && entry.failures + 1 >= operation->options.attempts;
@@ -114,11 +117,12 @@ entry_result operation_attempt::failure(const std::string& problem, bool has_los
   duration delay{};
   for (auto count = std::min(entry.failures, 1000u) + 1; count > 0; --count)
     delay = delays.next(random.next01());
-  const bool is_crash = has_lost_node && is_upgrade_finalized();
+  if (!is_upgrade_finalized()) kind = attempt_failure::not_handled;
   auto delay_ms = whole_ms(delay);
-  if (is_crash) delay_ms = std::max(delay_ms, crash_policy::delay_ms(entry.crashes + 1));
+  if (kind == attempt_failure::node_lost)
+    delay_ms = std::max(delay_ms, crash_policy::delay_ms(entry.crashes + 1));
   const auto state = is_last ? entry_state::failed : entry_state::pending;
-  return {nonce, entry.number, state, {}, shortened(problem), delay_ms, is_crash};
+  return {nonce, entry.number, state, {}, shortened(problem), delay_ms, kind};
 }
 
 caf::actor spawn_operation_actor(caf::actor_system& system) { return system.spawn<operation_actor>(); }

@@ -25,7 +25,8 @@ struct operation_attempt {
 
   [[nodiscard]] std::string idempotency_key() const { return unique_name(replay->id, nonce, entry.number); }
   /// Returns the result of a failure that another attempt may overcome.
-  [[nodiscard]] entry_result failure(const std::string& problem, bool has_lost_node = false) const;
+  [[nodiscard]] entry_result failure(const std::string& problem,
+                                     attempt_failure kind = attempt_failure::not_handled) const;
 };
 
 /// Spawns an actor that answers one operation_attempt and exits. Operations may block or throw, and run in

@@ -43,6 +43,12 @@ std::string prepare_operation(workflow_operation& operation, std::size_t branche
   return problem.empty() ? problem : describe_entry(operation.entry) + " is invalid: " + problem;
 }
 
+void replace_invalid_options(workflow_operation& operation) {
+  if (check_options(operation).empty()) return;
+  operation.options = {};
+  operation.transaction = {};
+}
+
 std::string find_obstacle(const workflow_operation& operation) {
   const auto& entry = operation.entry;
   if ((entry.is_race || entry.task_count > 0) && !consensus::is_upgrade_finalized())

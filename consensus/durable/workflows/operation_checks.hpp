@@ -25,4 +25,7 @@ std::string describe_entry(const Entry& entry, std::size_t branches = 1) {
 /// an empty string.
 [[nodiscard]] std::string find_obstacle(const workflow_operation& operation);
 
+/// Gives the operation the default options if its own are invalid.
+void replace_invalid_options(workflow_operation& operation);
+
 }  // namespace bulwark::detail

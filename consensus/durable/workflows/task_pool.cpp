@@ -11,6 +11,17 @@ namespace bulwark::detail {
 
 namespace workflows = consensus::workflows;
 
+std::string task_pool::compensation_limit_text() const {
+  return "a workflow may have at most 1000 compensations, so only the first " +
+         std::to_string(undoable_max_) +
+         " items of this parallel_for() may use undone_by(); divide the items among child workflows";
+}
+
+void task_pool::require_room_for_compensations() const {
+  if (count_ > undoable_max_ && make_(undoable_max_).compensation)
+    throw workflow_failed{compensation_limit_text()};
+}
+
 workflow_operation task_pool::operation(std::uint32_t task) const {
   workflow_operation made;
   std::string problem;
@@ -20,8 +31,7 @@ workflow_operation task_pool::operation(std::uint32_t task) const {
   } catch (...) {
     problem = current_exception_text();
   }
-  if (problem.empty() && made.compensation && task >= undoable_max_)
-    problem = "a workflow may have at most 1000 compensations";
+  if (problem.empty() && made.compensation && task >= undoable_max_) problem = compensation_limit_text();
   if (!problem.empty())
     made = step_task("task " + std::to_string(task), [problem] { throw workflow_failed{problem}; }).operation;
   made.entry.task_count = count_;
@@ -34,8 +44,12 @@ std::vector<workflows::slot_refill> task_pool::refills(
     const std::function<bool(const journal_entry&)>& is_in_progress) const {
   std::vector<workflows::slot_refill> refills;
   auto next = workflows::next_pool_task(record).value_or(count_);
-  for (const auto& slot : std::span{record.journal}.last(slots_))
-    if (next < count_ && !is_in_progress(slot)) refills.push_back({slot.number, operation(next++).entry});
+  for (const auto& slot : std::span{record.journal}.last(slots_)) {
+    if (next == count_ || is_in_progress(slot)) continue;
+    auto task = operation(next++);
+    if (!find_obstacle(task).empty()) break;
+    refills.push_back({slot.number, std::move(task.entry)});
+  }
   return refills;
 }
 

@@ -18,10 +18,14 @@ class task_pool {
   task_pool(std::uint32_t count, std::size_t slots, std::size_t undoable_max, factory make)
       : count_{count}, slots_{slots}, undoable_max_{undoable_max}, make_{std::move(make)} {}
 
+  /// Throws workflow_failed before any task has run, if the limit would stop the pool halfway.
+  void require_room_for_compensations() const;
+
   /// Other tasks may be running, so a task that cannot be created becomes a step that fails with the cause.
   [[nodiscard]] workflow_operation operation(std::uint32_t task) const;
 
-  /// Returns the next tasks for the slots that have succeeded. @pre The pool is the journal's last group.
+  /// Returns the next tasks for the slots that have succeeded, up to one with invalid options.
+  /// @pre The pool is the journal's last group.
   [[nodiscard]] std::vector<consensus::workflows::slot_refill> refills(
       const consensus::workflows::workflow_record& record,
       const std::function<bool(const journal_entry&)>& is_in_progress) const;
@@ -31,6 +35,8 @@ class task_pool {
                               const std::function<void(const std::function<void()>&)>& on_failure) const;
 
  private:
+  [[nodiscard]] std::string compensation_limit_text() const;
+
   const std::uint32_t count_;
   const std::size_t slots_;
   const std::size_t undoable_max_;

@@ -37,10 +37,11 @@ later<T> with_retries(const later<T>& request, duration timeout = workflow_reque
 }
 
 /// The retries of one call have only one effect.
-later<bool> control_once(const caf::actor& instance, workflows::control_action action) {
+later<bool> control_once(const caf::actor& instance, workflows::control_action action,
+                         bool skips_finished = false) {
   return later<done>{done{}}.then([=] {
     return with_retries(ask_once(instance, workflow_request_timeout, std::to_string(random_bits()),
-                                 workflows::control_workflow{action}));
+                                 workflows::control_workflow{action, skips_finished}));
   });
 }
 
@@ -309,13 +310,18 @@ later<bool> workflow_client::control_with_run(const std::string& id, workflows::
         return runs.steer(order::cancel, job_id).then([has_changed](std::uint64_t) { return has_changed; });
       });
     }
-    // This affects only a run that is dead-lettered, so a healthy step is not started a second time.
+    // The job's order affects only a run that is dead-lettered, so a healthy step is not started a second
+    // time.
     if (before.state == workflow_state::running)
-      return runs.steer(order::retry, job_id).then([](std::uint64_t count) { return count > 0; });
+      return runs.steer(order::retry, job_id)
+          .then([instance = instances_[id]](std::uint64_t count) -> later<bool> {
+            if (count > 0 || !consensus::is_upgrade_finalized()) return count > 0;
+            return control_once(instance, control_action::retry, true);
+          });
     if (action == control_action::retry || consensus::is_upgrade_finalized())
       return control_once(instances_[id], action);
     if (before.state == workflow_state::completed) return false;
-    if (!before.is_finished()) return control_once(instances_[id], control_action::retry);
+    if (!before.is_finished()) return control_once(instances_[id], control_action::retry, true);
     return caf::make_error(service_error::not_handled,
                            consensus::unfinalized_text("resuming a failed workflow"));
   });

@@ -63,6 +63,18 @@ void workflow_replay::resume(const workflows::workflow_record& record, workflows
   record_ = &record;
   request_ = &request;
   fiber_.resume();
+  if (survey_ != survey::wanted) return;
+  learn_missed_changes();
+  fiber_.resume();
+}
+
+void workflow_replay::learn_missed_changes() {
+  workflows::update_run ignored;
+  workflow_replay whole_path{names, kind_, id};
+  whole_path.survey_ = survey::is_survey;
+  whole_path.resume(*record_, ignored, [](std::uint64_t) { return false; });
+  missed_changes_.merge(whole_path.missed_changes_);
+  survey_ = survey::done;
 }
 
 void workflow_replay::run_function() noexcept {
@@ -193,7 +205,10 @@ void workflow_replay::verify_entries() {
       pause_on_mismatch(position_ + index, "the code has " + describe_entry(wanted, branches) +
                                                " where the journal has " +
                                                describe_entry(stored, stored.branches));
-    if (stored.is_pending()) require_valid_options(operations_[index]);
+    if (!stored.is_pending()) continue;
+    // The operation may have begun under valid options, so a cancellation must let it finish.
+    if (record_->is_cancelling()) replace_invalid_options(operations_[index]);
+    require_valid_options(operations_[index]);
   }
 }
 
@@ -261,9 +276,12 @@ void workflow_replay::await_pool(const task_pool& pool) {
       if (const auto task = own_entries()[index].task; operations_[index].entry.task != task)
         operations_[index] = pool.operation(task);
     verify_entries();
-    if (position_ + operations_.size() == record_->journal.size())
-      request_->refills = pool.refills(*record_, is_in_progress);
-    if (request_->refills.empty() && std::ranges::none_of(own_entries(), is_in_progress)) break;
+    const bool is_last = position_ + operations_.size() == record_->journal.size();
+    if (is_last) request_->refills = pool.refills(*record_, is_in_progress);
+    if (!request_->refills.empty() || std::ranges::any_of(own_entries(), is_in_progress)) continue;
+    if (const auto next = workflows::next_pool_task(*record_); is_last && next)
+      require_valid_options(pool.operation(*next));
+    break;
   }
   is_in_pool_ = false;
 }
@@ -292,6 +310,7 @@ std::vector<workflows::journal_entry> workflow_replay::execute_pool(
   };
   const task_pool pool{static_cast<std::uint32_t>(count), slots, compensations_max - compensations_.size(),
                        make_guarded};
+  pool.require_room_for_compensations();
   operations_.clear();
   for (std::uint32_t task = 0; task < slots; ++task) operations_.push_back(pool.operation(task));
   if (is_new) request_entries();
@@ -312,7 +331,7 @@ void workflow_replay::on_failure(const std::function<void()>& compensation) {
   if (compensations_.size() == compensations_max)
     throw workflow_failed{"a workflow may have at most 1000 compensations"};
   compensations_.push_back(static_cast<std::uint32_t>(position_));
-  if (compensations_.size() != record_->compensations.size()) return;
+  if (compensations_.size() != record_->compensations.size() || survey_ == survey::is_survey) return;
   if (compensations_ != record_->compensations)
     pause_on_mismatch(position_, "the calls of on_failure() have changed");
   is_in_compensation_ = true;
@@ -334,6 +353,10 @@ bool workflow_replay::can_take_change(const std::string& name) const {
 
 bool workflow_replay::has_change(const std::string& name) {
   require_active();
+  if (is_in_compensation_ && survey_ == survey::none) {
+    survey_ = survey::wanted;
+    suspend();
+  }
   if (!can_take_change(name)) {
     missed_changes_.insert(name);
     return false;

@@ -62,7 +62,12 @@ class workflow_replay {
   const std::string id;
 
  private:
+  /// A compensation's replay stops early, so it does not see the later calls of has_change(). A survey is a
+  /// second replay, which runs no compensation and goes on to the point of the failure.
+  enum class survey : std::uint8_t { none, wanted, done, is_survey };
+
   void run_function() noexcept;
+  void learn_missed_changes();
   /// Throws if the function may not perform an operation now.
   void require_active();
   void suspend();
@@ -100,6 +105,7 @@ class workflow_replay {
   std::vector<workflow_operation> operations_;  ///< The function is waiting for these.
   std::vector<std::uint32_t> compensations_;
   std::set<std::string> missed_changes_;  ///< has_change() has returned false for these.
+  survey survey_ = survey::none;
   bool is_in_compensation_ = false;
   bool is_in_pool_ = false;
   bool is_making_task_ = false;

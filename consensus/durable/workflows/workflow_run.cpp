@@ -29,6 +29,12 @@ struct running_operation {
   std::string name;
 };
 
+std::string describe_loss(const operation_attempt& attempt, const caf::error& cause) {
+  if (cause != caf::sec::request_timeout) return error_sentence(cause);
+  return "request_timeout: the attempt has exceeded its timeout of " +
+         std::to_string(attempt.operation->options.timeout / std::chrono::milliseconds{1}) + " ms";
+}
+
 class workflow_run : public std::enable_shared_from_this<workflow_run> {
  public:
   workflow_run(services names, std::shared_ptr<const workflow_kind> kind, claim_run claim, asking context,
@@ -134,6 +140,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   }
 
   void start_operation(const operation_attempt& attempt) {
+    if (attempt.is_cancelling) attempt.control->request_stop();
     const auto actor = spawn_operation_actor(context_.self->home_system());
     operations_.emplace(attempt.entry.number, running_operation{actor, attempt.control, attempt.entry.name});
     // A run outlasts a failed step, so the step itself is listed among the failed requests.
@@ -150,7 +157,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
                  if (!result) abandon(finished);
                  if (!result && result.error() != service_error::fenced) {
                    may_be_running_ = true;
-                   result = attempt.failure(error_sentence(result.error()));
+                   result = attempt.failure(describe_loss(attempt, result.error()));
                  }
                  if (result) end_span(span, attempt.entry, *result);
                  if (result) record(attempt.entry, std::move(*result));

@@ -62,11 +62,6 @@ class instance_keeper {
                                is_upgrade_finalized()};
     decide(instance);
     const auto effects = instance.settle();
-    if (record.state == workflow_state::none) {
-      // Signals that wait for a start expire like a finished workflow.
-      if (!record.signals.empty()) self_->set_label({}, retention_);
-      return;
-    }
     const request_tracing::scope traced{request_tracing::parse_traceparent(record.trace)};
     if (effects.run)
       self_->add_to_outbox({keys::outgoing_kind::job, run_queue,
@@ -75,6 +70,11 @@ class instance_keeper {
     for (const auto& [receiver, message] : effects.messages) {
       const auto content = std::visit([](const auto& value) { return caf::make_message(value); }, message);
       self_->add_to_outbox(message_to_workflow(self_->home_system(), receiver, content));
+    }
+    if (record.state == workflow_state::none) {
+      // Signals that wait for a start expire like a finished workflow.
+      if (!record.signals.empty()) self_->set_label({}, retention_);
+      return;
     }
     self_->set_alarm({wake_reminder, effects.wake_ms});
     self_->set_label(to_string(record.state), record.is_finished() ? retention_ : duration::zero());
@@ -97,7 +97,9 @@ class instance_keeper {
     if (auto error = may_start ? check_kind(request.start_kind) : check_exists();
         error && !request.may_come_first)
       return error;
-    if (self_->kept().is_finished())
+    // The sender of an outbox cannot try again after the resumption.
+    const bool awaits_resumption = request.may_come_first && check_resumable(self_->kept()).empty();
+    if (self_->kept().is_finished() && !awaits_resumption)
       return caf::make_error(caf::sec::invalid_argument,
                              "the workflow \"" + self_->key() + "\" has already finished");
     bool is_stored = false, is_new = false;
@@ -110,9 +112,11 @@ class instance_keeper {
                            std::string{"64 KiB of signals are already waiting for this workflow"});
   }
 
-  later<bool> control(control_action action) const {
+  later<bool> control(const control_workflow& request) const {
     if (auto error = check_exists()) return error;
     const auto& record = self_->kept();
+    const auto action = request.action;
+    if (request.skips_finished && record.is_finished()) return false;
     if (action == control_action::purge) {
       if (!record.is_finished()) return refusal("purged", "it has not finished; cancel it first");
       self_->erase();
@@ -186,7 +190,7 @@ caf::behavior keep_instance(instance_actor* self, duration retention, const serv
       [=](const entry_result& result) {
         keeper.change([&](workflow_instance& instance) { instance.receive(result); });
       },
-      [=](const control_workflow& request) { return keeper.control(request.action); },
+      [=](const control_workflow& request) { return keeper.control(request); },
       [=](read_workflow) -> later<workflow_record> {
         if (auto error = keeper.check_exists()) return error;
         return self->kept();

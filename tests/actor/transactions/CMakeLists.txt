@@ -10,5 +10,5 @@ bulwark_test(guarantees_test LABELS fast TIMEOUT 1800
   SLOW_CASES */1 */crashing_handlers.* *_limits.* *_faults* *thousands*
   DEPENDS bulwark::test_cluster bulwark_platform_internals
   SOURCES crashing_handlers_test.cpp keyed_guarantees_test.cpp limits_test.cpp unfinalized_test.cpp workflow_control_test.cpp
-    workflow_waiting_test.cpp
+    workflow_resumption_test.cpp workflow_waiting_test.cpp
   PCH <caf/all.hpp>)

@@ -12,15 +12,21 @@ namespace {
 struct poison {
   bool is_deadly = true;
   bool throws = false;
+  bool asks_ended_actor = false;
   std::uint32_t victim = 0;
 };
+
+later<int> ask_ended_actor(caf::actor_system& system) {
+  return wait_for(10ms).then([ended = system.spawn([] {})] { return ask(ended, 1s, append{}); });
+}
 
 /// The value 13 is the bad one. `approval` asks "bomb" from a reminder.
 caf::behavior fragile(keyed_actor<account>* self, const services& names, poison* bad) {
   const auto key_of = [names](const std::string& key) { return names.keyed("fragile")[key]; };
   return handlers(
       self,
-      [=](const append& request) {
+      [=](const append& request) -> later<int> {
+        if (bad->asks_ended_actor) return ask_ended_actor(self->home_system());
         if (request.value == 13 && bad->throws) throw std::runtime_error{"cannot"};
         if (request.value == 13 && bad->is_deadly) bad->victim = names.node();
         self->kept().log.push_back(request.value);
@@ -40,10 +46,14 @@ caf::behavior fragile(keyed_actor<account>* self, const services& names, poison*
 struct crashing_handlers : with_partitions {
   poison bad;
   std::string workflow_target;
+  std::function<later<int>(const services&)> flaky_step;
   skewed_cluster cluster{make_application(), {.partitions = GetParam()}};
 
   application make_application() {
-    auto app = workflow_application([this](workflow& flow, const order&) {
+    auto app = workflow_application([this](workflow& flow, const order& input) {
+      if (input.number == 1)
+        return flow.step("flaky", [&] { return flaky_step(flow.names()); },
+                         {.attempts = 100, .delays = {.initial = 3s, .max = 3s}});
       return flow.call(flow.keyed("fragile")[workflow_target], append{13});
     });
     app.parts.push_back(consensus::keyed_part("fragile", [this](const services& names) {
@@ -143,11 +153,13 @@ TEST_P(crashing_handlers, a_receiver_that_throws_neither_counts_as_a_crash_nor_b
   while (accepted < 2000 && cluster.try_call(sender, relay{accepted == 0 ? 13 : 1, "broken"})) ++accepted;
   EXPECT_THAT(accepted, testing::AllOf(testing::Gt(700), testing::Lt(1000)));
   for (int value = 0; value < 3; ++value) cluster.call(sender, relay{value, "healthy"});
+  cluster.advance(1s);
+  EXPECT_THAT(log_of("healthy"), ElementsAre(0, 1, 2));
   for (int restart = 0; restart < 6; ++restart) {
     cluster.restart(cluster.host_of("fragile", "sender"));
-    cluster.advance(3s);
+    log_of("sender");
+    cluster.advance(500ms);
   }
-  EXPECT_THAT(log_of("healthy"), ElementsAre(0, 1, 2));
   const auto listed = outbox().at(0);
   EXPECT_EQ(listed["state"], "pending");
   EXPECT_EQ(steer("discard_all", listed), R"({"changed":)" + std::to_string(accepted) + '}');
@@ -169,6 +181,31 @@ TEST_P(crashing_handlers, the_call_of_a_workflow_pauses_it_until_it_is_resumed) 
   EXPECT_TRUE(on_any_node([](const auto& client) { return client.resume("w"); }));
   on_any_node([](const auto& client) { return client.template result<order>("w", 20s); });
   EXPECT_THAT(log_of(workflow_target), ElementsAre(13));
+}
+
+TEST_P(crashing_handlers, an_actor_that_has_ended_does_not_count_as_a_lost_node) {
+  bad.asks_ended_actor = true;
+  post("sender", {1}, "receiver");
+  const auto node = cluster.node(1);
+  flaky_step = [](const services& names) { return ask(names.keyed("fragile")["other"], 5s, append{}); };
+  node.await(workflow_client{node.services()}.start("w", order{1}));
+  cluster.advance(30s);
+  EXPECT_GT(node.await(workflow_client{node.services()}.status("w")).journal.at(0).failures, 6U);
+  const auto listed = outbox().at(0);
+  EXPECT_EQ(listed["state"], "pending");
+  EXPECT_EQ(listed["value"].dump(), R"({"value":1})");
+}
+
+TEST(workflow_crashes, are_counted_only_while_no_attempt_ends_otherwise) {
+  using enum consensus::attempt_failure;
+  workflow_record record{.journal = {{.number = 1}}};
+  std::vector<int> counts;
+  for (const auto failure : {node_lost, not_handled, node_lost, handled, node_lost}) {
+    apply_result(record,
+                 {.number = 1, .state = consensus::workflows::entry_state::pending, .failure = failure}, 0);
+    counts.push_back(record.journal[0].crashes);
+  }
+  EXPECT_THAT(counts, ElementsAre(1, 1, 2, 0, 1));
 }
 
 TEST_P(crashing_handlers, a_transaction_gives_up_after_two_crashes) {

@@ -105,6 +105,29 @@ TEST(schedule_plan, missed_and_overlapping_times) {
   EXPECT_THAT(fired_hours({.overlap = overlapping_runs::allow}, 0, 70), ElementsAre(1, 2, 3, 4, 5));
 }
 
+/// Returns the times that fire in ten minutes, if each run takes longer than the period of a minute.
+std::vector<std::int64_t> minutes_with_slow_runs(scheduling::schedule_record& record,
+                                                 std::int64_t first_minute) {
+  const cron minutely{"* * * * *", "UTC"};
+  std::vector<std::int64_t> minutes;
+  std::int64_t busy_until = 0;
+  for (auto now = 60 * first_minute; now < 60 * (first_minute + 10); ++now) {
+    const auto time =
+        decide_schedule(record, minutely, {.grace = std::chrono::minutes{5}}, now, now < busy_until).fire;
+    if (!time) continue;
+    minutes.push_back(*time / 60);
+    busy_until = now + 70;
+  }
+  return minutes;
+}
+
+TEST(schedule_plan, slow_runs_skip_times_again_after_an_outage_and_leave_room_for_a_backfill) {
+  scheduling::schedule_record record{.next = 6000};
+  EXPECT_THAT(minutes_with_slow_runs(record, 101), ElementsAre(100, 101, 104, 106, 108, 110));
+  record = {.next = 6000, .backfill_after = 0, .backfill_until = 120};
+  EXPECT_THAT(minutes_with_slow_runs(record, 100), ElementsAre(100, 1, 102, 2, 104, 106, 108));
+}
+
 TEST(schedule_plan, missed_times_wait_for_a_run_that_the_outage_has_interrupted) {
   const auto fired_after_outage = [](missed_runs missed) {
     const cron hourly{"@hourly", "UTC"};

@@ -99,6 +99,64 @@ TEST_P(schedule_rules, a_pause_skips_times_and_outlives_restarts) {
               HasSubstr("no schedule"));
 }
 
+int second_of(std::chrono::sys_seconds time) {
+  return static_cast<int>(time.time_since_epoch().count() % 60);
+}
+
+TEST_P(schedule_rules, a_forced_run_does_not_hide_an_unfinished_one) {
+  std::vector<int> seconds;
+  const auto first_is_slow = [&](workflow& flow, const order& input) {
+    flow.step("note", [&] { seconds.push_back(input.number); });
+    if (input.number == 10) flow.sleep(25s);
+    return 0;
+  };
+  const auto action =
+      scheduled_workflow([](std::chrono::sys_seconds time) { return order{second_of(time)}; });
+  skewed_cluster cluster{
+      with_schedules({{"tick", "*/10 * * * * *", "UTC", action}}, workflow_application(first_is_slow)),
+      {.partitions = GetParam()}};
+  const auto force = [&] {
+    return ask_admin(cluster, "schedule", {{"action", "run"}, {"name", "tick"}, {"is_forced", true}}).dump();
+  };
+  cluster.advance(13200ms - cluster.elapsed());
+  EXPECT_THAT(force(), HasSubstr("00:00:13Z"));
+  EXPECT_THAT(force(), HasSubstr("has just been started"));
+  cluster.advance(30s);
+  EXPECT_THAT(seconds, ElementsAre(10, 13, 40));
+}
+
+TEST_P(schedule_rules, an_input_that_cannot_be_created_is_reported_and_tried_again) {
+  bool is_broken = true;
+  const auto action = scheduled_job([&](std::chrono::sys_seconds) {
+    if (is_broken) throw std::runtime_error{"no input"};
+    return receipt{};
+  });
+  skewed_cluster cluster{with_schedules({{"tick", "10 * * * * *", "UTC", action}}),
+                         {.partitions = GetParam()}};
+  cluster.advance(18s - cluster.elapsed());
+  EXPECT_THAT(warnings_of(cluster.node(1)),
+              HasSubstr("\"tick\" cannot create the input of its run: no input"));
+  EXPECT_EQ(ask_admin(cluster, "schedule")["schedules"][0]["problem"], "no input");
+  is_broken = false;
+  cluster.advance(10s);
+  EXPECT_THAT(fired_times(cluster), ElementsAre("00:10"));
+  EXPECT_THAT(warnings_of(cluster.node(1)), testing::Not(HasSubstr("tick")));
+}
+
+TEST_P(schedule_rules, a_schedule_whose_run_cannot_be_stored_still_takes_commands) {
+  const auto large = [](workflow& flow, const order&) {
+    return static_cast<int>(flow.step("large", [] { return std::string(30'000, 'x'); }).size());
+  };
+  auto app = bank_application();
+  app.parts.push_back(durable_workflows({workflow_for<order>(large)}, {.bytes_max = 20'000}));
+  skewed_cluster cluster{with_schedules({{"tick", "* * * * * *", "UTC", scheduled_workflow(order{})}}, app),
+                         {.partitions = GetParam()}};
+  cluster.advance(15s);
+  EXPECT_FALSE(ask_admin(cluster, "transaction")["outboxes"].empty());
+  EXPECT_EQ(ask_admin(cluster, "schedule", {{"action", "pause"}, {"name", "tick"}})["changed"], 1);
+  EXPECT_EQ(ask_admin(cluster, "schedule")["schedules"][0]["state"], "paused");
+}
+
 TEST_P(schedule_rules, a_backfill_runs_past_times_in_order_and_displaces_no_regular_time) {
   std::vector<int> minutes;
   const auto slow = [&](workflow& flow, const order& input) {

@@ -52,6 +52,29 @@ TEST_P(unfinalized_clusters, have_the_new_features_only_after_the_finalization) 
   for (const auto id : cluster.nodes()) EXPECT_EQ(warnings_of(cluster.node(id)), "") << id;
 }
 
+TEST_P(unfinalized_clusters, do_not_start_a_workflow_over_that_fails_while_it_is_being_resumed) {
+  int charges = 0;
+  const auto charge_and_fail = [&](workflow& flow, const order&) -> int {
+    flow.step("charge", [&] { ++charges; });
+    flow.wait_for<approval>();
+    throw workflow_failed{"no"};
+  };
+  test_cluster cluster{
+      3, workflow_application(charge_and_fail), {.partitions = GetParam(), .starts_unfinalized = true}};
+  const auto near = cluster.node(1), far = cluster.node(cluster.leader() == 3 ? 2 : 3);
+  for (int number = 0; number < 12; ++number)
+    near.await(workflow_client{near.services()}.start(std::to_string(number), order{}));
+  cluster.advance(1s);
+  cluster.set_network(far.id(), {.delay = 150ms});
+  for (int number = 0; number < 12; ++number) {
+    far.start(workflow_client{far.services()}.resume(std::to_string(number)));
+    cluster.advance(200ms);
+    near.start(workflow_client{near.services()}.signal(std::to_string(number), approval{}));
+    cluster.advance(1500ms);
+  }
+  EXPECT_EQ(charges, 12);
+}
+
 TEST_P(unfinalized_clusters, keep_their_version_through_restarts_and_lost_disks) {
   test_cluster cluster{3, with_new_features(), {.partitions = GetParam(), .starts_unfinalized = true}};
   for (const bool is_finalized : {false, true}) {

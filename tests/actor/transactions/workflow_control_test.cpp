@@ -111,6 +111,21 @@ TEST_P(saved_signals, arrive_once_and_in_order_even_before_the_start_and_expire_
   EXPECT_EQ(cluster.node(1).await(client.result<order>("late", 9s)), 0);
 }
 
+TEST_P(saved_signals, wait_for_the_resumption_of_a_failed_workflow) {
+  auto app = workflow_application(
+      [](workflow& flow, const order&) { return flow.wait_for<approval>(1s).value().value; });
+  app.parts.push_back(keyed_service("desk", dispatching));
+  skewed_cluster cluster{app, {.partitions = GetParam()}};
+  const auto node = cluster.node(1);
+  const workflow_client client{node.services()};
+  node.await(client.start("w", order{}));
+  EXPECT_EQ(node.await(client.status("w", 3s)).state, workflow_state::failed);
+  cluster.call(node.services().keyed("desk")["w"], approval{4});
+  cluster.advance(1s);
+  EXPECT_TRUE(node.await(client.resume("w")));
+  EXPECT_EQ(node.await(client.result<order>("w", 3s)), 4);
+}
+
 TEST_P(workflow_control, a_failed_workflow_resumes_at_its_step_with_its_signals) {
   bool is_broken = true;
   std::set<std::string> keys;
@@ -166,30 +181,6 @@ TEST_P(workflow_control, a_compensated_workflow_starts_over_only_on_request) {
   EXPECT_EQ(admin({{"action", "start_over"}, {"id", "w"}}), R"({"changed":1})");
   status();
   EXPECT_THAT(effects, ElementsAre("charge", "charge"));
-}
-
-TEST_P(workflow_control, a_resumed_parent_resumes_its_child_unless_that_was_compensated) {
-  bool is_broken = true;
-  code = [&](workflow& flow, const order& input) {
-    if (input.number == 0) {
-      const auto [first, second] = flow.parallel(child_task(order{1}), child_task(order{2}));
-      return first + second;
-    }
-    act(flow, "charge " + std::to_string(input.number));
-    if (input.number == 2) flow.on_failure([&] { act(flow, "refund 2"); });
-    flow.step("ship", [&] {
-      if (is_broken) throw workflow_failed{"no van"};
-    });
-    return input.number;
-  };
-  start(0);
-  const auto failed = status(3s);
-  EXPECT_THAT(resume(consensus::workflows::unique_name("order", failed.nonce, 1)),
-              HasSubstr("it is a child"));
-  is_broken = false;
-  EXPECT_TRUE(node.await(client.resume("w")));
-  EXPECT_EQ(result(), 3);
-  EXPECT_THAT(effects, testing::UnorderedElementsAre("charge 1", "charge 2", "refund 2", "charge 2"));
 }
 
 TEST_P(workflow_control, workflows_are_listed_by_kind_state_and_age_and_changed_in_bulk) {

@@ -153,6 +153,30 @@ TEST_P(workflow_endings, a_changed_result_type_names_its_entry) {
   EXPECT_THAT(status().pause_reason, HasSubstr("at entry 3: the result of the step \"quote\""));
 }
 
+TEST_P(workflow_endings, a_compensation_gets_the_answer_of_a_later_has_change) {
+  bool is_deployed = false;
+  code = [&](workflow& flow, const order&) -> int {
+    const auto has = [&](const char* change) { return is_deployed && flow.has_change(change); };
+    flow.on_failure([&] {
+      act(flow, has("provider") ? "new refund" : "old refund");
+      if (has("apology")) act(flow, "apologize");
+    });
+    act(flow, has("provider") ? "new charge" : "old charge");
+    flow.wait_for<approval>();
+    throw workflow_failed{"no"};
+  };
+  for (int run = 0; run < 2; ++run) {
+    start();
+    cluster.advance(1s);
+    is_deployed = true;
+    approve();
+    EXPECT_EQ(status().state, workflow_state::failed);
+    node.await(client.purge("w"));
+  }
+  EXPECT_THAT(effects,
+              ElementsAre("old charge", "old refund", "apologize", "new charge", "new refund", "apologize"));
+}
+
 TEST_P(workflow_endings, has_change_gives_one_answer_per_name) {
   bool is_deployed = false;
   code = [&](workflow& flow, const order&) {

@@ -134,6 +134,51 @@ TEST_P(workflow_waiting, a_pool_is_resumed_or_cancelled_without_repeating_a_task
   EXPECT_EQ(status(1s, "endless").state, workflow_state::cancelled);
 }
 
+TEST_P(workflow_waiting, a_pool_pauses_before_a_task_with_invalid_options_and_can_be_cancelled) {
+  code = [&](workflow& flow, const order&) {
+    flow.on_failure([&] { act(flow, "undo"); });
+    flow.parallel_for(std::views::iota(0, 4), 1, [&](int item) {
+      return step_task("task", [this, item] { effects.push_back(std::to_string(item)); },
+                       {.attempts = item == 2 ? 0U : 1U});
+    });
+    return 0;
+  };
+  start();
+  EXPECT_THAT(status().pause_reason, HasSubstr("attempts is 0"));
+  node.await(client.cancel("w"));
+  EXPECT_EQ(status().state, workflow_state::cancelled);
+  EXPECT_THAT(effects, ElementsAre("0", "1", "undo"));
+}
+
+TEST_P(workflow_waiting, a_pool_with_too_many_compensations_fails_before_its_first_task) {
+  code = [&](workflow& flow, const order&) {
+    flow.parallel_for(std::views::iota(0, 1001), 8, [&](int) {
+      return step_task("task", [this] { effects.emplace_back("task"); }).undone_by([] {});
+    });
+    return 0;
+  };
+  start();
+  EXPECT_THAT(status().problem, HasSubstr("only the first 1000 items"));
+  EXPECT_THAT(effects, IsEmpty());
+}
+
+TEST_P(workflow_waiting, a_step_that_starts_again_after_a_cancellation_has_a_stopped_token) {
+  std::uint32_t worker = 0;
+  code = [&](workflow& flow, const order&) {
+    flow.step("long", [&] {
+      worker = flow.names().node();
+      return wait_for(flow.stop_token().stop_requested() ? 0s : 200s);
+    });
+    return 0;
+  };
+  start();
+  cluster.advance(1s);
+  cluster.kill(worker);
+  cluster.node(worker % 3 + 1).start(workflow_client{cluster.node(worker % 3 + 1).services()}.cancel("w"));
+  const auto read = [](const services& names) { return workflow_client{names}.status("w", 20s); };
+  EXPECT_EQ(cluster.await_with_retries(read).state, workflow_state::cancelled);
+}
+
 TEST_P(workflow_waiting, mistakes_with_a_pool_are_named) {
   int count = 9;
   code = [&](workflow& flow, const order& input) {

@@ -212,6 +212,10 @@ class Bank(unittest.TestCase):
             self.assertEqual((refused.returncode, "--start-over" in refused.stdout), (1, True), refused.stdout)
             self.assertEqual(command(cluster, "workflows", "purge", "--state", "cancelled", "--yes")["changed"], 1100)
             until(lambda: workflow_counts(cluster) == {"completed": 1}, "they are gone")
+            self.assertIn('no workflow of the kind "ordr"', cluster.run("workflows list", "--kind", "ordr").stderr)
+            cluster.run("pause", "n1")
+            until(lambda: cluster.run("workflows").returncode == 0, "a frozen node is passed over")
+            cluster.run("resume", "n1")
 
     def test_a_message_that_aborts_and_a_step_that_hangs(self):
         with Launched(PROGRAM, 3, http=False) as cluster:

@@ -45,6 +45,8 @@ int parse_value(std::string_view text, const field_syntax& syntax) {
   const auto [end, code] = std::from_chars(text.begin(), text.end(), value);
   if (code == std::errc{} && end == text.end() && value >= syntax.minimum && value <= syntax.maximum)
     return value;
+  if (text.ends_with('w') && syntax.maximum == 31)
+    throw std::invalid_argument{"W, the nearest weekday, is not supported"};
   throw std::invalid_argument{std::string{"the "} + syntax.name + " is \"" + std::string{text} +
                               "\"; expected " + std::to_string(syntax.minimum) + " to " +
                               std::to_string(syntax.maximum)};

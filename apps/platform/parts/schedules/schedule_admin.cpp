@@ -4,6 +4,8 @@
 #include <map>
 
 #include "admin/job_admin_service_name.hpp"
+#include "bulwark/actors/core/one_line.hpp"
+#include "bulwark/consensus/status_notes.hpp"
 #include "schedule_messages.hpp"
 
 namespace bulwark::scheduling {
@@ -58,7 +60,8 @@ json_value describe_schedules(const std::vector<schedule>& declared,
          record.latest_run() == 0 ? json_value{} : json_value{run_id(entry.name, record.latest_run())}},
         {"starts", {std::string{entry.action.is_workflow ? "workflow" : "job"}}},
         {"state", {std::string{record.is_paused ? "paused" : "active"}}},
-        {"backfills_until", json_time(1000 * record.backfill_until)}}});
+        {"backfills_until", json_time(1000 * record.backfill_until)},
+        {"problem", record.problem.empty() ? json_value{} : json_value{record.problem}}}});
   }
   return {json_value::object{{"schedules", {std::move(rows)}}}};
 }
@@ -66,7 +69,10 @@ json_value describe_schedules(const std::vector<schedule>& declared,
 std::vector<metric_sample> measure_schedules(const std::vector<schedule>& declared,
                                              const std::vector<schedule_record>& records) {
   std::vector<metric_sample> samples;
+  std::string warning;
   for (std::size_t index = 0; index < declared.size(); ++index) {
+    if (const auto& problem = records[index].problem; !problem.empty())
+      warning = one_line(start_failure_text(declared[index].name, problem));
     const auto add = [&](const char* name, const char* help, auto value) {
       samples.push_back({name, help, "schedule", declared[index].name, static_cast<double>(value)});
     };
@@ -77,6 +83,7 @@ std::vector<metric_sample> measure_schedules(const std::vector<schedule>& declar
     add("bulwark_schedule_paused", "Whether an operator has paused the schedule.", records[index].is_paused);
     add("bulwark_schedule_next_timestamp_seconds", "The schedule's next time.", records[index].next);
   }
+  consensus::set_status("failing-schedule", warning);
   return samples;
 }
 

@@ -16,6 +16,10 @@ inline constexpr const char* schedule_service = "bulwark.schedules";
   return name + '@' + std::get<std::string>(json_time(1000 * time).is);
 }
 
+[[nodiscard]] inline std::string start_failure_text(const std::string& name, const std::string& problem) {
+  return "the schedule \"" + name + "\" cannot create the input of its run: " + problem;
+}
+
 /// Tells the key of a schedule that some node declares it.
 struct check_schedule {
   using answer = schedule_record;

@@ -36,14 +36,16 @@ schedule_decision decide_regular_time(schedule_record& record, const cron& times
     if (!is_dropped && !overlaps) {
       record.next = following;
       record.last = due;
-      record.last_fired_at = now;
+      // Unless all times must fire, those that come while a backlog is worked off do not extend it.
+      if (due > record.last_fired_at || options.missed == missed_runs::run_all) record.last_fired_at = now;
       record.extra_run = 0;
       ++record.fired;
       return {due, following};
     }
     // It was not the unfinished run that kept a missed time from firing, or one that had passed when that run
     // started. So these wait for it, and a backfill displaces no regular time either.
-    const bool is_backlog = is_missed || due <= record.last_fired_at || record.backfill_until != 0;
+    const bool is_backfilling = record.backfill_until != 0 && record.extra_run != 0;
+    const bool is_backlog = is_missed || due <= record.last_fired_at || is_backfilling;
     if (!is_dropped && (options.overlap == overlapping_runs::wait || is_backlog)) return {.wake = now + 1};
     record.next = following;
     ++record.skipped;
@@ -55,6 +57,7 @@ schedule_decision decide_regular_time(schedule_record& record, const cron& times
 
 schedule_decision decide_schedule(schedule_record& record, const cron& times, const schedule_options& options,
                                   std::int64_t now, bool is_busy) {
+  if (!is_busy) record.overlapped_runs.clear();
   auto decision = decide_regular_time(record, times, options, now, is_busy);
   if (record.backfill_until == 0) return decision;
   if (decision.fire || (is_busy && options.overlap != overlapping_runs::allow)) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "bulwark/parts/schedule_options.hpp"
 #include "cron.hpp"
@@ -14,9 +15,9 @@ namespace bulwark::scheduling {
 struct schedule_record {
   std::string expression{};
   std::string time_zone{};
-  std::int64_t next = 0;  ///< The earliest time that has been neither fired nor skipped.
-  std::int64_t last = 0;  ///< The latest time that has been fired.
-  std::int64_t last_fired_at = 0;
+  std::int64_t next = 0;           ///< The earliest time that has been neither fired nor skipped.
+  std::int64_t last = 0;           ///< The latest time that has been fired.
+  std::int64_t last_fired_at = 0;  ///< The times up to this one had passed when the current backlog began.
   bool last_is_workflow = false;
   std::uint64_t fired = 0;
   std::uint64_t skipped = 0;
@@ -27,6 +28,8 @@ struct schedule_record {
   std::int64_t extra_run = 0;       ///< The time of the latest run, if an operator has asked for it, or 0.
   std::int64_t backfill_after = 0;  ///< A backfill fires the times after this one, up to backfill_until.
   std::int64_t backfill_until = 0;  ///< This is 0 unless a backfill is in progress.
+  std::vector<std::int64_t> overlapped_runs{};  ///< These may have been unfinished when a run was forced.
+  std::string problem{};                        ///< Why the last run could not be started.
 
   /// Returns the time in the ID of the run that was started last, or 0.
   [[nodiscard]] std::int64_t latest_run() const { return extra_run != 0 ? extra_run : last; }

@@ -3,7 +3,9 @@
 
 #include <map>
 
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/workflow_client.hpp"
 #include "bulwark/jobs_command.hpp"
@@ -18,6 +20,8 @@ namespace {
 constexpr const char* due_reminder = "due";
 constexpr std::size_t schedule_name_bytes_max = 100;
 constexpr std::size_t schedules_max = 256;
+constexpr std::size_t overlapped_runs_max = 16;
+constexpr duration start_retry_delay = std::chrono::seconds{10};
 /// During a deploy, a schedule may be hosted by a node that does not declare it yet.
 constexpr duration removal_delay = std::chrono::minutes{1};
 
@@ -62,21 +66,19 @@ std::shared_ptr<const schedule_map> parse_schedules(const services& names,
   return parsed;
 }
 
-later<bool> is_last_run_unfinished(const services& names, const schedule& declaration,
-                                   const schedule_record& record) {
-  if (record.latest_run() == 0 || declaration.options.overlap == overlapping_runs::allow ||
-      record.last_is_workflow != declaration.action.is_workflow)
-    return false;
-  const auto id = run_id(declaration.name, record.latest_run());
+later<bool> is_run_unfinished(const services& names, const std::string& id, bool is_workflow) {
   const auto unless_expired = [](const caf::error& cause) -> later<bool> {
     if (cause == job_error::no_such_job || cause == workflow_error::no_such_workflow) return false;
     return cause;
   };
-  if (record.last_is_workflow) {
+  if (is_workflow) {
     const workflow_client workflows{names};
     return when_all(workflows.status(id), workflows.dead_letters())
         .then([id](const workflow_record& run, const std::set<std::string>& dead_letters) {
-          return !run.is_finished() && !dead_letters.contains(id);
+          const bool has_dead_call =
+              run.state == workflow_state::paused &&
+              std::ranges::any_of(run.journal, &consensus::workflows::journal_entry::is_dead_letter);
+          return !run.is_finished() && !has_dead_call && !dead_letters.contains(id);
         })
         .otherwise(unless_expired);
   }
@@ -84,6 +86,27 @@ later<bool> is_last_run_unfinished(const services& names, const schedule& declar
       .find(id)
       .then([](const consensus::jobs::job& run) { return run.state < consensus::jobs::job_state::done; })
       .otherwise(unless_expired);
+}
+
+/// Yields the times of the runs that keep another one from starting.
+later<std::vector<std::int64_t>> find_unfinished_runs(const services& names, const schedule& declaration,
+                                                      const schedule_record& record) {
+  std::vector<std::int64_t> times;
+  if (record.latest_run() == 0 || declaration.options.overlap == overlapping_runs::allow ||
+      record.last_is_workflow != declaration.action.is_workflow)
+    return times;
+  times = record.overlapped_runs;
+  times.push_back(record.latest_run());
+  std::vector<later<bool>> checks;
+  checks.reserve(times.size());
+  for (const auto time : times)
+    checks.push_back(is_run_unfinished(names, run_id(declaration.name, time), record.last_is_workflow));
+  return when_all(std::move(checks)).then([times](const std::vector<bool>& is_unfinished) {
+    std::vector<std::int64_t> unfinished;
+    for (std::size_t index = 0; index < times.size(); ++index)
+      if (is_unfinished[index]) unfinished.push_back(times[index]);
+    return unfinished;
+  });
 }
 
 void start_run(schedule_actor* self, const services& names, const schedule_action& action,
@@ -98,23 +121,48 @@ void start_run(schedule_actor* self, const services& names, const schedule_actio
   }
 }
 
+/// The input comes from the application. If that throws, the time stays due.
+void fire_due_time(schedule_actor* self, const services& names, const parsed_schedule& own, bool is_busy) {
+  auto& record = self->kept();
+  const auto before = record;
+  const auto decision = decide_schedule(record, own.times, own.declaration.options, unix_seconds(), is_busy);
+  try {
+    if (decision.fire) start_run(self, names, own.declaration.action, *decision.fire);
+    record.problem.clear();
+    self->set_alarm({due_reminder, 1000 * decision.wake});
+  } catch (const std::exception& cause) {
+    record = before;
+    const auto problem = consensus::workflows::shortened(cause.what());
+    if (consensus::is_upgrade_finalized()) record.problem = problem;
+    complain("schedule " + self->key(), start_failure_text(self->key(), problem));
+    self->remind(due_reminder, start_retry_delay);
+  }
+}
+
 later<std::int64_t> run_now(schedule_actor* self, const services& names, const schedule& declaration,
                             bool may_overlap) {
-  const auto start = [self, names, &declaration](bool is_busy) -> later<std::int64_t> {
+  const auto start = [=, &declaration](const std::vector<std::int64_t>& unfinished) -> later<std::int64_t> {
     auto& record = self->kept();
-    if (is_busy)
-      return caf::make_error(caf::sec::invalid_argument, "the run " +
-                                                             run_id(self->key(), record.latest_run()) +
-                                                             " is unfinished; add --force to start another");
+    const auto refusal = [self](std::int64_t time, const char* cause) {
+      return caf::make_error(caf::sec::invalid_argument, "the run " + run_id(self->key(), time) + cause);
+    };
     const auto now = unix_seconds();
-    if (record.latest_run() == now) return now;  // This second has its run already.
-    start_run(self, names, declaration.action, now);
+    if (!unfinished.empty() && !may_overlap)
+      return refusal(unfinished.back(), " is unfinished; add --force to start another");
+    if (unfinished.size() > overlapped_runs_max)
+      return refusal(unfinished.back(), " and 16 others are unfinished");
+    if (record.latest_run() == now) return refusal(now, " has just been started; try again in a second");
+    try {
+      start_run(self, names, declaration.action, now);
+    } catch (const std::exception& cause) {
+      return caf::make_error(caf::sec::invalid_argument, start_failure_text(self->key(), cause.what()));
+    }
+    record.overlapped_runs = unfinished;
     record.extra_run = now;
     ++record.fired;
     return now;
   };
-  return (may_overlap ? later<bool>{false} : is_last_run_unfinished(names, declaration, self->kept()))
-      .then(start);
+  return find_unfinished_runs(names, declaration, self->kept()).then(start);
 }
 
 later<std::int64_t> steer_own_schedule(schedule_actor* self, const services& names,
@@ -189,12 +237,10 @@ caf::behavior keep_schedule(schedule_actor* self, const services& names,
       },
       [=](const reminder&) {
         adopt();
-        return is_last_run_unfinished(names, own->declaration, self->kept()).then([=](bool is_busy) {
-          const auto decision =
-              decide_schedule(self->kept(), own->times, own->declaration.options, unix_seconds(), is_busy);
-          if (decision.fire) start_run(self, names, own->declaration.action, *decision.fire);
-          self->set_alarm({due_reminder, 1000 * decision.wake});
-        });
+        return find_unfinished_runs(names, own->declaration, self->kept())
+            .then([=](const std::vector<std::int64_t>& runs) {
+              fire_due_time(self, names, *own, !runs.empty());
+            });
       });
 }
 

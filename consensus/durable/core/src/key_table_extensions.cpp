@@ -25,6 +25,7 @@ std::vector<key_listing::next_message> describe_outbox(const std::vector<outgoin
     if (is_first) {
       described.push_back({entry.kind, entry.service, entry.key, entry.type, entry.position, 0, entry.crashes,
                            entry.dead_since_ms});
+      if (entry.value.size() <= key_listing::listed_value_bytes_max) described.back().value = entry.value;
     } else {
       ++described[known->second].followers;
     }

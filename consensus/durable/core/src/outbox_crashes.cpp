@@ -47,11 +47,11 @@ outbox_crashes::verdict outbox_crashes::before_attempt(outgoing& entry, const mo
   return {known.counted_by <= current.saved.serial, current.now, known.crashes};
 }
 
-void outbox_crashes::after_failure(outgoing& entry, delivery_failure failure, instant now) {
+void outbox_crashes::after_failure(outgoing& entry, attempt_failure failure, instant now) {
   if (!runs_application_code(entry)) return;
   auto& known = histories_[entry.position];
-  if (failure == delivery_failure::handled) known.crashes = 0;
-  if (failure == delivery_failure::node_lost) {
+  if (failure == attempt_failure::handled) known.crashes = 0;
+  if (failure == attempt_failure::node_lost) {
     ++known.crashes;
     known.not_before = now + delay_after_crashes(entry, known.crashes);
   }

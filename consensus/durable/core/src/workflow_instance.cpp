@@ -42,8 +42,8 @@ std::int64_t next_run_check_ms(std::int64_t started_ms, std::int64_t now_ms) {
 }  // namespace
 
 bool workflow_instance::start(const start_workflow& request, std::uint64_t nonce) {
-  if (request.resumes && record_.is_finished()) resume_for_parent();
-  if (record_.state != workflow_state::none) return false;
+  if (request.resumes) resume_for_parent(request.parent);
+  if (request.resumes || record_.state != workflow_state::none) return false;
   record_ = {.kind = request.kind,
              .state = workflow_state::waiting,
              .nonce = nonce,
@@ -176,8 +176,10 @@ void workflow_instance::finish(workflow_state state) {
   const auto& parent = record_.parent;
   if (parent.id.empty()) return;
   const auto outcome = state == workflow_state::completed ? entry_state::succeeded : entry_state::failed;
-  effects_.messages.emplace_back(
-      parent.id, entry_result{parent.nonce, parent.entry, outcome, record_.result, record_.problem});
+  entry_result result{parent.nonce, parent.entry, outcome, record_.result, record_.problem};
+  result.is_child_resumable =
+      is_finalized_ && (state == workflow_state::completed || check_resumable(record_).empty());
+  effects_.messages.emplace_back(parent.id, std::move(result));
 }
 
 // -- messages from outside
@@ -240,7 +242,8 @@ void workflow_instance::cancel_children() {
 // -- second chances
 
 bool workflow_instance::retry() {
-  if (record_.state == workflow_state::completed || record_.state == workflow_state::running) return false;
+  if (record_.state == workflow_state::completed) return false;
+  if (record_.state == workflow_state::running) return end_backoffs();
   bool has_changed = record_.state != workflow_state::waiting;
   if (record_.is_finished()) {
     // The parent has already acted on the failure.
@@ -250,12 +253,18 @@ bool workflow_instance::retry() {
   if (record_.state == workflow_state::paused && record_.resume_ms == 0 && record_.is_compensating() &&
       record_.journal.size() > record_.compensation_start)
     repeat_failed_entries();
+  has_changed |= end_backoffs();
+  release(workflow_state::waiting);
+  return has_changed;
+}
+
+bool workflow_instance::end_backoffs() {
+  bool has_changed = false;
   for (auto& entry : last_group(record_)) {
     if (!entry.needs_worker() || !entry.is_pending()) continue;
     if (std::exchange(entry.due_ms, 0) != 0 || entry.is_dead_letter()) has_changed = true;
     entry.crashes = 0;
   }
-  release(workflow_state::waiting);
   return has_changed;
 }
 
@@ -271,14 +280,27 @@ void workflow_instance::start_over() {
 
 void workflow_instance::resume_failure() {
   record_.problem.clear();
-  repeat_failed_entries();
+  if (ends_with_timeout(record_)) {
+    // A wait has no effect, so the function can begin it anew.
+    const auto waits = last_group(record_).size();
+    record_.journal.resize(record_.journal.size() - waits);
+    record_.forward_end -= static_cast<std::uint32_t>(waits);
+  } else {
+    repeat_failed_entries();
+  }
   release(workflow_state::waiting);
 }
 
-void workflow_instance::resume_for_parent() {
-  if (record_.state == workflow_state::completed) return finish(workflow_state::completed);
-  if (check_resumable(record_).empty()) return resume_failure();
-  start_over();
+void workflow_instance::resume_for_parent(const parent_link& parent) {
+  if (record_.state == workflow_state::none) {
+    effects_.messages.emplace_back(
+        parent.id,
+        entry_result{parent.nonce, parent.entry, entry_state::failed, {}, "it has expired or was purged"});
+  } else if (check_resumable(record_).empty()) {
+    resume_failure();
+  } else if (record_.is_finished()) {
+    finish(record_.state);
+  }
 }
 
 void workflow_instance::repeat_failed_entries() {
@@ -288,8 +310,8 @@ void workflow_instance::repeat_failed_entries() {
     entry.failures = entry.crashes = 0;
     entry.ended_ms = 0;
     // A step keeps its idempotency key, and a child its journal. A transaction would only repeat its failure
-    // under the old name.
-    if (entry.kind == entry_kind::child && is_finalized_) {
+    // under the old name. So would the child of a compensation that cannot be resumed.
+    if (entry.is_child_resumable) {
       effects_.messages.emplace_back(
           unique_name(entry.name, record_.nonce, entry.number),
           start_workflow{entry.name, entry.value, {id_, record_.nonce, entry.number}, true});

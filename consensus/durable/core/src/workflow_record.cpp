@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <span>
 
 namespace bulwark::consensus::workflows {
 
@@ -14,6 +15,10 @@ constexpr std::size_t journal_bytes_max = 160u << 10;
 constexpr std::size_t compensation_reserve_bytes = 96u << 10;
 /// Journals are replayed by this text, so it must never change.
 constexpr const char* result_subject = "its result";
+
+std::span<const journal_entry> last_entries(const workflow_record& record) {
+  return std::span{record.journal}.last(record.journal.empty() ? 0 : record.journal.back().branches);
+}
 
 }  // namespace
 
@@ -98,7 +103,26 @@ std::string check_resumable(const workflow_record& record) {
   for (const auto& entry : record.journal) newest_number = std::max(newest_number, entry.number);
   const bool has_dropped_entries = !record.journal.empty() && record.last_number > newest_number;
   if (record.journal.size() > record.forward_end || has_dropped_entries) return "it has been compensated";
+  for (const auto& entry : last_entries(record))
+    if (entry.kind == entry_kind::child && entry.state == entry_state::failed && !entry.is_child_resumable)
+      return "its child \"" + unique_name(entry.name, record.nonce, entry.number) +
+             "\" was compensated, cancelled or deleted";
   return {};
+}
+
+bool ends_with_timeout(const workflow_record& record) {
+  const auto entries = last_entries(record);
+  const auto has = [&](entry_kind kind, entry_state state) {
+    return std::ranges::any_of(entries,
+                               [&](const auto& entry) { return entry.kind == kind && entry.state == state; });
+  };
+  return has(entry_kind::signal, entry_state::timed_out) ||
+         (has(entry_kind::signal, entry_state::skipped) && !has(entry_kind::signal, entry_state::succeeded));
+}
+
+bool ends_with_failure(const workflow_record& record) {
+  return ends_with_timeout(record) ||
+         std::ranges::count(last_entries(record), entry_state::failed, &journal_entry::state) > 0;
 }
 
 std::string shortened(std::string problem) {
@@ -114,7 +138,9 @@ void apply_result(workflow_record& record, const entry_result& result, std::int6
   if (result.nonce != record.nonce || entry == record.journal.end() || !entry->is_pending()) return;
   entry->state = result.state;
   entry->problem = shortened(result.problem);
-  if (result.is_crash) ++entry->crashes;
+  entry->is_child_resumable = result.is_child_resumable;
+  if (result.failure == attempt_failure::node_lost) ++entry->crashes;
+  if (result.failure == attempt_failure::handled) entry->crashes = 0;
   entry->due_ms = entry->is_pending() ? now_ms + result.retry_after_ms : 0;
   if (auto problem = check_result_size(*entry, result.value); !problem.empty()) {
     entry->state = entry_state::failed;

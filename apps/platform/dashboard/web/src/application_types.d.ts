@@ -25,7 +25,7 @@ interface WorkflowDetails extends Workflow {
 
 interface Schedule {
   name: string; cron: string; time_zone: string; kind: string; next: string; fired: number; skipped: number; last_id: string | null;
-  starts?: 'job' | 'workflow'; state?: 'active' | 'paused'; backfills_until?: string | null;
+  starts?: 'job' | 'workflow'; state?: 'active' | 'paused'; backfills_until?: string | null; problem?: string | null;
 }
 
 interface Key { key: string; bytes: number }

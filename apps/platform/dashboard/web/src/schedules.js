@@ -21,7 +21,8 @@ const scheduleActions = ({view, controls}, {name, state}) => h('div.tools', {},
 /** @param {TabContext} context @param {Schedule} schedule @returns {TableRow} */
 const scheduleRow = (context, schedule) => [
   schedule.name,
-  [stateLabel(schedule.state ?? 'active'), schedule.backfills_until && h('span.badge', {}, ' · backfilling')],
+  [stateLabel(schedule.state ?? 'active'), schedule.backfills_until && h('span.badge', {}, ' · backfilling'),
+    schedule.problem && h('span.badge', {}, ' · cannot start a run; see the warning')],
   [h('code', {}, schedule.cron), ` ${schedule.time_zone}`],
   `${schedule.starts ?? ''} ${schedule.kind}`,
   schedule.state !== 'paused' && dateAndTime(schedule.next),

@@ -64,7 +64,7 @@ struct keyed_kind {
   std::size_t key_bytes_max = keys::kept_bytes_max;
   const char* size_option = "keyed_options::bytes_max";  ///< Errors and warnings name this option.
   bool needs_version_3 = false;   ///< Requests fail until all nodes have the service and support outboxes.
-  bool waits_for_outbox = false;  ///< A key handles no message until its outbox is empty.
+  bool waits_for_outbox = false;  ///< A key handles no reminder until its outbox is empty.
   /// Returns whether a message belongs to work that was admitted earlier, and so passes an overloaded host.
   bool (*continues_work)(const caf::message&) = nullptr;
   /// A new request causes about this many saves in a row, so it may wait only for a share of the queue time.

@@ -3,6 +3,16 @@
 
 #include <cstdint>
 
+namespace bulwark::consensus {
+
+enum class attempt_failure : std::uint8_t {
+  not_handled,  ///< Nothing is known about the application's code, so the count of crashes stays.
+  handled,      ///< That code has failed without a crash.
+  node_lost,    ///< A node died while it had the work.
+};
+
+}  // namespace bulwark::consensus
+
 /// Finds the job, reminder, outbox message or workflow operation that crashes its process. Whatever ran on a
 /// node that was lost gets one crash counted. The first has no effect, since nodes are lost for many reasons.
 /// After the second, the work is a suspect: it is delayed, and a process runs only one suspect at a time. An

@@ -20,7 +20,10 @@ struct next_message {
   std::uint32_t followers = 0;  ///< This many later entries wait for it.
   std::uint8_t crashes = 0;
   std::int64_t dead_since_ms = 0;
+  packed value{};  ///< This is left out above listed_value_bytes_max.
 };
+
+inline constexpr std::size_t listed_value_bytes_max = 1024;
 
 inline constexpr std::size_t next_messages_max = 16;
 

@@ -4,15 +4,10 @@
 #include <map>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/core/key_extension.hpp"
 
 namespace bulwark::consensus::keys {
-
-enum class delivery_failure : std::uint8_t {
-  node_lost,    ///< A node died while it had the message.
-  not_handled,  ///< Nothing is known about the handler.
-  handled,      ///< The handler has failed without a crash.
-};
 
 /// Applies the crash_policy to the entries of one outbox. This header is internal and is not installed.
 ///
@@ -35,7 +30,7 @@ class outbox_crashes {
   };
 
   [[nodiscard]] verdict before_attempt(outgoing& entry, const moment& current);
-  void after_failure(outgoing& entry, delivery_failure failure, instant now);
+  void after_failure(outgoing& entry, attempt_failure failure, instant now);
 
   /// Takes back the count of an attempt in progress, because the key moves in good order.
   void withdraw(outgoing& entry);

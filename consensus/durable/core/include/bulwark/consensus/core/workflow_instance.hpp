@@ -56,9 +56,10 @@ class workflow_instance {
   void finish(workflow_state state);
   void cancel_children();
   bool retry();
+  bool end_backoffs();
   void start_over();
   void resume_failure();
-  void resume_for_parent();
+  void resume_for_parent(const parent_link& parent);
   void repeat_failed_entries();
   void release(workflow_state state);
   void settle_entry(journal_entry& entry);

@@ -51,6 +51,7 @@ struct journal_entry {
   std::int64_t ended_ms = 0;
   std::uint8_t crashes = 0;  ///< See crash_policy.hpp.
   bool is_race = false;      ///< Only the first of the parallel entries succeeds, and the others are skipped.
+  bool is_child_resumable = false;  ///< The child has ended, and can go on without repeating a step.
   /// If this is above 0, the parallel entries are the slots of a pool that runs this many tasks. A slot whose
   /// task has succeeded takes the next one, so each task that has left its slot has succeeded.
   std::uint32_t task_count = 0;
@@ -126,8 +127,8 @@ struct start_workflow {
   std::string kind{};
   packed input{};
   parent_link parent{};
-  bool resumes =
-      false;  ///< The parent is resumed, so a child that has ended goes on. It came with version 3.
+  /// The parent is resumed, so its child goes on, but does not start anew. This came with version 3.
+  bool resumes = false;
 };
 
 struct read_workflow {
@@ -140,6 +141,7 @@ enum class control_action : std::uint8_t { cancel, force_cancel, retry, resume, 
 struct control_workflow {
   using answer = bool;  ///< This is false if nothing has changed.
   control_action action = control_action::cancel;
+  bool skips_finished = false;  ///< Earlier releases ignore this field.
 };
 
 /// Reports the end of an operation. The state `pending` stands for a failed attempt that will be retried.
@@ -150,7 +152,10 @@ struct entry_result {
   packed value{};
   std::string problem{};
   std::int64_t retry_after_ms = 0;
-  bool is_crash = false;  ///< A node died while it worked for this attempt. It came with version 3.
+
+  // Version 3. These keep their defaults until the upgrade is finalized.
+  attempt_failure failure = attempt_failure::not_handled;
+  bool is_child_resumable = false;
 };
 
 /// This is the input of a run's job. With a token, it claims the workflow for one attempt of that job.
@@ -224,6 +229,12 @@ struct update_run {
 
 /// Says why a finished workflow cannot go on from where it has failed, or returns an empty string.
 [[nodiscard]] std::string check_resumable(const workflow_record& record);
+
+/// Returns whether the journal ends with operations that have failed or timed out, which a resumption
+/// repeats.
+[[nodiscard]] bool ends_with_failure(const workflow_record& record);
+/// Returns whether the journal ends with a wait for signals that its timeout or a timer has ended.
+[[nodiscard]] bool ends_with_timeout(const workflow_record& record);
 
 /// Has no effect unless the entry is pending.
 void apply_result(workflow_record& record, const entry_result& result, std::int64_t now_ms);
