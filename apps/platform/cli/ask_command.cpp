@@ -57,9 +57,10 @@ void prefer_responsive_node(const cluster_directory& directory, std::vector<std:
                             std::chrono::milliseconds timeout) {
   if (nodes.size() < 2) return;
   const auto probe = compact({{"do", "status"}, {"brief", true}});
-  std::ranges::rotate(nodes, std::ranges::find_if(nodes, [&](const std::string& id) {
-                        return ask(to_node(directory, id, probe), timeout).ok();
-                      }));
+  const auto answers = [&](const std::string& id) {
+    return ask(to_node(directory, id, probe), timeout).ok();
+  };
+  std::rotate(nodes.begin(), std::ranges::find_if(nodes, answers), nodes.end());
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <thread>
 
 #include "admin/cluster_contact.hpp"
+#include "admin/json_fields.hpp"
 #include "cli/command_output.hpp"
 #include "cli/command_registry.hpp"
 #include "cli/node_requests.hpp"

@@ -11,7 +11,7 @@ namespace {
 int pool_or_failure(workflow& flow, const order& input) {
   if (input.number == 0) flow.step("fail", [] { throw workflow_failed{"no"}; });
   return static_cast<int>(
-      flow.parallel_for(std::views::iota(0, 3), 2, [](int) { return step_task("task", [] {}); }).size());
+      flow.parallel_for(std::vector{0, 1, 2}, 2, [](int) { return step_task("task", [] {}); }).size());
 }
 
 application with_new_features() {

@@ -9,7 +9,12 @@ namespace bank {
 namespace {
 
 using workflow_waiting = workflow_fixture;
-using std::views::iota;
+
+std::vector<int> numbers_below(int count) {
+  std::vector<int> numbers(count);
+  std::iota(numbers.begin(), numbers.end(), 0);
+  return numbers;
+}
 
 TEST_P(workflow_waiting, first_of_takes_one_event_and_leaves_the_other_signals) {
   code = [&](workflow& flow, const order&) {
@@ -47,7 +52,7 @@ TEST_P(workflow_waiting, first_of_ends_with_a_cancellation) {
 TEST_P(workflow_waiting, a_pool_keeps_its_slots_busy_and_returns_the_results_in_order) {
   int running = 0, most = 0, calls = 0;
   code = [&](workflow& flow, const order&) {
-    const auto squares = flow.parallel_for(iota(0, 31), 4, [&](int number) {
+    const auto squares = flow.parallel_for(numbers_below(31), 4, [&](int number) {
       return step_task("square", [&, number] {
         ++calls;
         most = std::max(most, ++running);
@@ -75,9 +80,9 @@ TEST_P(workflow_waiting, a_pool_runs_thousands_of_tasks_in_a_short_journal) {
   int calls = 0;
   code = [&](workflow& flow, const order& input) {
     if (input.number > 0) return input.number;
-    flow.parallel_for(iota(0, count), 64, [&](int) { return step_task("count", [&] { ++calls; }); });
+    flow.parallel_for(numbers_below(count), 64, [&](int) { return step_task("count", [&] { ++calls; }); });
     const auto results =
-        flow.parallel_for(iota(1, 41), 7, [](int number) { return child_task(order{number}); });
+        flow.parallel_for(numbers_below(40), 7, [](int number) { return child_task(order{number + 1}); });
     return std::accumulate(results.begin(), results.end(), 0);
   };
   start(0);
@@ -89,7 +94,7 @@ TEST_P(workflow_waiting, a_pool_runs_thousands_of_tasks_in_a_short_journal) {
 TEST_P(workflow_waiting, a_failure_stops_a_pool_and_undoes_exactly_the_tasks_that_succeeded) {
   std::multiset<int> booked;
   code = [&](workflow& flow, const order&) {
-    flow.parallel_for(iota(0, 500), 3, [&](int number) {
+    flow.parallel_for(numbers_below(500), 3, [&](int number) {
       const auto book = [&, number] {
         if (number == 7) throw workflow_failed{"sold out"};
         booked.insert(number);
@@ -112,7 +117,7 @@ TEST_P(workflow_waiting, a_pool_is_resumed_or_cancelled_without_repeating_a_task
   bool is_broken = true;
   std::multiset<int> sent;
   code = [&](workflow& flow, const order& input) {
-    flow.parallel_for(iota(0, input.number), is_broken ? 3 : 9, [&](int number) {
+    flow.parallel_for(numbers_below(input.number), is_broken ? 3 : 9, [&](int number) {
       return step_task("send", [&, number] {
         if (number == 7 && is_broken) throw workflow_failed{"no"};
         sent.insert(number);
@@ -137,7 +142,7 @@ TEST_P(workflow_waiting, a_pool_is_resumed_or_cancelled_without_repeating_a_task
 TEST_P(workflow_waiting, a_pool_pauses_before_a_task_with_invalid_options_and_can_be_cancelled) {
   code = [&](workflow& flow, const order&) {
     flow.on_failure([&] { act(flow, "undo"); });
-    flow.parallel_for(std::views::iota(0, 4), 1, [&](int item) {
+    flow.parallel_for(numbers_below(4), 1, [&](int item) {
       return step_task("task", [this, item] { effects.push_back(std::to_string(item)); },
                        {.attempts = item == 2 ? 0U : 1U});
     });
@@ -152,7 +157,7 @@ TEST_P(workflow_waiting, a_pool_pauses_before_a_task_with_invalid_options_and_ca
 
 TEST_P(workflow_waiting, a_pool_with_too_many_compensations_fails_before_its_first_task) {
   code = [&](workflow& flow, const order&) {
-    flow.parallel_for(std::views::iota(0, 1001), 8, [&](int) {
+    flow.parallel_for(numbers_below(1001), 8, [&](int) {
       return step_task("task", [this] { effects.emplace_back("task"); }).undone_by([] {});
     });
     return 0;
@@ -182,11 +187,12 @@ TEST_P(workflow_waiting, a_step_that_starts_again_after_a_cancellation_has_a_sto
 TEST_P(workflow_waiting, mistakes_with_a_pool_are_named) {
   int count = 9;
   code = [&](workflow& flow, const order& input) {
-    flow.parallel_for(iota(0, input.number == 3 ? 99 : count), input.number == 0 ? 65 : 2, [&](int number) {
-      if (input.number == 1 && number == 4) throw std::out_of_range{"no such item"};
-      if (input.number == 2) flow.sleep(1s);
-      return step_task("large", [&] { return std::string(input.number == 3 ? 9000 : 1, 'x'); });
-    });
+    flow.parallel_for(
+        numbers_below(input.number == 3 ? 99 : count), input.number == 0 ? 65 : 2, [&](int number) {
+          if (input.number == 1 && number == 4) throw std::out_of_range{"no such item"};
+          if (input.number == 2) flow.sleep(1s);
+          return step_task("large", [&] { return std::string(input.number == 3 ? 9000 : 1, 'x'); });
+        });
     return flow.wait_for<approval>().value;
   };
   int number = 0;
@@ -228,7 +234,7 @@ using pool_faults = with_partitions;
 
 TEST_P(pool_faults, each_call_takes_effect_once_or_is_undone) {
   const auto pay_all = [](workflow& flow, const order& input) {
-    flow.parallel_for(iota(0, 24), 5, [&](int number) {
+    flow.parallel_for(numbers_below(24), 5, [&](int number) {
       const auto key = flow.keyed("account")[flow.id() + std::to_string(number % 3)];
       return call_task(key, change{number == input.number ? -9999 : 1}).undone_by([&flow, key] {
         flow.call(key, change{-1});

@@ -30,7 +30,8 @@ std::vector<key_listing::next_message> describe_outbox(const std::vector<outgoin
       ++described[known->second].followers;
     }
   }
-  std::ranges::stable_partition(described, [](const auto& next) { return next.dead_since_ms != 0; });
+  std::stable_partition(described.begin(), described.end(),
+                        [](const auto& next) { return next.dead_since_ms != 0; });
   described.resize(std::min(described.size(), key_listing::next_messages_max));
   return described;
 }

@@ -2,6 +2,7 @@
 #include "bulwark/consensus/core/outbox_crashes.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"

@@ -26,14 +26,14 @@ const scheduleRow = (context, schedule) => [
   [h('code', {}, schedule.cron), ` ${schedule.time_zone}`],
   `${schedule.starts ?? ''} ${schedule.kind}`,
   schedule.state !== 'paused' && dateAndTime(schedule.next),
+  schedule.last_id && detailsLink(context, schedule.starts === 'workflow' ? 'workflows' : 'jobs', schedule.last_id),
   exact(schedule.fired),
   exact(schedule.skipped),
-  schedule.last_id && detailsLink(context, schedule.starts === 'workflow' ? 'workflows' : 'jobs', schedule.last_id),
   context.view.mayChange && scheduleActions(context, schedule)];
 
 /** @param {TabContext} context */
 export function schedulesView(context) {
-  const titles = ['Name', 'State', 'Times', 'Starts', 'Next time', '#Fired', '#Skipped', 'Last run', 'Actions'];
+  const titles = ['Name', 'State', 'Times', 'Starts', 'Next time', 'Last run', '#Fired', '#Skipped', 'Actions'];
   const columns = titles.length - (context.view.mayChange ? 0 : 1);
   return whenLoaded(context.queries.use('schedules'), ({schedules}) => schedules.length === 0 ? hint('The program declares no schedules.') :
     table('List of schedules', titles.slice(0, columns), schedules.map(schedule => /** @type {TableRow} */ (scheduleRow(context, schedule).slice(0, columns)))));
