@@ -46,7 +46,7 @@ std::set<std::uint32_t> other_nodes(std::uint32_t self, const member_board& boar
 }
 
 later<done> require_newest_version(const services& names, std::uint32_t node) {
-  const auto outdated = caf::make_error(
+  auto outdated = caf::make_error(
       service_error::not_handled,
       'n' + std::to_string(node) + " is down, or runs an earlier release; start, upgrade or retire it first");
   const auto query = [names, node, outdated]() -> later<std::uint32_t> {
