@@ -66,9 +66,9 @@ keyed_actor_base::keyed_actor_base(caf::actor_config& config, key_start start)
 
 keyed_actor_base::~keyed_actor_base() = default;
 
-void keyed_actor_base::remind(std::string name, duration after) {
+void keyed_actor_base::remind(std::string name, saturating_duration after) {
   if (name.empty()) throw std::invalid_argument{"the name of a reminder must not be empty"};
-  const auto after_ms = consensus::whole_ms(std::max(after, duration{1}));
+  const auto after_ms = consensus::whole_ms(std::max<duration>(after, duration{1}));
   alarms_.push_back({std::move(name), consensus::time_of_day_ms(home_system()) + after_ms});
 }
 

@@ -51,13 +51,8 @@ class keyed_actor_base : public service_actor {
   /// node hosts it then, and its actor is started if necessary. An existing reminder of the same name is
   /// replaced. Like the state, the reminder is saved with the reply to the current message. Throws
   /// std::invalid_argument if `name` is empty.
-  void remind(std::string name, duration after);
-  /// Takes any unit. A longer delay than about 292 years counts as that long.
-  template <class Rep, class Period>
-  void remind(std::string name, std::chrono::duration<Rep, Period> after) {
-    const duration limited = saturating_duration{after};
-    remind(std::move(name), limited);
-  }
+  /// The delay may have any unit. A longer one than about 292 years counts as that long.
+  void remind(std::string name, saturating_duration after);
   /// Cancels the reminder with this name, if there is one.
   void forget_reminder(std::string name);
 
