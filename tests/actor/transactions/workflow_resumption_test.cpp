@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// SPDX-License-Identifier: BSD-3-Clause
 // Goal: a resumption repeats what has failed or timed out, and never a step that has succeeded.
 #include "workflow_fixture.hpp"
 

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-// SPDX-License-Identifier: BSD-3-Clause
-#pragma once
-
 #include <atomic>
 
 #include "bulwark/actors/core/time.hpp"
