@@ -77,7 +77,11 @@ bool admission_control::fits(std::size_t length, duration wait, instant now) {
     return length <= served_within(std::max({served_[0], served_[1], served_[2]}), period);
   if (length <= served_within(std::ranges::max(served_), period)) return true;
   // A burst has not had a whole period yet to show what the queue can do.
-  const auto measured = std::max(now - std::max(period_began_, *slow_since_), quick_wait_max);
+  const auto age = now - *slow_since_;
+  if (age < period && *slow_since_ < period_began_ &&
+      length <= served_within(served_[0] + served_[1], std::max(age, quick_wait_max)))
+    return true;
+  const auto measured = std::max(std::min(age, now - period_began_), quick_wait_max);
   return length <= served_within(served_.front(), measured);
 }
 

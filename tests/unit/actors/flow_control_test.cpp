@@ -57,6 +57,19 @@ TEST(admission_control, a_burst_that_takes_a_second_is_admitted) {
   EXPECT_EQ(queue.refused, 0U);
 }
 
+TEST(admission_control, a_burst_that_is_served_in_batches_is_admitted_whenever_it_begins) {
+  for (auto calm = 0ms; calm < 500ms; calm += 10ms) {
+    served_queue queue;
+    queue.run(1, 1, 1s + calm);
+    queue.run(0, 0, 2s);
+    for (int batch = 0; batch < 4; ++batch) {
+      queue.run(25, 0, 49ms);
+      queue.run(25, 300, 1ms);
+    }
+    EXPECT_EQ(queue.refused, 0U) << calm.count();
+  }
+}
+
 TEST(admission_control, an_election_under_moderate_load_refuses_nothing) {
   served_queue queue;
   queue.run(5, 10, 2s);
