@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-// Goal: transactions are limited when all of their steps are slow, and only then.
+// Goal: transactions are limited when most of their steps are slow, and only then.
 #include "bulwark/consensus/core/attempt_limit.hpp"
 
 #include <gtest/gtest.h>
@@ -27,6 +27,13 @@ struct limited_process {
 TEST(attempt_limit, some_slow_attempts_limit_nobody) {
   limited_process process;
   for (int period = 0; period < 20; ++period) EXPECT_EQ(process.admitted_after({4s, 5ms}), 1000U);
+}
+
+TEST(attempt_limit, a_few_quick_steps_do_not_hide_an_overloaded_host) {
+  limited_process process;
+  ASSERT_EQ(process.admitted_after({}), 1000U);
+  ASSERT_EQ(process.admitted_after({900ms, 5ms, 900ms}), 1000U);
+  EXPECT_EQ(process.admitted_after({900ms, 5ms, 900ms}), 0U);
 }
 
 TEST(attempt_limit, a_slow_step_long_ago_does_not_limit_a_batch) {

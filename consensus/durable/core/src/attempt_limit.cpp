@@ -2,6 +2,7 @@
 #include "bulwark/consensus/core/attempt_limit.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 namespace bulwark::consensus {
@@ -14,6 +15,17 @@ constexpr duration calm_time = std::chrono::seconds{1};
 constexpr int queue_time_parts = 5;
 constexpr std::size_t many_attempts = 128;
 constexpr double change_min = 0.5, change_max = 1.1;
+constexpr std::size_t samples_max = 1024;
+
+/// Returns the lower median, and empties the list.
+std::optional<duration> take_median(std::vector<duration>& times) {
+  if (times.empty()) return std::nullopt;
+  const auto middle = times.begin() + (std::ssize(times) - 1) / 2;
+  std::nth_element(times.begin(), middle, times.end());
+  const auto median = *middle;
+  times.clear();
+  return median;
+}
 
 }  // namespace
 
@@ -28,21 +40,21 @@ bool attempt_limit::begin(bool is_retry, duration queue_time, instant now) {
 }
 
 void attempt_limit::on_step(step kind, duration time) {
-  auto& quickest = steps_[static_cast<std::size_t>(kind)].quickest;
-  quickest = std::min(quickest.value_or(time), time);
+  auto& recent = steps_[static_cast<std::size_t>(kind)].recent;
+  if (recent.size() < samples_max) recent.push_back(time);
 }
 
 void attempt_limit::adjust(duration queue_time, instant now) {
   // After a quiet time, nothing is known about the load.
   if (now - std::exchange(period_ends_, now + adjustment_period) > calm_time)
-    for (auto& times : steps_) times.quickest.reset();
+    for (auto& times : steps_) times.recent.clear();
   // A few attempts are no danger, unless they come near their timeout.
   const auto wait = running_ < many_attempts ? queue_time / 2 : queue_time / queue_time_parts;
   std::optional<double> change;
   for (auto& times : steps_) {
-    if (const auto quickest = std::exchange(times.quickest, std::nullopt)) {
-      if (running_ <= attempts_always_admitted) times.unloaded += (*quickest - times.unloaded) / 4;
-      times.change = std::chrono::duration<double>{times.unloaded + wait} / std::max(*quickest, duration{1});
+    if (const auto median = take_median(times.recent)) {
+      if (running_ <= attempts_always_admitted) times.unloaded += (*median - times.unloaded) / 4;
+      times.change = std::chrono::duration<double>{times.unloaded + wait} / std::max(*median, duration{1});
       times.measured_at = now;
     }
     if (now - times.measured_at < calm_time) change = std::min(change.value_or(times.change), times.change);

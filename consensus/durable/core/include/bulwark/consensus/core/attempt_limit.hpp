@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
-#include <optional>
+#include <vector>
 
 #include "bulwark/actors/core/time.hpp"
 
@@ -14,8 +14,9 @@ namespace bulwark::consensus {
 /// Limits the transaction attempts that one process runs at a time.
 ///
 /// An attempt passes many queues, and each of them alone may look harmless while their sum exceeds its
-/// timeout. So this goes by how long those steps take that wait for neither a lock nor a handler. Only the
-/// quickest of each kind counts, because a failover delays some attempts, whereas overload delays all.
+/// timeout. So this goes by how long those steps take that wait for neither a lock nor a handler. The median
+/// of each kind counts. A failover delays too few steps to move it for long. The quickest step would miss a
+/// single overloaded host, which is enough to make most attempts time out.
 ///
 /// Owner: It is not thread-safe.
 class attempt_limit {
@@ -34,7 +35,7 @@ class attempt_limit {
   static constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max() / 2;
 
   struct step_times {
-    std::optional<duration> quickest;  ///< This covers the current period.
+    std::vector<duration> recent{};  ///< This covers the current period.
     duration unloaded{};
     double change =
         1;  ///< The limit should change by this factor, judging by the last period with such a step.
