@@ -59,7 +59,7 @@ caf::error no_such_job(const std::string& id) {
 
 /// A recurring job counts its periods from this time, so the time must be `at` plus a multiple of `every`.
 std::int64_t first_due_ms(const submit_options& options, std::int64_t now_ms) {
-  const auto earliest_ms = now_ms + consensus::whole_ms(std::max<duration>(options.after, duration::zero()));
+  const auto earliest_ms = now_ms + consensus::whole_ms(std::max(options.after, duration::zero()));
   if (!options.at) return earliest_ms;
   const auto at_ms = consensus::whole_ms(options.at->time_since_epoch());
   const auto period_ms = consensus::whole_ms(options.every);

@@ -119,9 +119,9 @@ TEST_P(keyed_guarantees, the_longest_delays_of_reminders_and_jobs_do_not_end_at_
   std::vector longest{hours::max()};
   const job_queue queue{node.services()};
   cluster.call(key, approval{-1});
-  node.await(when_all(queue.submit("at", receipt{}, {.at = never[0]}),
-                      queue.submit("after", receipt{}, {.after = longest[0]})));
-  node.await(queue.submit("every", receipt{}, {.every = longest[0]}));
+  node.await(when_all(queue.submit("at", receipt{}, {.at = saturating_time{never[0]}}),
+                      queue.submit("after", receipt{}, {.after = saturating_duration{longest[0]}})));
+  node.await(queue.submit("every", receipt{}, {.every = saturating_duration{longest[0]}}));
   const auto result = node.start(queue.result<receipt>("at", longest[0]));
   cluster.advance(3s);
   EXPECT_THAT(observer.reminders, IsEmpty());

@@ -14,13 +14,14 @@
 
 namespace bulwark {
 
-/// Sets the schedule and priority of a job.
+/// Sets the schedule and priority of a job. Its times are nanoseconds, which overflow at 292 years. Assign a
+/// value that may be larger as a saturating_duration or a saturating_time.
 struct submit_options {
-  saturating_duration after{};          ///< The job runs no earlier than this long after its submission.
-  std::optional<saturating_time> at{};  ///< The job runs no earlier than this time.
+  duration after{};  ///< The job runs no earlier than this long after its submission.
+  std::optional<std::chrono::system_clock::time_point> at{};  ///< The job runs no earlier than this time.
   /// If this is above zero, the job recurs with this period until it is cancelled. A run starts only after
   /// the previous run has succeeded or failed its last attempt. Missed runs are skipped.
-  saturating_duration every{};
+  duration every{};
   std::int32_t priority = 0;  ///< Among the due jobs of one kind, the highest priority runs first.
   /// Moves an existing recurring job to this `at` even if its period stays the same.
   bool moves_anchor = false;
