@@ -7,7 +7,6 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/handlers.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/parts/service.hpp"
 #include "frontends/json_text.hpp"
@@ -60,11 +59,6 @@ application_part with_admin(application_part part, const admin_service& admin, p
   };
   part.commands.push_back(std::move(command));
   return part;
-}
-
-later<done> require_finalized(const std::string& feature) {
-  if (consensus::is_upgrade_finalized()) return done{};
-  return caf::make_error(service_error::not_handled, consensus::unfinalized_text(feature));
 }
 
 json_value json_trace_id(const std::string& traceparent) {

@@ -29,9 +29,6 @@ struct admin_service {
 [[nodiscard]] application_part with_admin(application_part part, const admin_service& admin,
                                           program_command command);
 
-/// Fails with an error that names the feature, unless the upgrade of bulwark is finalized.
-later<done> require_finalized(const std::string& feature);
-
 /// Returns the trace ID of a traceparent, or null.
 [[nodiscard]] json_value json_trace_id(const std::string& traceparent);
 

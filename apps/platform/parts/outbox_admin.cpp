@@ -5,6 +5,7 @@
 
 #include "admin/job_admin_service_name.hpp"
 #include "admin_service.hpp"
+#include "bulwark/consensus/finalized_feature.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/jobs_command.hpp"
 #include "stored_value_json.hpp"
@@ -119,7 +120,7 @@ application_part outbox_admin(const std::vector<consensus::replicated_state>& st
   const auto keyed_services = keyed_services_in(states);
   if (keyed_services.empty()) return {};
   const auto answer = [keyed_services](const services& names, const json_value& body) {
-    return require_finalized("the command `outbox`")
+    return consensus::require_finalized("the command `outbox`")
         .then([task = administer_outboxes(names, keyed_services, from_json<outbox_request>(body))] {
           return task;
         });

@@ -7,7 +7,7 @@
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/ask_once.hpp"
-#include "bulwark/consensus/cluster_version.hpp"
+#include "bulwark/consensus/finalized_feature.hpp"
 #include "jobs/job_status.hpp"
 #include "lease/lease_holder.hpp"
 #include "signal_receipt.hpp"
@@ -43,14 +43,6 @@ later<bool> control_once(const caf::actor& instance, workflows::control_action a
     return with_retries(ask_once(instance, workflow_request_timeout, std::to_string(random_bits()),
                                  workflows::control_workflow{action, skips_finished}));
   });
-}
-
-later<done> require_finalized(const char* feature) {
-  const auto check = [feature]() -> later<done> {
-    if (consensus::is_upgrade_finalized()) return done{};
-    return caf::make_error(service_error::not_handled, consensus::unfinalized_text(feature));
-  };
-  return later<done>{done{}}.then(check).reads_only();
 }
 
 std::string check_id(const std::string& id) {
@@ -211,7 +203,8 @@ later<bool> workflow_client::send(const std::string& id, workflows::send_signal 
     return send_signal_once(instance, numbered,
                             idempotency_key.empty() ? std::to_string(numbered.call) : idempotency_key);
   };
-  return (may_start ? require_finalized("signal_with_start()") : later<done>{done{}}).then(send_now);
+  return (may_start ? consensus::require_finalized("signal_with_start()") : later<done>{done{}})
+      .then(send_now);
 }
 
 void workflow_client::signal_packed_when_saved(keyed_actor_base* self, const std::string& id,
@@ -293,7 +286,7 @@ later<bool> workflow_client::resume(const std::string& id) const {
 }
 
 later<bool> workflow_client::purge(const std::string& id) const {
-  return require_finalized("purging workflows").then([instance = instances_[id]] {
+  return consensus::require_finalized("purging workflows").then([instance = instances_[id]] {
     return control_once(instance, workflows::control_action::purge);
   });
 }

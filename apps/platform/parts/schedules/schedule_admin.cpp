@@ -5,6 +5,7 @@
 
 #include "admin/job_admin_service_name.hpp"
 #include "bulwark/actors/core/one_line.hpp"
+#include "bulwark/consensus/finalized_feature.hpp"
 #include "bulwark/consensus/status_notes.hpp"
 #include "schedule_messages.hpp"
 
@@ -89,7 +90,7 @@ std::vector<metric_sample> measure_schedules(const std::vector<schedule>& declar
 
 later<std::int64_t> steer(const services& names, const std::string& name,
                           const control::steer_schedule& message) {
-  return require_finalized("changing a schedule by command").then([=] {
+  return consensus::require_finalized("changing a schedule by command").then([=] {
     return ask(names.keyed(schedule_service)[name], admin_timeout, message).retry();
   });
 }

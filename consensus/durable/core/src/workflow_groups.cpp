@@ -28,6 +28,10 @@ const journal_entry* find_winner(std::span<const journal_entry> race, const std:
 
 std::span<journal_entry> last_group(workflow_record& record) { return last_group_in(record.journal); }
 
+std::span<const journal_entry> last_group(const workflow_record& record) {
+  return last_group_in(record.journal);
+}
+
 void decide_race(workflow_record& record, std::int64_t now_ms) {
   const auto race = last_group(record);
   if (race.empty() || !race.front().is_race || !race.front().is_pending() || record.is_cancelling()) return;
@@ -47,7 +51,7 @@ std::uint32_t started_tasks(std::span<const journal_entry> slots) {
 }
 
 std::optional<std::uint32_t> next_pool_task(const workflow_record& record) {
-  const auto slots = last_group_in(record.journal);
+  const auto slots = last_group(record);
   if (slots.empty() || started_tasks(slots) >= slots.front().task_count || record.is_cancelling())
     return std::nullopt;
   if (record.is_compensating() && record.journal.size() <= record.compensation_start) return std::nullopt;
@@ -59,8 +63,7 @@ std::optional<std::uint32_t> next_pool_task(const workflow_record& record) {
 }
 
 bool needs_refill(const workflow_record& record) {
-  return next_pool_task(record) &&
-         !std::ranges::all_of(last_group_in(record.journal), &journal_entry::is_pending);
+  return next_pool_task(record) && !std::ranges::all_of(last_group(record), &journal_entry::is_pending);
 }
 
 std::vector<task_result> results_of_slot(journal_entry finished) {

@@ -4,7 +4,8 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <span>
+
+#include "bulwark/consensus/core/workflow_groups.hpp"
 
 namespace bulwark::consensus::workflows {
 
@@ -15,10 +16,6 @@ constexpr std::size_t journal_bytes_max = 160u << 10;
 constexpr std::size_t compensation_reserve_bytes = 96u << 10;
 /// Journals are replayed by this text, so it must never change.
 constexpr const char* result_subject = "its result";
-
-std::span<const journal_entry> last_entries(const workflow_record& record) {
-  return std::span{record.journal}.last(record.journal.empty() ? 0 : record.journal.back().branches);
-}
 
 }  // namespace
 
@@ -103,7 +100,7 @@ std::string check_resumable(const workflow_record& record) {
   for (const auto& entry : record.journal) newest_number = std::max(newest_number, entry.number);
   const bool has_dropped_entries = !record.journal.empty() && record.last_number > newest_number;
   if (record.journal.size() > record.forward_end || has_dropped_entries) return "it has been compensated";
-  for (const auto& entry : last_entries(record))
+  for (const auto& entry : last_group(record))
     if (entry.kind == entry_kind::child && entry.state == entry_state::failed && !entry.is_child_resumable)
       return "its child \"" + unique_name(entry.name, record.nonce, entry.number) +
              "\" was compensated, cancelled or deleted";
@@ -111,7 +108,7 @@ std::string check_resumable(const workflow_record& record) {
 }
 
 bool ends_with_timeout(const workflow_record& record) {
-  const auto entries = last_entries(record);
+  const auto entries = last_group(record);
   const auto has = [&](entry_kind kind, entry_state state) {
     return std::ranges::any_of(entries,
                                [&](const auto& entry) { return entry.kind == kind && entry.state == state; });
@@ -122,7 +119,7 @@ bool ends_with_timeout(const workflow_record& record) {
 
 bool ends_with_failure(const workflow_record& record) {
   return ends_with_timeout(record) ||
-         std::ranges::count(last_entries(record), entry_state::failed, &journal_entry::state) > 0;
+         std::ranges::count(last_group(record), entry_state::failed, &journal_entry::state) > 0;
 }
 
 std::string shortened(std::string problem) {

@@ -11,6 +11,7 @@
 namespace bulwark::consensus::workflows {
 
 [[nodiscard]] std::span<journal_entry> last_group(workflow_record& record);
+[[nodiscard]] std::span<const journal_entry> last_group(const workflow_record& record);
 
 /// If the last group is a race that one of its entries can end, this skips all the others. The signal that
 /// arrived first wins, and otherwise the timer that was due first.
