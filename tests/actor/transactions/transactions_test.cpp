@@ -36,6 +36,17 @@ struct transaction_rules : with_partitions {
   }
 };
 
+TEST_P(transaction_rules, a_node_that_stops_between_two_attempts_reports_no_rejection) {
+  const auto fail_and_stop = [this](const transaction&) -> later<int> {
+    names.close();
+    return caf::make_error(service_error::not_handled);
+  };
+  const auto result = node.try_await(transact(names, "stopped", {first}, fail_and_stop));
+  ASSERT_FALSE(result);
+  EXPECT_EQ(outcome_of(result.error()), request_outcome::not_done);
+  cluster.kill(1);
+}
+
 TEST_P(transaction_rules, a_name_takes_effect_once_until_it_expires) {
   EXPECT_EQ(node.await(transfer(names, 1, "a", "b", 30)), 70);
   cluster.advance(15s);
