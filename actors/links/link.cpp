@@ -15,7 +15,6 @@
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
-#include "bulwark/actors/unix_time.hpp"
 #include "guarded_peer.hpp"
 #include "link_messages.hpp"
 #include "link_timers.hpp"
@@ -137,9 +136,9 @@ class link final : public system_actor {
     do session_ = random_();
     while (session_ == 0);
     const auto& self = options_.self;
-    send(door,
-         wire::hello{wire::protocol_version, self.cluster, self.node, options_.peer, self.incarnation,
-                     session_, offered_windows(), caf::actor{this}, guard_.statement(), true, unix_ms()});
+    send(door, wire::hello{wire::protocol_version, self.cluster, self.node, options_.peer, self.incarnation,
+                           session_, offered_windows(), caf::actor{this}, guard_.statement(), true,
+                           own_clock_reading()});
     delayed_send(this, options_.hello_timeout, hello_overdue{session_});
   }
 
@@ -157,7 +156,7 @@ class link final : public system_actor {
     session_ = from_peer.session;
     send(from_peer.link,
          wire::welcome{session_, options_.self.node, options_.self.incarnation, offered_windows(),
-                       caf::actor{this}, guard_.statement(), true, unix_ms()});
+                       caf::actor{this}, guard_.statement(), true, own_clock_reading()});
     establish(from_peer);
   }
 

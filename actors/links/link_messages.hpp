@@ -33,7 +33,7 @@ struct hello {
   caf::actor link;            ///< takes everything of this session
   std::string statement{};    ///< See link_guard. Older releases neither send nor read it.
   bool knows_pacing = false;  ///< The sender understands pacing frames.
-  std::int64_t unix_ms = 0;   ///< The sender's time of day.
+  std::int64_t unix_ms = 0;   ///< See own_clock_reading().
 };
 
 /// "You are taken, so am I." The answer of the link to a hello.

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "bulwark/actors/core/wire.hpp"
-#include "bulwark/actors/unix_time.hpp"
 #include "peer_clocks.hpp"
 #include "runtime/elements.hpp"
 
@@ -110,7 +109,7 @@ bool link_traffic::send_urgently(const wire::credit& back, instant now) {
 
 bool link_traffic::send_time(instant now) {
   std::string body;
-  wire_writer{body}.write(static_cast<std::uint64_t>(unix_ms()));
+  wire_writer{body}.write(static_cast<std::uint64_t>(own_clock_reading()));
   return send_on_own_channel(time_channel, std::move(body), now);
 }
 
@@ -141,9 +140,9 @@ bool link_traffic::deliver(wire::packet& in, instant now) {
   if (session_ == 0 || in.session != session_) return false;
   note_sign_of_life(now);
   if (in.channel == time_channel) {
-    std::uint64_t peer_unix_ms = 0;
-    wire_reader{in.bytes}.read(peer_unix_ms);
-    note_peer_clock(peer_, static_cast<std::int64_t>(peer_unix_ms));
+    std::uint64_t reading = 0;
+    wire_reader{in.bytes}.read(reading);
+    note_peer_clock(peer_, static_cast<std::int64_t>(reading));
   }
   if (in.channel >= link_channels) return true;
   ++packets_received_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "peer_clocks.hpp"
 
+#include <algorithm>
 #include <caf/actor_system.hpp>
 #include <cstdlib>
 #include <mutex>
@@ -16,6 +17,8 @@
 namespace bulwark {
 
 namespace {
+
+constexpr std::int64_t confirmed_bit = std::int64_t{1} << 62;
 
 struct shared_cluster_clock {
   std::mutex mutex;
@@ -55,11 +58,18 @@ time_range cluster_time(caf::actor_system& system) {
   return {now_ms.count(), now_ms.count(), now_ms.count()};
 }
 
-void note_peer_clock(std::uint32_t peer, std::int64_t peer_unix_ms) {
-  if (peer_unix_ms == 0) return;
+std::int64_t own_clock_reading() {
+  const auto own_ms = std::max<std::int64_t>(unix_ms(), 1);
   auto& shared = process_local<shared_cluster_clock>();
   const std::lock_guard guard{shared.mutex};
-  shared.clock.on_reading(peer, peer_unix_ms, steady_now());
+  return shared.clock.confirms(own_ms, steady_now()) ? own_ms | confirmed_bit : own_ms;
+}
+
+void note_peer_clock(std::uint32_t peer, std::int64_t reading) {
+  if (reading == 0) return;
+  auto& shared = process_local<shared_cluster_clock>();
+  const std::lock_guard guard{shared.mutex};
+  shared.clock.on_reading(peer, reading & ~confirmed_bit, steady_now(), (reading & confirmed_bit) != 0);
 }
 
 void check_own_clock() {

@@ -21,7 +21,7 @@ std::int64_t steady_ms(instant time) {
 
 }  // namespace
 
-void cluster_clock::on_reading(std::uint32_t peer, std::int64_t unix_ms, instant now) {
+void cluster_clock::on_reading(std::uint32_t peer, std::int64_t unix_ms, instant now, bool is_confirmed) {
   const auto offset_ms = std::clamp<std::int64_t>(unix_ms, 0, latest_time_ms) - steady_ms(now);
   auto& known = peers_.try_emplace(peer, peer_clock{offset_ms}).first->second;
   known.heard_at = now;
@@ -29,7 +29,7 @@ void cluster_clock::on_reading(std::uint32_t peer, std::int64_t unix_ms, instant
     if (!known.set_back_at) known.set_back_at = now;
     if (now - *known.set_back_at < confirmation_time) return;
   }
-  known = {offset_ms, now};
+  known = {offset_ms, now, std::nullopt, is_confirmed};
   refresh(now);
 }
 
@@ -55,7 +55,27 @@ time_range cluster_clock::read(std::int64_t own_unix_ms, instant now) {
     return std::abs(time_ms - own_unix_ms) <= tolerance.count() ? own_unix_ms : time_ms;
   };
   const auto earliest_ms = clock_at(peers / 2), latest_ms = clock_at((peers + 1) / 2);
-  return {earliest_ms, std::clamp(own_unix_ms, earliest_ms, latest_ms), latest_ms};
+  time_range time{earliest_ms, std::clamp(own_unix_ms, earliest_ms, latest_ms), latest_ms};
+  if (time.width_ms() == 0 || is_confirmed_by_a_peer(time.likely_ms, now)) return time;
+  for (const auto end_ms : {earliest_ms, latest_ms})
+    if (is_confirmed_by_a_peer(end_ms, now)) time.likely_ms = end_ms;
+  return time;
+}
+
+bool cluster_clock::confirms(std::int64_t own_unix_ms, instant now) {
+  if (now >= next_refresh_) refresh(now);
+  const auto agreeing = std::ranges::count_if(sorted_offsets_ms_, [&](std::int64_t offset_ms) {
+    return std::abs(steady_ms(now) + offset_ms - own_unix_ms) <= tolerance.count();
+  });
+  const auto known = std::ssize(sorted_offsets_ms_) + 1;
+  return known >= 3 && 2 * (agreeing + 1) > known;
+}
+
+bool cluster_clock::is_confirmed_by_a_peer(std::int64_t time_ms, instant now) const {
+  return std::ranges::any_of(peers_, [&](const auto& entry) {
+    const auto& known = entry.second;
+    return known.is_confirmed && std::abs(steady_ms(now) + known.offset_ms - time_ms) <= tolerance.count();
+  });
 }
 
 }  // namespace bulwark

@@ -62,6 +62,21 @@ TEST_F(cluster_clock_of_three, a_majority_can_set_the_time_back) {
   EXPECT_EQ(clock.read(noon_ms + day_ms, boot + 3s).likely_ms, noon_ms + 3000);
 }
 
+TEST_F(cluster_clock_of_three, a_peer_that_remembers_a_majority_breaks_a_tie) {
+  hear_both(noon_ms, 0s);
+  EXPECT_TRUE(clock.confirms(noon_ms, boot));
+  EXPECT_FALSE(clock.confirms(noon_ms + day_ms, boot));
+  for (const auto wrong_ms : {noon_ms - day_ms, noon_ms + day_ms}) {
+    cluster_clock restarted;
+    restarted.on_reading(1, noon_ms, boot);
+    EXPECT_EQ(restarted.read(wrong_ms, boot).likely_ms, wrong_ms);
+    restarted.on_reading(1, noon_ms, boot, true);
+    EXPECT_EQ(restarted.read(wrong_ms, boot).likely_ms, noon_ms);
+    EXPECT_EQ(restarted.read(wrong_ms, boot).width_ms(), day_ms);
+    EXPECT_FALSE(restarted.confirms(noon_ms, boot));
+  }
+}
+
 TEST_F(cluster_clock_of_three, silent_peers_are_forgotten) {
   hear_both(noon_ms, 0s);
   EXPECT_EQ(clock.read(noon_ms + day_ms, boot + 9min).likely_ms, noon_ms + 540'000);
