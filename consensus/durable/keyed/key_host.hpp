@@ -101,7 +101,8 @@ class key_host final : public lease_holder {
   bool is_view_due_ = false;
   bool reroutes_ = false;  ///< The reply to the current exchange reroutes the parked requests.
   std::ptrdiff_t rerouted_ = 0;
-  bool drains_ = false;  ///< The last exchange announced that this host is draining.
+  duration slowest_return_{};  ///< This covers the requests that keep coming back, since the last pause.
+  bool drains_ = false;        ///< The last exchange announced that this host is draining.
   std::optional<instant> drained_at_;
   const node_health& health_ = node_health::of(node_context_.node);
   bool has_yielded_ = false;  ///< The table lists this host as draining, because of a probation.

@@ -17,6 +17,12 @@ constexpr duration view_pause = std::chrono::milliseconds{10};
 constexpr duration view_pause_per_request = std::chrono::microseconds{10};
 constexpr duration view_backoff_max = std::chrono::milliseconds{100};
 constexpr int view_backoff_divisor = 32;
+/// Requests that keep coming back, and do so slowly, are filling a link. A longer pause then leaves most of
+/// its time to the log, which their host needs before it can take them.
+constexpr std::uint32_t returns_before_pause = 3;
+constexpr duration slow_return = std::chrono::milliseconds{20};
+constexpr duration return_pause_max = std::chrono::seconds{1};
+constexpr int return_pause_factor = 8;
 constexpr duration relay_probe_timeout = std::chrono::seconds{1};
 
 caf::message unwrap(key_answer answer) {
@@ -219,7 +225,8 @@ void key_host::send_call(pending_request pending, std::uint32_t node, const caf:
                         key_call{pending.key, pending.envelope.content, pending.caller, is_relayed});
   const auto position = forwarded_.insert(forwarded_.end(), std::move(pending));
   const asking context{this, deadline_of(*position), {}, position->timeline.trace};
-  call.start(context, [this, position, node, is_relayed, &limit](caf::expected<key_answer> reply) {
+  call.start(context, [this, position, node, is_relayed, &limit,
+                       sent_at = clock().now()](caf::expected<key_answer> reply) {
     limit.on_answer(
         reply && reply->content.match_elements<caf::error>() && is_shed(reply->content.get_as<caf::error>(0)),
         clock().now());
@@ -227,12 +234,13 @@ void key_host::send_call(pending_request pending, std::uint32_t node, const caf:
     forwarded_.erase(position);
     relays_.on_returned(returned.key);
     if (is_relayed && !reply) relays_.distrust(node);
-    if (reply)
-      returned.answer(unwrap(std::move(*reply)));
-    else if (outcome_of(reply.error()) == request_outcome::not_done)
-      wait_for_view(std::move(returned));
-    else
-      returned.refuse(std::move(reply.error()));
+    if (reply) return returned.answer(unwrap(std::move(*reply)));
+    if (outcome_of(reply.error()) != request_outcome::not_done)
+      return returned.refuse(std::move(reply.error()));
+    if (const auto time = clock().now() - sent_at;
+        ++returned.returns >= returns_before_pause && time > slow_return)
+      slowest_return_ = std::max(slowest_return_, time);
+    wait_for_view(std::move(returned));
   });
 }
 
@@ -247,7 +255,9 @@ void key_host::wait_for_view(pending_request pending) {
   if (std::exchange(wants_view_, true)) return;
   const auto now = clock().now();
   if (now - std::exchange(last_parked_at_, now) > 4 * view_backoff_max) parked_since_ = now;
-  const auto extra_pause = std::min((now - parked_since_) / view_backoff_divisor, view_backoff_max);
+  const auto extra_pause =
+      std::min((now - parked_since_) / view_backoff_divisor, view_backoff_max) +
+      std::min(return_pause_factor * std::exchange(slowest_return_, {}), return_pause_max);
   bulwark::detail::wait_then(this, view_pause + extra_pause + rerouted_ * view_pause_per_request, [this] {
     is_view_due_ = true;
     flush_soon();

@@ -33,6 +33,7 @@ struct pending_request {
   bool is_new_work = false;                   ///< An overloaded host or key may refuse the request.
   instant worth_lock_until = instant::max();  ///< After this, an `acquire` has too little time left.
   std::shared_ptr<const void> isolation{};    ///< This is set if the request is a suspect.
+  std::uint32_t returns = 0;                  ///< Other hosts have sent the request back this often.
 
   /// Returns the content if it has this type, and otherwise null.
   template <class T>

@@ -112,6 +112,20 @@ TEST_P(bursts, after_random_slowdowns_the_cluster_serves_within_ten_seconds) {
   });
 }
 
+TEST(returned_requests, large_ones_do_not_fill_the_links_while_no_host_can_take_them) {
+  test_cluster cluster{3, loaded_application(), limited(4, {.network_bytes_per_second = 12'500'000})};
+  cluster.advance(3s);
+  const auto before = cluster.traffic();
+  for (const std::uint32_t node : {2, 3}) cluster.slow_disk(node, 8s);
+  constexpr std::size_t writes = 120, bytes = 50'000;
+  for (std::size_t number = 0; number < writes; ++number) {
+    const auto node = cluster.node(1 + number % 3);
+    node.start(write_note(node.services(), "large" + std::to_string(number), bytes));
+    cluster.advance(70ms);
+  }
+  EXPECT_LE(cluster.traffic().bytes_sent - before.bytes_sent, 8 * writes * bytes);
+}
+
 INSTANTIATE_TEST_SUITE_P(partitions, bursts, testing::Values(0, sized(2, 4)));
 
 }  // namespace
