@@ -37,14 +37,15 @@ std::string rounded_seconds_text(std::int64_t difference_ms) {
 
 /// Returns an empty string if the clocks agree.
 std::string describe_clock_problem(std::int64_t own_ms, const time_range& agreed) {
-  if (own_ms != agreed.likely_ms)
-    return "this node's clock is " + rounded_seconds_text(own_ms - agreed.likely_ms) +
-           (own_ms > agreed.likely_ms ? " ahead of" : " behind") +
-           " most other nodes, so its timers and retentions follow theirs; synchronize it, for example with "
+  if (agreed.width_ms() > 0)
+    return "this node's clock differs by " + rounded_seconds_text(agreed.width_ms()) +
+           " from half of the nodes, so timers may be late or early; synchronize the clocks, for example "
+           "with "
            "NTP";
-  if (agreed.width_ms() == 0) return {};
-  return "this node's clock differs by " + rounded_seconds_text(agreed.width_ms()) +
-         " from half of the nodes, so timers may be late or early; synchronize the clocks, for example with "
+  if (own_ms == agreed.likely_ms) return {};
+  return "this node's clock is " + rounded_seconds_text(own_ms - agreed.likely_ms) +
+         (own_ms > agreed.likely_ms ? " ahead of" : " behind") +
+         " most other nodes, so its timers and retentions follow theirs; synchronize it, for example with "
          "NTP";
 }
 

@@ -55,11 +55,10 @@ time_range cluster_clock::read(std::int64_t own_unix_ms, instant now) {
     return std::abs(time_ms - own_unix_ms) <= tolerance.count() ? own_unix_ms : time_ms;
   };
   const auto earliest_ms = clock_at(peers / 2), latest_ms = clock_at((peers + 1) / 2);
-  time_range time{earliest_ms, std::clamp(own_unix_ms, earliest_ms, latest_ms), latest_ms};
-  if (time.width_ms() == 0 || is_confirmed_by_a_peer(time.likely_ms, now)) return time;
-  for (const auto end_ms : {earliest_ms, latest_ms})
-    if (is_confirmed_by_a_peer(end_ms, now)) time.likely_ms = end_ms;
-  return time;
+  // In an open tie, the earlier time is the safer guess: it ends no running timer early.
+  const bool is_later_right = latest_ms != earliest_ms && is_confirmed_by_a_peer(latest_ms, now) &&
+                              !is_confirmed_by_a_peer(earliest_ms, now);
+  return {earliest_ms, is_later_right ? latest_ms : earliest_ms, latest_ms};
 }
 
 bool cluster_clock::confirms(std::int64_t own_unix_ms, instant now) {

@@ -32,7 +32,7 @@ TEST(cluster_clock, a_minority_moves_nothing_and_half_of_the_clocks_only_widen_t
     ASSERT_LE(time.earliest_ms, noon_ms + 700);
     ASSERT_GE(time.latest_ms, noon_ms + 700);
     ASSERT_TRUE(2 * wrong == clocks.size() || time.width_ms() == 0);
-    ASSERT_TRUE(clocks[0] != noon_ms || time.likely_ms == noon_ms + 700);
+    ASSERT_TRUE(time.likely_ms == time.earliest_ms);
   }
 }
 
@@ -69,7 +69,7 @@ TEST_F(cluster_clock_of_three, a_peer_that_remembers_a_majority_breaks_a_tie) {
   for (const auto wrong_ms : {noon_ms - day_ms, noon_ms + day_ms}) {
     cluster_clock restarted;
     restarted.on_reading(1, noon_ms, boot);
-    EXPECT_EQ(restarted.read(wrong_ms, boot).likely_ms, wrong_ms);
+    EXPECT_EQ(restarted.read(wrong_ms, boot).likely_ms, std::min(wrong_ms, noon_ms));
     restarted.on_reading(1, noon_ms, boot, true);
     EXPECT_EQ(restarted.read(wrong_ms, boot).likely_ms, noon_ms);
     EXPECT_EQ(restarted.read(wrong_ms, boot).width_ms(), day_ms);
