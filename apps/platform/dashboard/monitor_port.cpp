@@ -42,8 +42,8 @@ std::optional<web_answer> answer_probe(const monitor_options& options, const std
   // A node that sheds load stays ready. Otherwise its clients would overload the next one.
   if (status.value("ready", false))
     return web_answer{200, "ok\n" + warnings_about(status, {"overload", "memory", "probation"})};
-  if (auto disk = warnings_about(status, {"hung-disk"}); !disk.empty())
-    return web_answer{503, std::move(disk)};
+  if (auto cause = warnings_about(status, {"hung-disk", "new-address"}); !cause.empty())
+    return web_answer{503, std::move(cause)};
   if (*state != "up") return web_answer{503, "the node is " + *state + '\n'};
   if (status.at("leader").is_null()) return web_answer{503, "the node knows no leader\n"};
   return web_answer{503, "the node is catching up\n"};

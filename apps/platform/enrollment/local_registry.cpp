@@ -3,6 +3,7 @@
 
 #include <caf/all.hpp>
 
+#include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "registry_machine.hpp"
@@ -56,6 +57,12 @@ void local_registry::apply(const enrolment::node_registry& from_log) {
   {
     const std::lock_guard guard{mutex_};
     applied_ = from_log;
+    if (is_move_pending()) {
+      move_logged_at_.reset();
+      process_warnings().warn(
+          {"new-address", warning_level::note,
+           "this node has moved to " + own_contact_.address + ", and waits for its peers to reconnect"});
+    }
   }
   merge(from_log);
 }
@@ -92,6 +99,23 @@ void local_registry::correct_address() {
   if (self != known->known.nodes.end() &&
       (self->second.at.address != own_contact_.address || self->second.at.zone != own_contact_.zone))
     merge({});
+}
+
+/// Version 0 is an address that this node has never announced.
+bool local_registry::is_move_pending() const {
+  const auto logged = applied_.nodes.find(file_->id);
+  if (logged == applied_.nodes.end()) return false;
+  const auto& contact = logged->second.at;
+  return contact.version > 0 && contact.version < own_contact_.version &&
+         contact.address != own_contact_.address;
+}
+
+void local_registry::finish_move(instant now) {
+  constexpr std::chrono::seconds reconnect_time{1};
+  const std::lock_guard guard{mutex_};
+  if (is_move_pending()) return;
+  if (!move_logged_at_) move_logged_at_ = now;
+  if (now - *move_logged_at_ >= reconnect_time) process_warnings().clear("new-address");
 }
 
 bool local_registry::note_rejected() {

@@ -36,6 +36,9 @@ class local_registry {
   void merge(const enrolment::node_registry& received);
   /// Retries a correction of this node's address that merge() has postponed. Call it periodically.
   void correct_address();
+  /// Peers cut their links to a node when they learn its new address, so a warning keeps a moved node from
+  /// being ready. This function clears it once they have had time to reconnect. Call it periodically.
+  void finish_move(instant now);
   /// Records that a peer with an up-to-date registry has rejected this node. If the registry identifies this
   /// node by its key, the node must have been retired. Otherwise its certificate may be the cause, and the
   /// function returns false.
@@ -50,6 +53,9 @@ class local_registry {
   std::optional<enrolment::verdict> take_reply(const std::string& reply);
 
  private:
+  /// Returns whether the log has an earlier address of this node. The caller holds the lock.
+  [[nodiscard]] bool is_move_pending() const;
+
   const node_options& options_;
   const enrolment::contact own_contact_;  ///< It holds the actual address and zone of this process.
   mutable std::mutex mutex_;
@@ -59,6 +65,7 @@ class local_registry {
   /// Corrections are rate-limited: two processes with one identity correct each other, and their peers must
   /// get to see both addresses.
   instant next_correction_{};
+  std::optional<instant> move_logged_at_;
 };
 
 /// A member with this role supports the node registry and has an admin port.

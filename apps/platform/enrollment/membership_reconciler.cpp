@@ -60,6 +60,7 @@ class membership_reconciler final : public system_actor {
       }
       if (!tick.is_periodic) return;
       registry().correct_address();
+      registry().finish_move(clock().now());
       show_retirement(file);
       const bool made_progress =
           !file.is_retired && context_.facts->phase == node_phase::up && reconcile(file);

@@ -117,8 +117,8 @@ json status_json(const control_options& options) {
     // had missed in the log.
     out["ready"] = self && self->life.incarnation == options.board->incarnation() && self->is_live() &&
                    self->ready && facts.phase == node_phase::up;
-    if (std::ranges::count(process_warnings().all(), "hung-disk", &node_warning::about) > 0)
-      out["ready"] = false;
+    for (const auto& warning : process_warnings().all())
+      if (warning.about == "hung-disk" || warning.about == "new-address") out["ready"] = false;
     out["services"] = std::ranges::count(group->names().all(), options.node,
                                          [](const auto& entry) { return entry.second.owner.node; });
     for (const auto& [node, entry] : group->nodes().all())

@@ -69,8 +69,9 @@ class ComingAndGoing(Machines):
             self.stop(1, signal.SIGTERM)
             self.start(1, "node", "--data", self.data(1), "--address", "fd77::1")
             self.await_ready(1)
+            # A peer that learned the address only now would cut its link while n1 serves clients.
+            self.assertEqual(self.cli_json(3, "voters")["nodes"][0]["address"], "[fd77::1]:7000")
             self.await_healthy(2)
-        until(lambda: self.cli_json(3, "voters")["nodes"][0]["address"] == "[fd77::1]:7000", "n3 knows where n1 is")
         self.start(4, *[word.strip("'") for word in self.invitation(1)], "--address", f"{address(4)}:8000", "--monitor", "127.0.0.1:7300")
         until(lambda: "waiting to join" in self.log(4), "it has tried")
         ip(self.network.namespaces[4], "address add fd77::4/64 dev eth0 nodad")
