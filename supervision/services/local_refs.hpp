@@ -4,6 +4,7 @@
 #include <caf/actor.hpp>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -35,15 +36,23 @@ class local_refs {
     return attached;
   }
 
+  /// Returns whether the name had a reference when clear() was called.
+  [[nodiscard]] bool was_cleared(const std::string& name) const {
+    const std::lock_guard guard{mutex_};
+    return cleared_.contains(name);
+  }
+
   void clear() {
     std::map<std::string, caf::actor> removed;  // The references are destroyed outside the lock.
     const std::lock_guard guard{mutex_};
+    for (const auto& [name, ref] : refs_) cleared_.insert(name);
     removed.swap(refs_);
   }
 
  private:
   mutable std::mutex mutex_;
   std::map<std::string, caf::actor> refs_;
+  std::set<std::string> cleared_;
   std::map<std::string, std::shared_ptr<void>> attachments_;
 };
 

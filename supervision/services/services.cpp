@@ -5,12 +5,30 @@
 #include <stdexcept>
 #include <utility>
 
+#include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "services_messages.hpp"
 #include "services_state.hpp"
 
 namespace bulwark {
+
+namespace {
+
+/// Takes the place of a key host on a node that has stopped. Callers may repeat their requests elsewhere.
+class stopped_key_host final : public proxy_actor {
+ public:
+  explicit stopped_key_host(caf::actor_config& config) : proxy_actor{config} {}
+
+  using proxy_actor::enqueue;
+  void enqueue(caf::mailbox_element_ptr element, actor_host) override {
+    refuse(*element, caf::make_error(service_error::not_handled, std::string{"the node is shutting down"}));
+  }
+
+  const char* name() const override { return "bulwark.stopped_key_host"; }
+};
+
+}  // namespace
 
 std::string services_options::validate() const {
   if (self == 0) return "self is 0; expected the number of this node, 1 or more";
@@ -78,6 +96,8 @@ caf::actor services::local(const std::string& name) const {
 
 keyed_ref services::keyed(const std::string& name) const {
   if (auto host = state_->locals().find(keyed_ref::host_name(name))) return keyed_ref{std::move(host)};
+  if (state_->locals().was_cleared(keyed_ref::host_name(name)))
+    return keyed_ref{make_proxy<stopped_key_host>(state_->system())};
   throw std::invalid_argument{"there is no keyed service \"" + name +
                               "\"; expected keyed_service() of that name among the parts of the application"};
 }

@@ -25,12 +25,6 @@ struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
     try {
       attempt = std::make_shared<detail::transaction_attempt>(plan);
     } catch (const std::invalid_argument& problem) {
-      // A node that has stopped knows no keys any more. That is no rejection, as an earlier attempt may have
-      // committed.
-      if (error) return callback(error);
-      if (plan->names.is_draining())
-        return callback(
-            caf::make_error(service_error::not_handled, std::string{"the node is shutting down"}));
       return callback(caf::make_error(caf::sec::invalid_argument, std::string{problem.what()}));
     }
     // The attempt is alive while it calls its callback.

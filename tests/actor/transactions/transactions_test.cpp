@@ -47,6 +47,15 @@ TEST_P(transaction_rules, a_node_that_stops_between_two_attempts_reports_no_reje
   cluster.kill(1);
 }
 
+TEST_P(transaction_rules, a_stopped_node_refuses_requests_to_its_keys_as_not_done) {
+  names.close();
+  const auto result = node.try_await(ask(account_of(names, "a"), 1s, change{-10}));
+  ASSERT_FALSE(result);
+  EXPECT_EQ(outcome_of(result.error()), request_outcome::not_done);
+  EXPECT_THROW(static_cast<void>(names.keyed("unknown")), std::invalid_argument);
+  cluster.kill(1);
+}
+
 TEST_P(transaction_rules, a_name_takes_effect_once_until_it_expires) {
   EXPECT_EQ(node.await(transfer(names, 1, "a", "b", 30)), 70);
   cluster.advance(15s);
