@@ -40,8 +40,7 @@ std::string describe_clock_problem(std::int64_t own_ms, const time_range& agreed
   if (agreed.width_ms() > 0)
     return "this node's clock differs by " + rounded_seconds_text(agreed.width_ms()) +
            " from half of the nodes, so timers may be late or early; synchronize the clocks, for example "
-           "with "
-           "NTP";
+           "with NTP";
   if (own_ms == agreed.likely_ms) return {};
   return "this node's clock is " + rounded_seconds_text(own_ms - agreed.likely_ms) +
          (own_ms > agreed.likely_ms ? " ahead of" : " behind") +

@@ -19,6 +19,10 @@ std::int64_t steady_ms(instant time) {
   return std::chrono::floor<std::chrono::milliseconds>(time.time_since_epoch()).count();
 }
 
+bool times_agree(std::int64_t first_ms, std::int64_t second_ms) {
+  return std::abs(first_ms - second_ms) <= cluster_clock::tolerance.count();
+}
+
 }  // namespace
 
 void cluster_clock::on_reading(std::uint32_t peer, std::int64_t unix_ms, instant now, bool is_confirmed) {
@@ -52,7 +56,7 @@ time_range cluster_clock::read(std::int64_t own_unix_ms, instant now) {
     auto time_ms = own_unix_ms;
     if (rank > 0) time_ms = std::max(time_ms, steady_ms(now) + sorted_offsets_ms_[rank - 1]);
     if (rank < peers) time_ms = std::min(time_ms, steady_ms(now) + sorted_offsets_ms_[rank]);
-    return std::abs(time_ms - own_unix_ms) <= tolerance.count() ? own_unix_ms : time_ms;
+    return times_agree(time_ms, own_unix_ms) ? own_unix_ms : time_ms;
   };
   const auto earliest_ms = clock_at(peers / 2), latest_ms = clock_at((peers + 1) / 2);
   // In an open tie, the earlier time is the safer guess: it ends no running timer early.
@@ -64,7 +68,7 @@ time_range cluster_clock::read(std::int64_t own_unix_ms, instant now) {
 bool cluster_clock::confirms(std::int64_t own_unix_ms, instant now) {
   if (now >= next_refresh_) refresh(now);
   const auto agreeing = std::ranges::count_if(sorted_offsets_ms_, [&](std::int64_t offset_ms) {
-    return std::abs(steady_ms(now) + offset_ms - own_unix_ms) <= tolerance.count();
+    return times_agree(steady_ms(now) + offset_ms, own_unix_ms);
   });
   const auto known = std::ssize(sorted_offsets_ms_) + 1;
   return known >= 3 && 2 * (agreeing + 1) > known;
@@ -73,7 +77,7 @@ bool cluster_clock::confirms(std::int64_t own_unix_ms, instant now) {
 bool cluster_clock::is_confirmed_by_a_peer(std::int64_t time_ms, instant now) const {
   return std::ranges::any_of(peers_, [&](const auto& entry) {
     const auto& known = entry.second;
-    return known.is_confirmed && std::abs(steady_ms(now) + known.offset_ms - time_ms) <= tolerance.count();
+    return known.is_confirmed && times_agree(steady_ms(now) + known.offset_ms, time_ms);
   });
 }
 
