@@ -205,4 +205,9 @@ class StoreTest(unittest.TestCase):
 
 
 def main():
-    unittest.main(warnings="ignore")  # redis-py leaves connections to the garbage collector, which warns about them.
+    # redis-py leaves connections to the garbage collector, which warns about them.
+    result = unittest.main(warnings="ignore", exit=False).result
+    if not result.wasSuccessful():
+        sys.exit(1)
+    if len(result.skipped) == result.testsRun:
+        sys.exit(77)  # Otherwise ctest would report a test that has not run as passed.
