@@ -3,6 +3,7 @@ find_package(spdlog REQUIRED)
 bulwark_test(supervision_actor_test LABELS fast
   DEPENDS bulwark::testkit spdlog::spdlog
   SOURCES
+    arguments_test.cpp
     blocking_starts_test.cpp
     ends_test.cpp
     error_names_test.cpp

@@ -3,7 +3,10 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/behavior.hpp>
+#include <memory>
+#include <ranges>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -19,28 +22,49 @@ struct actor_child_options {
   bool blocking = false;
 };
 
+namespace detail {
+
+/// The type in which a child keeps the argument for a parameter of its behaviour.
+template <class Parameter>
+using kept_argument = std::conditional_t<std::is_same_v<std::decay_t<Parameter>, std::string_view>,
+                                         std::string, std::decay_t<Parameter>>;
+
+template <class Parameter, class Argument>
+concept view_of_temporary = std::ranges::borrowed_range<kept_argument<Parameter>> &&
+    std::ranges::range<Argument> && !std::ranges::borrowed_range<Argument>;
+
+}  // namespace detail
+
 /// A child that is an actor with this behaviour, and with the defaults of child_spec:
 ///
 ///     caf::behavior pricing(service_actor* self, int cents_each);
 ///     actor_child("pricer", pricing, 25)
 ///     actor_child("ledger", {.blocking = true}, booking, database)
 ///
-/// Each incarnation gets a copy of the arguments.
+/// Each incarnation gets a copy of the arguments, also of those in std::ref() or std::cref(). A reference or
+/// a string_view among the parameters stays valid until the actor exits.
 template <class Self, class... Parameters, class... Arguments>
 [[nodiscard]] child actor_child(std::string id, actor_child_options options,
                                 caf::behavior (*behaviour)(Self*, Parameters...), Arguments&&... arguments) {
-  using given = std::tuple<std::decay_t<Parameters>...>;
+  if constexpr (sizeof...(Parameters) == sizeof...(Arguments))
+    static_assert(!(detail::view_of_temporary<Parameters, Arguments> || ...),
+                  "the behaviour takes a view of a temporary, which would dangle; let it take the container");
+  using given = std::tuple<detail::kept_argument<Parameters>...>;
   child one;
   one.spec.id = std::move(id);
   one.start = [options, behaviour, all = given{std::forward<Arguments>(arguments)...}](
                   caf::actor_system& system, const caf::actor&) -> start_result {
     // Always with an argument: CAF reads through a null pointer to find the actor of a function without any.
-    const auto begin = [behaviour](Self* self, const given& copy) {
-      return std::apply([&](const auto&... each) { return behaviour(self, each...); }, copy);
+    const auto begin = [behaviour](Self* self, const std::shared_ptr<const given>& kept) {
+      // CAF destroys its arguments as soon as this function returns.
+      if constexpr (!std::is_same_v<given, std::tuple<Parameters...>>)
+        self->attach_functor([kept](const caf::error&) {});
+      return std::apply([&](const auto&... each) { return behaviour(self, each...); }, *kept);
     };
+    const auto copy = std::make_shared<const given>(all);
     if (options.blocking && !has_virtual_time(system))
-      return caf::actor{system.spawn<caf::detached>(begin, all)};
-    return caf::actor{system.spawn(begin, all)};
+      return caf::actor{system.spawn<caf::detached>(begin, copy)};
+    return caf::actor{system.spawn(begin, copy)};
   };
   return one;
 }

@@ -86,6 +86,21 @@ using host_finder = std::function<caf::expected<caf::actor>(std::uint32_t node)>
 
 }  // namespace consensus
 
+namespace detail {
+
+/// Converts an argument now if binding it to the parameter would create a temporary, which would dangle.
+template <class Parameter, class Argument>
+auto lasting_argument(Argument argument) {
+  using value = std::remove_cvref_t<Parameter>;
+  using source = std::remove_reference_t<std::unwrap_reference_t<Argument>>;
+  if constexpr (std::is_lvalue_reference_v<Parameter> && !std::is_convertible_v<source*, const value*>)
+    return static_cast<value>(std::move(argument));
+  else
+    return argument;
+}
+
+}  // namespace detail
+
 /// Creates a keyed_kind from a behaviour. `arguments` are copied once, and all actors share that copy.
 template <class State, class... Parameters, class... Arguments>
 [[nodiscard]] consensus::keyed_kind keyed_kind_of(std::string name, const keyed_options& options,
@@ -93,7 +108,8 @@ template <class State, class... Parameters, class... Arguments>
                                                                              Parameters...),
                                                   Arguments... arguments) {
   const auto factory = std::make_shared<const typename keyed_actor<State>::behaviour>(
-      [=](keyed_actor<State>* self) { return behaviour(self, arguments...); });
+      [behaviour, ... kept = detail::lasting_argument<Parameters>(std::move(arguments))](
+          keyed_actor<State>* self) { return behaviour(self, kept...); });
   return {std::move(name), options,
           [factory](caf::actor_system& system, key_start start) -> caf::actor {
             return system.spawn<keyed_actor<State>>(std::move(start), factory);
