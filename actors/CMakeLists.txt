@@ -70,6 +70,7 @@ bulwark_library(actors
     include/bulwark/actors/errand.hpp
     include/bulwark/actors/error_names.hpp
     include/bulwark/actors/handlers.hpp
+    include/bulwark/actors/json_style.hpp
     include/bulwark/actors/json_value.hpp
     include/bulwark/actors/known_schemas.hpp
     include/bulwark/actors/last_heard.hpp
@@ -120,6 +121,7 @@ bulwark_library(actors
     include/bulwark/actors/watched_handler.hpp
   SOURCES
     asking/declared_messages.cpp
+    asking/error_marks.cpp
     asking/json_value.cpp
     asking/known_schemas.cpp
     asking/later.cpp

@@ -37,10 +37,19 @@ function(install_when_built component)
   install(CODE "
     foreach(file IN ITEMS${files})
       if(NOT EXISTS \"\${file}\")
-        message(FATAL_ERROR \"Nothing was installed, as \${file} is not built. Build it first:\n  cmake --build '${PROJECT_BINARY_DIR}'\")
+        message(FATAL_ERROR \"Nothing was installed, as \${file} is not built. Build it first:\n  cmake --build '${PROJECT_BINARY_DIR}' --target bulwark_installable\")
       endif()
     endforeach()" COMPONENT ${component})
 endfunction()
+
+# This target builds what is installed, and nothing else.
+add_custom_target(bulwark_installable)
+foreach(target IN LISTS libraries ITEMS bulwark bulwark_testkit bulwark_test_cluster)
+  if(TARGET ${target})
+    add_dependencies(bulwark_installable ${target})
+  endif()
+endforeach()
+
 install_when_built(development ${libraries})
 if(TARGET bulwark)
   install_when_built(programs bulwark)

@@ -13,8 +13,12 @@ void json_mismatch::within(std::string_view outer) {
 }
 
 std::uint64_t detail::whole_number_in(const json_value& json, std::int64_t min, std::uint64_t max) {
-  const auto* as_signed = std::get_if<std::int64_t>(&json.is);
-  const auto* as_unsigned = std::get_if<std::uint64_t>(&json.is);
+  const auto* text = std::get_if<std::string>(&json.is);
+  const bool is_quoted = text && max > UINT32_MAX && json_style::current().quotes_64_bit_integers;
+  const auto unquoted = is_quoted ? scalar_from_text(*text) : json_value{};
+  const auto& number = is_quoted ? unquoted : json;
+  const auto* as_signed = std::get_if<std::int64_t>(&number.is);
+  const auto* as_unsigned = std::get_if<std::uint64_t>(&number.is);
   if (as_signed && *as_signed >= min && std::cmp_less_equal(*as_signed, max))
     return static_cast<std::uint64_t>(*as_signed);
   if (as_unsigned && *as_unsigned <= max) return *as_unsigned;
@@ -27,7 +31,14 @@ std::uint64_t detail::whole_number_in(const json_value& json, std::int64_t min, 
   throw json_mismatch{"expected a whole number, " + std::to_string(min) + " to " + std::to_string(max)};
 }
 
+json_value detail::quoted_integer_schema(bool is_signed) {
+  return schema_with("string", {{"format", {std::string{is_signed ? "int64" : "uint64"}}},
+                                {"pattern", {std::string{is_signed ? "^-?[0-9]+$" : "^[0-9]+$"}}}});
+}
+
 double detail::number_in(const json_value& json, double max) {
+  if (std::holds_alternative<std::monostate>(json.is) && json_style::current().reads_irregular_values)
+    return std::numeric_limits<double>::quiet_NaN();
   if (const auto* as_signed = std::get_if<std::int64_t>(&json.is)) return static_cast<double>(*as_signed);
   if (const auto* as_unsigned = std::get_if<std::uint64_t>(&json.is))
     return static_cast<double>(*as_unsigned);
@@ -89,20 +100,36 @@ std::int64_t detail::enum_from_json(const enum_table& table, const json_value& j
   throw json_mismatch{"expected one of: " + known};
 }
 
+bool detail::is_unnamed_enumerator(const enum_table& table, const json_value& json) {
+  if (!json_style::current().reads_irregular_values) return false;
+  const auto* as_signed = std::get_if<std::int64_t>(&json.is);
+  const auto* as_unsigned = std::get_if<std::uint64_t>(&json.is);
+  if (!as_signed && !as_unsigned) return false;
+  const auto value = as_signed ? *as_signed : static_cast<std::int64_t>(*as_unsigned);
+  return std::ranges::count(table, value, &enum_entry::value) == 0;
+}
+
 json_value detail::enum_schema(const enum_table& table) {
   json_value::list names;
   for (const auto& entry : table) names.push_back({std::string{entry.name}});
   return schema_with("string", {{"enum", {std::move(names)}}});
 }
 
-detail::precise_time detail::time_from_json(const json_value& json, double earliest, double latest) {
+detail::precise_time detail::time_from_json(const json_value& json) {
   constexpr const char* expected = "an RFC 3339 time such as 2030-01-31T12:00:00Z";
   const auto time = parse_rfc3339(expect_json<std::string>(json, expected));
   if (!time) throw json_mismatch{std::string{"expected "} + expected};
-  const auto seconds = static_cast<double>(time->seconds.time_since_epoch().count());
-  if (seconds < earliest || seconds + 1 > latest)
-    throw json_mismatch{"the time is outside the range of its field"};
   return *time;
+}
+
+std::uint64_t detail::ticks_of(const precise_time& time, const tick_range& range) {
+  __extension__ using wide = __int128;
+  const auto scaled = wide{time.seconds.time_since_epoch().count()} * range.denominator +
+                      wide{time.fraction.count()} * range.denominator / std::nano::den;
+  const auto ticks = scaled / range.numerator - (scaled % range.numerator < 0 ? 1 : 0);
+  if (ticks < range.min || ticks > range.max)
+    throw json_mismatch{"the time is outside the range of its field"};
+  return static_cast<std::uint64_t>(ticks);
 }
 
 json_value detail::nullable_schema(json_value schema) {
@@ -118,7 +145,7 @@ json_value detail::tagged_json(std::string_view name, json_value value) {
 std::pair<std::size_t, const json_value*> detail::untag_json(const json_value& json,
                                                              std::span<const std::string_view> names) {
   for (const auto& member : expect_json<json_value::object>(json, R"(an object with "type" and "value")"))
-    if (member.name != "type" && member.name != "value")
+    if (member.name != "type" && member.name != "value" && !json_style::current().ignores_unknown_fields)
       throw json_mismatch{member.name, "there is no such field; expected type, value"};
   enum_table tags;
   for (const auto name : names) tags.push_back({name, std::ssize(tags)});

@@ -8,6 +8,7 @@
 
 #include "bulwark/actors/ask.hpp"
 #include "bulwark/actors/core/random.hpp"
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/relay.hpp"
@@ -34,7 +35,8 @@ struct retry_loop : std::enable_shared_from_this<retry_loop> {
     error = detail::graver_of(std::move(error), latest);
     const auto now = context.self->clock().now();
     const auto seed = context.self->id() + static_cast<std::uint64_t>(now.time_since_epoch().count());
-    const auto delay = delays.next(random_stream{seed}.next01());
+    const auto delay =
+        std::max(delays.next(random_stream{seed}.next01()), detail::retry_delay_in(error_text(latest)));
     const bool may_help = outcome == request_outcome::not_done ||
                           (outcome == request_outcome::unknown && options.is_repeatable);
     const auto remaining = detail::time_for_step(context, duration::max());
@@ -102,7 +104,7 @@ void detail::try_until_done(const asking& context, const retry_options& options,
                             std::function<void(attempt_callback)> attempt,
                             std::function<void(caf::error)> give_up) {
   if (auto problem = options.delays.validate(); !problem.empty())
-    return give_up(caf::make_error(caf::sec::invalid_argument, "retry: " + problem));
+    return give_up(internal_error("retry: " + problem));
   const auto loop = std::make_shared<retry_loop>(context, options);
   loop->attempt = std::move(attempt);
   loop->give_up = std::move(give_up);

@@ -8,12 +8,13 @@ find_package(nlohmann_json 3.11 REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(tomlplusplus REQUIRED)
+find_package(ZLIB REQUIRED)
 
 # The program and the tests link this to include the private headers, as "folder/name.hpp".
 add_library(bulwark_platform_internals INTERFACE)
 target_include_directories(bulwark_platform_internals INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(bulwark_platform_internals INTERFACE bulwark_posix Boost::headers CLI11::CLI11 nlohmann_json::nlohmann_json)
-target_include_directories(bulwark_platform_internals SYSTEM INTERFACE "${BULWARK_CCTZ_HEADERS}")
+target_include_directories(bulwark_platform_internals SYSTEM INTERFACE "${BULWARK_CCTZ_HEADERS}" ${ZLIB_INCLUDE_DIRS})
 set(internals $<BUILD_INTERFACE:bulwark_platform_internals>)
 
 bulwark_library(os COLD
@@ -242,14 +243,15 @@ bulwark_library(platform COLD
     dashboard/status_collector.cpp)
 
 bulwark_library(parts
-  UNITY_GROUPS "^parts/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/"
+  UNITY_GROUPS "^parts/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/|routing/"
   DEPENDS bulwark::durable
   PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::platform OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
-    ${BULWARK_CCTZ_LIBRARY}
+    ${BULWARK_CCTZ_LIBRARY} ${ZLIB_LIBRARIES}
   PCH <caf/all.hpp>
   HEADERS
     frontends/include/bulwark/parts/front_options.hpp
     frontends/include/bulwark/parts/http_front.hpp
+    frontends/include/bulwark/parts/http_offer.hpp
     frontends/include/bulwark/parts/http_routes.hpp
     frontends/include/bulwark/parts/line_front.hpp
     frontends/include/bulwark/parts/http_client.hpp
@@ -263,13 +265,18 @@ bulwark_library(parts
     parts/include/bulwark/parts/service.hpp
     parts/include/bulwark/parts/transactions.hpp
   SOURCES
+    frontends/answer_watch.cpp
+    frontends/client_errors.cpp
     frontends/front_server.cpp
     frontends/http_front.cpp
     frontends/http_header.cpp
     frontends/http_offers.cpp
     frontends/http_routes.cpp
+    frontends/http_spans.cpp
     frontends/json_text.cpp
     frontends/line_front.cpp
+    frontends/routing_connection.cpp
+    frontends/sealed_responses.cpp
     frontends/simulated_front.cpp
     frontends/stored_responses.cpp
     frontends/unknown_fields.cpp
@@ -278,14 +285,23 @@ bulwark_library(parts
     frontends/openapi.cpp
     frontends/url_text.cpp
     frontends/client/connection_pool.cpp
+    frontends/client/gzip.cpp
     frontends/client/http_client.cpp
     frontends/client/http_exchange.cpp
     frontends/client/parsed_url.cpp
+    frontends/client/response_rules.cpp
     frontends/rest/endpoint.cpp
     frontends/rest/events.cpp
     frontends/rest/field_binding.cpp
+    frontends/rest/file_response.cpp
     frontends/rest/static_files.cpp
     frontends/rest/tokens.cpp
+    frontends/routing/call_parser.cpp
+    frontends/routing/http_offer.cpp
+    frontends/routing/offer_scopes.cpp
+    frontends/routing/path_pattern.cpp
+    frontends/routing/route_table.cpp
+    frontends/routing/url_path.cpp
     frontends/streams/event_stream.cpp
     frontends/streams/stream_hub.cpp
     frontends/streams/websocket_stream.cpp

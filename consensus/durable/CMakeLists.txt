@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Durable jobs, keyed services, transactions and workflows, which are clients of replicated<T>.
+find_package(OpenSSL 3.0 REQUIRED)
+
 bulwark_library(durable
   UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/"
   DEPENDS bulwark::consensus
-  PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> bulwark::placement spdlog::spdlog
+  PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> bulwark::placement OpenSSL::Crypto spdlog::spdlog
   PCH <caf/all.hpp>
   HEADERS
     include/bulwark/consensus/ask_once.hpp

@@ -152,7 +152,7 @@ int main(int argc, char** argv) {
       rest::start_workflow<order>("PUT /orders/{key}", "{identity}/{key}").identity_in("user"),
       rest::workflow_status<order>("GET /orders/{key}", "{identity}/{key}"),
       rest::signal_workflow<order, confirmed>("POST /orders/{key}/confirmation", "{identity}/{key}"),
-      offer_job<report>(),
+      offer_job<report>().for_caller(),
       rest::files("/", std::ref(web_dir))};
   const auto workers = [](const services& names) {
     return std::vector{worker_for<report>(std::bind_front(sum_wallets, names))};

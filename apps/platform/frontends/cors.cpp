@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "url_text.hpp"
+
 namespace bulwark::fronts {
 
 namespace {
@@ -15,7 +17,7 @@ std::string normalized_origin(std::string origin) {
   if (scheme_end == std::string::npos || origin.find_first_of("/*?#@ ", scheme_end + 3) != std::string::npos)
     throw std::invalid_argument{
         "\"" + origin + "\" is not an origin; expected * or a scheme and a host, as in https://shop.example"};
-  for (auto& letter : origin) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  origin = ascii_lowercase(origin);
   if (origin.ends_with(origin.starts_with("https:") ? ":443" : ":80")) origin.resize(origin.rfind(':'));
   return origin;
 }
@@ -24,7 +26,8 @@ std::string normalized_origin(std::string origin) {
 
 cors_policy::cors_policy(const front_options& options, bool serves_own_pages)
     : serves_own_pages_{serves_own_pages || !options.origins.empty()},
-      has_token_{!options.token_file.empty()} {
+      has_token_{!options.token_file.empty()},
+      uses_tls_{!options.tls_cert.empty()} {
   for (const auto& origin : options.origins) origins_.push_back(normalized_origin(origin));
 }
 
@@ -39,11 +42,25 @@ std::optional<http_headers> cors_policy::admit(request_header& header) const {
     fields.emplace_back("Access-Control-Allow-Credentials", "true");
     return fields;
   }
-  if (serves_own_pages_ && (origin == "http://" + host || origin == "https://" + host)) return fields;
+  // Without TLS of its own, the frontend may be behind a proxy that has it.
+  const bool is_secure = uses_tls_ || header["X-Forwarded-Proto"].starts_with("https");
+  if (serves_own_pages_ && ((origin == "http://" + host && !is_secure) || origin == "https://" + host))
+    return fields;
   if (std::ranges::count(origins_, "*") == 0) return std::nullopt;
   header.erase(field::cookie);
   fields.emplace_back("Access-Control-Allow-Origin", "*");
   return fields;
+}
+
+http_headers cors_policy::fields_for_unparsed(request_header header, std::string_view text) const {
+  if (origins_.empty()) return {};
+  while (text.find('\n') != std::string_view::npos) {
+    auto line = take_until(text, '\n');
+    if (ascii_lowercase(take_until(line, ':')) != "origin") continue;
+    header.set(boost::beast::http::field::origin, std::string{trim_blanks(take_until(line, '\r'))});
+  }
+  if (header.count(boost::beast::http::field::origin) > 0) return admit(header).value_or(http_headers{});
+  return {{"Access-Control-Allow-Origin", "*"}};  // The origin may come later, and the refusal is no secret.
 }
 
 std::optional<http_answer> cors_policy::answer_preflight(const request_header& header) const {

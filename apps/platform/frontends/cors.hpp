@@ -20,6 +20,10 @@ class cors_policy {
   /// allowed. It removes the cookies of a page that only "*" allows.
   [[nodiscard]] std::optional<http_headers> admit(request_header& header) const;
 
+  /// Returns the fields for the refusal of a header of which only a part was parsed. `text` follows that
+  /// part.
+  [[nodiscard]] http_headers fields_for_unparsed(request_header header, std::string_view text) const;
+
   /// Returns the response to a preflight request that was admitted, or nothing for any other request.
   [[nodiscard]] std::optional<http_answer> answer_preflight(const request_header& header) const;
 
@@ -27,6 +31,7 @@ class cors_policy {
   std::vector<std::string> origins_;
   bool serves_own_pages_;
   bool has_token_;
+  bool uses_tls_;
 };
 
 }  // namespace bulwark::fronts

@@ -128,6 +128,7 @@ void server::attach(const caf::actor& actor) {
 
 void server::shut_down() {
   stop();
+  answers_.reset();  // Its requests refer to this server.
   drain_hold_.reset();
 }
 
@@ -180,7 +181,9 @@ void server::run_in_actor(std::function<void(service_actor*)> task) {
 application_part front_part(const std::string& name, const std::shared_ptr<front_options>& options,
                             std::function<protocol(const services&)> make_protocol) {
   const auto children = [name, options, make_protocol = std::move(make_protocol)](const services& node) {
-    if (is_simulated()) return std::vector{simulated_front(name, node, make_protocol(node).answer_simulated)};
+    if (is_simulated())
+      return std::vector{
+          simulated_front(name, node, make_protocol(node).answer_simulated, options->answer_limit)};
     if (options->port == 0 && options->base_port == 0) {
       if (options->host != front_options{}.host ||
           !(options->token_file + options->tls_cert + options->tls_key + options->tls_ca +

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "answer_watch.hpp"
 #include "bulwark/actors/later.hpp"
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/consensus/application_part.hpp"
@@ -72,6 +73,7 @@ class server final : public net::server {
   std::vector<std::function<void(service_actor*)>> actor_tasks_;
   std::shared_ptr<const void> drain_hold_;
   const caf::error refusal_ = overload_error("the frontend");
+  std::shared_ptr<answer_watch> answers_ = std::make_shared<answer_watch>(options.answer_limit);
   flood_filter floods_;
   admission_control admission_{8};  ///< This watches the requests that wait for the actor.
   std::size_t waiting_requests_ = 0;
@@ -95,13 +97,13 @@ void server::dispatch(net::connection& client, flood_filter::client& sender, Han
   run_in_actor([this, requester = client.shared_from_this(), &sender, handler = std::move(handler),
                 callback = std::move(callback)](service_actor* actor) {
     started_requests_.fetch_add(1, std::memory_order_relaxed);
-    guarded_answer<T>(handler, options)
-        .start(actor, [this, requester, &sender, callback](caf::expected<T> result) {
-          post([this, requester, &sender, callback, result = std::move(result)]() mutable {
-            count_answer(sender, is_overload_refusal(result));
-            if (requester->is_open()) requester->guarded([&] { callback(std::move(result)); });
-          });
-        });
+    answers_->start({actor}, guarded_answer<T>(handler, options),
+                    [this, requester, &sender, callback](caf::expected<T> result) {
+                      post([this, requester, &sender, callback, result = std::move(result)]() mutable {
+                        count_answer(sender, is_overload_refusal(result));
+                        if (requester->is_open()) requester->guarded([&] { callback(std::move(result)); });
+                      });
+                    });
   });
 }
 

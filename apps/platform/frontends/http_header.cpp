@@ -43,9 +43,7 @@ std::optional<http_answer> refuse_dns_rebinding(const request_header& header, co
 void take_token_from_query(request_header& header) {
   if (header.method() != boost::beast::http::verb::get || header.count(header_field::authorization) > 0)
     return;
-  if (!wants_websocket(header) &&
-      header[header_field::accept].find("text/event-stream") == std::string_view::npos)
-    return;
+  if (!wants_websocket(header) && !wants_event_source(header)) return;
   const auto token = access_token_in(header.target());
   if (!token.empty() && http_headers{{"Authorization", token}}.validate().empty())
     header.set(header_field::authorization, "Bearer " + token);
@@ -70,6 +68,11 @@ bool wants_websocket(const request_header& header) {
   return iequals(header[header_field::upgrade], "websocket");
 }
 
+bool wants_event_source(const request_header& header) {
+  return header.method() == boost::beast::http::verb::get && !wants_websocket(header) &&
+         header[header_field::accept].find("text/event-stream") != std::string_view::npos;
+}
+
 std::optional<http_answer> check_header(request_header& header, const server& listener, bool is_preflight) {
   take_token_from_query(header);
   const auto authorization = header[header_field::authorization];
@@ -81,6 +84,11 @@ std::optional<http_answer> check_header(request_header& header, const server& li
   const bool is_http_1_1 = header.version() >= 11;
   if (const auto hosts = header.count(header_field::host); hosts > 1 || (hosts == 0 && is_http_1_1))
     return http_routes::refusal(400, "expected exactly one Host header", "Host");
+  for (const auto* name : {"Authorization", "Content-Encoding", "Idempotency-Key"}) {
+    const auto [first, last] = header.equal_range(name);
+    if (std::any_of(first, last, [&](const auto& field) { return field.value() != header[name]; }))
+      return http_routes::refusal(400, "this header occurs twice with different values", name);
+  }
   // Beast ignores other codings, and would take the body for the next request.
   const auto codings = header.count(header_field::transfer_encoding);
   if (codings > 1 ||

@@ -16,6 +16,7 @@ namespace bulwark::fronts {
                                                       const server& listener, bool is_preflight);
 
 [[nodiscard]] bool wants_websocket(const boost::beast::http::request_header<>& header);
+[[nodiscard]] bool wants_event_source(const boost::beast::http::request_header<>& header);
 
 /// Returns the status line and the header fields for an answer, except Content-Length and Connection.
 [[nodiscard]] net::response_header header_of(const http_answer& answer, const http_headers& cors_fields);

@@ -22,9 +22,12 @@ std::string http_headers::bearer_token() const {
 }
 
 std::string http_headers::cookie(std::string_view name) const {
-  for (auto cookies = value_of("Cookie"); !cookies.empty();) {
-    auto pair = fronts::trim_blanks(fronts::take_until(cookies, ';'));
-    if (fronts::take_until(pair, '=') == name) return std::string{pair};
+  for (const auto& [field, value] : *this) {
+    if (!boost::beast::iequals(field, "Cookie")) continue;
+    for (std::string_view cookies = value; !cookies.empty();) {
+      auto pair = fronts::trim_blanks(fronts::take_until(cookies, ';'));
+      if (fronts::take_until(pair, '=') == name) return std::string{pair};
+    }
   }
   return {};
 }

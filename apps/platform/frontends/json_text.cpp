@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "json_text.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -57,6 +58,8 @@ nlohmann::ordered_json to_ordered_json(const json_value& value) {
 }  // namespace
 
 json_value read_json(std::string_view text) {
+  // The parser would take this byte for the end of the text.
+  if (text.find('\0') != std::string_view::npos) throw json_mismatch{"invalid JSON: it contains a NUL byte"};
   nlohmann::json parsed;
   try {
     parsed = nlohmann::json::parse(text);
@@ -69,8 +72,8 @@ json_value read_json(std::string_view text) {
 
 std::size_t parsed_size_of(std::string_view text) {
   const auto first = text.find_first_of("[{");
-  if (first == std::string_view::npos) return 0;
-  std::size_t values = 0;
+  const bool may_be_form = text.find('=') < first;
+  auto values = static_cast<std::size_t>(may_be_form ? 2 * std::ranges::count(text, '&') : 0);
   bool is_in_string = false;
   for (auto index = first; index < text.size(); ++index) {
     const char character = text[index];
@@ -79,6 +82,12 @@ std::size_t parsed_size_of(std::string_view text) {
     if (!is_in_string && (character == ',' || character == ':' || character == '[')) ++values;
   }
   return values * sizeof(json_value);
+}
+
+bool is_utf8(const std::string& text) try {
+  return !nlohmann::json(text).dump().empty();
+} catch (const nlohmann::json::type_error&) {
+  return false;
 }
 
 std::string json_text_of(const json_value& value) {

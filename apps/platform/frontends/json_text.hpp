@@ -11,8 +11,10 @@ namespace bulwark {
 /// Parses JSON. Throws json_mismatch with the position of a syntax error, or if nesting exceeds 64 levels.
 [[nodiscard]] json_value read_json(std::string_view text);
 
-/// Estimates the memory that the result of read_json() takes, apart from its strings.
+/// Estimates the memory that JSON or a form takes once it is parsed, apart from its strings.
 [[nodiscard]] std::size_t parsed_size_of(std::string_view text);
+
+[[nodiscard]] bool is_utf8(const std::string& text);
 
 /// Formats JSON on one line. Invalid UTF-8 becomes U+FFFD, and a non-finite number becomes null.
 [[nodiscard]] std::string json_text_of(const json_value& value);

@@ -10,6 +10,7 @@
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "client_errors.hpp"
 #include "front_server.hpp"
 
 namespace bulwark {
@@ -19,7 +20,8 @@ namespace {
 using bound_line_handler = std::function<later<std::string>(const std::string& line)>;
 
 std::string error_line(const caf::error& error) {
-  return std::string{"ERROR "} + to_string(outcome_of(error)) + ' ' + one_line(error_sentence(error));
+  return std::string{"ERROR "} + to_string(outcome_of(error)) + ' ' +
+         one_line(fronts::describe_for_client(error).text);
 }
 
 std::string response_line(caf::expected<std::string> result) {

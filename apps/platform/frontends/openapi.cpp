@@ -42,17 +42,20 @@ json_value parameters_of(const http_route& route) {
 json_object operation_of(const http_route& route) {
   const auto text = json_schema<std::string>();
   const auto error_schema = detail::schema_with(
-      "object", {{"properties", {json_object{{"outcome", text}, {"error", text}, {"field", text}}}}});
+      "object", {{"properties",
+                  {json_object{{"outcome", text}, {"error", text}, {"field", text}, {"trace_id", text}}}}});
   const auto error = [&](std::string_view meaning) {
     return json_value{
         json_object{{"description", json_string_value(meaning)}, {"content", as_content(error_schema)}}};
   };
   json_object success{{"description", json_string_value("The request succeeded.")}};
   if (route.status != 204) success.push_back({"content", as_content(route.answer_schema, route.media_type)});
-  const json_object responses{{std::to_string(route.status), {success}},
-                              {"4XX", error("The request was rejected. Do not retry it unchanged.")},
-                              {"503", error("The request was not executed. It is safe to retry.")},
-                              {"504", error("The request may or may not have been executed.")}};
+  const json_object responses{
+      {std::to_string(route.status), {success}},
+      {"4XX", error("The request was rejected. Do not retry it unchanged.")},
+      {"5XX", error("The server has failed. The outcome says whether the request was executed.")},
+      {"503", error("The request was not executed. It is safe to retry.")},
+      {"504", error("The request may or may not have been executed.")}};
   json_object operation{{"parameters", parameters_of(route)}, {"responses", {responses}}};
   if (route.request_schema.is.index() != 0)
     operation.push_back({"requestBody", {json_object{{"content", as_content(route.request_schema)}}}});
@@ -75,8 +78,6 @@ json_value openapi_document(const std::vector<http_route>& routes, const std::st
   for (const auto& route : routes) {
     const auto name = operation_name(route.method);
     auto& operations = by_path[route.path];
-    if (std::ranges::count(operations, name, &json_member::name) > 0)
-      throw std::invalid_argument{route.method + ' ' + route.path + " is offered twice"};
     auto operation = operation_of(route);
     if (route.is_anonymous && !needs_token) operation.push_back({"security", {json_value::list{}}});
     operations.push_back({name, {std::move(operation)}});

@@ -12,4 +12,7 @@ namespace bulwark {
 [[nodiscard]] std::int64_t number_in_query(const http_call& call, const std::string& name,
                                            std::int64_t minimum, std::int64_t maximum);
 
+/// Gives the route's query parameters for jobs and workflows, such as `wait_ms`, their type in OpenAPI.
+void describe_number_parameters(http_route& route);
+
 }  // namespace bulwark

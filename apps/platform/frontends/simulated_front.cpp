@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "simulated_front.hpp"
 
+#include "answer_watch.hpp"
 #include "bulwark/actors/handlers.hpp"
 #include "bulwark/supervision/actor_child.hpp"
 
@@ -29,20 +30,27 @@ namespace bulwark::fronts {
 namespace {
 
 caf::behavior serve_simulated_clients(service_actor* self, const services& node,
-                                      const request_handler& handler) {
-  return handlers(self, [node, handler](const simulated_request& incoming) -> later<simulated_response> {
+                                      const request_handler& handler, duration answer_limit, bool is_http) {
+  const auto watch = std::make_shared<answer_watch>(answer_limit);
+  return handlers(self, [=](const simulated_request& incoming) -> later<simulated_response> {
     if (node.is_draining())
       return caf::make_error(service_error::not_handled, std::string{"the node is draining"});
-    return handler(incoming.request).to_the_end().then([hold = node.hold_drain()](const http_answer& answer) {
-      return simulated_response{answer};
-    });
+    later<http_answer> watched{
+        [watch, work = handler(incoming.request)](const asking& context, later<http_answer>::taker callback) {
+          watch->start(context, work, std::move(callback));
+        }};
+    if (is_http) watched = watched.otherwise(http_routes::failure);
+    return watched.to_the_end().then(
+        [hold = node.hold_drain()](const http_answer& answer) { return simulated_response{answer}; });
   });
 }
 
 }  // namespace
 
-child simulated_front(const std::string& name, const services& node, request_handler handler) {
-  auto frontend = actor_child(name + "-front", serve_simulated_clients, node, std::move(handler));
+child simulated_front(const std::string& name, const services& node, request_handler handler,
+                      duration answer_limit) {
+  auto frontend = actor_child(name + "-front", serve_simulated_clients, node, std::move(handler),
+                              answer_limit, name == "http");
   frontend.ref = node.local("front/" + name);
   return frontend;
 }

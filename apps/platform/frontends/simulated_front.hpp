@@ -15,7 +15,8 @@ namespace bulwark::fronts {
 using request_handler = std::function<later<http_answer>(const http_request&)>;
 
 /// Returns the child "NAME-front".
-[[nodiscard]] child simulated_front(const std::string& name, const services& node, request_handler handler);
+[[nodiscard]] child simulated_front(const std::string& name, const services& node, request_handler handler,
+                                    duration answer_limit);
 
 /// Sends a request to that child. An error means that the connection was refused or lost.
 later<http_answer> ask_simulated_front(const std::string& name, const services& node, http_request request);

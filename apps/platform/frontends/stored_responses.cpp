@@ -5,12 +5,15 @@
 
 #include "bulwark/actors/ask.hpp"
 #include "bulwark/actors/cluster_time.hpp"
+#include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/large_state.hpp"
 #include "bulwark/consensus/replicated.hpp"
 #include "bulwark/consensus/status_notes.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
+#include "client_errors.hpp"
 
 namespace bulwark::fronts {
 
@@ -42,15 +45,30 @@ auto submit_to_stored_responses(const caf::actor& state, Message command) {
 }
 
 http_answer unknown_outcome_answer(const std::string& reason) {
-  return http_routes::failure(caf::make_error(service_error::partly_done, reason));
+  return error_answer(504, request_outcome::unknown,
+                      {error_sentence(caf::make_error(service_error::partly_done, reason))});
 }
 
-given_answer to_stored_answer(std::uint64_t attempt, const http_answer& answer) {
-  if (answer.status == 503) return {attempt};
-  const auto stored =
-      answer.body.size() <= stored_responses::body_bytes_max
-          ? answer
-          : unknown_outcome_answer("this key was answered before, with more than can be remembered");
+/// Moves everything into the fields that are stored, so that the first response equals its replays.
+http_answer flattened(http_answer answer) {
+  if (answer.shared_body && answer.content().size() <= stored_responses::body_bytes_max) {
+    answer.body = answer.content();
+    answer.shared_body.reset();
+  }
+  const http_headers allow{{"Allow", answer.allowed_methods}};
+  if (answer.status == 405 && answer.headers.value_of("Allow").empty() && !answer.allowed_methods.empty() &&
+      allow.validate().empty())
+    answer.headers.push_back(allow.front());
+  return answer;
+}
+
+given_answer to_stored_answer(std::uint64_t attempt, http_answer stored, const response_seal& seal) {
+  if (stored.status == 503) return {attempt};
+  if (stored.content().size() > stored_responses::body_bytes_max) {
+    stored = unknown_outcome_answer("this key was answered before, with more than can be remembered");
+  } else if (consensus::is_upgrade_finalized()) {
+    stored = seal.seal(stored);
+  }
   return {.attempt = attempt, .status = stored.status, .body = stored.body, .headers = stored.headers};
 }
 
@@ -98,14 +116,14 @@ given_answer begin_in_version_2(stored_responses& state, const begin_once& reque
 }
 
 later<http_answer> run_and_store(const caf::actor& state, const begin_once& request, bool is_first_attempt,
-                                 const later<http_answer>& work) {
-  return work.then([=](const http_answer& answer) -> later<http_answer> {
+                                 const later<http_answer>& work, const response_seal& seal) {
+  return work.then(flattened).then([=](const http_answer& answer) -> later<http_answer> {
     const bool stays_open =
         request.uses_session && (answer.status == 504 || (answer.status == 503 && !is_first_attempt));
     if (stays_open) return answer;
     // If this command is lost, a retry of the request gets the outcome "unknown".
     return submit_to_stored_responses(
-               state, end_once{request.key, to_stored_answer(request.attempt, answer), request.id})
+               state, end_once{request.key, to_stored_answer(request.attempt, answer, seal), request.id})
         .otherwise([](const caf::error&) { return false; })
         .then([answer](bool) { return answer; });
   });
@@ -160,7 +178,8 @@ std::unique_ptr<consensus::state_restorer> stored_responses::begin_restore(const
   return consensus::detail::restore_large_state(*this, schema);
 }
 
-later<http_answer> answer_once(const caf::actor& state, begin_once request, const later<http_answer>& work) {
+later<http_answer> answer_once(const caf::actor& state, begin_once request, const later<http_answer>& work,
+                               const response_seal& seal) {
   request.attempt = random_bits();
   const auto time = cluster_time(state->home_system());
   request.now_ms = time.earliest_ms;
@@ -176,9 +195,9 @@ later<http_answer> answer_once(const caf::actor& state, begin_once request, cons
       return http_routes::failure(caf::make_error(
           service_error::overloaded, std::string{"the HTTP frontend has no room for more idempotency keys"}));
     if (known.status != 0)
-      return http_answer{known.status, known.body, {}, {known.headers.begin(), known.headers.end()}};
+      return seal.open({known.status, known.body, {}, {known.headers.begin(), known.headers.end()}});
     if (known.attempt == request.attempt)
-      return run_and_store(state, request, known.verdict != key_verdict::run_again, work);
+      return run_and_store(state, request, known.verdict != key_verdict::run_again, work, seal);
     const bool is_version_1 = known.expires_ms == 0;
     if (is_version_1 && request.uses_session) return work;
     return unknown_outcome_answer(

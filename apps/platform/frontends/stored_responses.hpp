@@ -10,6 +10,7 @@
 #include "bulwark/consensus/core/expiring_table.hpp"
 #include "bulwark/consensus/replicated_machine.hpp"
 #include "bulwark/parts/http_routes.hpp"
+#include "sealed_responses.hpp"
 
 namespace bulwark::fronts {
 
@@ -99,7 +100,7 @@ BULWARK_FIELDS(stored_responses)
 
 /// Starts `work` unless `state` knows the key. In that case, the stored response is returned.
 [[nodiscard]] later<http_answer> answer_once(const caf::actor& state, begin_once request,
-                                             const later<http_answer>& work);
+                                             const later<http_answer>& work, const response_seal& seal);
 
 }  // namespace bulwark::fronts
 

@@ -58,6 +58,8 @@ http_route ignoring_unknown_fields(http_route route) {
       return strict(call);
     };
   };
+  // The schema also covers handlers that ignore the style, but it ends at a certain depth.
+  route.style.ignores_unknown_fields = true;
   make_lenient(route.call);
   make_lenient(route.respond);
   return route;

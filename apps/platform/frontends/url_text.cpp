@@ -4,8 +4,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "bulwark/actors/json_value.hpp"
-
 namespace bulwark::fronts {
 
 std::string_view take_until(std::string_view& text, char separator) {
@@ -19,37 +17,66 @@ std::string_view trim_blanks(std::string_view text) {
   return text.substr(0, text.find_last_not_of(" \t") + 1);
 }
 
+std::string ascii_lowercase(std::string_view text) {
+  std::string lowered{text};
+  for (auto& letter : lowered)
+    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+  return lowered;
+}
+
+bool is_unreserved(unsigned char byte) {
+  return (byte < 128 && std::isalnum(byte) != 0) || byte == '-' || byte == '_' || byte == '.' || byte == '~';
+}
+
+std::string percent_encode(std::string_view text, bool (*is_kept)(unsigned char)) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string encoded;
+  for (const unsigned char byte : text) {
+    if (is_kept(byte)) {
+      encoded += static_cast<char>(byte);
+    } else {
+      encoded.append({'%', digits[byte / 16], digits[byte % 16]});
+    }
+  }
+  return encoded;
+}
+
+std::optional<char> escaped_byte(std::string_view text) {
+  if (text.size() < 3 || text.front() != '%') return std::nullopt;
+  unsigned char byte = 0;
+  if (std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr != text.data() + 3) return std::nullopt;
+  return static_cast<char>(byte);
+}
+
 std::string percent_decode(std::string_view text, bool plus_is_space) {
   std::string decoded;
-  for (std::size_t index = 0; index < text.size(); ++index) {
-    unsigned char byte = text[index] == '+' && plus_is_space ? ' ' : static_cast<unsigned char>(text[index]);
-    if (byte == '%') {
-      const auto digits = text.substr(index + 1, 2);
-      if (std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16).ptr - digits.data() != 2)
-        throw json_mismatch{"the URL has a % without two hexadecimal digits"};
-      index += 2;
-    }
-    decoded += static_cast<char>(byte);
+  while (!text.empty()) {
+    const auto escaped = escaped_byte(text);
+    decoded += escaped.value_or(text.front() == '+' && plus_is_space ? ' ' : text.front());
+    text.remove_prefix(escaped ? 3 : 1);
   }
   return decoded;
 }
 
-std::multimap<std::string, std::string> parse_query(std::string_view target) {
-  std::multimap<std::string, std::string> parameters;
-  take_until(target, '?');
-  while (!target.empty()) {
-    auto pair = take_until(target, '&');
+url_parameters parse_form(std::string_view text) {
+  url_parameters parameters;
+  while (!text.empty()) {
+    auto pair = take_until(text, '&');
+    if (pair.empty()) continue;
     auto name = percent_decode(take_until(pair, '='), true);
     parameters.emplace(std::move(name), percent_decode(pair, true));
   }
   return parameters;
 }
 
-std::string access_token_in(std::string_view target) try {
+url_parameters parse_query(std::string_view target) {
+  take_until(target, '?');
+  return parse_form(target);
+}
+
+std::string access_token_in(std::string_view target) {
   const auto found = parse_query(target).extract("access_token");
   return found ? found.mapped() : "";
-} catch (const json_mismatch&) {
-  return {};  // The route reports the invalid URL.
 }
 
 std::vector<std::string> placeholders_in(std::string_view pattern) {
@@ -59,29 +86,6 @@ std::vector<std::string> placeholders_in(std::string_view pattern) {
     names.emplace_back(take_until(name, '.'));
   }
   return names;
-}
-
-std::optional<std::map<std::string, std::string>> match_path(std::string_view pattern,
-                                                             std::string_view path) {
-  std::map<std::string, std::string> values;
-  while (!pattern.empty()) {
-    const auto literal = take_until(pattern, '{');
-    if (!path.starts_with(literal)) return std::nullopt;
-    path.remove_prefix(literal.size());
-    if (pattern.empty()) break;
-    auto name = take_until(pattern, '}');
-    auto value = path;
-    if (!name.ends_with("...")) {
-      const auto suffix = pattern.substr(0, pattern.find('/'));
-      value = path.substr(0, path.find('/'));
-      if (value.size() <= suffix.size()) return std::nullopt;
-      value.remove_suffix(suffix.size());
-    }
-    values.emplace(take_until(name, '.'), value);
-    path.remove_prefix(value.size());
-  }
-  if (!path.empty()) return std::nullopt;
-  return values;
 }
 
 }  // namespace bulwark::fronts

@@ -13,9 +13,20 @@ namespace bulwark::fronts {
 std::string_view take_until(std::string_view& text, char separator);
 [[nodiscard]] std::string_view trim_blanks(std::string_view text);
 
-/// These two throw json_mismatch.
+[[nodiscard]] std::string ascii_lowercase(std::string_view text);
+
+/// Returns whether RFC 3986 allows the character anywhere in a URL.
+[[nodiscard]] bool is_unreserved(unsigned char byte);
+[[nodiscard]] std::string percent_encode(std::string_view text, bool (*is_kept)(unsigned char));
+/// Returns the byte if the text begins with % and two hexadecimal digits.
+[[nodiscard]] std::optional<char> escaped_byte(std::string_view text);
+/// A % without two hexadecimal digits stands for itself, as it does for browsers.
 [[nodiscard]] std::string percent_decode(std::string_view text, bool plus_is_space);
-[[nodiscard]] std::multimap<std::string, std::string> parse_query(std::string_view target);
+
+using url_parameters = std::multimap<std::string, std::string>;
+/// Parses application/x-www-form-urlencoded text.
+[[nodiscard]] url_parameters parse_form(std::string_view text);
+[[nodiscard]] url_parameters parse_query(std::string_view target);
 
 /// Returns the `access_token` in the query of a request target, or an empty string.
 [[nodiscard]] std::string access_token_in(std::string_view target);
@@ -25,9 +36,5 @@ std::string_view take_until(std::string_view& text, char separator);
 
 [[nodiscard]] std::vector<std::string> placeholders_in(std::string_view pattern);
 [[nodiscard]] inline bool matches_any_rest(std::string_view pattern) { return pattern.ends_with("...}"); }
-
-/// Returns the values of the placeholders, still percent-encoded, or nothing if the path does not match.
-[[nodiscard]] std::optional<std::map<std::string, std::string>> match_path(std::string_view pattern,
-                                                                           std::string_view path);
 
 }  // namespace bulwark::fronts

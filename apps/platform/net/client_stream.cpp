@@ -2,6 +2,7 @@
 #include "client_stream.hpp"
 
 #include <netinet/tcp.h>
+#include <openssl/x509v3.h>
 
 #include <boost/asio/ssl/stream.hpp>
 #include <new>
@@ -39,6 +40,7 @@ void client_stream::connect_tls(SSL_CTX& context, const std::string& host, compl
   tls_ = std::make_shared<session>(socket, context);
   auto* const handle = tls_->stream.native_handle();
   const bool is_address = ::X509_VERIFY_PARAM_set1_ip_asc(::SSL_get0_param(handle), host.c_str()) == 1;
+  ::SSL_set_hostflags(handle, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
   auto name = host;
   if (!is_address &&
       (::SSL_set1_host(handle, host.c_str()) != 1 ||

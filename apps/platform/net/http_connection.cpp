@@ -34,8 +34,8 @@ http_connection::http_connection(std::shared_ptr<server> owner, tcp::socket sock
 
 template <class Callback>
 void http_connection::write(Callback on_written) {
-  std::array<boost::asio::const_buffer, 2> buffers{boost::asio::buffer(output_)};
-  if (shared_output_) buffers[1] = boost::asio::buffer(*shared_output_);
+  const std::array<boost::asio::const_buffer, 2> buffers{boost::asio::buffer(output_),
+                                                         boost::asio::buffer(shared_output_)};
   const auto note_progress = [this](error_code error, std::size_t written) {
     if (written > 0) waits_for_client_since = std::chrono::steady_clock::now();
     return boost::asio::transfer_all()(error, written);
@@ -43,7 +43,8 @@ void http_connection::write(Callback on_written) {
   boost::asio::async_write(stream_, buffers, note_progress,
                            [this, self = shared_from_this(), on_written](error_code error, std::size_t) {
                              if (error) return close();
-                             shared_output_.reset();
+                             shared_output_ = {};
+                             shared_output_owner_.reset();
                              on_written();
                            });
 }
@@ -55,7 +56,7 @@ void http_connection::start() {
   has_timed_out_ = false;
   parser_.emplace();
   parser_->header_limit(settings_.header_bytes_max);
-  parser_->body_limit(settings_.body_bytes_max);
+  parser_->body_limit(UINT64_MAX);  // The limit depends on the header.
   has_header_ = false;
   await_request();
 }
@@ -68,7 +69,7 @@ void http_connection::on_drain(bool is_grace_over) {
 
 /// Skips empty lines before a request, which Beast would reject (RFC 9112, section 2.2).
 void http_connection::await_request() {
-  const std::string_view buffered{static_cast<const char*>(input_.data().data()), input_.size()};
+  const auto buffered = unparsed_input();
   input_.consume(std::min(buffered.find_first_not_of("\r\n"), buffered.size()));
   if (input_.size() > 0) return read();
   stream_.async_read_some(input_.prepare(std::max<std::size_t>(input_.capacity(), 512)),
@@ -114,6 +115,9 @@ void http_connection::accept_header() {
   has_header_ = true;
   is_head_ = request.method() == http::verb::head;
   if (!on_header(request)) return;
+  if (parser_->content_length().value_or(0) > body_bytes_max())
+    return on_bad_request(http::error::body_limit);
+  parser_->body_limit(body_bytes_max());
   const bool owes_continue = settings_.sends_continue && !parser_->is_done() &&
                              boost::beast::iequals(request[http::field::expect], "100-continue");
   if (!owes_continue) return continue_parsing();
@@ -146,8 +150,9 @@ void http_connection::fail(error_code error) {
   on_bad_request(error);
 }
 
-void http_connection::respond_shared(response_header header, const std::shared_ptr<const std::string>& body,
-                                     bool keeps_alive) {
+void http_connection::respond_shared(response_header header, std::string_view body,
+                                     std::shared_ptr<const void> owner, bool keeps_alive) {
+  shared_output_owner_ = std::move(owner);
   if (!is_head_) shared_output_ = body;
   respond(std::move(header), {}, keeps_alive);
 }

@@ -53,6 +53,8 @@ class http_connection : public connection {
 
   /// Runs before the body is read or given memory. Returns false if it has rejected the request.
   virtual bool on_header(http::request_header<>&) { return true; }
+  /// Returns the limit for the body of a request that on_header() has accepted.
+  [[nodiscard]] virtual std::size_t body_bytes_max() const { return settings_.body_bytes_max; }
   /// Estimates the memory that a request with this body takes while it is handled.
   [[nodiscard]] virtual std::size_t bytes_to_handle(std::string_view /*body*/) const { return 0; }
   /// Handles a complete request. No timeout applies until the response is sent.
@@ -66,8 +68,15 @@ class http_connection : public connection {
   /// Connection fields that match the other arguments.
   void respond(response_header header, std::string_view body, bool keeps_alive);
   /// Does the same without copying the body, so that slow clients of a large file take no memory.
-  void respond_shared(response_header header, const std::shared_ptr<const std::string>& body,
+  void respond_shared(response_header header, std::string_view body, std::shared_ptr<const void> owner,
                       bool keeps_alive);
+
+  // In on_bad_request(), a part of the header is in each of these two.
+
+  [[nodiscard]] const http::request_header<>& parsed_header() const { return parser_->get(); }
+  [[nodiscard]] std::string_view unparsed_input() const {
+    return {static_cast<const char*>(input_.data().data()), input_.size()};
+  }
 
  private:
   void start() final;
@@ -84,7 +93,8 @@ class http_connection : public connection {
   /// The parser exists only while a request is awaited or being read.
   std::optional<http::request_parser<http::string_body>> parser_;
   std::string output_;
-  std::shared_ptr<const std::string> shared_output_;  ///< This follows output_, unless it is null.
+  std::string_view shared_output_;  ///< This follows output_.
+  std::shared_ptr<const void> shared_output_owner_;
   instant request_began_{};
   instant idle_deadline_{};
   bool has_timed_out_ = false;

@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "trace_export.hpp"
 
+#include <charconv>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "admin/json_fields.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/part_metrics.hpp"
+#include "bulwark/actors/refuse.hpp"
 #include "bulwark/actors/span_store.hpp"
 #include "bulwark/cluster/program_name.hpp"
 #include "bulwark/jobs_command.hpp"
 #include "bulwark/parts/http_client.hpp"
 #include "bulwark/supervision/actor_child.hpp"
 #include "frontends/client/parsed_url.hpp"
+#include "frontends/client/response_rules.hpp"
 #include "frontends/url_text.hpp"
 
 namespace bulwark {
@@ -37,6 +41,10 @@ nlohmann::json otlp_attribute(const char* key, const std::string& value) {
   return {{"key", key}, {"value", {{"stringValue", value}}}};
 }
 
+nlohmann::json otlp_attribute(const char* key, std::int64_t value) {
+  return {{"key", key}, {"value", {{"intValue", std::to_string(value)}}}};
+}
+
 nlohmann::json otlp_span(const span_record& span) {
   const auto nanoseconds = [](auto time) {
     return std::to_string(time.time_since_epoch() / std::chrono::nanoseconds{1});
@@ -51,6 +59,14 @@ nlohmann::json otlp_span(const span_record& span) {
   if (span.parent != 0) encoded["parentSpanId"] = request_tracing::span_id_text(span.parent);
   if (!span.text.detail.empty())
     encoded["attributes"].push_back(otlp_attribute("bulwark.detail", span.text.detail));
+  for (const auto& attribute : span.text.attributes) {
+    const std::string_view key = attribute.key;
+    encoded["attributes"].push_back(
+        std::visit([&](const auto& value) { return otlp_attribute(attribute.key, value); }, attribute.value));
+    // The conventions name a client's span after its method alone, and count its 4xx as an error.
+    if (key == "url.full") encoded["name"] = span.text.name.substr(0, span.text.name.find(' '));
+    if (key == "error.type") encoded["status"] = {{"code", status_error}};
+  }
   if (!span.text.error.empty()) encoded["status"] = {{"code", status_error}, {"message", span.text.error}};
   return encoded;
 }
@@ -67,6 +83,28 @@ std::string otlp_body(const std::vector<span_record>& spans, std::uint32_t node)
   return cluster::compact(body);
 }
 
+/// Returns the number of spans that the collector has rejected. An error is a refusal unless OTLP allows a
+/// retry.
+caf::expected<std::uint64_t> read_export_response(const incoming_response& response) {
+  const auto status = response.status;
+  if (status == 429 || (status >= 502 && status <= 504))
+    return fronts::error_of_status(response, "the collector");
+  if (status / 100 != 2)
+    return caf::make_error(detail::http_error::call_rejected,
+                           "the collector responded with status " + std::to_string(status));
+  const auto body = nlohmann::json::parse(response.body, nullptr, false);
+  if (!body.contains("partialSuccess")) return std::uint64_t{0};
+  const auto& partial = body.at("partialSuccess");
+  auto rejected = cluster::field<std::uint64_t>(partial, "rejectedSpans").value_or(0);
+  if (const auto digits = cluster::field<std::string>(partial, "rejectedSpans"))
+    std::from_chars(digits->data(), digits->data() + digits->size(), rejected);
+  const auto message = cluster::field<std::string>(partial, "errorMessage").value_or("");
+  if (rejected > 0 || !message.empty())
+    complain("otlp",
+             "the collector has rejected " + std::to_string(rejected) + " spans: " + message.substr(0, 300));
+  return rejected;
+}
+
 void export_next_batch(service_actor* self, const outgoing_request& prototype, std::uint32_t node) {
   static const auto& client = *new http_client{http_client_options{}};
   auto& store = span_store::of_process();
@@ -79,15 +117,19 @@ void export_next_batch(service_actor* self, const outgoing_request& prototype, s
   if (spans.empty()) return proceed(export_interval);
   auto request = prototype;
   request.body = otlp_body(spans, node);
-  const retry_options retries{.delays = {.initial = export_interval, .max = std::chrono::seconds{10}},
-                              .is_repeatable = true};
-  client.send_for<done>(request).retry(retries).start(
-      self, [&store, proceed, count = spans.size()](const caf::expected<done>& result) {
-        if (!result) {
-          store.dropped_exports += count;
-          complain("otlp", "spans could not be exported: " + error_sentence(result.error()));
-        }
-        proceed(result && count == export_batch_max ? duration::zero() : export_interval);
+  const retry_options retries{
+      .delays = {.initial = export_interval, .max = std::chrono::seconds{10}, .jitter = 0.5},
+      .is_repeatable = true};
+  client.send(request)
+      .reads_only()
+      .then(read_export_response)
+      .retry(retries)
+      .start(self, [&store, proceed, count = spans.size()](const caf::expected<std::uint64_t>& rejected) {
+        store.dropped_exports += rejected ? std::min<std::uint64_t>(*rejected, count) : count;
+        if (rejected) return proceed(count == export_batch_max ? duration::zero() : export_interval);
+        const auto problem = error_sentence(rejected.error());
+        complain("otlp", "spans could not be exported: " + problem);
+        proceed(std::max(export_interval, detail::retry_delay_in(problem)));
       });
 }
 
@@ -138,7 +180,8 @@ application_part trace_export() {
     const outgoing_request prototype{
         .method = "POST",
         .url = url.target == "/" ? url.origin() + "/v1/traces" : settings->endpoint,
-        .headers = read_header_file(settings->headers_file)};
+        .headers = read_header_file(settings->headers_file),
+        .accepts_any_status = true};
     return {actor_child("otlp-exporter", export_spans, prototype, names.node())};
   };
   const auto check = [settings] {

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include <boost/algorithm/string/replace.hpp>
+
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/parts/durable_workflows.hpp"
 #include "bulwark/parts/rest.hpp"
 #include "frontends/query_numbers.hpp"
@@ -29,16 +32,28 @@ json_value status_schema_of(const detail::workflow_types& types) {
   return detail::schema_with("object", {{"properties", {fields}}});
 }
 
+std::string workflow_problem_for_client(const workflow_record& record) {
+  const std::string advice = "; an operator can see why with `workflows show`";
+  if (!record.pause_reason.empty()) return "the workflow is paused" + advice;
+  if (has_internal_problem(record) || detail::quotes_internal_error(record.problem))
+    return "the workflow has failed within the server" + advice;
+  auto problem = record.problem;
+  for (const auto& entry : record.journal)  // The name of a call contains a key, which may be another user's.
+    if (entry.kind == consensus::workflows::entry_kind::call)
+      boost::replace_all(problem, entry.name, entry.name.substr(0, entry.name.find('/')));
+  return problem;
+}
+
 later<json_value> describe_by_http(const workflow_client& client, const detail::workflow_types& types,
                                    const http_call& call) {
-  const auto describe = [id = call.key, write = types.result.write](
-                            const workflow_record& record) -> caf::expected<json_value> {
-    json_value::object fields{
-        {"id", {id}},
-        {"state", {std::string{to_string(record.state)}}},
-        {"problem", {record.pause_reason.empty() ? record.problem : record.pause_reason}}};
+  const auto describe = [id = call.key, write = types.result.write,
+                         style = call.style](const workflow_record& record) -> caf::expected<json_value> {
+    json_value::object fields{{"id", {id}},
+                              {"state", {std::string{to_string(record.state)}}},
+                              {"problem", {workflow_problem_for_client(record)}}};
     try {
-      if (record.state == workflow_state::completed) fields.push_back({"result", write(record.result)});
+      if (record.state == workflow_state::completed)
+        fields.push_back({"result", style.apply([&] { return write(record.result); })});
     } catch (const std::runtime_error& problem) {
       return caf::make_error(caf::sec::unexpected_response, std::string{problem.what()});
     }
@@ -56,7 +71,8 @@ std::vector<http_route> detail::workflow_routes(const services& names, const wor
   const auto status_schema = status_schema_of(types);
   const auto show = [client, types](const http_call& call) { return describe_by_http(client, types, call); };
   const auto start = [client, input = types.input, show](const http_call& call) {
-    return client.start_packed(call.key, input.name, input.read(call.body)).then([status = show(call)](bool) {
+    const auto value = call.style.apply([&] { return input.read(call.body); });
+    return client.start_packed(call.key, input.name, value).then([status = show(call)](bool) {
       return status;
     });
   };
@@ -65,8 +81,8 @@ std::vector<http_route> detail::workflow_routes(const services& names, const wor
       {"GET", path, {}, status_schema, {"wait_ms"}, false, show}};
   for (const auto& signal : types.signals) {
     const auto send = [client, kind, signal](const http_call& call) {
-      auto delivery =
-          client.signal_packed(call.key, signal.name, signal.read(call.body), call.idempotency_key);
+      const auto value = call.style.apply([&] { return signal.read(call.body); });
+      auto delivery = client.signal_packed(call.key, signal.name, value, call.idempotency_key);
       return only_of_kind(client.await_start(call.key, wait_in_query(call)), kind)
           .then([delivery](const workflow_record&) { return delivery; })
           .then([] { return as_json(done{}); });
@@ -74,7 +90,7 @@ std::vector<http_route> detail::workflow_routes(const services& names, const wor
     routes.push_back(
         {"POST", path + '/' + signal.name, signal.schema(), json_schema<done>(), {"wait_ms"}, true, send});
   }
-  return routes;
+  return unscoped("/workflows/" + kind, std::move(routes));
 }
 
 rest::endpoint detail::workflow_endpoint(const std::string& pattern, const std::string& id,
@@ -95,6 +111,7 @@ rest::endpoint detail::workflow_endpoint(const std::string& pattern, const std::
     if (selected == workflow_route::start) defined.message_schema = types.input.schema;
     defined.answer_schema = [types] { return status_schema_of(types); };
   }
+  defined.resource = "/workflows/" + types.input.name;
   defined.query_names = {"wait_ms"};
   return rest::endpoint{std::move(defined)}.deduplicates();
 }

@@ -10,6 +10,7 @@
 #include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/random.hpp"
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/request_meter.hpp"
 #include "bulwark/actors/tracing.hpp"
@@ -290,6 +291,7 @@ class job_runner final : public lease_holder {
       random_stream random{attempt.token};
       for (auto tries = std::min(attempt.number, 1000u); tries > 0; --tries)
         wait = delays.next(random.next01());
+      wait = std::max(wait, bulwark::detail::retry_delay_in(result.problem));
     }
     reports_.push_back({attempt.id, attempt.token, result.how, std::move(result.output),
                         std::move(result.problem), whole_ms(wait)});

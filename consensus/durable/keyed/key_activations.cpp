@@ -5,6 +5,7 @@
 #include <caf/all.hpp>
 #include <utility>
 
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
@@ -258,8 +259,7 @@ void key_activations::take(const key_ended& ended) {
   if (!activation || !activation->actor || activation->actor.id() != ended.actor) return;
   // An exception is the handler's way to reject a transaction, so there is no point in another attempt.
   if (activation->turn && activation->turn->passes_lock() && ended.reason == caf::sec::runtime_error)
-    fail_turn(*activation,
-              caf::make_error(caf::sec::invalid_argument, "a handler threw " + error_text(ended.reason)));
+    fail_turn(*activation, bulwark::detail::internal_error("a handler threw " + error_text(ended.reason)));
   if (activation->turn)
     fail_turn(*activation, unknown_outcome_error("the key's actor exited: " + error_text(ended.reason)));
   if (!std::exchange(activation->is_stopping, false)) --active_actors_;

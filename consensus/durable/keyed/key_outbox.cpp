@@ -4,6 +4,7 @@
 
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/one_line.hpp"
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
@@ -46,12 +47,11 @@ caf::error key_activations::check_outbox(const turn_report& report) const {
   if (!is_version_3_ && (!report.outbox.empty() || report.label_and_retention)) return unsupported_error();
   for (const auto& entry : report.outbox)
     if (entry.kind == outgoing_kind::job && !node_.find_job_queue(entry.service).first)
-      return caf::make_error(
-          caf::sec::invalid_argument,
-          std::string{"a job cannot be submitted; add durable_jobs() to the application's parts"});
+      return bulwark::detail::internal_error(
+          "a job cannot be submitted; add durable_jobs() to the application's parts");
   if (!node_.topic_broker &&
       std::ranges::count(report.outbox, outgoing_kind::publication, &outgoing::kind) > 0)
-    return caf::make_error(caf::sec::invalid_argument, std::string{topics::missing_part_problem});
+    return bulwark::detail::internal_error(std::string{topics::missing_part_problem});
   return {};
 }
 

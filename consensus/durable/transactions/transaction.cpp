@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "bulwark/actors/core/random.hpp"
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
@@ -26,6 +27,8 @@ struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
       attempt = std::make_shared<detail::transaction_attempt>(plan);
     } catch (const std::invalid_argument& problem) {
       return callback(caf::make_error(caf::sec::invalid_argument, std::string{problem.what()}));
+    } catch (const std::logic_error& mistake) {
+      return callback(detail::internal_error(mistake.what()));
     }
     // The attempt is alive while it calls its callback.
     const auto on_end = [self = shared_from_this(), ended = attempt.get()](caf::expected<packed> result) {

@@ -2,6 +2,7 @@
 #include "transaction_attempt.hpp"
 
 #include "bulwark/actors/core/stable_hash.hpp"
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
@@ -53,7 +54,7 @@ transaction_attempt::transaction_attempt(std::shared_ptr<const transaction_plan>
     throw std::invalid_argument{"the transaction has " + std::to_string(participants_.size()) +
                                 " keys; expected at most " + std::to_string(keys_max)};
   if (const auto problem = check_attempt_timeout(plan_->options); !problem.empty())
-    throw std::invalid_argument{problem};
+    throw std::logic_error{problem};
   id_.number = consensus::random_not_zero();
   if (!plan_->name) return;
   id_.name = *plan_->name;
@@ -62,7 +63,7 @@ transaction_attempt::transaction_attempt(std::shared_ptr<const transaction_plan>
                                 " bytes; expected 1 to 255"};
   using consensus::arbitration::arbiter_service;
   if (!plan_->names.own_state(consensus::keys::state_name(arbiter_service)))
-    throw std::invalid_argument{"the application has no transactions; add transactions() to its parts"};
+    throw std::logic_error{"the application has no transactions; add transactions() to its parts"};
   arbiter_ = plan_->names.keyed(arbiter_service)[id_.name];
   for (const auto& [address, entry] : participants_)
     keys_hash_ +=
@@ -147,8 +148,8 @@ void transaction_attempt::run_body() {
     try {
       return plan_->body(transaction{shared_from_this()});
     } catch (...) {
-      return invalid_transaction("the transaction threw " +
-                                 error_text(error_of_exception(std::current_exception())));
+      return internal_error("the transaction threw " +
+                            error_text(error_of_exception(std::current_exception())));
     }
   }();
   future.start(attempt_context_, [self = shared_from_this()](caf::expected<packed> result) {
@@ -157,11 +158,11 @@ void transaction_attempt::run_body() {
 }
 
 void transaction_attempt::fail_body(const std::string& reason) {
-  if (!first_error_) first_error_ = invalid_transaction(reason);
+  if (!first_error_) first_error_ = internal_error(reason);
 }
 
 caf::expected<caf::message> transaction_attempt::begin_call(const caf::actor& key, caf::message content) {
-  if (!is_in_body_) return invalid_transaction("the transaction's attempt has ended");
+  if (!is_in_body_) return internal_error("the transaction's attempt has ended");
   try {
     const auto address = address_of_key(key);
     if (!participants_.contains(address))
@@ -198,8 +199,7 @@ void transaction_attempt::add_to_outbox(const std::function<outgoing(caf::actor_
 }
 
 caf::error transaction_attempt::check_result(const packed& answer) const {
-  if (calls_in_flight_ > 0)
-    return invalid_transaction("the transaction's body has ended before all of its calls");
+  if (calls_in_flight_ > 0) return internal_error("the transaction's body has ended before all of its calls");
   if (!arbiter_) return {};
   const auto too_large = [](const std::string& subject, std::size_t bytes, std::size_t limit) {
     return invalid_transaction("the transaction's " + subject + ' ' + std::to_string(bytes) +
@@ -231,8 +231,10 @@ void transaction_attempt::finish_body(caf::expected<packed> result) {
   if (error) result = error;
   if (!arbiter_) return finish(std::move(result));
   outbox_.clear();
-  if (const auto text = error_sentence(error); text.size() > rejection_text_bytes_max)
-    result = invalid_transaction(text.substr(0, rejection_text_bytes_max));
+  if (const auto text = error_sentence(error); text.size() > rejection_text_bytes_max) {
+    const auto beginning = text.substr(0, rejection_text_bytes_max);
+    result = is_internal_error(error) ? internal_error(beginning) : invalid_transaction(beginning);
+  }
   propose(result);
 }
 

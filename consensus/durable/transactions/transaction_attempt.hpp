@@ -20,7 +20,7 @@ inline constexpr duration name_retention_min = std::chrono::seconds{20};
 /// arbiter then tells the keys to commit. The attempt may stop at any point without blocking anyone for long.
 class transaction_attempt : public std::enable_shared_from_this<transaction_attempt> {
  public:
-  /// Throws std::invalid_argument.
+  /// Throws std::logic_error if the application is set up wrongly, and otherwise std::invalid_argument.
   explicit transaction_attempt(std::shared_ptr<const transaction_plan> plan);
 
   /// The outcome of the callback's error is `refused` if it is final, `unknown` if this attempt may have

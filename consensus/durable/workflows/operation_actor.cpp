@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "operation_actor.hpp"
 
+#include <openssl/sha.h>
+
 #include "bulwark/actors/core/random.hpp"
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/relay.hpp"
@@ -61,8 +64,8 @@ later<entry_result> run_named_transaction(caf::actor_system& system, const opera
   auto options = operation.transaction;
   options.timeout = std::min(options.timeout, transaction_timeout_max);
   const auto has_lost_node = std::make_shared<bool>();
-  return bulwark::detail::run_transaction({attempt.replay->names, attempt.idempotency_key(), operation.keys,
-                                           body, options, value_limit(attempt.entry.branches), announce,
+  return bulwark::detail::run_transaction({attempt.replay->names, attempt.name(), operation.keys, body,
+                                           options, value_limit(attempt.entry.branches), announce,
                                            attempt.entry.crashes, [has_lost_node] { *has_lost_node = true; }})
       .then([attempt](const packed& value) { return final_result(attempt, value); })
       .otherwise([attempt, has_lost_node](const caf::error& cause) {
@@ -118,11 +121,24 @@ entry_result operation_attempt::failure(const std::string& problem, attempt_fail
   for (auto count = std::min(entry.failures, 1000u) + 1; count > 0; --count)
     delay = delays.next(random.next01());
   if (!is_upgrade_finalized()) kind = attempt_failure::not_handled;
-  auto delay_ms = whole_ms(delay);
+  auto delay_ms = whole_ms(std::max(delay, bulwark::detail::retry_delay_in(problem)));
   if (kind == attempt_failure::node_lost)
     delay_ms = std::max(delay_ms, crash_policy::delay_ms(entry.crashes + 1));
   const auto state = is_last ? entry_state::failed : entry_state::pending;
-  return {nonce, entry.number, state, {}, shortened(problem), delay_ms, kind};
+  entry_result result{nonce, entry.number, state, {}, shortened(problem), delay_ms, kind};
+  result.is_problem_internal = is_upgrade_finalized();
+  return result;
+}
+
+std::string operation_attempt::idempotency_key() const {
+  auto plain = name();
+  if (!entry.has_opaque_key) return plain;
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  ::SHA256(reinterpret_cast<const unsigned char*>(plain.data()), plain.size(), digest.data());
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string key;
+  for (const auto byte : std::span{digest}.first<16>()) key.append({digits[byte / 16], digits[byte % 16]});
+  return key;
 }
 
 caf::actor spawn_operation_actor(caf::actor_system& system) { return system.spawn<operation_actor>(); }

@@ -23,7 +23,9 @@ struct operation_attempt {
   bool is_cancelling = false;
   std::shared_ptr<step_control> control = std::make_shared<step_control>();
 
-  [[nodiscard]] std::string idempotency_key() const { return unique_name(replay->id, nonce, entry.number); }
+  [[nodiscard]] std::string name() const { return unique_name(replay->id, nonce, entry.number); }
+  /// Returns a digest of the name, or the name itself for a step that an earlier release may have attempted.
+  [[nodiscard]] std::string idempotency_key() const;
   /// Returns the result of a failure that another attempt may overcome.
   [[nodiscard]] entry_result failure(const std::string& problem,
                                      attempt_failure kind = attempt_failure::not_handled) const;

@@ -2,6 +2,7 @@
 #include "bulwark/consensus/workflow_client.hpp"
 
 #include "bulwark/actors/core/stable_hash.hpp"
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
@@ -259,6 +260,9 @@ later<packed> workflow_client::packed_result(const std::string& id, const std::s
     if (!detail::is_job_of_kind(record.kind, kind))
       return invalid_workflow('"' + id + "\" is a workflow of the kind " + record.kind);
     if (record.state == workflow_state::completed) return without_schema(record.result);
+    if (record.state == workflow_state::failed &&
+        (has_internal_problem(record) || detail::quotes_internal_error(record.problem)))
+      return error_with(workflow_error::failed, detail::internal_error(record.problem).context());
     if (record.state == workflow_state::failed)
       return caf::make_error(workflow_error::failed, record.problem);
     if (record.state == workflow_state::cancelled)

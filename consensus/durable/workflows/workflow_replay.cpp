@@ -85,8 +85,12 @@ void workflow_replay::run_function() noexcept {
     if (const auto problem = workflows::check_size("the workflow's result", result); !problem.empty())
       throw workflow_failed{problem};
     report_end(run_action::complete, {}, std::move(result));
+  } catch (const workflow_failed& failure) {
+    report_failure(failure.what());
   } catch (...) {
-    if (!is_unwinding_) report_failure(current_exception_text());
+    if (is_unwinding_) return;
+    report_failure(current_exception_text());
+    request_->is_problem_internal = consensus::is_upgrade_finalized();
   }
 }
 

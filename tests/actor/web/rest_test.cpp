@@ -56,7 +56,7 @@ TEST(rest_routes, a_handler_cannot_be_forged_run_twice_or_bring_the_frontend_dow
                           rest::service<search>("POST /search", "search").identity_in("user"),
                           rest::keyed<read_page>("GET /mine/{key}", "page", "{identity}/{key}")})};
   const auto node = cluster.node(1);
-  EXPECT_THAT(status_and_body(node, {"PURGE", "/all"}), testing::ContainsRegex("504 .*broken"));
+  EXPECT_THAT(status_and_body(node, {"PURGE", "/all"}), testing::ContainsRegex("504 .*trace_id"));
   EXPECT_EQ(send(node, {"POST", "/search", R"({"user":"bob"})"}).status, 400u);
   EXPECT_EQ(send(node, {"GET", "/mine/a%2Fb"}).status, 400u);
   EXPECT_THAT(status_and_body(node, {"POST", "/things", R"({"text":"a\r\nSet-Cookie: b"})"}),

@@ -118,8 +118,10 @@ TEST(http_client_fakes, they_follow_the_rules_of_the_real_client) {
                           "http://user:secret@a.invalid"})
     EXPECT_THAT(error_sentence(node.try_await(client.send({.url = url})).error()),
                 testing::AllOf(HasSubstr("the URL"), testing::Not(HasSubstr("secret"))));
-  EXPECT_THAT(error_sentence(node.try_await(client.post("http://a.invalid", 5, "a\r\nb: c")).error()),
-              HasSubstr("line break"));
+  EXPECT_THAT(
+      error_sentence(
+          node.try_await(client.send({.url = "http://a.invalid", .headers = {{"A", "a\r\nb: c"}}})).error()),
+      HasSubstr("line break"));
   EXPECT_THAT(error_sentence(node.try_await(http_client{}.send({.url = "http://a.invalid"})).error()),
               HasSubstr("fake()"));
   EXPECT_EQ(http_client::escape("a/b c\xff"), "a%2Fb%20c%FF");

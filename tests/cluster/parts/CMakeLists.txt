@@ -47,7 +47,7 @@ bulwark_tests_need(bank_nodes)
 
 bulwark_program(web_nodes DEPENDS bulwark::program_without_store SOURCES web_nodes.cpp PCH <caf/all.hpp>)
 target_include_directories(web_nodes PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
-foreach(script web web_client)
+foreach(script web web_client web_export web_proxy web_standards)
   bulwark_unittest_cases(parts.${script} ${script}.py TIMEOUT 300 SLOTS 2 ENVIRONMENT WEB=$<TARGET_FILE:web_nodes>)
 endforeach()
 bulwark_tests_need(web_nodes)

@@ -26,7 +26,7 @@ def launch(count, *options):
 
 def certificate(folder, name="IP:127.0.0.1"):
     files = f"{folder}/{name}.crt", f"{folder}/{name}.key"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=test",
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=localhost",
                     "-addext", f"subjectAltName={name}", "-out", files[0], "-keyout", files[1]], check=True, capture_output=True)
     return files
 
@@ -113,12 +113,14 @@ class Web(unittest.TestCase):
         for name in ("index.html", "a b/index.html", ".env", "../outside"):
             (site / name).write_text(name)
         (site / "link").symlink_to("../outside")
+        (site / "env").symlink_to(".env")
         port = self.enterContext(launch(1, "--site", site, "--http-origins", "*")).http(1)
         index = fetch(port, "GET", "/?any=query", headers={"Authorization": ""})
         self.assertEqual((index.text, index.headers["Content-Type"]), ("index.html", "text/html; charset=utf-8"))
         self.assertEqual(fetch(port, "GET", "/", headers={"If-None-Match": index.headers["ETag"]}).status, 304)
-        self.assertEqual(fetch(port, "GET", fetch(port, "GET", "/a%20b").headers["Location"]).text, "a b/index.html")
-        for path in ("/.env", "/link", "/../outside", "/%2e%2e/outside", "//a%20b", "/index.html%00"):
+        self.assertEqual(fetch(port, "GET", "/a%20b?c").headers["Location"], "./a%20b/?c")
+        self.assertEqual(fetch(port, "GET", "/a%20b/").text, "a b/index.html")
+        for path in ("/.env", "/env", "/link", "/../outside", "/%2e%2e/outside", "//a%20b", "/index.html%00"):
             self.assertEqual(fetch(port, "GET", path).status, 404, path)
         for origin, status in ((f"http://127.0.0.1:{port}", 201), (ORIGIN, 401)):  # The wildcard does not let other pages use cookies.
             self.assertEqual(fetch(port, "POST", "/things", headers={"Origin": origin, "Authorization": "", "Cookie": "user=ann"}).status, status)

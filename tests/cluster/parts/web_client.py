@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Goal: the HTTP client verifies certificates, reuses connections, keeps its limits, and reports each outcome truthfully.
 Method: a route of a real node calls servers that this test runs on loopback."""
+import gzip
 import http.server
 import json
+import select
 import socket
 import ssl
 import tempfile
@@ -17,19 +19,36 @@ RESPONSES = {"/ok": OK + b"Content-Length: 2\r\n\r\nhi", "/close/ok": OK + b"Con
              "/large": OK + b"Content-Length: 1001\r\n\r\n" + bytes(1001), "/endless": OK + b"\r\n" + bytes(2000), "/garbage": b"hello\r\n\r\n",
              "/close/cut": OK + b"Content-Length: 9\r\n\r\nhi", "/close/nothing": b"", "/silent": b""}
 RESPONSES |= {f"/{status}": b"HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n" % status for status in (404, 429, 500)}
+RESPONSES |= {path: OK + b"Content-Encoding: gzip\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body) for path, body in (
+    ("/gzip", gzip.compress(b"h") + gzip.compress(b"i")), ("/bomb", gzip.compress(bytes(100_000))), ("/torn", gzip.compress(b"hi")[:-1]))}
+RESPONSES |= {path: b"HTTP/1.1 %d X\r\nLocation: %s\r\nContent-Length: 0\r\n\r\n" % (status, target) for path, status, target in (
+    ("/moved", 307, b"ok"), ("/loop", 307, b"/loop"), ("/created", 303, b"/ok"), ("/created-busy", 303, b"/429"), ("/moved-busy", 307, b"/429"))}
+RESPONSES |= {"/terse": b"HTTP/1.1 200\r\nContent-Length: 2\r\n\r\nhi", "http://localhost:1/ok": RESPONSES["/ok"]}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
 
     def do_POST(self):
-        self.rfile.read(int(self.headers["Content-Length"]))
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.server.credentials.append(self.headers["Proxy-Authorization"])
         self.server.requests.append(self.client_address)
         self.wfile.write(RESPONSES[self.path])
         self.close_connection = self.path.startswith("/close")
         if self.close_connection:
             self.connection.shutdown(socket.SHUT_WR)
         self.server.finished.release()
+
+    do_GET = do_POST
+
+    def do_CONNECT(self):
+        self.server.credentials.append(self.headers["Proxy-Authorization"])
+        self.close_connection = True
+        with socket.create_connection(("127.0.0.1", int(self.path.split(":")[1]))) as far:
+            self.wfile.write(OK + b"\r\n")
+            other = {far: self.connection, self.connection: far}
+            while data := (source := select.select(list(other), [], [])[0][0]).recv(1 << 16):
+                other[source].sendall(data)
 
 
 class Client(unittest.TestCase):
@@ -39,6 +58,7 @@ class Client(unittest.TestCase):
     def serve(self, files=None):
         server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler))
         server.requests, server.finished, server.handle_error = [], threading.Semaphore(0), lambda *_: None
+        server.credentials = []
         if files:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(*files)
@@ -48,8 +68,24 @@ class Client(unittest.TestCase):
         return server
 
     def call(self, url, **options):
-        result = json.loads(web.fetch(self.port, "POST", "/call", {"url": url, **options}).text)
-        return result if isinstance(result, str) else f"{result['outcome']} {result['error']}"
+        return json.loads(web.fetch(self.port, "POST", "/call", {"url": url, **options}).text)
+
+    def test_compression_redirects_and_terse_servers(self):
+        server = self.serve()
+        for path, expected in (("/gzip", "^hi$"), ("/bomb", "^unknown .*1000 bytes"), ("/torn", "^unknown .*incomplete"), ("/terse", "^hi$"),
+                               ("/moved", "^hi$"), ("/created", "^hi$"), ("/loop", "^refused .*307"), ("/moved-busy", "^not_done"),
+                               ("/created-busy", "^unknown .*was executed")):
+            self.assertRegex(self.call(f"http://127.0.0.1:{server.server_port}{path}"), expected, path)
+
+    def test_only_the_proxy_sees_its_credentials(self):
+        files = web.certificate(self.enterContext(tempfile.TemporaryDirectory()))
+        proxy, server = self.serve(), self.serve(files)
+        options = {"proxy": f"http://127.0.0.1:{proxy.server_port}", "ca_file": files[0]}
+        self.assertEqual(self.call("http://localhost:1/ok", **options), "hi")
+        for _ in range(2):
+            self.assertEqual(self.call(f"https://127.0.0.1:{server.server_port}/ok", **options), "hi")
+        self.assertEqual((proxy.credentials, server.credentials), (["Basic YTpi"] * 2, [None] * 2))
+        self.assertRegex(self.call(f"https://localhost:{server.server_port}/ok", **options), "^refused .*mismatch")
 
     def test_outcomes_limits_and_reuse(self):
         server = self.serve()

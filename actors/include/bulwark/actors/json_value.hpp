@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <span>
@@ -14,6 +15,7 @@
 
 #include "bulwark/actors/core/rfc3339.hpp"
 #include "bulwark/actors/declared_messages.hpp"
+#include "bulwark/actors/json_style.hpp"
 #include "bulwark/actors/later.hpp"
 
 /// Converts declared messages to and from JSON values, by field name. The frontends parse and print the text.
@@ -90,6 +92,11 @@ const Part& expect_json(const json_value& json, const char* expected) {
 
 /// Returns the integer in two's complement. Throws json_mismatch.
 std::uint64_t whole_number_in(const json_value& json, std::int64_t min, std::uint64_t max);
+template <class T>
+[[nodiscard]] bool is_quoted_integer() {
+  return sizeof(T) == sizeof(std::int64_t) && json_style::current().quotes_64_bit_integers;
+}
+[[nodiscard]] json_value quoted_integer_schema(bool is_signed);
 double number_in(const json_value& json, double max);
 [[noreturn]] void no_json_for(std::string_view type);
 [[nodiscard]] json_value schema_with(const char* type, json_value::object keywords = {});
@@ -105,10 +112,18 @@ double number_in(const json_value& json, double max);
 /// A value that has no name stays a number.
 [[nodiscard]] json_value enum_as_json(const enum_table& table, std::int64_t value);
 [[nodiscard]] std::int64_t enum_from_json(const enum_table& table, const json_value& json);
+/// Returns whether the value is a number that from_json() takes for an enumerator without a name.
+[[nodiscard]] bool is_unnamed_enumerator(const enum_table& table, const json_value& json);
 [[nodiscard]] json_value enum_schema(const enum_table& table);
 
-/// The limits are in seconds since 1970.
-[[nodiscard]] precise_time time_from_json(const json_value& json, double earliest, double latest);
+/// A time point counts `min` to `max` ticks of `numerator` / `denominator` seconds.
+struct tick_range {
+  std::int64_t numerator, denominator, min;
+  std::uint64_t max;
+};
+[[nodiscard]] precise_time time_from_json(const json_value& json);
+/// Rounds down, and returns the ticks in two's complement. Throws json_mismatch.
+[[nodiscard]] std::uint64_t ticks_of(const precise_time& time, const tick_range& range);
 
 [[nodiscard]] json_value nullable_schema(json_value schema);
 
@@ -167,8 +182,10 @@ template <class T>
   } else if constexpr (std::is_enum_v<T>) {
     return as_json(static_cast<std::underlying_type_t<T>>(value));
   } else if constexpr (std::is_floating_point_v<T>) {
-    return {static_cast<double>(value)};
+    constexpr T largest = std::numeric_limits<std::conditional_t<std::is_same_v<T, float>, T, double>>::max();
+    return {static_cast<double>(std::clamp(value, -largest, largest))};  // JSON has no infinity.
   } else if constexpr (std::is_integral_v<T>) {
+    if (detail::is_quoted_integer<T>()) return {std::to_string(value)};
     return {std::conditional_t<std::is_signed_v<T>, std::int64_t, std::uint64_t>{value}};
   } else if constexpr (detail::plain_duration<T>) {
     return as_json(value.count());
@@ -216,11 +233,14 @@ void read_variant(const json_value& json, std::variant<Types...>& result) {
 
 template <class T>
 T read_time(const json_value& json) {
-  using real_seconds = std::chrono::duration<double>;
-  const auto time = time_from_json(json, real_seconds{T::duration::min()}.count(),
-                                   real_seconds{T::duration::max()}.count());
-  return std::chrono::floor<typename T::duration>(time.seconds) +
-         std::chrono::floor<typename T::duration>(time.fraction);
+  using unit = typename T::duration;
+  const auto time = time_from_json(json);
+  if constexpr (std::is_floating_point_v<typename T::rep>) {
+    return T{unit{time.seconds.time_since_epoch()} + unit{time.fraction}};
+  } else {
+    constexpr tick_range range{T::period::num, T::period::den, unit::min().count(), unit::max().count()};
+    return T{unit{static_cast<typename T::rep>(ticks_of(time, range))}};
+  }
 }
 
 template <class T>
@@ -232,6 +252,7 @@ void take_member(const json_member& member, T& object) {
     return true;
   };
   if (with_fields(object, [&](auto&... fields) { return (assign_if_named(fields) || ...); })) return;
+  if (json_style::current().ignores_unknown_fields) return;
   std::string known;
   for (index = 0; !field_names<T>::of(index).empty(); ++index) {
     if (index > 0) known += ", ";
@@ -247,8 +268,9 @@ template <class T>
 T from_json(const json_value& json) {
   if constexpr (detail::has_json_converter<T>) {
     return json_converter<T>::read(json);
-  } else if constexpr (std::is_same_v<T, std::monostate>) {
-    return detail::expect_json<T>(json, "null");
+  } else if constexpr (std::is_same_v<T, done> || std::is_same_v<T, std::monostate>) {
+    detail::expect_json<std::monostate>(json, "null");
+    return {};
   } else if constexpr (detail::is_optional<T>) {
     if (std::holds_alternative<std::monostate>(json.is)) return std::nullopt;
     return from_json<typename T::value_type>(json);
@@ -257,6 +279,8 @@ T from_json(const json_value& json) {
     detail::read_variant(json, result);
     return result;
   } else if constexpr (detail::named_enum<T>) {
+    if (detail::is_unnamed_enumerator(detail::enum_table_of<T>(), json))
+      return static_cast<T>(from_json<std::underlying_type_t<T>>(json));
     return static_cast<T>(detail::enum_from_json(detail::enum_table_of<T>(), json));
   } else if constexpr (detail::time_of_day<T>) {
     return detail::read_time<T>(json);
@@ -333,6 +357,7 @@ template <class T>
   } else if constexpr (std::is_floating_point_v<T>) {
     return detail::schema_with("number");
   } else if constexpr (std::is_integral_v<T>) {
+    if (detail::is_quoted_integer<T>()) return detail::quoted_integer_schema(std::is_signed_v<T>);
     return detail::schema_with("integer", {{"minimum", as_json(std::numeric_limits<T>::min())},
                                            {"maximum", as_json(std::numeric_limits<T>::max())}});
   } else if constexpr (detail::plain_duration<T>) {

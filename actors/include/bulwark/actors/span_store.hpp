@@ -5,6 +5,7 @@
 #include <deque>
 #include <mutex>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "bulwark/actors/core/time.hpp"
@@ -15,10 +16,16 @@ namespace bulwark::request_tracing {
 /// The values are those of OTLP.
 enum class span_kind : std::uint8_t { internal = 1, server = 2, client = 3, consumer = 5 };
 
+struct span_attribute {
+  const char* key;  ///< This is a literal from OpenTelemetry's semantic conventions.
+  std::variant<std::string, std::int64_t> value;
+};
+
 struct span_text {
   std::string name{};
   std::string detail{};
-  std::string error{};  ///< This is empty unless the span has failed.
+  std::string error{};                       ///< This is empty unless the span has failed.
+  std::vector<span_attribute> attributes{};  ///< Only the export uses these.
 };
 
 struct span_record {

@@ -32,6 +32,11 @@ boost::asio::io_context& client_event_loop() {
 
 connection_pool::connection_pool(http_client_options settings) : options{std::move(settings)} {
   if (!options.ca_file.empty() || !options.tls_cert.empty()) tls_context();
+  if (!options.proxy.empty() && proxy.emplace(options.proxy).uses_tls)
+    throw std::invalid_argument{"the URL of the proxy must begin with http://"};
+  if (const auto problem = http_headers{{"Proxy-Authorization", options.proxy_authorization}}.validate();
+      !problem.empty())
+    throw std::invalid_argument{problem};
 }
 
 SSL_CTX& connection_pool::tls_context() {

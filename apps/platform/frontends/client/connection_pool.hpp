@@ -7,6 +7,7 @@
 #include "bulwark/actors/tls_context.hpp"
 #include "bulwark/parts/http_client.hpp"
 #include "net/client_stream.hpp"
+#include "parsed_url.hpp"
 
 namespace bulwark::fronts {
 
@@ -28,6 +29,7 @@ class connection_pool : public std::enable_shared_from_this<connection_pool> {
   SSL_CTX& tls_context();
 
   const http_client_options options;
+  std::optional<parsed_url> proxy;
   std::size_t calls_in_progress = 0;
 
  private:

@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/parts/http_client.hpp"
 
-#include <boost/algorithm/hex.hpp>
 #include <mutex>
 
 #include "bulwark/actors/ask.hpp"
+#include "bulwark/actors/error_marks.hpp"
+#include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/refuse.hpp"
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/tracing.hpp"
+#include "frontends/http_spans.hpp"
 #include "frontends/json_text.hpp"
 #include "frontends/unknown_fields.hpp"
+#include "frontends/url_text.hpp"
 #include "http_exchange.hpp"
 #include "parsed_url.hpp"
+#include "response_rules.hpp"
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::incoming_response)
 
@@ -60,16 +64,36 @@ later<incoming_response> send_over_network(const std::shared_ptr<fronts::connect
   }};
 }
 
-caf::error error_of_status(const incoming_response& response, const std::string& origin) {
-  const auto status = response.status;
-  const auto text = origin + " responded with status " + std::to_string(status);
-  // Some proxies also send 503 when the server has failed after it got the request.
-  if (status == 408 || status == 429 || (status == 503 && !response.headers.value_of("Retry-After").empty()))
-    return caf::make_error(service_error::overloaded, text);
-  if (status / 100 == 4 || status == 301 || status == 307 || status == 308)
-    return caf::make_error(detail::http_error::call_rejected, text);
-  return caf::make_error(caf::sec::unexpected_response, text);
+/// After status 303, the server has executed the request, whatever becomes of fetching its result.
+later<incoming_response> as_result_of_write(const later<incoming_response>& fetch,
+                                            const outgoing_request& request) {
+  return fetch
+      .then([request](const incoming_response& response) -> caf::expected<incoming_response> {
+        if (response.status / 100 == 2 || request.accepts_any_status) return response;
+        return fronts::error_of_status(response, fronts::parsed_url{request.url}.origin());
+      })
+      .otherwise([](const caf::error& cause) {
+        return caf::make_error(
+            service_error::partly_done,
+            "the request was executed, but its redirect has failed: " + error_sentence(cause));
+      });
 }
+
+later<incoming_response> send_and_follow(const std::shared_ptr<fronts::connection_pool>& pool,
+                                         std::uint32_t redirects_left, const outgoing_request& request) {
+  if (redirects_left == 0) return send_over_network(pool, request);
+  const auto follow =
+      [=, deadline = steady_now() + request.timeout](incoming_response response) -> later<incoming_response> {
+    auto next = fronts::redirected(request, response);
+    if (!next) return response;
+    next->timeout = std::max<duration>(deadline - steady_now(), duration::zero());
+    const auto fetch = send_and_follow(pool, redirects_left - 1, *next);
+    return next->method == request.method ? fetch : as_result_of_write(fetch, *next);
+  };
+  return send_over_network(pool, request).reads_only().then(follow);
+}
+
+bool fits_into_header(unsigned char byte) { return (byte >= ' ' && byte != 0x7f) || byte == '\t'; }
 
 void add_unless_set(http_headers& headers, const std::string& name, const std::string& value) {
   if (!value.empty() && headers.value_of(name).empty()) headers.emplace_back(name, value);
@@ -83,7 +107,8 @@ http_client::http_client() {
 }
 
 http_client::http_client(const http_client_options& options)
-    : transport_{std::bind_front(send_over_network, std::make_shared<fronts::connection_pool>(options))} {}
+    : transport_{std::bind_front(send_and_follow, std::make_shared<fronts::connection_pool>(options),
+                                 options.redirects_max)} {}
 
 http_client http_client::fake(transport respond) {
   http_client client;
@@ -92,33 +117,39 @@ http_client http_client::fake(transport respond) {
 }
 
 later<incoming_response> http_client::send(outgoing_request request) const try {
-  const auto origin = fronts::parsed_url{request.url}.origin();
+  const fronts::parsed_url url{request.url};
   add_unless_set(request.headers, "User-Agent", "bulwark");
-  add_unless_set(request.headers, "Idempotency-Key", request.idempotency_key);
+  add_unless_set(request.headers, "Idempotency-Key",
+                 fronts::percent_encode(request.idempotency_key, fits_into_header));
   if (!request.body.empty()) add_unless_set(request.headers, "Content-Type", "application/json");
   if (!detail::is_http_token(request.method)) throw std::invalid_argument{"the method is invalid"};
   if (const auto problem = request.headers.validate(); !problem.empty()) throw std::invalid_argument{problem};
-  const auto launch = [transmit = transport_, request, origin](
-                          asking context, const later<incoming_response>::taker& callback) {
+  const auto launch = [transmit = transport_, request, url](asking context,
+                                                            const later<incoming_response>::taker& callback) {
     const auto remaining = detail::time_for_step(context, request.timeout);
     if (!remaining) return callback(remaining.error());
     context.deadline = context.self->clock().now() + *remaining;
     auto attempt = request;
     attempt.timeout = *remaining;
+    const request_tracing::span span{context.trace, request_tracing::span_kind::client};
+    context.trace = span.context();
     add_unless_set(attempt.headers, "traceparent", context.trace.traceparent());
-    transmit(attempt).start(context, [callback, origin, accepts_any = request.accepts_any_status](
-                                         caf::expected<incoming_response> response) {
-      if (response && response->status / 100 != 2 && !accepts_any)
-        return callback(error_of_status(*response, origin));
-      callback(std::move(response));
-    });
+    transmit(attempt).start(
+        context, [callback, url, span, method = request.method,
+                  accepts_any = request.accepts_any_status](caf::expected<incoming_response> response) {
+          const auto status = response ? response->status : 0;
+          if (response && status / 100 != 2 && !accepts_any)
+            response = fronts::error_of_status(*response, url.origin());
+          const auto error = response ? caf::error{} : response.error();
+          span.end(span.elapsed(), request_tracing::is_failure(error),
+                   [&] { return fronts::client_span_text(method, url, status, error); });
+          callback(std::move(response));
+        });
   };
   const bool may_change = request.method != "GET" && request.method != "HEAD";
-  return request_tracing::in_span(request.method + ' ' + origin, later<incoming_response>{launch, may_change},
-                                  request_tracing::span_kind::client);
+  return later<incoming_response>{launch, may_change};
 } catch (const std::invalid_argument& problem) {
-  return caf::make_error(caf::sec::invalid_argument,
-                         std::string{"the HTTP request was not sent: "} + problem.what());
+  return detail::internal_error(std::string{"the HTTP request was not sent: "} + problem.what());
 }
 
 later<done> http_client::send_without_answer(const outgoing_request& request) const {
@@ -130,15 +161,8 @@ later<done> http_client::send_without_answer(const outgoing_request& request) co
 std::string http_client::json_body(const json_value& value) { return json_text_of(value); }
 
 std::string http_client::escape(std::string_view text) {
-  std::string escaped;
-  for (const unsigned char byte : text) {
-    if ((byte < 128 && std::isalnum(byte) != 0) || byte == '-' || byte == '_' || byte == '.' || byte == '~') {
-      escaped += static_cast<char>(byte);
-    } else {
-      boost::algorithm::hex(&byte, &byte + 1, std::back_inserter(escaped += '%'));
-    }
-  }
-  return escaped;
+  if (text == "." || text == "..") return fronts::percent_encode(text, [](unsigned char) { return false; });
+  return fronts::percent_encode(text, fronts::is_unreserved);
 }
 
 json_value http_client::read_known_fields(const std::string& body, const json_value& schema) {

@@ -11,6 +11,22 @@
 
 namespace bulwark::fronts {
 
+namespace {
+
+/// Many servers decode a path, slashes included, before they resolve its dots.
+bool has_escaped_dot_segment(std::string_view target) {
+  for (auto path = take_until(target, '?'); !path.empty();) {
+    const auto segment = take_until(path, '/');
+    if (segment.find('%') == std::string_view::npos) continue;
+    auto decoded = '/' + percent_decode(segment, false) + '/';
+    std::ranges::replace(decoded, '\\', '/');
+    if (decoded.find("/./") != std::string::npos || decoded.find("/../") != std::string::npos) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
 parsed_url::parsed_url(std::string_view url) {
   const auto require = [](bool holds, const std::string& problem) {
     if (!holds) throw std::invalid_argument{"the URL " + problem};
@@ -28,6 +44,8 @@ parsed_url::parsed_url(std::string_view url) {
   authority = address;
   target = url.substr(address.size());
   if (!target.starts_with('/')) target.insert(0, 1, '/');
+  require(!has_escaped_dot_segment(target),
+          "has an escaped \".\" or \"..\" in its path, which would name another path");
   require(address.find('@') == std::string_view::npos,
           "contains credentials; send an Authorization header instead");
   if (address.starts_with('[')) {

@@ -1,12 +1,22 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/parts/rest.hpp"
 #include "field_binding.hpp"
 #include "frontends/json_text.hpp"
+#include "frontends/query_numbers.hpp"
+#include "frontends/streams/stream_source.hpp"
 #include "frontends/url_text.hpp"
 
 namespace bulwark::rest {
 
 namespace {
+
+/// Some clients send an empty JSON value when they have nothing to send.
+void require_no_body(std::string body) {
+  std::erase_if(body, [](unsigned char byte) { return std::isspace(byte) != 0; });
+  if (!body.empty() && body != "{}" && body != "null")
+    throw json_mismatch{"body", "this route takes its fields from the path and the query; send no body"};
+}
 
 /// Handles the requests of one endpoint on one node.
 struct endpoint_runner : std::enable_shared_from_this<endpoint_runner> {
@@ -18,22 +28,35 @@ struct endpoint_runner : std::enable_shared_from_this<endpoint_runner> {
   /// request.
   later<http_answer> respond(request bound) const {
     if (needs_identity && bound.identity.empty())
-      return refuse(401, "this route needs the caller's identity, but the frontend has no authentication");
+      return detail::internal_error(
+          "this route needs the caller's identity, but the frontend has no authentication");
+    if (refuses_body) require_no_body(bound.raw_body);
     bind_fields(sources, bound);
     const auto call = std::make_shared<const request>(std::move(bound));
     // The last step keeps the request alive, so that a handler's callbacks may refer to it.
     return later<done>{done{}}
         .then([self = shared_from_this(), call] { return self->call_handler(*call); })
-        .then([call, success = status](http_answer answer) {
-          if (answer.status == 0) answer.status = success;
-          return answer;
+        .then([self = shared_from_this(), call](http_answer answer) {
+          return self->complete(std::move(answer));
         });
+  }
+
+  http_answer complete(http_answer answer) const {
+    if (answer.status == 0) answer.status = status;
+    if (answer.stream && !subprotocols.empty()) {
+      auto source = std::make_shared<fronts::stream_source>(*answer.stream);
+      source->subprotocols = subprotocols;
+      answer.stream = std::move(source);
+    }
+    return answer;
   }
 
   endpoint::handler handler;
   field_sources sources;
   unsigned status = 200;
   bool needs_identity = false;
+  bool refuses_body = false;
+  std::vector<std::string> subprotocols;
 };
 
 later<bool> check_all(const std::vector<std::function<later<bool>(const request&)>>& conditions,
@@ -100,6 +123,18 @@ endpoint endpoint::deduplicates() const {
   return copy;
 }
 
+endpoint endpoint::body_bytes_max(std::size_t bytes) const {
+  auto copy = *this;
+  copy.body_bytes_max_ = bytes;
+  return copy;
+}
+
+endpoint endpoint::subprotocols(std::vector<std::string> names) const {
+  auto copy = *this;
+  copy.subprotocols_ = std::move(names);
+  return copy;
+}
+
 endpoint endpoint::allow_if(std::function<later<bool>(const request&)> is_allowed) const {
   auto copy = *this;
   copy.conditions_.push_back(std::move(is_allowed));
@@ -142,6 +177,9 @@ std::vector<http_route> endpoint::operator()(const services& names) const try {
   auto route = parse_pattern(definition_.pattern);
   if (status_ < 200 || status_ > 399) throw std::invalid_argument{"its status must be 200 to 399"};
   route.query_names = definition_.query_names;
+  describe_number_parameters(route);
+  if (!std::ranges::all_of(subprotocols_, detail::is_http_token))
+    throw std::invalid_argument{"the name of a subprotocol is empty or has an invalid character"};
   json_value message_schema;
   if (definition_.message_schema) message_schema = definition_.message_schema();
   const auto runner = std::make_shared<endpoint_runner>();
@@ -150,14 +188,19 @@ std::vector<http_route> endpoint::operator()(const services& names) const try {
   runner->handler = definition_.make_handler(names);
 
   runner->status = route.status = status_;
-  runner->needs_identity =
-      definition_.receiver.value_or("").find("{identity}") != std::string::npos ||
-      std::ranges::any_of(sources_, [](const auto& entry) { return entry.second.location == "identity"; });
+  runner->subprotocols = subprotocols_;
+  runner->refuses_body = definition_.message_schema && route.request_schema.is.index() == 0;
+  route.access = {.resource = definition_.resource, .key_pattern = definition_.receiver.value_or("")};
+  for (const auto& [field, source] : sources_)
+    if (source.location == "identity") route.access.identity_fields.push_back(field);
+  runner->needs_identity = route.access.key_pattern.find("{identity}") != std::string::npos ||
+                           !route.access.identity_fields.empty();
   if (runner->needs_identity && is_anonymous_)
     throw std::invalid_argument{"it is anonymous, but uses the caller's identity"};
   route.answer_schema = definition_.answer_schema();
   route.media_type = definition_.media_type;
   route.takes_idempotency_key = deduplicates_;
+  route.body_bytes_max = body_bytes_max_;
   route.is_anonymous = is_anonymous_;
   route.accepts_any_query = !definition_.message_schema;
   if (!conditions_.empty())

@@ -12,16 +12,18 @@ endpoint internal::make_events(const std::string& pattern, const std::string& to
     for (const auto& type : types) schemas.push_back(type.schema());
     return json_value{json_value::object{{"anyOf", {std::move(schemas)}}}};
   };
-  const auto format = [types](const caf::message& content) -> std::optional<fronts::stream_event> {
+  const auto format = [types](json_style style,
+                              const caf::message& content) -> std::optional<fronts::stream_event> {
     for (const auto& type : types)
-      if (const auto data = type.convert(content))
+      if (const auto data = style.apply([&] { return type.convert(content); }))
         return fronts::stream_event{type.name, json_text_of(*data)};
     return std::nullopt;
   };
   const auto subscribe = [pattern, topic_pattern, format](const request& call) -> later<http_answer> {
     const auto name = call.expand(topic_pattern);
     try {
-      const fronts::stream_source source{pattern + ' ' + name, {call.names, name}, format};
+      const fronts::stream_source source{
+          pattern + ' ' + name, {call.names, name}, std::bind_front(format, call.style)};
       return http_answer{.headers = {{"Content-Type", "text/event-stream"}},
                          .stream = std::make_shared<const fronts::stream_source>(source)};
     } catch (const std::invalid_argument& problem) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "field_binding.hpp"
 
+#include <boost/algorithm/string/join.hpp>
+#include <boost/beast/core/string.hpp>
+
 #include "frontends/url_text.hpp"
 
 namespace bulwark::rest {
@@ -31,12 +34,35 @@ json_value value_from_text(const std::string& text, const json_value& schema) {
   return detail::scalar_from_text(text);
 }
 
+/// A browser sends "on" for a checked box, and no text for an input that was left empty.
+json_value value_from_form(const std::string& text, const json_value& schema) {
+  if (text == "on" && has_type(schema, "boolean")) return {true};
+  const auto& type = without_null(schema);
+  const bool is_free_text =
+      has_type(type, "string") && !find_member(type, "enum") && !find_member(type, "format");
+  if (text.empty() && !is_free_text) return {};
+  return value_from_text(text, schema);
+}
+
+json_value field_from_texts(const std::string& field, const std::vector<std::string>& texts,
+                            const json_value& schema, decltype(value_from_text)* convert) {
+  if (const auto* items = find_member(without_null(schema), "items")) {
+    json_value::list elements;
+    for (const auto& text : texts) elements.push_back(convert(text, *items));
+    return {std::move(elements)};
+  }
+  if (texts.size() > 1) throw json_mismatch{field, "this parameter occurs more than once"};
+  return convert(texts.front(), schema);
+}
+
 std::vector<std::string> texts_of(const http_parameter& source, const http_call& call) {
   if (source.location == "path") return {call.path.at(source.name)};
   if (source.location == "identity") return {call.identity};
   std::vector<std::string> texts;
   if (source.location == "header") {
-    if (const auto value = call.headers.value_of(source.name); !value.empty()) texts.emplace_back(value);
+    for (const auto& [name, value] : call.headers)
+      if (!value.empty() && boost::beast::iequals(name, source.name)) texts.push_back(value);
+    if (texts.size() > 1 && !find_member(source.schema, "items")) return {boost::join(texts, ", ")};
   } else if (call.query.contains(source.name)) {
     for (const auto& [name, value] : fronts::parse_query(call.target))
       if (name == source.name) texts.push_back(value);
@@ -89,17 +115,22 @@ void bind_fields(const field_sources& sources, http_call& call) {
       throw json_mismatch{
           field, "this field comes from the request's " + source.location + "; leave it out of the body"};
     const auto texts = texts_of(source, call);
-    if (texts.empty()) continue;
-    if (const auto* items = find_member(source.schema, "items")) {
-      json_value::list elements;
-      for (const auto& text : texts) elements.push_back(value_from_text(text, *items));
-      members->push_back({field, {std::move(elements)}});
-    } else if (texts.size() == 1) {
-      members->push_back({field, value_from_text(texts.front(), source.schema)});
-    } else {
-      throw json_mismatch{field, "this parameter occurs more than once"};
-    }
+    if (!texts.empty())
+      members->push_back({field, field_from_texts(field, texts, source.schema, value_from_text)});
   }
+}
+
+json_value read_form(std::string_view body, const json_value& fields) {
+  std::map<std::string, std::vector<std::string>> inputs;
+  for (auto& [name, text] : fronts::parse_form(body)) inputs[name].push_back(std::move(text));
+  json_value::object members;
+  for (const auto& [name, texts] : inputs) {
+    // An unknown input is kept, so that it is rejected or ignored like an unknown field of JSON.
+    const auto* schema = find_member(fields, name);
+    members.push_back(
+        {name, schema ? field_from_texts(name, texts, *schema, value_from_form) : json_value{}});
+  }
+  return {std::move(members)};
 }
 
 }  // namespace bulwark::rest

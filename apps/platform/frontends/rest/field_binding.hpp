@@ -18,4 +18,7 @@ using field_sources = std::map<std::string, http_parameter>;
 /// Adds the fields to the call's body. Throws json_mismatch.
 void bind_fields(const field_sources& sources, http_call& call);
 
+/// Converts an HTML form to an object. `fields` has the schemas of its members. Throws json_mismatch.
+[[nodiscard]] json_value read_form(std::string_view body, const json_value& fields);
+
 }  // namespace bulwark::rest

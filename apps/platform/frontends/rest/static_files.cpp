@@ -4,6 +4,8 @@
 
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/parts/rest.hpp"
+#include "file_response.hpp"
+#include "frontends/url_text.hpp"
 
 namespace bulwark::rest {
 
@@ -26,8 +28,7 @@ std::string media_type_of(const fs::path& file) {
       {".png", "image/png"},         {".svg", "image/svg+xml"},     {".txt", "text/plain"},
       {".wasm", "application/wasm"}, {".webp", "image/webp"},       {".woff", "font/woff"},
       {".woff2", "font/woff2"},      {".xml", "application/xml"}};
-  auto extension = file.extension().string();
-  for (auto& letter : extension) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  const auto extension = fronts::ascii_lowercase(file.extension().string());
   if (!types.contains(extension)) return "application/octet-stream";
   const auto& type = types.at(extension);
   return type.starts_with("text/") ? type + "; charset=utf-8" : type;
@@ -39,9 +40,20 @@ http_answer load_file(const fs::directory_entry& file) {
     throw std::runtime_error{file.path().string() + " cannot be read"};
   http_headers headers{{"Content-Type", media_type_of(file)},
                        {"ETag", '"' + std::to_string(stable_hash_of(body)) + '"'},
+                       {"Accept-Ranges", "bytes"},
                        {"Cache-Control", "no-cache"},
                        {"X-Content-Type-Options", "nosniff"}};
   return {.headers = std::move(headers), .shared_body = std::make_shared<const std::string>(std::move(body))};
+}
+
+/// This includes "..".
+bool is_hidden(const fs::path& name) { return name.native().starts_with('.') && name != ".well-known"; }
+
+bool leads_to_hidden_file(const fs::path& link, const fs::path& root) {
+  // Kubernetes mounts the files of a volume as links into the directory that "..data" leads to.
+  const auto visible = fs::is_symlink(root / "..data") ? fs::canonical(root / "..data") : root;
+  const auto target = fs::canonical(link).lexically_relative(visible);
+  return fs::is_symlink(link) && std::any_of(target.begin(), target.end(), is_hidden);
 }
 
 site load_site(const std::string& directory) try {
@@ -49,13 +61,11 @@ site load_site(const std::string& directory) try {
   site loaded;
   std::uintmax_t bytes = 0;
   for (fs::recursive_directory_iterator entry{root}; entry != end(entry); ++entry) {
-    const auto name = entry->path().filename().string();
-    if (name.starts_with('.') && name != ".well-known") {
+    if (is_hidden(entry->path().filename())) {
       entry.disable_recursion_pending();
       continue;
     }
-    if (!entry->is_regular_file() || *fs::canonical(*entry).lexically_relative(root).begin() == "..")
-      continue;
+    if (!entry->is_regular_file() || leads_to_hidden_file(*entry, root)) continue;
     bytes += entry->file_size() + 1024;
     if (bytes > site_bytes_max) throw std::runtime_error{"they take more than 64 MiB"};
     loaded.emplace(entry->path().lexically_relative(root).string(), load_file(*entry));
@@ -65,23 +75,42 @@ site load_site(const std::string& directory) try {
   throw std::invalid_argument{"the files in " + directory + " cannot be served: " + problem.what()};
 }
 
-/// Relative links in an index page work only if its URL ends in a slash.
+/// Relative links in an index page work only if its URL ends in a slash. The redirect is relative itself, so
+/// that it keeps the prefix of a proxy.
 http_answer redirect_to_directory(const http_call& call) {
-  auto target = call.target;
-  target.insert(std::min(target.find('?'), target.size()), 1, '/');
-  return {.status = 308, .body = "null", .headers = {{"Location", target}}};
+  const auto path = call.target.substr(0, call.target.find('?'));
+  const auto location = "./" + path.substr(path.rfind('/') + 1) + '/' + call.target.substr(path.size());
+  return {.status = 308, .body = "null", .headers = {{"Location", location}}};
+}
+
+/// Returns the file, or a compressed copy beside it that the client prefers.
+http_answer best_variant(const site& loaded, const std::string& name, std::string_view accepted) {
+  constexpr std::array codings{std::pair{"br", ".br"}, std::pair{"zstd", ".zst"}, std::pair{"gzip", ".gz"}};
+  const auto& plain = loaded.at(name);
+  auto best = plain;
+  double best_weight = 0;
+  bool has_variants = false;
+  for (const auto& [coding, extension] : codings) {
+    const auto variant = loaded.find(name + extension);
+    if (variant == loaded.end()) continue;
+    has_variants = true;
+    const auto weight = weight_of_coding(accepted, coding);
+    if (weight <= best_weight || weight < weight_of_coding(accepted, "identity")) continue;
+    best_weight = weight;
+    best = variant->second;
+    best.headers.front() = plain.headers.front();  // This is the Content-Type.
+    best.headers.emplace_back("Content-Encoding", coding);
+  }
+  if (has_variants) best.headers.emplace_back("Vary", "Accept-Encoding");
+  return best;
 }
 
 http_answer find_file(const site& loaded, const http_call& call) {
   auto name = call.path.at("file");
   if (loaded.contains(name + "/index.html")) return redirect_to_directory(call);
   if (name.empty() || name.ends_with('/')) name += "index.html";
-  const auto found = loaded.find(name);
-  if (found == loaded.end()) return http_routes::refusal(404, "there is no such route or file");
-  const auto& headers = found->second.headers;
-  if (call.headers.value_of("If-None-Match").find(headers.value_of("ETag")) != std::string_view::npos)
-    return {.status = 304, .headers = headers};
-  return found->second;
+  if (!loaded.contains(name)) return http_routes::refusal(404, "there is no such route or file");
+  return select_from_file(best_variant(loaded, name, call.headers.value_of("Accept-Encoding")), call.headers);
 }
 
 std::vector<http_route> file_routes(std::string prefix, const std::string& directory) {

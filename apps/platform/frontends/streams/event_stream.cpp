@@ -59,11 +59,16 @@ event_ptr missed_event(const std::string& reason) {
 
 void event_stream::push(const event_ptr& event) {
   if (finish_by_ != instant::max()) return;
+  if (expires_at_ != instant::max() && std::chrono::steady_clock::now() >= expires_at_) return finish();
   if (queued_bytes_ + event->size() > queued_event_bytes_max) drop_backlog();
   queued_bytes_ += event->size();
   queue_.push_back(event);
-  if (expires_at != instant::max() && std::chrono::steady_clock::now() >= expires_at) return finish();
   write_next();
+}
+
+void event_stream::expire_at(instant time) {
+  expires_at_ = time;
+  client_.deadline = std::min(client_.deadline, time);
 }
 
 void event_stream::drop_backlog() {
@@ -86,6 +91,7 @@ void event_stream::finish() {
 }
 
 void event_stream::on_deadline() {
+  if (finish_by_ == instant::max() && std::chrono::steady_clock::now() >= expires_at_) return finish();
   if (is_writing_ || finish_by_ != instant::max()) return client_.close();
   // A script cannot see comments or pings, so the keep-alive is an event.
   static const auto alive = std::make_shared<const stream_event>("alive", "{}");
@@ -94,7 +100,8 @@ void event_stream::on_deadline() {
 
 event_stream::write_handler event_stream::begin_write(event_ptr written) {
   is_writing_ = true;
-  client_.deadline = std::min(finish_by_, std::chrono::steady_clock::now() + stream_timeout);
+  const auto end = finish_by_ == instant::max() ? expires_at_ : finish_by_;
+  client_.deadline = std::min(end, std::chrono::steady_clock::now() + stream_timeout);
   return {this, client_.shared_from_this(), std::move(written)};
 }
 

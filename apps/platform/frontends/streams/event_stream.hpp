@@ -33,7 +33,8 @@ class event_stream {
   /// Sends a keep-alive if the stream is idle, and closes the connection if a write has stalled.
   void on_deadline();
 
-  instant expires_at = instant::max();  ///< The stream ends with its first event after this time.
+  /// Makes the stream end at this time, and accept no event after it.
+  void expire_at(instant time);
 
  protected:
   struct write_handler {
@@ -64,6 +65,7 @@ class event_stream {
   std::deque<event_ptr> queue_;
   std::size_t queued_bytes_ = 0;
   bool is_writing_ = false;
+  instant expires_at_ = instant::max();
   instant finish_by_ = instant::max();
 };
 
@@ -73,6 +75,7 @@ class event_stream {
                                                                net::response_header header);
 [[nodiscard]] std::unique_ptr<event_stream> start_websocket(net::connection& client,
                                                             net::client_stream& socket,
-                                                            const net::http::request_header<>& upgrade);
+                                                            const net::http::request_header<>& upgrade,
+                                                            const std::vector<std::string>& subprotocols);
 
 }  // namespace bulwark::fronts

@@ -27,6 +27,7 @@ struct stream_source {
   topic channel;
   /// Returns nothing for a message that clients must not see.
   std::function<std::optional<stream_event>(const caf::message&)> format;
+  std::vector<std::string> subprotocols{};  ///< If this is empty, a WebSocket client gets its first choice.
 };
 
 }  // namespace bulwark::fronts

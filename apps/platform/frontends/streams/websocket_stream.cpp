@@ -27,15 +27,30 @@ constexpr duration client_message_timeout = std::chrono::seconds{5};
 /// A ping is sent after half of this time without input.
 constexpr duration websocket_idle_timeout = std::chrono::seconds{20};
 
+/// Returns an empty string if the client offers none that is accepted.
+std::string choose_subprotocol(const net::http::request_header<>& upgrade,
+                               const std::vector<std::string>& accepted) {
+  std::vector<std::string> offered;
+  for (const auto& field : upgrade) {
+    if (field.name() != net::http::field::sec_websocket_protocol) continue;
+    for (const auto name : net::http::token_list{field.value()}) offered.emplace_back(name);
+  }
+  const auto& preferred = accepted.empty() ? offered : accepted;
+  const auto found = std::ranges::find_first_of(preferred, offered);
+  return found == preferred.end() ? "" : *found;
+}
+
 class websocket_stream final : public event_stream {
  public:
   websocket_stream(net::connection& client, net::client_stream& socket,
-                   const net::http::request_header<>& upgrade)
+                   const net::http::request_header<>& upgrade, const std::string& subprotocol)
       : event_stream{client}, stream_{socket} {
     stream_.set_option(
         websocket::stream_base::timeout{std::chrono::seconds{5}, websocket_idle_timeout, true});
-    stream_.set_option(websocket::stream_base::decorator{
-        [](websocket::response_type& response) { response.set(net::http::field::server, "bulwark"); }});
+    stream_.set_option(websocket::stream_base::decorator{[subprotocol](websocket::response_type& response) {
+      response.set(net::http::field::server, "bulwark");
+      if (!subprotocol.empty()) response.set(net::http::field::sec_websocket_protocol, subprotocol);
+    }});
     stream_.read_message_max(client_message_bytes_max);
     stream_.auto_fragment(false);
     stream_.async_accept(websocket::request_type{upgrade},
@@ -95,8 +110,10 @@ class websocket_stream final : public event_stream {
 }  // namespace
 
 std::unique_ptr<event_stream> start_websocket(net::connection& client, net::client_stream& socket,
-                                              const net::http::request_header<>& upgrade) {
-  return std::make_unique<websocket_stream>(client, socket, upgrade);
+                                              const net::http::request_header<>& upgrade,
+                                              const std::vector<std::string>& subprotocols) {
+  return std::make_unique<websocket_stream>(client, socket, upgrade,
+                                            choose_subprotocol(upgrade, subprotocols));
 }
 
 }  // namespace bulwark::fronts

@@ -110,6 +110,7 @@ void workflow_instance::refill(const slot_refill& request) {
 void workflow_instance::begin(journal_entry& entry) {
   entry.number = ++record_.last_number;
   if (is_finalized_) entry.started_ms = now_ms_;
+  entry.has_opaque_key = is_finalized_;
   if (entry.kind == entry_kind::change) entry.state = entry_state::succeeded;
   if (entry.kind == entry_kind::child)
     effects_.messages.emplace_back(
@@ -155,6 +156,7 @@ void workflow_instance::pause(const std::string& reason) {
 
 void workflow_instance::fail(const update_run& request) {
   record_.problem = record_.is_cancelled ? cancellation_text : shortened(request.problem);
+  record_.is_problem_internal = request.is_problem_internal && !record_.is_cancelled;
   record_.compensations = request.compensations;
   record_.forward_end = static_cast<std::uint32_t>(record_.journal.size());
   begin_next_compensation();
@@ -177,6 +179,7 @@ void workflow_instance::finish(workflow_state state) {
   if (parent.id.empty()) return;
   const auto outcome = state == workflow_state::completed ? entry_state::succeeded : entry_state::failed;
   entry_result result{parent.nonce, parent.entry, outcome, record_.result, record_.problem};
+  result.is_problem_internal = has_internal_problem(record_);
   result.is_child_resumable =
       is_finalized_ && (state == workflow_state::completed || check_resumable(record_).empty());
   effects_.messages.emplace_back(parent.id, std::move(result));
@@ -227,6 +230,7 @@ bool workflow_instance::control(control_action action) {
   if (action == control_action::force_cancel) {
     if (!record_.is_compensating()) record_.forward_end = static_cast<std::uint32_t>(record_.journal.size());
     record_.problem = "the workflow was cancelled without compensation";
+    record_.is_problem_internal = false;
     finish(workflow_state::cancelled);
   }
   return true;

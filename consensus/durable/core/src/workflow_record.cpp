@@ -130,11 +130,22 @@ std::string shortened(std::string problem) {
   return problem;
 }
 
+bool has_internal_problem(const workflow_record& record) {
+  const auto is_quoted = [&](const journal_entry& entry) {
+    constexpr std::size_t compared_bytes = 16;  // The quotation may have been shortened.
+    return entry.is_problem_internal && !entry.problem.empty() &&
+           record.problem.find(entry.problem.substr(0, compared_bytes)) != std::string::npos;
+  };
+  return !record.problem.empty() &&
+         (record.is_problem_internal || std::ranges::any_of(record.journal, is_quoted));
+}
+
 void apply_result(workflow_record& record, const entry_result& result, std::int64_t now_ms) {
   const auto entry = std::ranges::find(record.journal, result.number, &journal_entry::number);
   if (result.nonce != record.nonce || entry == record.journal.end() || !entry->is_pending()) return;
   entry->state = result.state;
   entry->problem = shortened(result.problem);
+  entry->is_problem_internal = result.is_problem_internal;
   entry->is_child_resumable = result.is_child_resumable;
   if (result.failure == attempt_failure::node_lost) ++entry->crashes;
   if (result.failure == attempt_failure::handled) entry->crashes = 0;

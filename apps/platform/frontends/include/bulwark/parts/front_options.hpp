@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/actors/json_style.hpp"
 #include "bulwark/actors/later.hpp"
 
 namespace bulwark {
@@ -67,6 +68,7 @@ struct front_options {
   /// With `authenticate`, an event stream ends after half to all of this time, so that its client is checked
   /// again.
   duration stream_lifetime = std::chrono::hours{1};
+  json_style json{};  ///< This applies to requests, responses, events and the OpenAPI document.
 };
 
 }  // namespace bulwark

@@ -15,6 +15,9 @@ struct http_client_options {
   std::string tls_cert{}, tls_key{};  ///< PEM files with a client certificate and its key.
   std::size_t response_bytes_max = 8u << 20;
   std::size_t connections_max = 256;  ///< Further calls fail as `not_done` while this many are in progress.
+  std::string proxy{};  ///< All calls go through this HTTP proxy, such as "http://proxy.example:3128".
+  std::string proxy_authorization{};  ///< The value of the Proxy-Authorization header.
+  std::uint32_t redirects_max = 0;    ///< A call follows at most this many redirects.
 };
 
 struct outgoing_request {
@@ -41,7 +44,7 @@ class http_client {
   using transport = std::function<later<incoming_response>(const outgoing_request&)>;
 
   http_client();
-  /// Throws std::runtime_error if a TLS file is unusable.
+  /// Throws std::runtime_error if a TLS file is unusable, and std::invalid_argument for an invalid proxy.
   explicit http_client(const http_client_options& options);
 
   /// Returns a client for tests, which passes its requests to the function instead of the network.
@@ -61,7 +64,8 @@ class http_client {
       const auto result = call.then([](const incoming_response& response) -> caf::expected<Answer> {
         try {
           static const auto schema = json_schema<Answer>();
-          return from_json<Answer>(read_known_fields(response.body, schema));
+          return response_style.apply(
+              [&] { return from_json<Answer>(read_known_fields(response.body, schema)); });
         } catch (const json_mismatch& problem) {
           return caf::make_error(caf::sec::unexpected_response,
                                  std::string{"the response does not match its type: "} + problem.what());
@@ -80,10 +84,14 @@ class http_client {
 
   /// Formats a value for outgoing_request::body.
   [[nodiscard]] static std::string json_body(const json_value& value);
-  /// Percent-encodes text for a segment of a path or for a query.
+  /// Percent-encodes text for a segment of a path or for a query. No encoding makes "." or ".." safe in a
+  /// path, so send() rejects a URL whose path got them from this function.
   [[nodiscard]] static std::string escape(std::string_view text);
 
  private:
+  static constexpr json_style response_style{
+      .ignores_unknown_fields = true, .quotes_64_bit_integers = true, .reads_irregular_values = true};
+
   later<done> send_without_answer(const outgoing_request& request) const;
   [[nodiscard]] static json_value read_known_fields(const std::string& body, const json_value& schema);
 

@@ -13,12 +13,10 @@
 #include "bulwark/consensus/ask_once.hpp"
 #include "bulwark/consensus/job_queue.hpp"
 #include "bulwark/parts/front_options.hpp"
+#include "bulwark/parts/http_offer.hpp"
 #include "bulwark/parts/http_routes.hpp"
 
 namespace bulwark {
-
-/// Creates routes for a frontend. It is called when the node starts.
-using http_offer = std::function<std::vector<http_route>(const services& names)>;
 
 /// Returns an HTTP/1.1 frontend with JSON bodies and an OpenAPI document. Clients can call only the offered
 /// routes. See docs/fronts.md.
@@ -34,6 +32,14 @@ inline constexpr duration offer_limit = std::chrono::hours{1};
 
 /// Returns the router of a service, which prefers the instance on this node. It throws like offered().
 [[nodiscard]] caf::actor offered_router(const services& names, const std::string& name);
+
+/// Marks the routes as those of a generic offer.
+[[nodiscard]] std::vector<http_route> unscoped(const std::string& resource, std::vector<http_route> routes);
+
+template <class Message>
+Message message_in(const http_call& call) {
+  return call.style.apply([&] { return from_json<Message>(call.body); });
+}
 
 template <class Message>
 later<bulwark::answer_to<Message>> ask_key(const caf::actor& key, const http_call& call, Message message) {
@@ -55,10 +61,12 @@ http_route route_for(const std::string& prefix, bool deduplicates, Send send) {
           .answer_schema = json_schema<Answer>(),
           .takes_idempotency_key = deduplicates || has_field,
           .call = [send = std::move(send)](const http_call& call) {
-            auto message = from_json<Message>(call.body);
+            auto message = message_in<Message>(call);
             if constexpr (has_field)
               if (!call.idempotency_key.empty()) message.idempotency_key = call.idempotency_key;
-            return send(call, std::move(message)).then([](const Answer& result) { return as_json(result); });
+            return send(call, std::move(message)).then([style = call.style](const Answer& result) {
+              return style.apply([&] { return as_json(result); });
+            });
           }};
 }
 
@@ -86,7 +94,8 @@ template <class Message>
 template <class... Messages>
 [[nodiscard]] http_offer offer(std::string name) {
   return [name = std::move(name)](const services& names) {
-    return std::vector{actor_route<Messages>("/services/" + name, detail::offered_router(names, name))...};
+    const auto prefix = "/services/" + name;
+    return detail::unscoped(prefix, {actor_route<Messages>(prefix, detail::offered_router(names, name))...});
   };
 }
 
@@ -97,8 +106,8 @@ template <class... Messages>
     const auto send = [actors = names.keyed(name)](const http_call& call, auto message) {
       return detail::ask_key(actors[call.key], call, std::move(message));
     };
-    return std::vector{
-        detail::route_for<Messages, answer_to<Messages>>("/keyed/" + name + "/{key}", true, send)...};
+    return detail::unscoped("/keyed/" + name, {detail::route_for<Messages, answer_to<Messages>>(
+                                                  "/keyed/" + name + "/{key}", true, send)...});
   };
 }
 
@@ -127,7 +136,7 @@ template <consensus::replicable State, class... Messages>
         });
       }
     };
-    return std::vector{route(static_cast<const Messages*>(nullptr))...};
+    return detail::unscoped("/states/" + name, {route(static_cast<const Messages*>(nullptr))...});
   };
 }
 

@@ -20,18 +20,21 @@ struct replicated_state;
 }
 
 namespace fronts {
+class route_table;
 struct stream_source;
-}
+}  // namespace fronts
 namespace request_tracing {
 struct request_meter;
 }
 
 struct http_request {
   std::string method = "POST";
-  std::string target{};  ///< Holds the path and the query as the client sent them.
+  /// Holds the path and the query. An authentication hook gets the path in its normal form.
+  std::string target{};
   std::string body{};
   std::string idempotency_key{};
   http_headers headers{};
+  bool uses_tls = false;
 };
 
 struct http_answer {
@@ -43,6 +46,20 @@ struct http_answer {
   std::shared_ptr<const fronts::stream_source> stream{};  ///< rest::events() sets this.
   std::shared_ptr<const std::string>
       shared_body{};  ///< If this is set, it is sent instead of `body`, without a copy.
+  std::size_t shared_offset = 0, shared_bytes = SIZE_MAX;  ///< Only this part of `shared_body` is sent.
+
+  /// Returns the bytes that are sent.
+  [[nodiscard]] std::string_view content() const {
+    return shared_body ? std::string_view{*shared_body}.substr(shared_offset, shared_bytes) : body;
+  }
+};
+
+/// Says what the application has decided about the callers of a route.
+enum class route_scope : std::uint8_t {
+  own_rules,  ///< The application has written the route itself.
+  unscoped,   ///< It is a generic offer, and nothing has been decided.
+  shared,     ///< Callers who are allowed in may reach the keys of others.
+  caller,     ///< Each caller has keys of their own.
 };
 
 /// Holds a parsed request, as the handler of a route receives it.
@@ -56,6 +73,8 @@ struct http_call {
   std::string identity{};  ///< The result of front_options::authenticate, or an empty string.
   /// These two are as the client has sent them. They are set only for http_route::respond.
   std::string target{}, raw_body{};
+  json_style style{};  ///< The body and the result should be converted in this style.
+  route_scope scope = route_scope::own_rules;
 };
 
 /// Describes a parameter in the OpenAPI document.
@@ -63,6 +82,14 @@ struct http_parameter {
   std::string name;
   std::string location;  ///< This is "path", "query" or "header".
   json_value schema;
+};
+
+/// Tells the frontend what a route gives access to, so that a generic offer cannot undo a REST route's rules.
+struct route_access {
+  route_scope scope = route_scope::own_rules;
+  std::string resource{};     ///< Examples are "/keyed/cart" and "/workflows/order".
+  std::string key_pattern{};  ///< An example is "{identity}/{key}".
+  std::vector<std::string> identity_fields{};
 };
 
 /// Describes one HTTP endpoint and its handler.
@@ -90,6 +117,9 @@ struct http_route {
   bool accepts_any_query = false;
   /// Runs before the handler and before a stored response is used, unless it is empty. False gets status 403.
   std::function<later<bool>(const http_call&)> authorize{};
+  std::size_t body_bytes_max = 0;  ///< Unless this is 0, it replaces front_options::request_bytes_max.
+  json_style style{};
+  route_access access{};
 };
 
 namespace fronts {
@@ -107,7 +137,7 @@ class http_routes {
  public:
   using authenticator = std::function<later<std::string>(const http_request&)>;
 
-  /// Adds GET /openapi.json. Throws std::invalid_argument if two routes have the same method and path.
+  /// Adds GET /openapi.json. Throws std::invalid_argument if two routes match the same requests.
   /// `answers` is the actor of given_answers_state(). Without it, an idempotency key is rejected unless the
   /// route deduplicates requests itself.
   explicit http_routes(std::vector<http_route> routes, const std::string& title = "bulwark",
@@ -118,23 +148,30 @@ class http_routes {
   /// This object must outlive the request.
   [[nodiscard]] later<http_answer> answer(const http_request& request) const;
 
+  /// Returns the route that would handle the request, or null.
+  [[nodiscard]] const http_route* find(std::string_view method, std::string_view target) const;
+  /// Names the pairs of routes between which only their order decides, or returns an empty string.
+  [[nodiscard]] std::string describe_ambiguities() const;
+
   /// Returns `{"outcome": "refused", "error": ...}` with the given 4xx status.
   [[nodiscard]] static http_answer refusal(unsigned status, const std::string& reason,
                                            const std::string& field = {});
-  /// Returns 503 if the request was not executed, 504 if its outcome is unknown, and 4xx otherwise.
+  /// Returns 503 if the request was not executed, 504 if its outcome is unknown, 500 or 502 for a mistake of
+  /// the server, and 4xx otherwise. Internal details are logged, and replaced by the current trace ID.
   [[nodiscard]] static http_answer failure(const caf::error& error);
 
  private:
   using path_values = std::map<std::string, std::string>;
   [[nodiscard]] later<http_answer> authenticate_and_run(const http_route& route, const http_request& request,
-                                                        path_values values) const;
+                                                        path_values values,
+                                                        const std::string& normal_path) const;
   [[nodiscard]] later<http_answer> run(const http_route& route, const http_request& request,
                                        path_values values, const std::string& identity) const;
 
   [[nodiscard]] later<http_answer> run_once(const http_route& route, const http_call& call,
                                             const std::string& target) const;
 
-  std::vector<http_route> routes_;
+  std::shared_ptr<const fronts::route_table> table_;
   std::vector<request_tracing::request_meter*> meters_;  ///< There is one for each route.
   caf::actor answers_;
   idempotency_options idempotency_;

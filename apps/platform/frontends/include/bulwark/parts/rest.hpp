@@ -36,18 +36,18 @@ struct result_traits<http_answer> {
 };
 
 template <class T>
-caf::expected<http_answer> convert_or_fail(const T& result) try {
-  return result_traits<T>::convert(result);
+caf::expected<http_answer> convert_or_fail(const T& result, json_style style) try {
+  return style.apply([&] { return result_traits<T>::convert(result); });
 } catch (...) {
   return error_of_exception(std::current_exception());
 }
 
 template <class T>
-later<http_answer> respond_with(const later<T>& task) {
-  return later<http_answer>{[task](const asking& context, const later<http_answer>::taker& callback) {
-    task.start(context, [callback](const caf::expected<T>& result) {
+later<http_answer> respond_with(const later<T>& task, json_style style = {}) {
+  return later<http_answer>{[task, style](const asking& context, const later<http_answer>::taker& callback) {
+    task.start(context, [callback, style](const caf::expected<T>& result) {
       if (!result) return callback(result.error());
-      callback(convert_or_fail(*result));
+      callback(convert_or_fail(*result, style));
     });
   }};
 }
@@ -57,7 +57,7 @@ decltype(auto) argument_for(const request& call) {
   if constexpr (std::is_same_v<Parameter, request>)
     return call;
   else
-    return from_json<Parameter>(call.body);
+    return detail::message_in<Parameter>(call);
 }
 
 /// Returns a factory that ignores its node.
@@ -72,7 +72,8 @@ endpoint make_route(const std::string& pattern, const Handler& handler,
       (has_message + ... + std::is_same_v<std::decay_t<Parameters>, request>) == sizeof...(Parameters),
       "a handler takes a message, a `const rest::request&`, or both in this order");
   const auto run = [handler](const request& call) {
-    return respond_with(detail::call_for_later(handler, argument_for<std::decay_t<Parameters>>(call)...));
+    return respond_with(detail::call_for_later(handler, argument_for<std::decay_t<Parameters>>(call)...),
+                        call.style);
   };
   endpoint::definition defined{
       pattern, {}, result_traits<typename detail::brought<Result>::type>::schema, on_every_node(run)};
@@ -115,12 +116,13 @@ template <class Message>
   const auto make_handler = [=](const services& names) -> endpoint::handler {
     return [key, actors = names.keyed(service_name)](const request& call) {
       return internal::respond_with(
-          detail::ask_key(actors[call.expand(key)], call, from_json<Message>(call.body)));
+          detail::ask_key(actors[call.expand(key)], call, detail::message_in<Message>(call)), call.style);
     };
   };
-  return endpoint{{pattern, internal::result_traits<Message>::schema,
-                   internal::result_traits<answer_to<Message>>::schema, make_handler, key}}
-      .deduplicates();
+  endpoint::definition defined{pattern, internal::result_traits<Message>::schema,
+                               internal::result_traits<answer_to<Message>>::schema, make_handler, key};
+  defined.resource = "/keyed/" + service_name;
+  return endpoint{std::move(defined)}.deduplicates();
 }
 
 /// Sends the message to an instance of a service, preferably on this node.
@@ -128,11 +130,14 @@ template <class Message>
 [[nodiscard]] endpoint service(const std::string& pattern, const std::string& service_name) {
   const auto make_handler = [=](const services& names) -> endpoint::handler {
     return [router = detail::offered_router(names, service_name)](const request& call) {
-      return internal::respond_with(ask(router, detail::offer_limit, from_json<Message>(call.body)));
+      return internal::respond_with(ask(router, detail::offer_limit, detail::message_in<Message>(call)),
+                                    call.style);
     };
   };
-  return endpoint{{pattern, internal::result_traits<Message>::schema,
-                   internal::result_traits<answer_to<Message>>::schema, make_handler, ""}};
+  endpoint::definition defined{pattern, internal::result_traits<Message>::schema,
+                               internal::result_traits<answer_to<Message>>::schema, make_handler, ""};
+  defined.resource = "/services/" + service_name;
+  return endpoint{std::move(defined)};
 }
 
 /// Responds with a page of scan_keys(), for the query parameters `prefix`, `after` and `limit`.

@@ -48,6 +48,7 @@ class endpoint {
     std::optional<std::string> receiver{};
     std::string media_type = "application/json";
     std::vector<std::string> query_names{};  ///< The handler reads these parameters itself.
+    std::string resource{};                  ///< See route_access.
   };
   explicit endpoint(definition defined) : definition_{std::move(defined)} {}
 
@@ -67,6 +68,10 @@ class endpoint {
   [[nodiscard]] endpoint query(const std::string& field) const;
   /// Declares that the handler is safe to repeat with the same `idempotency_key`, so no response is stored.
   [[nodiscard]] endpoint deduplicates() const;
+  /// Replaces front_options::request_bytes_max for this route.
+  [[nodiscard]] endpoint body_bytes_max(std::size_t bytes) const;
+  /// Lists the WebSocket subprotocols that an event route accepts, the preferred one first.
+  [[nodiscard]] endpoint subprotocols(std::vector<std::string> names) const;
 
   /// Throws std::invalid_argument.
   std::vector<http_route> operator()(const services& names) const;
@@ -79,6 +84,8 @@ class endpoint {
   definition definition_;
   std::map<std::string, http_parameter> sources_;  ///< These fields do not come from the body.
   std::vector<std::function<later<bool>(const request&)>> conditions_;
+  std::vector<std::string> subprotocols_;
+  std::size_t body_bytes_max_ = 0;
   unsigned status_ = 200;
   bool is_anonymous_ = false;
   bool deduplicates_ = false;

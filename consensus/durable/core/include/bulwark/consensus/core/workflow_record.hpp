@@ -57,6 +57,8 @@ struct journal_entry {
   std::uint32_t task_count = 0;
   std::uint32_t task = 0;
   std::vector<task_result> earlier_results{};  ///< Tasks without a result are left out.
+  bool has_opaque_key = false;       ///< The step's idempotency key does not show the workflow's ID.
+  bool is_problem_internal = false;  ///< See has_internal_problem().
 
   [[nodiscard]] bool is_pending() const { return state == entry_state::pending; }
   [[nodiscard]] bool needs_worker() const { return kind <= entry_kind::transaction; }
@@ -113,8 +115,9 @@ struct workflow_record {
   std::uint64_t sequence = 0;  ///< That attempt's last update.
   bool is_taken_over = false;  ///< An earlier attempt may not know yet that it has lost the workflow.
   std::uint32_t mismatches = 0;
-  std::int64_t resume_ms = 0;  ///< When a paused workflow tries its journal again, or 0.
-  std::string trace{};         ///< The traceparent of the request that started the workflow.
+  std::int64_t resume_ms = 0;        ///< When a paused workflow tries its journal again, or 0.
+  std::string trace{};               ///< The traceparent of the request that started the workflow.
+  bool is_problem_internal = false;  ///< It came with version 3; see has_internal_problem().
 
   [[nodiscard]] bool is_finished() const { return state >= workflow_state::completed; }
   [[nodiscard]] bool is_compensating() const { return !compensations.empty(); }
@@ -156,6 +159,7 @@ struct entry_result {
   // Version 3. These keep their defaults until the upgrade is finalized.
   attempt_failure failure = attempt_failure::not_handled;
   bool is_child_resumable = false;
+  bool is_problem_internal = false;
 };
 
 /// This is the input of a run's job. With a token, it claims the workflow for one attempt of that job.
@@ -208,7 +212,10 @@ struct update_run {
   packed value{};  ///< The workflow's result, or its next input.
   std::string problem{};
   std::vector<std::uint32_t> compensations{};
-  std::vector<slot_refill> refills{};  ///< It came with version 3.
+
+  // Version 3. These keep their defaults until the upgrade is finalized.
+  std::vector<slot_refill> refills{};
+  bool is_problem_internal = false;
 };
 
 /// Returns a name that no other entry or run of any workflow has.
@@ -235,6 +242,10 @@ struct update_run {
 [[nodiscard]] bool ends_with_failure(const workflow_record& record);
 /// Returns whether the journal ends with a wait for signals that its timeout or a timer has ended.
 [[nodiscard]] bool ends_with_timeout(const workflow_record& record);
+
+/// Returns whether the workflow's problem quotes an unexpected exception or the error of a step, which are
+/// meant for operators and not for clients.
+[[nodiscard]] bool has_internal_problem(const workflow_record& record);
 
 /// Has no effect unless the entry is pending.
 void apply_result(workflow_record& record, const entry_result& result, std::int64_t now_ms);
