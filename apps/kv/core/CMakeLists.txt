@@ -39,6 +39,7 @@ bulwark_library(kv_core
     src/commands/bit_fields.cpp
     src/commands/bits.cpp
     src/commands/blocking.cpp
+    src/commands/command_budget.cpp
     src/commands/common_subsequence.cpp
     src/commands/config.cpp
     src/commands/databases.cpp
@@ -54,6 +55,7 @@ bulwark_library(kv_core
     src/commands/members.cpp
     src/commands/numbers.cpp
     src/commands/run_script.cpp
+    src/commands/savepoint.cpp
     src/commands/scripts.cpp
     src/commands/serialized_values.cpp
     src/commands/sets.cpp

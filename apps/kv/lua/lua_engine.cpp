@@ -38,6 +38,7 @@ struct run_context {
   std::vector<function_entry> functions{};
   std::vector<std::string_view> words{};
   std::string scratch{};
+  script_limit reached = script_limit::none;
 
   [[nodiscard]] const char* source() const {
     return invocation.is_function ? "@user_function" : "@user_script";
@@ -76,6 +77,13 @@ std::string_view read_words(lua_State* state, run_context& context) {
   return {};
 }
 
+void call_host(lua_State* state, run_context& context, reply_builder& reply) {
+  const auto walked = static_cast<std::int64_t>(context.host->call(context.words, reply));
+  grant_credits(state, context.host->take_credits());
+  if (context.host->must_stop()) use_up_steps(state);
+  spend_with_reserve(state, steps_by_key * walked);
+}
+
 template <bool Raises>
 int call_command(lua_State* state) {
   auto& context = context_of(state);
@@ -85,11 +93,12 @@ int call_command(lua_State* state) {
   if (const auto fault = read_words(state, context); !fault.empty())
     reply.error(fault);
   else
-    spend(state, steps_by_key * static_cast<std::int64_t>(context.host->call(context.words, reply)));
+    call_host(state, context, reply);
   spend(state, std::ssize(context.scratch) / 64);
   lua_settop(state, 0);
   wire_reader in{context.scratch};
   push_reply(state, in, context.spoken);
+  refill_steps(state);
   return Raises && context.scratch.starts_with('-') ? lua_error(state) : 1;
 }
 
@@ -273,16 +282,19 @@ class engine final : public script_engine {
     run_context context{invocation, &host, &reply};
     const auto from = reply.size();
     const auto began = std::chrono::steady_clock::now();
-    const auto error = error_of(context);
+    auto error = error_of(context);
+    sandbox_.shrink();
     const auto ms = (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds{1};
     if (invocation.slow_ms != 0 && ms > invocation.slow_ms)
       complain("slow script",
                "scripts: " + std::string{invocation.name} + " took " + std::to_string(ms) + " ms");
     if (error.empty()) return;
+    if (reply.size() - from > invocation.reply_bytes_max) context.reached = script_limit::reply;
     reply.cut(from);
-    reply.error(context.line <= 0 ? error
-                                  : error + " script: " + std::string{invocation.name} + ", on " +
-                                        context.source() + ':' + std::to_string(context.line) + '.');
+    if (context.line > 0)
+      error += " script: " + std::string{invocation.name} + ", on " + context.source() + ':' +
+               std::to_string(context.line) + '.';
+    reply.error(host.handle_failure(std::move(error), context.reached));
   }
 
  private:
@@ -291,6 +303,7 @@ class engine final : public script_engine {
     auto* state = sandbox_.fresh();
     work_meter meter{state, rules_};
     if (lua_cpcall(state, execute_run, &context) == 0) return {};
+    context.reached = reached_limit(state);
     const std::string text{lua_type(state, -1) == LUA_TSTRING ? text_at(state, -1).substr(0, error_bytes_max)
                                                               : ""};
     if (!context.has_compiled)

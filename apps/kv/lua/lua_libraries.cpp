@@ -142,6 +142,7 @@ double cost_of_digits(lua_State* state) { return 0 * number_or(state, 2, 8); }
 
 template <cost_function Cost>
 int charged(lua_State* state) {
+  refill_steps(state);
   const auto cost = Cost(state);
   spend(state, cost > 0 ? static_cast<std::int64_t>(std::min<double>(cost, steps_max + 1)) : 0);
   lua_pushvalue(state, lua_upvalueindex(1));

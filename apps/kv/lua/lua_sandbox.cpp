@@ -21,6 +21,10 @@ namespace {
 
 constexpr std::size_t alignment = std::size_t{1} << 32;
 constexpr std::size_t kept_bytes = 1u << 20;  ///< This much memory stays resident between runs.
+/// The addresses beyond memory_bytes_max become usable in steps of that size, and count against `ulimit -d`
+/// only then.
+constexpr std::size_t region_bytes = 512u << 20;
+static_assert(memory_bytes_max + script_credit::count_max * script_credit::memory_bytes <= region_bytes);
 constexpr int steps_by_hook = 1000;
 constexpr std::size_t bytes_by_step = 32;
 /// One instruction can compare or copy a whole string. It costs one more step for each multiple of this size
@@ -47,9 +51,17 @@ struct heap {
 
   void* allocate(std::size_t size) {
     if (auto*& first = free_list(size)) return std::exchange(first, *static_cast<void**>(first));
-    if (size > memory_bytes_max - used) return nullptr;
+    if (size > bytes_max - used) return nullptr;
+    while (used + size > usable) extend();
     return reinterpret_cast<char*>(this) + std::exchange(used, used + size);
   }
+  /// The script must not see a failure, because other replicas would not.
+  void extend() {
+    if (::mprotect(reinterpret_cast<char*>(this) + usable, memory_bytes_max, PROT_READ | PROT_WRITE) != 0)
+      throw std::bad_alloc{};
+    usable += memory_bytes_max;
+  }
+
   void release(void* block, std::size_t size) {
     *static_cast<void**>(block) = std::exchange(free_list(size), block);
   }
@@ -58,7 +70,13 @@ struct heap {
   std::size_t used = rounded(sizeof(heap));
   std::int64_t steps_left = steps_max;
   std::size_t longest = 0;
+  std::size_t bytes_max = memory_bytes_max;
+  std::size_t usable = memory_bytes_max;
+  std::int64_t reserved_steps = 0;
+  script_limit reached = script_limit::none;
 };
+// Its size class determines the addresses of all Lua objects, and so the results of log entries.
+static_assert(sizeof(heap) > 1024 && sizeof(heap) <= 1280);
 
 heap& heap_of(lua_State* state) {
   void* region = nullptr;
@@ -74,7 +92,7 @@ bool may_be_string(std::size_t before, std::size_t size) {
 
 void* reallocate_in_region(void* region, void* block, std::size_t before, std::size_t size) {
   auto& arena = *static_cast<heap*>(region);
-  if (size > memory_bytes_max) return nullptr;
+  if (size > arena.bytes_max) return nullptr;
   const auto old_size = block ? heap::rounded(before) : 0, new_size = heap::rounded(size);
   if (new_size == old_size) return block;
   void* moved = size == 0 ? nullptr : arena.allocate(new_size);
@@ -88,8 +106,10 @@ void* reallocate_in_region(void* region, void* block, std::size_t before, std::s
 
 void* reallocate(void* region, void* block, std::size_t before, std::size_t size) {
   void* moved = reallocate_in_region(region, block, before, size);
-  if (!moved && size > 0) free_json_buffers();
-  return moved;
+  if (moved || size == 0) return moved;
+  free_json_buffers();
+  static_cast<heap*>(region)->reached = script_limit::memory;
+  return nullptr;
 }
 
 /// The operands of the running function directly follow its local variables. Repeating a concatenation
@@ -110,7 +130,7 @@ std::size_t longest_operand(lua_State* state, lua_Debug* frame) {
 }
 
 void count_instructions(lua_State* state, lua_Debug* frame) {
-  if (is_work_metered()) return spend(state, steps_by_hook);
+  if (is_work_metered()) return spend_with_reserve(state, steps_by_hook);
   // The second rules estimate the work on strings from their lengths.
   const auto longest = heap_of(state).longest;
   const auto operand = longest > 4 * bytes_by_operand ? longest_operand(state, frame) : 0;
@@ -134,16 +154,18 @@ std::int64_t jumps_in(std::string_view code) {
 char* map_region() {
   char* wanted = nullptr;
   for (int attempts = 0; attempts < 4096; ++attempts) {
-    void* const mapped = ::mmap(wanted, memory_bytes_max, PROT_READ | PROT_WRITE,
-                                MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    void* const mapped =
+        ::mmap(wanted, region_bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (mapped == MAP_FAILED) break;
     const auto excess = reinterpret_cast<std::uintptr_t>(mapped) % alignment;
-    if (excess == 0) return static_cast<char*>(mapped);
+    if (excess == 0 && ::mprotect(mapped, memory_bytes_max, PROT_READ | PROT_WRITE) == 0)
+      return static_cast<char*>(mapped);
     wanted = wanted ? wanted - alignment : static_cast<char*>(mapped) - excess;
-    ::munmap(mapped, memory_bytes_max);
+    ::munmap(mapped, region_bytes);
   }
-  throw std::system_error{ENOMEM, std::generic_category(),
-                          "cannot reserve 64 MiB of addresses for scripts; check `ulimit -v`"};
+  throw std::system_error{
+      ENOMEM, std::generic_category(),
+      "cannot reserve 512 MiB of addresses for scripts; check `ulimit -v` and `ulimit -d`"};
 }
 
 }  // namespace
@@ -157,9 +179,15 @@ sandbox::sandbox(lua_CFunction set_up)
   image_.assign(region_, heap_of(state_).used);
 }
 
-sandbox::~sandbox() { ::munmap(region_, memory_bytes_max); }
+sandbox::~sandbox() { ::munmap(region_, region_bytes); }
+
+void sandbox::shrink() {
+  if (heap_of(state_).usable > memory_bytes_max) static_cast<void>(fresh());
+}
 
 lua_State* sandbox::fresh() {
+  if (heap_of(state_).usable > memory_bytes_max)
+    ::mprotect(region_ + memory_bytes_max, region_bytes - memory_bytes_max, PROT_NONE);
   if (const auto used = heap_of(state_).used; used > kept_bytes)
     ::madvise(region_ + kept_bytes, used - kept_bytes, MADV_DONTNEED);
   image_.copy(region_, image_.size());
@@ -170,12 +198,37 @@ void spend(lua_State* state, std::int64_t steps) {
   auto& left = heap_of(state).steps_left;
   if ((left -= std::clamp<std::int64_t>(steps, 0, steps_max + 1)) >= 0) return;
   // From now on the hook fails every instruction, so that pcall cannot keep the script running.
-  lua_sethook(state, count_instructions, LUA_MASKCOUNT, 1);
+  use_up_steps(state);
   lua_pushliteral(state, "the script has used up its 10000000 steps");
   lua_error(state);
 }
 
+void grant_credits(lua_State* state, std::size_t credits) {
+  auto& arena = heap_of(state);
+  if (arena.reached == script_limit::steps) return;
+  arena.reserved_steps += static_cast<std::int64_t>(credits) * script_credit::steps;
+  arena.bytes_max = std::min(arena.bytes_max + credits * script_credit::memory_bytes, region_bytes);
+  grant_work(static_cast<std::int64_t>(credits) * script_credit::work_units);
+}
+
+void refill_steps(lua_State* state) {
+  auto& arena = heap_of(state);
+  const auto refill = std::min(arena.reserved_steps, steps_max - arena.steps_left);
+  arena.reserved_steps -= refill;
+  arena.steps_left += refill;
+}
+
+void spend_with_reserve(lua_State* state, std::int64_t steps) {
+  heap_of(state).steps_left -= steps;
+  refill_steps(state);
+  spend(state, 0);
+}
+
+script_limit reached_limit(lua_State* state) { return heap_of(state).reached; }
+
 void use_up_steps(lua_State* state) {
+  heap_of(state).reached = script_limit::steps;
+  heap_of(state).reserved_steps = 0;
   heap_of(state).steps_left = -1;
   lua_sethook(state, count_instructions, LUA_MASKCOUNT, 1);
 }

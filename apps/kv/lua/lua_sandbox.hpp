@@ -4,14 +4,17 @@
 #include <cstddef>
 #include <cstdint>
 #include <lua.hpp>
+
 #include <string>
 #include <string_view>
+#include "bulwark/kv/core/script_engine.hpp"
 
 // Lua raises errors with longjmp. In a function that Lua calls, no object with a destructor may therefore be
 // alive during a Lua call that can fail.
 namespace bulwark::kv::lua {
 
-/// These limits affect the result of a log entry: never change them for batches of this version.
+/// These limits affect the result of a log entry: never change them for batches of this version. A script
+/// starts with them, and grant_credits() raises them.
 inline constexpr std::size_t memory_bytes_max = 64u << 20;
 inline constexpr std::int64_t steps_max = 10'000'000;
 inline constexpr std::int64_t steps_by_number = 16;  ///< The cost of converting a number to text.
@@ -29,6 +32,8 @@ class sandbox {
 
   /// Resets the interpreter to its state after `set_up`, with the full step budget.
   [[nodiscard]] lua_State* fresh();
+  /// Gives the memory of an unusually large run back to the system. Call it after each run.
+  void shrink();
 
  private:
   char* region_ = nullptr;
@@ -38,6 +43,17 @@ class sandbox {
 
 /// Charges for work that the instruction count misses. Raises an error once all steps are spent.
 void spend(lua_State* state, std::int64_t steps);
+
+/// Raises the limits of the running script; see script_credit. The steps go to a reserve, so that a single
+/// library function still has at most `steps_max`, which bounds the buffers that it fills outside the
+/// sandbox.
+void grant_credits(lua_State* state, std::size_t credits);
+/// Replaces the spent steps from the reserve. It raises no error.
+void refill_steps(lua_State* state);
+/// Works like spend(), but may use the reserve.
+void spend_with_reserve(lua_State* state, std::int64_t steps);
+/// Returns whether the running script has lacked steps or memory.
+[[nodiscard]] script_limit reached_limit(lua_State* state);
 
 /// Makes the next step fail. It raises no error itself, so it may be called from within Lua.
 void use_up_steps(lua_State* state);

@@ -127,6 +127,10 @@ void count_work(std::size_t units) {
   if (running_meter->units_left < 0) use_up_steps(running_meter->state);
 }
 
+void grant_work(std::int64_t units) {
+  if (running_meter) running_meter->units_left += units;
+}
+
 void free_json_buffers() {
   while (running_meter && !running_meter->json_buffers.empty())
     tracked_free(running_meter->json_buffers.back());

@@ -30,6 +30,9 @@ struct work_meter {
 [[nodiscard]] bool is_work_metered();
 /// Never raises an error. If the budget is used up, the script fails at its next step.
 void count_work(std::size_t units);
+
+/// Adds to the budget of the running script.
+void grant_work(std::int64_t units);
 /// Frees what cjson holds outside of Lua's memory. Call it when a memory error is about to jump past cjson's
 /// cleanup.
 void free_json_buffers();

@@ -15,6 +15,7 @@
 #include "bulwark/actors/own_turn.hpp"
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/actors/unix_time.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/lua_engine.hpp"
@@ -231,7 +232,8 @@ std::unique_ptr<consensus::state_machine> service::make_machine(
           .on_ready =
               [shared = shared_](const ready_keys& changed) {
                 shared->with_blocked_clients([&](blocked_clients& blocked) { blocked.wake(changed); });
-              }});
+              },
+          .allows_bounded_batches = consensus::is_upgrade_finalized});
 }
 
 void service::set_listener(const listener_options& wanted) const {

@@ -9,9 +9,15 @@ constexpr auto plain_batch = static_cast<std::uint8_t>(batch_version::plain);
 constexpr auto extended_batch = static_cast<std::uint8_t>(batch_version::extended);
 constexpr auto typed_batch = static_cast<std::uint8_t>(batch_version::typed);
 
+/// These have the layouts of the two previous versions.
+constexpr std::uint8_t bounded_extended_batch = 4, bounded_typed_batch = 5;
 /// Behind the version and the limits.
 constexpr std::size_t stamp_at = 21;
 constexpr std::size_t stamp_bytes = 37;
+
+bool is_extended_version(std::uint8_t version) {
+  return version >= extended_batch && version <= bounded_typed_batch;
+}
 
 void write_stamp(wire_writer out, const time_stamp& stamp) {
   out.write(stamp.life, stamp.epoch, static_cast<std::uint64_t>(stamp.time),
@@ -40,7 +46,7 @@ constexpr std::size_t argument_bytes_min = 4;
 
 bool is_extended_batch(std::string_view payload) {
   return payload.size() >= stamp_at + stamp_bytes &&
-         (payload[0] == extended_batch || payload[0] == typed_batch);
+         is_extended_version(static_cast<std::uint8_t>(payload[0]));
 }
 
 bool is_plain_batch(std::string_view payload) {
@@ -52,6 +58,11 @@ void put_stamp(std::string& payload, const time_stamp& stamp) {
   written.reserve(stamp_bytes);
   write_stamp(wire_writer{written}, stamp);
   payload.replace(stamp_at, stamp_bytes, written);
+}
+
+void mark_as_bounded(std::string& payload) {
+  if (payload[0] == extended_batch) payload[0] = bounded_extended_batch;
+  if (payload[0] == typed_batch) payload[0] = bounded_typed_batch;
 }
 
 void put_identity(std::string& payload, const batch_identity& identity) {
@@ -71,6 +82,7 @@ batch_writer::batch_writer(const batch_limits& limits, const batch_header& heade
   out.put(limits.reply_bytes_stop);
   out.put(limits.reply_bytes_max);
   if (!header.is_extended && !header.is_typed) return;
+  if (header.is_bounded) mark_as_bounded(payload_);
   write_stamp(out, header.stamp);
   if (header.is_typed) {
     write_identity(out, header.identity);
@@ -94,9 +106,10 @@ batch_reader::batch_reader(std::string_view payload) : in_{payload} {
   in_.get(limits_.value_bytes_max);
   in_.get(limits_.reply_bytes_stop);
   in_.get(limits_.reply_bytes_max);
-  if (version == plain_batch || !in_.require(version == extended_batch || version == typed_batch)) return;
+  if (version == plain_batch || !in_.require(is_extended_version(version))) return;
   header_.stamp = read_stamp(in_);
-  header_.is_typed = version == typed_batch;
+  header_.is_typed = version == typed_batch || version == bounded_typed_batch;
+  header_.is_bounded = version >= bounded_extended_batch;
   if (header_.is_typed) {
     in_.read(header_.identity.connection, header_.identity.number, header_.identity.sent_after);
     header_.identity.is_resent = in_.take_flag();

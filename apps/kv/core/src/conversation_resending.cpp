@@ -3,6 +3,8 @@
 
 #include "bulwark/kv/core/conversation.hpp"
 
+#include "lengthy.hpp"
+
 /// This file resends writes whose outcome is unknown, if the state machine recognizes repetitions: typed
 /// batches, and single commands of a session.
 namespace bulwark::kv {
@@ -10,6 +12,8 @@ namespace bulwark::kv {
 namespace {
 
 constexpr int write_resends_max = 2;
+/// A script that processes a million jobs can outlast several attempts of five seconds.
+constexpr int script_resends_max = 11;
 /// Giving up may lose a popped element. Without a leader, each attempt takes a second.
 constexpr int blocking_resends_max = 60;
 
@@ -43,6 +47,8 @@ bool conversation::resends(consensus::outcome& result, std::string_view answer) 
   }
   if (was_in_doubt) result = outcome::unknown;
   if (result != outcome::unknown || resends_left_ == 0) return false;
+  if (!was_in_doubt && resends_left_ == write_resends_max && runs_script(kept_))
+    resends_left_ = script_resends_max;
   --resends_left_;
   in_doubt_ = true;
   resumed_ = std::exchange(kept_, {});

@@ -40,6 +40,9 @@ void execute_numbered(execution& run, command_id id, arguments_view arguments, r
     if (spec->may_need_room()) make_room(run, bytes_in(arguments));
   }
   run.counts_subscribers = id == command_id::transaction;
+  if (run.header.is_bounded)
+    run.budget =
+        command_budget{run.state.bytes(), run.memory_bound(), run.state.settings->policy, run.walked};
   run.execute(*spec, arguments, reply);
 }
 
@@ -91,7 +94,13 @@ void machine::stamp(consensus::bytes& batch) {
   // From a node that is still reading its log. Without a stamp it could meet keys that ended long ago.
   if (state_.keys.is_extended() && is_plain_batch(batch))
     batch = without_first(batch, 0, {.is_extended = true});
-  if (is_extended_batch(batch)) put_stamp(batch, follower_.stamp(around_.now()));
+  if (!is_extended_batch(batch)) return;
+  put_stamp(batch, follower_.stamp(around_.now()));
+  if (allows_bounded_batches()) mark_as_bounded(batch);
+}
+
+bool machine::allows_bounded_batches() const {
+  return around_.allows_bounded_batches && around_.allows_bounded_batches();
 }
 
 consensus::bytes machine::apply(const consensus::bytes& batch) {
@@ -168,7 +177,9 @@ void machine::report_effects(execution& run) {
 
 consensus::bytes machine::query(const consensus::bytes& batch) const {
   batch_reader in{batch};
-  execution run{state_, nullptr, in.limits(), in.header(), around_.scripts.get()};
+  auto header = in.header();
+  header.is_bounded = header.is_extended && allows_bounded_batches();
+  execution run{state_, nullptr, in.limits(), header, around_.scripts.get()};
   run.on_denial = &around_.on_denial;
   run.around = &around_;
   run.now = run.estimated_now = state_.clock.time;
@@ -189,7 +200,7 @@ consensus::bytes machine::query(const consensus::bytes& batch) const {
   return answer;
 }
 
-bool machine::may_take_long(std::string_view batch) const { return is_lengthy_batch(batch); }
+bool machine::may_take_long(std::string_view batch) const { return is_lengthy_batch(state_, batch); }
 
 void machine::publish() {
   if (around_.now && state_.keys.is_extended()) follower_.saw(state_.clock, around_.now().steady);

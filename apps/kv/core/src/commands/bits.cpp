@@ -90,7 +90,7 @@ void bitop(execution& run, arguments_view arguments, reply_builder& reply) {
       combine_bytes(result, std::move(operand), std::bit_xor<char>{});
     charge_generated_bytes(run, result.size());
   }
-  if (!admits_generated_bytes(run, result.size())) fail(out_of_memory);
+  if (!admits_generated_bytes(run, result.size(), run.stored_bytes(arguments[1]))) fail(out_of_memory);
   reply.integer(std::ssize(result));
   if (result.empty()) {
     run.remove(arguments[1]);
@@ -108,7 +108,7 @@ command_rows bit_rows() {
   static constexpr auto rows = std::to_array<command_spec>({
     {"bitcount", id{196}, read,  -2, 1, 1, 1, false, false, "Counts the bits that are set", v3 | on_bits, bitcount, nullptr, "RO access"},
     {"bitpos",   id{197}, read,  -3, 1, 1, 1, false, false, "Returns the position of the first bit with a value", v3 | on_bits, bitpos, nullptr, "RO access"},
-    {"bitop",    id{198}, write, -4, 2, -1, 1, true, false, "Stores a bitwise combination of strings", v3 | on_bits | lengthy, bitop, nullptr, "OW update,RO access"},
+    {"bitop",    id{198}, write, -4, 2, -1, 1, true, false, "Stores a bitwise combination of strings", v3 | on_bits, bitop, nullptr, "OW update,RO access"},
   });
   // clang-format on
   return rows;

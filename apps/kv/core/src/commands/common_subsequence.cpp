@@ -72,8 +72,8 @@ void lcs(execution& run, arguments_view arguments, reply_builder& reply) {
     return reply.error("ERR If you want both the length and indexes, please just use IDX.");
   const auto a = value_in(run.read(arguments[0])), b = value_in(run.read(arguments[1]));
   if (a.size() * b.size() > cells_max)
-    return reply.error("ERR the product of both lengths must be at most 4194304");
-  run.walked += a.size() * b.size() / 16;
+    return reply.error(run.limit_error("ERR the product of both lengths must be at most 4194304"));
+  run.traverse(a.size() * b.size() / 16);
   const auto runs = common_runs(a, b);
   std::string common;
   for (const auto& match : runs) common.insert(0, a.substr(match.first, match.size));

@@ -107,10 +107,14 @@ void make_room(execution& run, std::uint64_t bytes) {
   }
 }
 
-void charge_generated_bytes(execution& run, std::size_t bytes) { run.walked += bytes / bytes_per_key_cost; }
+void charge_generated_bytes(execution& run, std::size_t bytes) { run.traverse(bytes / bytes_per_key_cost); }
 
-bool admits_generated_bytes(execution& run, std::size_t bytes) {
-  if (bytes > small_growth_bytes && !run.has_room_for(0)) return false;
+bool admits_generated_bytes(execution& run, std::size_t bytes, std::size_t replaced_bytes) {
+  if (bytes > small_growth_bytes && !run.has_room_for(0)) {
+    run.has_met_limit = true;
+    return false;
+  }
+  run.require_memory(bytes, replaced_bytes);
   charge_generated_bytes(run, bytes);
   return true;
 }

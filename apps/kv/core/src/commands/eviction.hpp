@@ -19,7 +19,7 @@ void charge_generated_bytes(execution& run, std::size_t bytes);
 
 /// Charges likewise for bytes that take additional memory. Returns false if they are many and memory is full.
 /// A transaction or script is admitted by the size of its arguments, and must not exceed the limit by more
-/// than one value.
-[[nodiscard]] bool admits_generated_bytes(execution& run, std::size_t bytes);
+/// than one value. Fails if the bytes, less those that they replace, exceed the command's budget.
+[[nodiscard]] bool admits_generated_bytes(execution& run, std::size_t bytes, std::size_t replaced_bytes = 0);
 
 }  // namespace bulwark::kv

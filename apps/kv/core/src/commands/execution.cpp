@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "execution.hpp"
 #include "eviction.hpp"
+#include "savepoint.hpp"
 #include "src/types/value_types.hpp"
 
 namespace bulwark::kv {
@@ -18,6 +19,26 @@ const collection& elements_of_kind(const record* found, value_kind kind) {
 
 bool is_event_enabled(const execution& run, char letter) {
   return run.state.settings->keyspace_events.find(letter) != std::string::npos;
+}
+
+/// Returns whether storing the arguments could exceed the budget. A collection may store each of them twice.
+bool is_near_memory_ceiling(const execution& run, arguments_view arguments) {
+  return !run.budget.admits(run.state.bytes() + 2 * bytes_in(arguments) +
+                            keyspace::overhead_bytes * arguments.size());
+}
+
+/// Near the ceiling, the growth of every write is measured, whether or not its row says that it grows.
+void run_within_budget(execution& run, const command_spec& spec, arguments_view arguments,
+                       reply_builder& reply) {
+  const bool writes_keys = run.changes && spec.kind == command_kind::write && spec.first_key != 0;
+  if (!writes_keys || run.has_savepoint || !is_near_memory_ceiling(run, arguments))
+    return spec.run(run, arguments, reply);
+  const auto bytes_before = run.state.bytes();
+  savepoint start{run};
+  spec.run(run, arguments, reply);
+  if (run.state.bytes() <= bytes_before || run.budget.admits(run.state.bytes())) return;
+  start.roll_back();
+  fail(run.budget.growth_error());
 }
 
 }  // namespace
@@ -83,15 +104,16 @@ void execution::execute(const command_spec& spec, arguments_view arguments, repl
 void execution::invoke(const command_spec& spec, arguments_view arguments, reply_builder& reply,
                        std::size_t used_bytes) {
   const auto from = reply.size();
-  reply_end = from + limits.reply_bytes_max - std::min<std::size_t>(used_bytes, limits.reply_bytes_max);
+  reply_end = from + reply_bytes_max - std::min<std::size_t>(used_bytes, reply_bytes_max);
   if (spec.kind == command_kind::write && is_event_enabled(*this, 'n')) {
     missing_keys.clear();
     for_each_key_argument(spec, arguments, [this](std::string_view key) {
       if (!look(key)) missing_keys.emplace(database, key);
     });
   }
+  walked_max = budget.walked_max(walked, arguments.size());
   try {
-    spec.run(*this, arguments, reply);
+    run_within_budget(*this, spec, arguments, reply);
   } catch (const command_error& error) {
     reply.cut(from);
     reply.error(error.text);
@@ -152,7 +174,7 @@ void execution::store(std::string_view key, value_kind kind, const collection& e
     remove(key);
     return;
   }
-  if (!admits_generated_bytes(*this, elements.bytes())) fail(out_of_memory);
+  if (!admits_generated_bytes(*this, elements.bytes(), stored_bytes(key))) fail(out_of_memory);
   keys().put_collection(key, kind, elements);
   wake_waiters(key);
   notify(type_for(kind).event_class, event, key);
@@ -177,15 +199,43 @@ void execution::notify(char event_class, std::string_view event, std::string_vie
 }
 
 void execution::emit(reply_builder& reply, std::string_view element) {
-  ++walked;
+  traverse(1);
   reply.bulk(element);
   require_reply_room(reply);
 }
 
 void execution::require_reply_room(const reply_builder& reply, std::size_t bytes) const {
   if (reply.size() + bytes > reply_end)
-    fail("ERR the reply exceeds " + std::to_string(limits.reply_bytes_max) +
-         " bytes: ask for fewer elements at once; nothing was done");
+    fail(limit_error("ERR the reply exceeds " + std::to_string(reply_bytes_max) +
+                     " bytes: ask for fewer elements at once; nothing was done"));
+}
+
+void execution::traverse(std::size_t elements) {
+  if (walked + elements > walked_max)
+    fail(
+        limit_error("ERR the command needs too much work for the size of its data: use fewer keys, shorter "
+                    "patterns or names, or a smaller transaction; nothing was done"));
+  walked += elements;
+}
+
+void execution::traverse_text(std::size_t bytes) {
+  constexpr std::size_t bytes_per_element = 256;
+  if (header.is_bounded) traverse(bytes / bytes_per_element);
+}
+
+void execution::require_memory(std::uint64_t new_bytes, std::uint64_t old_bytes) const {
+  if (new_bytes > old_bytes && !budget.admits(state.bytes() + new_bytes - old_bytes))
+    fail(limit_error(budget.growth_error()));
+}
+
+std::size_t execution::stored_bytes(std::string_view key) const {
+  const auto* found = selected().look(key);
+  return found ? found->value_bytes() : 0;
+}
+
+std::string execution::limit_error(std::string_view text) const {
+  has_met_limit = true;
+  return std::string{text};
 }
 
 void execution::change_settings(const std::function<void(store_settings&)>& change) const {
@@ -196,14 +246,15 @@ void execution::change_settings(const std::function<void(store_settings&)>& chan
 }
 
 std::string execution::too_long() const {
-  return "ERR string exceeds maximum allowed size (" + std::to_string(limits.value_bytes_max) + " bytes)";
+  return limit_error("ERR string exceeds maximum allowed size (" + std::to_string(limits.value_bytes_max) +
+                     " bytes)");
 }
 
 bool execution::refuses_reply(reply_builder& reply, std::size_t from, std::string_view advice) const {
-  if (reply.size() - from <= limits.reply_bytes_max) return false;
+  if (reply.size() - from <= reply_bytes_max) return false;
   reply.cut(from);
-  reply.error("ERR the reply exceeds " + std::to_string(limits.reply_bytes_max) +
-              " bytes: " + std::string{advice});
+  reply.error(limit_error("ERR the reply exceeds " + std::to_string(reply_bytes_max) +
+                          " bytes: " + std::string{advice}));
   return true;
 }
 

@@ -11,6 +11,7 @@
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/kv/core/batch.hpp"
 #include "bulwark/kv/core/machine.hpp"
+#include "command_budget.hpp"
 #include "src/types/collection.hpp"
 #include "src/words.hpp"
 
@@ -55,6 +56,12 @@ struct execution {
   ready_keys ready{};
   std::set<database_key>
       missing_keys{};  ///< The keys of the running command for which a `new` event may be due.
+  command_budget budget{};
+  std::uint64_t walked_max = command_budget::unlimited;  ///< The limit of the running command.
+  std::size_t reply_bytes_max = limits.reply_bytes_max;  ///< It is higher for the calls of a script.
+  bool has_savepoint = false;
+  /// A command was refused because of a limit that Redis does not have; see limit_error().
+  mutable bool has_met_limit = false;
 
   [[nodiscard]] store_rules rules() const {
     if (state.settings->is_typed) return store_rules::fourth;
@@ -112,6 +119,19 @@ struct execution {
   void emit(reply_builder& reply, std::string_view element);
   /// Fails unless the reply has room for that many more bytes.
   void require_reply_room(const reply_builder& reply, std::size_t bytes = 0) const;
+
+  /// Adds to `walked`, and fails if that exceeds the budget. A command calls it before it changes anything,
+  /// for all work that is not proportional to its arguments.
+  void traverse(std::size_t elements);
+  /// Does the same for copying or comparing a text once more. Only bounded batches count that.
+  void traverse_text(std::size_t bytes);
+  /// Fails unless the budget lets a value of `new_bytes` replace one of `old_bytes`. A command that builds a
+  /// value from repeated parts calls it for each part.
+  void require_memory(std::uint64_t new_bytes, std::uint64_t old_bytes = 0) const;
+  /// Returns the size of the key's value, even if it has expired, or 0 if there is none.
+  [[nodiscard]] std::size_t stored_bytes(std::string_view key) const;
+  /// Returns the text, and notes that the store's own limits are to blame if the calling script fails.
+  [[nodiscard]] std::string limit_error(std::string_view text) const;
 
   /// Returns the memory limit, or 0 if there is none.
   [[nodiscard]] std::uint64_t memory_bound() const;

@@ -126,7 +126,7 @@ command_rows hash_rows() {
     {"hincrby",      id{97},  write, 4,  1, 1, 1, true, true, "Adds to the integer value of a field", v3 | on_hashes | fast, hincrby, nullptr, "RW access update"},
     {"hincrbyfloat", id{98},  write, 4,  1, 1, 1, true, true, "Adds to the decimal value of a field", v3 | on_hashes | fast, hincrbyfloat, nullptr, "RW access update"},
     {"hrandfield",   id{99},  read,  -2, 1, 1, 1, false, true, "Returns random fields", v3 | on_hashes | lengthy, random_members<hash_kind>, nullptr, "RO access"},
-    {"hscan",        id{100}, read,  -3, 1, 1, 1, false, true, "Returns the fields page by page", v3 | on_hashes | lengthy, scan_members<hash_kind>, nullptr, "RO access"},
+    {"hscan",        id{100}, read,  -3, 1, 1, 1, false, true, "Returns the fields page by page", v3 | on_hashes, scan_members<hash_kind>, nullptr, "RO access"},
   });
   // clang-format on
   return rows;

@@ -77,7 +77,8 @@ void copy_key(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto* found = run.look(arguments[0]);
   const database_scope scope{run, target};
   if (!found || (!replaces && run.look(arguments[1]))) return reply.integer(0);
-  if (!admits_generated_bytes(run, found->value_bytes())) return reply.error(out_of_memory);
+  if (!admits_generated_bytes(run, found->value_bytes(), run.stored_bytes(arguments[1])))
+    return reply.error(out_of_memory);
   copy_value(run, *found, arguments[1]);
   run.notify('g', "copy_to", arguments[1]);
   reply.integer(1);
@@ -103,7 +104,7 @@ void reply_names(execution& run, const std::vector<const record*>& found, std::s
 
 /// Also charges the calling script for the worst case of the match.
 bool is_matching_key(execution& run, std::string_view pattern, const record& item) {
-  run.walked += pattern.size() * item.key().size() / 256;
+  run.traverse(pattern.size() * item.key().size() / 256);
   return !item.has_ended(run.now) && matches(pattern, item.key());
 }
 
@@ -112,7 +113,7 @@ void list_keys(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto prefix = pattern.substr(0, pattern.find_first_of("*?[\\"));
   std::vector<const record*> found;
   run.all_keys().each_from(prefix, [&](const record& item) {
-    ++run.walked;
+    run.traverse(1);
     if (is_matching_key(run, pattern, item)) found.push_back(&item);
     return item.key().starts_with(prefix);
   });
@@ -133,7 +134,7 @@ void scan(execution& run, arguments_view arguments, reply_builder& reply) {
   }
   std::vector<const record*> found;
   cursor = run.all_keys().scan(cursor, static_cast<std::size_t>(std::min(*count, page_keys_max)), found);
-  run.walked += found.size();
+  run.traverse(found.size());
   std::erase_if(found, [&](const record* item) {
     return !is_matching_key(run, pattern, *item) ||
            (!wanted_type.empty() && !equal_ignoring_case(wanted_type, type_of(item)));
@@ -150,7 +151,7 @@ void random_key(execution& run, arguments_view, reply_builder& reply) {
   std::vector<const record*> found;
   for (auto cursor = run.dice() % keyspace::cursor_end; found.empty();) {
     cursor = keys.scan(cursor, 16, found);
-    run.walked += found.size();
+    run.traverse(found.size());
     std::erase_if(found, [&](const record* item) { return item->has_ended(run.now); });
   }
   reply.bulk(found[run.dice.below(found.size())]->key());

@@ -31,7 +31,7 @@ std::vector<std::size_t> ranks_of_element(execution& run, const element_sequence
   for (const auto element :
        list.slice(list.ranks().take(search.compared_max, search.from_right), search.from_right)) {
     ++compared;
-    if (element.size() == wanted.size()) run.walked += wanted.size() / 1024;
+    if (element.size() == wanted.size()) run.traverse(wanted.size() / 1024);
     if (element != wanted) continue;
     if (search.skipped > 0)
       --search.skipped;
@@ -40,7 +40,7 @@ std::vector<std::size_t> ranks_of_element(execution& run, const element_sequence
     if (ranks.size() == search.matches_max) break;
   }
   // A comparison is cheap, and scripts of job queues search long lists.
-  run.walked += compared / 16 + ranks.size();
+  run.traverse(compared / 16 + ranks.size());
   return ranks;
 }
 
@@ -149,9 +149,9 @@ command_rows list_rows() {
     {"lset",    id{117}, write, 4,  1, 1, 1, true, false, "Replaces the element at an index", v3 | on_lists, lset, nullptr, "RW update"},
     {"lrange",  id{118}, read,  4,  1, 1, 1, false, true, "Returns the elements between two indexes", v3 | on_lists, lrange, nullptr, "RO access"},
     {"ltrim",   id{119}, write, 4,  1, 1, 1, false, false, "Keeps only the elements between two indexes", v3 | on_lists, ltrim, nullptr, "RW delete"},
-    {"linsert", id{120}, write, 5,  1, 1, 1, true, false, "Inserts an element next to another", v3 | on_lists | lengthy, linsert, nullptr, "RW insert"},
-    {"lrem",    id{121}, write, 4,  1, 1, 1, false, false, "Removes occurrences of an element", v3 | on_lists | lengthy, lrem, nullptr, "RW delete"},
-    {"lpos",    id{122}, read,  -3, 1, 1, 1, false, true, "Returns the indexes of an element", v3 | on_lists | lengthy, lpos, nullptr, "RO access"},
+    {"linsert", id{120}, write, 5,  1, 1, 1, true, false, "Inserts an element next to another", v3 | on_lists, linsert, nullptr, "RW insert"},
+    {"lrem",    id{121}, write, 4,  1, 1, 1, false, false, "Removes occurrences of an element", v3 | on_lists, lrem, nullptr, "RW delete"},
+    {"lpos",    id{122}, read,  -3, 1, 1, 1, false, true, "Returns the indexes of an element", v3 | on_lists, lpos, nullptr, "RO access"},
   });
   // clang-format on
   return rows;

@@ -109,7 +109,7 @@ void reply_scan_page(execution& run, value_kind kind, arguments_view arguments, 
   std::vector<field> found;
   for (const auto element : members.slice(page)) {
     const auto member = member_in(elements, kind, element);
-    run.walked += 1 + pattern.size() * member.name.size() / 256;
+    run.traverse(1 + pattern.size() * member.name.size() / 256);
     if (matches(pattern, member.name)) found.push_back(member);
   }
   reply.array(2);

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "savepoint.hpp"
+
 namespace bulwark::kv {
 
 namespace {
@@ -15,7 +17,10 @@ constexpr std::size_t script_key_bytes_max = 1u << 16;
 class store_host final : public script_host {
  public:
   store_host(execution& run, bool only_reads, bool has_memory)
-      : run_{run}, only_reads_{only_reads}, has_memory_{has_memory} {}
+      : run_{run}, only_reads_{only_reads}, has_memory_{has_memory} {
+    run_.has_met_limit = false;
+    if (run_.header.is_bounded && run_.changes && !only_reads) start_.emplace(run_);
+  }
 
   std::size_t call(arguments_view words, reply_builder& reply) override {
     const auto* spec = command_for(words);
@@ -27,7 +32,31 @@ class store_host final : public script_host {
     const auto revision = run_.state.revision();
     run_.invoke(*spec, words.subspan(spec->name_words()), reply);
     has_memory_ |= revision != run_.state.revision() && spec->kind == command_kind::write;
+    if (start_ && spec->kind == command_kind::write) check_growth();
+    new_credits_ = run_.budget.take_credits(1 + run_.walked - walked);
+    credits_ += new_credits_;
     return run_.walked - walked;
+  }
+
+  [[nodiscard]] std::size_t take_credits() override { return std::exchange(new_credits_, 0); }
+
+  [[nodiscard]] bool must_stop() const override { return !growth_error_.empty(); }
+
+  /// The writes before a script's own error stay, as in Redis. A script cannot expect the limits of this
+  /// store, so it is rolled back if it fails after it has met one.
+  [[nodiscard]] std::string handle_failure(std::string error, script_limit reached) override {
+    if (!run_.header.is_bounded || (reached == script_limit::none && !run_.has_met_limit)) return error;
+    if (start_) start_->roll_back();
+    if (must_stop())
+      error = growth_error_;
+    else if (reached == script_limit::reply)
+      error = "ERR the script's reply is too long: return at most " +
+              std::to_string(run_.limits.reply_bytes_max) + " bytes";
+    else if (reached == script_limit::steps && credits_ > 0)
+      error += " It had earned " + std::to_string(credits_ * script_credit::steps) + " further steps.";
+    if (!error.ends_with('.')) error += '.';
+    error += " The script was stopped and had no effect";
+    return error + (reached == script_limit::none || must_stop() ? "." : "; let it do less in one call.");
   }
 
   void set_protocol(protocol spoken) override { run_.spoken = spoken; }
@@ -42,6 +71,14 @@ class store_host final : public script_host {
   }
 
  private:
+  void check_growth() {
+    if (!run_.budget.admits(run_.state.bytes()))
+      growth_error_ = run_.budget.growth_error();
+    else if (const auto limit = run_.budget.buffered_bytes_max(); start_->buffered_bytes() > limit)
+      growth_error_ = "OOM the messages and temporary keys of the script take more than " +
+                      std::to_string(limit) + " bytes: process less at once";
+  }
+
   /// A replayed script must not see subcommands that its rules did not have.
   [[nodiscard]] const command_spec* command_for(arguments_view words) const {
     const auto* spec = run_.command_in(words);
@@ -77,7 +114,9 @@ class store_host final : public script_host {
     bool keys_fit = true;
     for_each_key_argument(*spec, arguments,
                           [&](auto key) { keys_fit &= key.size() <= script_key_bytes_max; });
-    if (!keys_fit) return "ERR key is too long: at most " + std::to_string(script_key_bytes_max) + " bytes";
+    if (!keys_fit)
+      return run_.limit_error("ERR key is too long: at most " + std::to_string(script_key_bytes_max) +
+                              " bytes");
     const auto is_too_long = [&](auto argument) { return argument.size() > run_.limits.value_bytes_max; };
     return std::ranges::any_of(arguments, is_too_long) ? run_.too_long() : "";
   }
@@ -86,6 +125,9 @@ class store_host final : public script_host {
   const bool only_reads_;
   /// It is also set once the script has written, so that the script is not stopped halfway.
   bool has_memory_;
+  std::optional<savepoint> start_;
+  std::string growth_error_;
+  std::size_t credits_ = 0, new_credits_ = 0;
 };
 
 }  // namespace
@@ -137,7 +179,9 @@ void run_script(execution& run, script_run invocation, const function_entry* dec
   run.scripts->set_rules(run.rules());
   const database_scope scope{run, run.database};  // A SELECT lasts until the end of the script.
   run.spoken = protocol::resp2;
+  run.reply_bytes_max += run.budget.extra_reply_bytes();
   run.scripts->run(invocation, host, reply);
+  run.reply_bytes_max = run.limits.reply_bytes_max;
   run.spoken = run.header.spoken;
   run.counts_subscribers = counted_subscribers;
 }

@@ -22,7 +22,7 @@ void dump_value(execution& run, arguments_view arguments, reply_builder& reply) 
   if (!found) return reply.null();
   rdb::value_writer writer{copy_of(*found)};
   std::string payload(1, static_cast<char>(writer.type()));
-  run.walked += std::min<std::size_t>(found->value_bytes(), run.limits.reply_bytes_max) / 40;
+  run.traverse(std::min<std::size_t>(found->value_bytes(), run.limits.reply_bytes_max) / 40);
   while (writer.append_next(payload)) run.require_reply_room(reply, payload.size());
   wire_writer{payload}.put(rdb::written_version);
   wire_writer{payload}.put(rdb::checksum(payload));
@@ -69,7 +69,8 @@ void restore_value(execution& run, arguments_view arguments, reply_builder& repl
     run.remove(key);
     return;
   }
-  if (!admits_generated_bytes(run, value.elements ? value.elements->bytes() : value.value.size()))
+  if (!admits_generated_bytes(run, value.elements ? value.elements->bytes() : value.value.size(),
+                              run.stored_bytes(key)))
     fail(out_of_memory);
   if (value.elements)
     run.keys().put_collection(key, value.kind, *value.elements, *deadline);
@@ -85,7 +86,7 @@ command_rows serialized_value_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-    {"dump",    id{225}, read,  2,  1, 1, 1, false, true, "Returns a value in the RDB format", v3 | on_keys | lengthy, dump_value, nullptr, "RO access"},
+    {"dump",    id{225}, read,  2,  1, 1, 1, false, true, "Returns a value in the RDB format", v3 | on_keys, dump_value, nullptr, "RO access"},
     {"restore", id{226}, write, -4, 1, 1, 1, true, false, "Creates a key from the result of DUMP", v3 | on_keys | dangerous | lengthy, restore_value, nullptr, "OW update"},
   });
   // clang-format on

@@ -100,7 +100,7 @@ collection filter_first_set(execution& run, const std::vector<const collection*>
   collection result;
   for (const auto element : fields_of(*sets[0]).all()) {
     const auto name = field_in(*sets[0], element).name;
-    run.walked += sets.size() * (1 + name.size() / 256);
+    run.traverse(sets.size() * (1 + name.size() / 256));
     const auto agrees = [&](const collection* other) {
       return find_field(*other, name).has_value() == in_others;
     };
@@ -128,7 +128,7 @@ collection difference_of_sets(execution& run, arguments_view keys) {
 collection union_of_sets(execution& run, arguments_view keys) {
   auto result = run.read(keys[0], set_kind);
   for (const auto* members : sets_at(run, keys.subspan(1))) {
-    run.walked += fields_of(*members).size() + members->bytes() / 256;
+    run.traverse(fields_of(*members).size() + members->bytes() / 256);
     for (const auto element : fields_of(*members).all()) put_field(result, field_in(*members, element).name);
   }
   return result;
@@ -183,14 +183,14 @@ command_rows set_rows() {
     {"smove",       id{129}, write, 4,  1, 2, 1, false, false, "Moves a member to another set", v3 | on_sets | fast, smove, nullptr, "RW access delete,RW insert"},
     {"spop",        id{130}, write, -2, 1, 1, 1, false, true, "Removes and returns random members", v3 | on_sets | fast, spop, nullptr, "RW access delete"},
     {"srandmember", id{131}, read,  -2, 1, 1, 1, false, true, "Returns random members", v3 | on_sets | lengthy, random_members<set_kind>, nullptr, "RO access"},
-    {"sscan",       id{132}, read,  -3, 1, 1, 1, false, true, "Returns the members page by page", v3 | on_sets | lengthy, scan_members<set_kind>, nullptr, "RO access"},
-    {"sinter",      id{133}, read,  -2, 1, -1, 1, false, true, "Returns the members that all sets have", v3 | on_sets | lengthy, combine_sets<intersection_of_sets>, nullptr, "RO access"},
-    {"sunion",      id{134}, read,  -2, 1, -1, 1, false, true, "Returns the members that any set has", v3 | on_sets | lengthy, combine_sets<union_of_sets>, nullptr, "RO access"},
-    {"sdiff",       id{135}, read,  -2, 1, -1, 1, false, true, "Returns the members that only the first set has", v3 | on_sets | lengthy, combine_sets<difference_of_sets>, nullptr, "RO access"},
-    {"sinterstore", id{136}, write, -3, 1, -1, 1, true, false, "Stores the result of SINTER", v3 | on_sets | lengthy, sinterstore, nullptr, "RW update,RO access"},
-    {"sunionstore", id{137}, write, -3, 1, -1, 1, true, false, "Stores the result of SUNION", v3 | on_sets | lengthy, sunionstore, nullptr, "OW update,RO access"},
-    {"sdiffstore",  id{138}, write, -3, 1, -1, 1, true, false, "Stores the result of SDIFF", v3 | on_sets | lengthy, sdiffstore, nullptr, "OW update,RO access"},
-    {"sintercard",  id{139}, read,  -3, 0, 0, 0, false, false, "Counts the result of SINTER", v3 | on_sets | lengthy, sintercard, nullptr, "RO access", more::counted_by_first},
+    {"sscan",       id{132}, read,  -3, 1, 1, 1, false, true, "Returns the members page by page", v3 | on_sets, scan_members<set_kind>, nullptr, "RO access"},
+    {"sinter",      id{133}, read,  -2, 1, -1, 1, false, true, "Returns the members that all sets have", v3 | on_sets, combine_sets<intersection_of_sets>, nullptr, "RO access"},
+    {"sunion",      id{134}, read,  -2, 1, -1, 1, false, true, "Returns the members that any set has", v3 | on_sets, combine_sets<union_of_sets>, nullptr, "RO access"},
+    {"sdiff",       id{135}, read,  -2, 1, -1, 1, false, true, "Returns the members that only the first set has", v3 | on_sets, combine_sets<difference_of_sets>, nullptr, "RO access"},
+    {"sinterstore", id{136}, write, -3, 1, -1, 1, true, false, "Stores the result of SINTER", v3 | on_sets, sinterstore, nullptr, "RW update,RO access"},
+    {"sunionstore", id{137}, write, -3, 1, -1, 1, true, false, "Stores the result of SUNION", v3 | on_sets, sunionstore, nullptr, "OW update,RO access"},
+    {"sdiffstore",  id{138}, write, -3, 1, -1, 1, true, false, "Stores the result of SDIFF", v3 | on_sets, sdiffstore, nullptr, "OW update,RO access"},
+    {"sintercard",  id{139}, read,  -3, 0, 0, 0, false, false, "Counts the result of SINTER", v3 | on_sets, sintercard, nullptr, "RO access", more::counted_by_first},
   });
   // clang-format on
   return rows;

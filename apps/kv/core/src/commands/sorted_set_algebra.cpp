@@ -92,7 +92,7 @@ std::vector<scored_member> united_members(execution& run, const algebra_request&
   std::unordered_map<std::string_view, std::size_t> positions;
   for (const auto& input : request.inputs)
     for (const auto element : input.members().all()) {
-      run.walked += 1 + element.size() / 256;
+      run.traverse(1 + element.size() / 256);
       const auto member = input.weighted(element);
       const auto [known, is_new] = positions.try_emplace(member.name, result.size());
       if (is_new)
@@ -107,7 +107,7 @@ std::vector<scored_member> united_members(execution& run, const algebra_request&
 std::vector<scored_member> filtered_members(execution& run, const algebra_request& request, bool in_others) {
   std::vector<scored_member> result;
   for (const auto element : request.inputs[0].members().all()) {
-    run.walked += request.inputs.size() * (1 + element.size() / 256);
+    run.traverse(request.inputs.size() * (1 + element.size() / 256));
     auto member = request.inputs[0].weighted(element);
     bool is_kept = true;
     for (auto other = request.inputs.begin() + 1; is_kept && other != request.inputs.end(); ++other) {
@@ -154,13 +154,13 @@ command_rows sorted_set_algebra_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-    {"zunion",      id{168}, read,  -3, 0, 0, 0, false, true, "Returns the members that any sorted set has", v3 | on_sorted_sets | lengthy, zcombine<algebra::unite>, nullptr, "RO access", more::counted_by_first},
-    {"zinter",      id{169}, read,  -3, 0, 0, 0, false, true, "Returns the members that all sorted sets have", v3 | on_sorted_sets | lengthy, zcombine<algebra::intersect>, nullptr, "RO access", more::counted_by_first},
-    {"zdiff",       id{170}, read,  -3, 0, 0, 0, false, true, "Returns the members that only the first sorted set has", v3 | on_sorted_sets | lengthy, zcombine<algebra::subtract>, nullptr, "RO access", more::counted_by_first},
-    {"zunionstore", id{171}, write, -4, 1, 1, 1, true, false, "Stores the result of ZUNION", v3 | on_sorted_sets | lengthy, zcombine<algebra::unite, algebra_output::stored>, nullptr, "OW update,RO access", more::counted_by_second},
-    {"zinterstore", id{172}, write, -4, 1, 1, 1, true, false, "Stores the result of ZINTER", v3 | on_sorted_sets | lengthy, zcombine<algebra::intersect, algebra_output::stored>, nullptr, "OW update,RO access", more::counted_by_second},
-    {"zdiffstore",  id{173}, write, -4, 1, 1, 1, true, false, "Stores the result of ZDIFF", v3 | on_sorted_sets | lengthy, zcombine<algebra::subtract, algebra_output::stored>, nullptr, "OW update,RO access", more::counted_by_second},
-    {"zintercard",  id{174}, read,  -3, 0, 0, 0, false, false, "Counts the result of ZINTER", v3 | on_sorted_sets | lengthy, zcombine<algebra::intersect, algebra_output::count>, nullptr, "RO access", more::counted_by_first},
+    {"zunion",      id{168}, read,  -3, 0, 0, 0, false, true, "Returns the members that any sorted set has", v3 | on_sorted_sets, zcombine<algebra::unite>, nullptr, "RO access", more::counted_by_first},
+    {"zinter",      id{169}, read,  -3, 0, 0, 0, false, true, "Returns the members that all sorted sets have", v3 | on_sorted_sets, zcombine<algebra::intersect>, nullptr, "RO access", more::counted_by_first},
+    {"zdiff",       id{170}, read,  -3, 0, 0, 0, false, true, "Returns the members that only the first sorted set has", v3 | on_sorted_sets, zcombine<algebra::subtract>, nullptr, "RO access", more::counted_by_first},
+    {"zunionstore", id{171}, write, -4, 1, 1, 1, true, false, "Stores the result of ZUNION", v3 | on_sorted_sets, zcombine<algebra::unite, algebra_output::stored>, nullptr, "OW update,RO access", more::counted_by_second},
+    {"zinterstore", id{172}, write, -4, 1, 1, 1, true, false, "Stores the result of ZINTER", v3 | on_sorted_sets, zcombine<algebra::intersect, algebra_output::stored>, nullptr, "OW update,RO access", more::counted_by_second},
+    {"zdiffstore",  id{173}, write, -4, 1, 1, 1, true, false, "Stores the result of ZDIFF", v3 | on_sorted_sets, zcombine<algebra::subtract, algebra_output::stored>, nullptr, "OW update,RO access", more::counted_by_second},
+    {"zintercard",  id{174}, read,  -3, 0, 0, 0, false, false, "Counts the result of ZINTER", v3 | on_sorted_sets, zcombine<algebra::intersect, algebra_output::count>, nullptr, "RO access", more::counted_by_first},
   });
   // clang-format on
   return rows;

@@ -102,10 +102,10 @@ void zrange(execution& run, arguments_view arguments, reply_builder& reply) {
 void zrangestore(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto range =
       range_query{.accepts_order = true, .accepts_scores = false}.evaluate(run, arguments.subspan(1));
+  run.traverse(range.size());
   collection result;
   for (const auto element : run.look(arguments[1], zset_kind).ordered.slice(range))
     put_member(result, scored_member_in(element), std::nullopt);
-  run.walked += range.size();
   run.store(arguments[0], zset_kind, result, "zrangestore");
   reply.integer(std::ssize(range));
 }
@@ -119,7 +119,7 @@ template <by Order>
 void zremrange(execution& run, arguments_view arguments, reply_builder& reply) {
   constexpr std::array events{"zremrangebyrank", "zremrangebyscore", "zremrangebylex"};
   const auto range = selected_ranks(run, arguments, Order);
-  run.walked += range.size();
+  run.traverse(range.size());
   reply.integer(
       run.edit(arguments[0], zset_kind, events[static_cast<std::size_t>(Order)], [&](collection& members) {
         remove_members(members, range);
@@ -139,12 +139,12 @@ command_rows sorted_set_range_rows() {
     {"zrevrangebyscore", id{159}, read,  -4, 1, 1, 1, false, true, "The same as ZRANGE with BYSCORE REV", v3 | on_sorted_sets, zrange<by::score, true>, nullptr, "RO access"},
     {"zrangebylex",      id{160}, read,  -4, 1, 1, 1, false, true, "The same as ZRANGE with BYLEX", v3 | on_sorted_sets, zrange<by::name, false>, nullptr, "RO access"},
     {"zrevrangebylex",   id{161}, read,  -4, 1, 1, 1, false, true, "The same as ZRANGE with BYLEX REV", v3 | on_sorted_sets, zrange<by::name, true>, nullptr, "RO access"},
-    {"zrangestore",      id{162}, write, -5, 1, 2, 1, true, false, "Stores the result of ZRANGE", v3 | on_sorted_sets | lengthy, zrangestore, nullptr, "OW update,RO access"},
+    {"zrangestore",      id{162}, write, -5, 1, 2, 1, true, false, "Stores the result of ZRANGE", v3 | on_sorted_sets, zrangestore, nullptr, "OW update,RO access"},
     {"zcount",           id{163}, read,  4,  1, 1, 1, false, false, "Counts the members between two scores", v3 | on_sorted_sets | fast, zcount<by::score>, nullptr, "RO access"},
     {"zlexcount",        id{164}, read,  4,  1, 1, 1, false, false, "Counts the members between two names", v3 | on_sorted_sets | fast, zcount<by::name>, nullptr, "RO access"},
-    {"zremrangebyrank",  id{165}, write, 4,  1, 1, 1, false, false, "Removes the members between two ranks", v3 | on_sorted_sets | lengthy, zremrange<by::rank>, nullptr, "RW delete"},
-    {"zremrangebyscore", id{166}, write, 4,  1, 1, 1, false, false, "Removes the members between two scores", v3 | on_sorted_sets | lengthy, zremrange<by::score>, nullptr, "RW delete"},
-    {"zremrangebylex",   id{167}, write, 4,  1, 1, 1, false, false, "Removes the members between two names", v3 | on_sorted_sets | lengthy, zremrange<by::name>, nullptr, "RW delete"},
+    {"zremrangebyrank",  id{165}, write, 4,  1, 1, 1, false, false, "Removes the members between two ranks", v3 | on_sorted_sets, zremrange<by::rank>, nullptr, "RW delete"},
+    {"zremrangebyscore", id{166}, write, 4,  1, 1, 1, false, false, "Removes the members between two scores", v3 | on_sorted_sets, zremrange<by::score>, nullptr, "RW delete"},
+    {"zremrangebylex",   id{167}, write, 4,  1, 1, 1, false, false, "Removes the members between two names", v3 | on_sorted_sets, zremrange<by::name>, nullptr, "RW delete"},
   });
   // clang-format on
   return rows;

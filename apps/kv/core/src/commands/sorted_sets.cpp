@@ -191,7 +191,7 @@ command_rows sorted_set_rows() {
     {"zmpop",       id{152}, write, -4, 0, 0, 0, false, true, "Pops from the first sorted set that exists", v3 | on_sorted_sets, zmpop<false>, nullptr, "RW access delete", more::counted_by_first},
     {"bzmpop",      id{153}, write, -5, 0, 0, 0, false, true, "Works like ZMPOP, but waits for a member", v3 | on_sorted_sets | blocking, zmpop<true>, nullptr, "RW access delete", more::counted_by_second},
     {"zrandmember", id{154}, read,  -2, 1, 1, 1, false, true, "Returns random members", v3 | on_sorted_sets | lengthy, random_members<zset_kind>, nullptr, "RO access"},
-    {"zscan",       id{155}, read,  -3, 1, 1, 1, false, true, "Returns the members and scores page by page", v3 | on_sorted_sets | lengthy, scan_members<zset_kind>, nullptr, "RO access"},
+    {"zscan",       id{155}, read,  -3, 1, 1, 1, false, true, "Returns the members and scores page by page", v3 | on_sorted_sets, scan_members<zset_kind>, nullptr, "RO access"},
   });
   // clang-format on
   return rows;

@@ -57,9 +57,11 @@ sort_options sort_options_in(const execution& run, option_reader words, bool may
 std::optional<std::string_view> resolve_pattern(execution& run, std::string_view pattern,
                                                 std::string_view element) {
   if (pattern == "#") return element;
+  run.traverse_text(pattern.size());
   const auto star = pattern.find('*');
   if (star == std::string_view::npos) return std::nullopt;
-  ++run.walked;
+  run.traverse(1);
+  run.traverse_text(element.size());
   const auto suffix = pattern.substr(star + 1);
   const auto arrow = suffix.find("->");
   const bool has_field = arrow != std::string_view::npos && arrow + 2 < suffix.size();
@@ -98,10 +100,11 @@ std::vector<sort_item> unsorted_items(const record* source) {
 
 std::vector<sort_item> sorted_items(execution& run, const record* source, const sort_options& options) {
   auto items = unsorted_items(source);
-  run.walked += 4 * items.size();
+  run.traverse(4 * items.size());
   if (!options.keeps_order)
     for (auto& item : items) {
       const auto weight = resolve_pattern(run, options.weights.value_or("#"), item.element);
+      if (weight) run.traverse_text(weight->size());
       if (options.is_alphabetical)
         item.text = weight;
       else if (weight)
@@ -122,6 +125,7 @@ void sort_elements(execution& run, arguments_view arguments, reply_builder& repl
   const auto range =
       rank_range{0, items.size()}.skip(options.offset).take(options.count < 0 ? integer_max : options.count);
   collection stored;
+  const auto replaced_bytes = options.target ? run.stored_bytes(*options.target) : 0;
   if (!options.target) reply.array(range.size() * options.outputs.size());
   for (const auto& item : std::span{items}.subspan(range.begin, range.size()))
     for (const auto pattern : options.outputs) {
@@ -135,7 +139,8 @@ void sort_elements(execution& run, arguments_view arguments, reply_builder& repl
       run.require_reply_room(reply);
       // Patterns can repeat one large value any number of times.
       if (stored.bytes() > run.state.bytes() + run.limits.reply_bytes_max)
-        fail("ERR the result of SORT would be larger than the whole store");
+        fail(run.limit_error("ERR the result of SORT would be larger than the whole store"));
+      if (options.target) run.require_memory(stored.bytes(), replaced_bytes);
     }
   if (!options.target) return;
   run.store(*options.target, value_kind::list, stored, "sortstore");

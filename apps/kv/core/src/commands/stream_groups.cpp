@@ -90,7 +90,7 @@ command_rows stream_group_rows() {
     {"xgroup|setid",          id{185}, write, -5, 2, 2, 1, false, false, "Sets the ID after which a group reads", v3 | on_streams, position_group<false>, nullptr, "RW update"},
     {"xgroup|destroy",        id{186}, write, 4,  2, 2, 1, false, false, "Deletes a group", v3 | on_streams, destroy_group, nullptr, "RW delete"},
     {"xgroup|createconsumer", id{187}, write, 5,  2, 2, 1, true, false, "Adds a consumer to a group", v3 | on_streams, create_consumer, nullptr, "RW insert"},
-    {"xgroup|delconsumer",    id{188}, write, 5,  2, 2, 1, false, false, "Deletes a consumer and its pending entries", v3 | on_streams | lengthy, delete_consumer, nullptr, "RW delete"},
+    {"xgroup|delconsumer",    id{188}, write, 5,  2, 2, 1, false, false, "Deletes a consumer and its pending entries", v3 | on_streams, delete_consumer, nullptr, "RW delete"},
   });
   // clang-format on
   return rows;

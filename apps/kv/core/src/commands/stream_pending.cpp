@@ -17,6 +17,7 @@ void xack(execution& run, arguments_view arguments, reply_builder& reply) {
   if (!group.position(run.look(arguments[0], stream_kind))) return reply.integer(0);
   const auto ids = ids_in(arguments.subspan(2));
   run.walked += ids.size();
+  run.traverse_text(ids.size() * arguments[1].size());
   reply.integer(run.edit(arguments[0], stream_kind, {}, [&](collection& stream) {
     return std::ranges::count_if(ids, [&](stream_id id) { return group.remove_pending(stream, id); });
   }));
@@ -37,7 +38,7 @@ void summarize_pending(execution& run, arguments_view arguments, reply_builder& 
   for (const auto rank : {pending.begin, pending.end - 1})
     reply.bulk(group.pending_at(stream, rank).id.text());
   auto consumers = group.consumers(stream);
-  run.walked += consumers.size();
+  run.traverse(consumers.size());
   std::erase_if(consumers, [&](const std::string& name) { return group.pending(stream, name).size() == 0; });
   reply.array(consumers.size());
   for (const auto& name : consumers) {
@@ -64,7 +65,7 @@ void xpending(execution& run, arguments_view arguments, reply_builder& reply) {
   std::string listed;
   reply_builder list{listed};
   std::int64_t found = 0;
-  for (auto rank = range.begin; rank < range.end && found < count; ++rank, ++run.walked) {
+  for (auto rank = range.begin; rank < range.end && found < count; ++rank, run.traverse(1)) {
     const auto entry = group.pending_at(stream, rank);
     if (idle_ms(run, entry) < idle_min) continue;
     ++found;
@@ -97,15 +98,18 @@ class claim {
         position{require_key_and_group(draft, arguments[0], arguments[1])},
         run_{run},
         key_{arguments[0]},
-        consumer_{arguments[2]} {}
+        consumer_{arguments[2]},
+        name_bytes_{arguments[1].size() + consumer_.size()} {}
 
   void take(stream_id id) {
-    ++run_.walked;
+    run_.traverse(1);
+    run_.traverse_text(name_bytes_);
     if (!draft.ordered.find(id.bytes())) {
       if (group.remove_pending(draft, id)) deleted.push_back(id);
       return;
     }
     const auto pending = group.find_pending(draft, id);
+    if (pending) run_.traverse_text(pending->consumer.size());
     if (pending ? idle_ms(run_, *pending) < options.idle_min : !options.is_forced) return;
     auto deliveries = pending ? pending->deliveries : 1;
     if (options.deliveries >= 0)
@@ -115,6 +119,7 @@ class claim {
     const auto time =
         options.delivered_at < 0 ? run_.unix_ms() : std::min(options.delivered_at, run_.unix_ms());
     group.put_pending(draft, {id, std::string{consumer_}, time, deliveries});
+    run_.require_memory(draft.bytes(), original_bytes_);
     claimed.push_back(id);
   }
 
@@ -143,6 +148,8 @@ class claim {
  private:
   execution& run_;
   std::string_view key_, consumer_;
+  std::size_t name_bytes_;
+  std::size_t original_bytes_ = draft.bytes();
 };
 
 void xclaim(execution& run, arguments_view arguments, reply_builder& reply) {
@@ -214,9 +221,9 @@ command_rows stream_pending_rows() {
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
     {"xack",       id{189}, write, -4, 1, 1, 1, false, false, "Acknowledges pending entries", v3 | on_streams | fast, xack, nullptr, "RW update"},
-    {"xpending",   id{190}, read,  -3, 1, 1, 1, false, true, "Summarizes or lists the pending entries of a group", v3 | on_streams | lengthy, xpending, nullptr, "RO access"},
+    {"xpending",   id{190}, read,  -3, 1, 1, 1, false, true, "Summarizes or lists the pending entries of a group", v3 | on_streams, xpending, nullptr, "RO access"},
     {"xclaim",     id{191}, write, -6, 1, 1, 1, false, true, "Transfers pending entries to a consumer", v3 | on_streams | fast, xclaim, nullptr, "RW update"},
-    {"xautoclaim", id{192}, write, -6, 1, 1, 1, false, true, "Transfers the next idle entries to a consumer", v3 | on_streams | fast | lengthy, xautoclaim, nullptr, "RW delete"},
+    {"xautoclaim", id{192}, write, -6, 1, 1, 1, false, true, "Transfers the next idle entries to a consumer", v3 | on_streams | fast, xautoclaim, nullptr, "RW delete"},
   });
   // clang-format on
   return rows;

@@ -149,31 +149,56 @@ void xread(execution& run, arguments_view arguments, reply_builder& reply) {
   result.write(request, reply, resolved_ids);
 }
 
+/// Keeps the changes of XREADGROUP within its budget. Each record of a group repeats the names of the group
+/// and the consumer, so the changes can be far larger than the command and its reply.
+class group_changes {
+ public:
+  group_changes(execution& run, const read_request& request)
+      : run_{run}, name_bytes_{request.group->size() + request.consumer.size()} {}
+
+  /// Calls `change`, which writes a record to the draft of a stream.
+  void apply(const collection& draft, const auto& change) {
+    run_.traverse_text(name_bytes_);
+    growth_ -= static_cast<std::int64_t>(draft.bytes());
+    change();
+    growth_ += static_cast<std::int64_t>(draft.bytes());
+    if (growth_ > 0) run_.require_memory(static_cast<std::uint64_t>(growth_));
+  }
+
+ private:
+  execution& run_;
+  std::size_t name_bytes_;
+  std::int64_t growth_ = 0;
+};
+
 /// Returns whether anything was delivered.
 bool deliver_new(const read_request& request, std::string_view key, collection& stream, std::int64_t now,
-                 delivery& result) {
+                 delivery& result, group_changes& changes) {
   const consumer_group group{*request.group};
   auto position = require_group(stream, key, *request.group);
   const auto ids = deliver_after(position.last_delivered, key, stream, request.count, result);
   for (const auto id : ids) {
     position.advance(stream, id);
-    if (request.needs_acknowledgement) group.put_pending(stream, {id, std::string{request.consumer}, now});
+    if (request.needs_acknowledgement)
+      changes.apply(stream, [&] { group.put_pending(stream, {id, std::string{request.consumer}, now}); });
   }
-  group.set_position(stream, position);
+  changes.apply(stream, [&] { group.set_position(stream, position); });
   return !ids.empty();
 }
 
 void deliver_again(const read_request& request, stream_id last, collection& stream, std::int64_t now,
-                   delivery& result) {
+                   delivery& result, group_changes& changes) {
   const consumer_group group{*request.group};
   const auto range = group.pending(stream, request.consumer, last.next()).take(request.count);
   for (auto rank = range.begin; rank < range.end; ++rank) {
     auto entry = group.pending_at(stream, rank);
     if (!result.add(stream, entry.id)) return;
-    if (!stream.ordered.find(entry.id.bytes())) continue;
-    entry.delivered_at = now;
-    entry.deliveries = std::min(entry.deliveries, integer_max - 1) + 1;
-    group.put_pending(stream, entry);
+    changes.apply(stream, [&] {
+      if (!stream.ordered.find(entry.id.bytes())) return;
+      entry.delivered_at = now;
+      entry.deliveries = std::min(entry.deliveries, integer_max - 1) + 1;
+      group.put_pending(stream, entry);
+    });
   }
 }
 
@@ -190,8 +215,10 @@ void xreadgroup(execution& run, arguments_view arguments, reply_builder& reply) 
   const auto request = read_request_in(run, arguments, true);
   delivery result{run, reply};
   std::map<std::string_view, collection> drafts;
+  group_changes changes{run, request};
   for (std::size_t at = 0; at < request.keys.size(); ++at) {
     const auto key = request.keys[at];
+    run.traverse_text(request.group->size() + request.consumer.size());
     auto draft = drafts.contains(key) ? drafts[key] : stream_with_group(run, key, *request.group);
     if (request.ids[at] == "$")
       fail(
@@ -201,17 +228,21 @@ void xreadgroup(execution& run, arguments_view arguments, reply_builder& reply) 
     const auto last = request.ids[at] == ">" ? stream_id::highest() : id_in(request.ids[at]);
     if (last != stream_id::highest() && !result.is_full()) {
       result.begin_stream(key);
-      deliver_again(request, last, draft, run.unix_ms(), result);
-    } else if (!deliver_new(request, key, draft, run.unix_ms(), result)) {
+      deliver_again(request, last, draft, run.unix_ms(), result, changes);
+    } else if (!deliver_new(request, key, draft, run.unix_ms(), result, changes)) {
       continue;
     }
     drafts[key] = std::move(draft);
   }
   result.write(request, reply);
-  for (auto& [key, draft] : drafts) {
-    const bool is_new = consumer_group{*request.group}.see(draft, request.consumer, run.unix_ms());
-    commit_stream(run, key, draft, is_new ? "xgroup-createconsumer" : "");
-  }
+  std::set<std::string_view> with_new_consumer;
+  for (auto& entry : drafts)
+    changes.apply(entry.second, [&] {
+      if (consumer_group{*request.group}.see(entry.second, request.consumer, run.unix_ms()))
+        with_new_consumer.insert(entry.first);
+    });
+  for (const auto& [key, draft] : drafts)
+    commit_stream(run, key, draft, with_new_consumer.contains(key) ? "xgroup-createconsumer" : "");
 }
 
 }  // namespace
@@ -220,8 +251,8 @@ command_rows stream_read_rows() {
   using namespace columns;
   // clang-format off
   static constexpr auto rows = std::to_array<command_spec>({
-    {"xread",      id{182}, read,  -4, 0, 0, 0, false, true, "Returns the entries after given IDs, and can wait for them", v3 | on_streams | blocking | lengthy, xread, nullptr, "RO access", more::after_streams},
-    {"xreadgroup", id{183}, write, -7, 0, 0, 0, false, true, "Delivers entries to a consumer of a group, and can wait for them", v3 | on_streams | blocking | lengthy, xreadgroup, nullptr, "RO access", more::after_streams},
+    {"xread",      id{182}, read,  -4, 0, 0, 0, false, true, "Returns the entries after given IDs, and can wait for them", v3 | on_streams | blocking, xread, nullptr, "RO access", more::after_streams},
+    {"xreadgroup", id{183}, write, -7, 0, 0, 0, false, true, "Delivers entries to a consumer of a group, and can wait for them", v3 | on_streams | blocking, xreadgroup, nullptr, "RO access", more::after_streams},
   });
   // clang-format on
   return rows;

@@ -121,7 +121,8 @@ void xadd(execution& run, arguments_view arguments, reply_builder& reply) {
   if (words.empty() || words.rest().size() % 2 != 0) fail_arity("xadd");
   if (id.has_sequence && id.given == stream_id{})
     fail("ERR The ID specified in XADD must be greater than 0-0");
-  if (bytes_in(words.rest()) > stream_entry_bytes_max) fail("ERR an entry of a stream has at most 4 MiB");
+  if (bytes_in(words.rest()) > stream_entry_bytes_max)
+    fail(run.limit_error("ERR an entry of a stream has at most 4 MiB"));
   const auto& existing = run.look(arguments[0], stream_kind);
   if (existing.empty() && !creates) return reply.null();
   auto header = header_of(existing);

@@ -130,9 +130,10 @@ void mget(execution& run, arguments_view names, reply_builder& reply) {
   std::size_t bytes = 0;
   for (const auto name : names)
     if (const auto* found = run.look(name)) bytes += found->value().size();
-  if (bytes > run.limits.reply_bytes_max)
-    return reply.error("ERR reply of " + std::to_string(bytes) + " bytes exceeds " +
-                       std::to_string(run.limits.reply_bytes_max) + " bytes: ask for fewer keys at once");
+  if (bytes > run.reply_bytes_max)
+    return reply.error(run.limit_error("ERR reply of " + std::to_string(bytes) + " bytes exceeds " +
+                                       std::to_string(run.reply_bytes_max) +
+                                       " bytes: ask for fewer keys at once"));
   reply.array(names.size());
   for (const auto name : names) {
     const auto* found = run.read(name);

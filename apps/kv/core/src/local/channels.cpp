@@ -31,7 +31,7 @@ auto list_of(subscription_kind kind) {
 /// Outside of transactions, the client's node fills in the number of subscribers.
 template <bool IsSharded>
 void publish(execution& run, arguments_view arguments, reply_builder& reply) {
-  if (arguments[0].size() > channel_bytes_max) return reply.error(channel_too_long);
+  if (arguments[0].size() > channel_bytes_max) return reply.error(run.limit_error(channel_too_long));
   if (is_sentinel_channel(arguments[0]))
     return reply.error("ERR that channel is kept for the events of Sentinel");
   run.published.push_back(

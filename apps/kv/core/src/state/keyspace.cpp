@@ -8,6 +8,7 @@
 #include "bulwark/kv/core/keyspace_walk.hpp"
 #include "key_hash.hpp"
 #include "saved_entry.hpp"
+#include "undo_log.hpp"
 
 namespace bulwark::kv {
 
@@ -86,6 +87,7 @@ record& keyspace::touch(std::string_view key) {
 
 void keyspace::about_to_change(std::string_view key, const record* old) {
   if (!it_.copies.empty()) it_.copies.erase(old);
+  if (it_.undo) it_.undo->remember(key, old);
   if (it_.walks.empty()) return;
   std::erase_if(it_.walks, [&](const auto& weak_walk) {
     const auto walk = weak_walk.lock();
@@ -160,7 +162,27 @@ void keyspace::clear() {
   empty.it_.dropped_streams = std::move(it_.dropped_streams);
   empty.it_.revision = it_.revision + size();
   empty.it_.is_extended = it_.is_extended;
+  empty.it_.undo = it_.undo;
   *this = std::move(empty);
+}
+
+void keyspace::undo_changes() {
+  auto& log = *std::exchange(it_.undo, nullptr);
+  for (auto& [key, old] : log.old_entries) {
+    if (!old) {
+      erase(key);
+      continue;
+    }
+    auto& item = touch(key);
+    if (old->elements)
+      hold(item, old->kind, *old->elements);
+    else
+      write(item, 0, old->value, false);
+    move_deadline(item, old->deadline);
+    item.revision_ = old->revision;
+    old.reset();
+  }
+  it_.revision = log.revision;
 }
 
 void keyspace::swap(keyspace& other) noexcept {

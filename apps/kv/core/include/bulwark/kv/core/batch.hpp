@@ -58,6 +58,9 @@ struct batch_header {
   std::uint8_t database = 0;
   blocking_mode blocking = blocking_mode::never;
   batch_identity identity{};
+  /// A bounded batch is an extended or typed batch whose commands have limits on work and growth, and whose
+  /// scripts have no effect if the store stops them. See docs/protocol.md#bounded-batches.
+  bool is_bounded = false;
 };
 
 [[nodiscard]] bool is_extended_batch(std::string_view payload);
@@ -65,6 +68,8 @@ struct batch_header {
 [[nodiscard]] bool is_plain_batch(std::string_view payload);
 /// @pre is_extended_batch(payload)
 void put_stamp(std::string& payload, const time_stamp& stamp);
+/// Sets batch_header::is_bounded. @pre is_extended_batch(payload)
+void mark_as_bounded(std::string& payload);
 /// @pre The payload is a typed batch.
 void put_identity(std::string& payload, const batch_identity& identity);
 

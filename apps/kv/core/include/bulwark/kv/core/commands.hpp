@@ -97,7 +97,8 @@ inline constexpr std::uint32_t needs_status = 1u << 22;  ///< the replica is ask
 inline constexpr std::uint32_t hidden = 1u << 23;        ///< clients cannot call it by name
 inline constexpr std::uint32_t on_channels = 1u << 24;   ///< it publishes, or subscribes
 inline constexpr std::uint32_t shows_all = 1u << 25;     ///< its user must be allowed to read every key
-inline constexpr std::uint32_t lengthy = 1u << 26;  ///< it may take milliseconds, as all of scripting may
+/// The sizes of its arguments and of its keys do not show how long it takes. The same holds for scripts.
+inline constexpr std::uint32_t lengthy = 1u << 26;
 }  // namespace trait
 
 struct execution;

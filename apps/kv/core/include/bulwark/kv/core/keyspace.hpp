@@ -19,6 +19,7 @@
 namespace bulwark::kv {
 
 class keyspace_walk;
+struct undo_log;
 
 /// The keys and their values, with the revision at which each was last changed and the time at which it ends.
 /// It knows no time itself: a key that has ended is here until somebody erases it.
@@ -80,6 +81,12 @@ class keyspace {
   void edit(std::string_view key, value_kind kind, const std::function<bool(collection&)>& change);
   /// Walks stay with the keys that they started on.
   void swap(keyspace& other) noexcept;
+  /// Records in `log` how each key was before its first change, until this is called with null. Like a walk,
+  /// the log stays with its keys in swap().
+  void record_changes(undo_log* log) { it_.undo = log; }
+  [[nodiscard]] const undo_log* recorded_changes() const { return it_.undo; }
+  /// Restores the keys and their revisions from that log, and stops recording. @pre recorded_changes()
+  void undo_changes();
   /// Lets several keyspaces share one sequence of revisions.
   void raise_revision(std::uint64_t revision) { it_.revision = std::max(it_.revision, revision); }
 
@@ -151,6 +158,7 @@ class keyspace {
     mutable std::map<const record*, entry> copies;  ///< that find() has given
     std::vector<std::shared_ptr<collection>> garbage;
     std::vector<std::string> dropped_streams;
+    undo_log* undo = nullptr;
     std::uint64_t bytes = 0;
     std::uint64_t revision = 0;
     bool is_extended = false;
@@ -165,7 +173,7 @@ class keyspace {
   /// Leaves an empty string.
   void drop_value(record& item);
   void discard_elements(const record& item);
-  /// Tells all walks how the key is, before it changes; null if it is not there.
+  /// Tells all walks and the undo log how the key is, before it changes; null if it is not there.
   void about_to_change(std::string_view key, const record* old);
 
   content it_;

@@ -90,6 +90,9 @@ struct machine_surroundings {
   std::function<std::string()> obstacle_to_types{};
   /// It is called after the observer has received the new totals.
   std::function<void(const ready_keys&)> on_ready{};
+  /// Returns whether all nodes know bounded batches (see batch_header), and always will. stamp() and query()
+  /// then use them. It never affects apply().
+  std::function<bool()> allows_bounded_batches{};
 };
 
 /// The replicated key-value machine. A command or question is a batch (batch.hpp); the answer is the number
@@ -149,6 +152,7 @@ class machine final : public consensus::state_machine {
   std::string upgrade_for(execution& run);
   consensus::bytes execute_batch(execution& run, batch_reader& in);
   void report_effects(execution& run);
+  [[nodiscard]] bool allows_bounded_batches() const;
   /// The state is another from now on.
   void replace_state(store_state by);
 

@@ -12,6 +12,18 @@
 
 namespace bulwark::kv {
 
+/// A script earns credits by working on data, and each credit raises its limits by these amounts. They affect
+/// the results of log entries, so they must not change.
+namespace script_credit {
+inline constexpr std::int64_t steps = 1000;
+inline constexpr std::int64_t work_units = 10'000;
+inline constexpr std::size_t memory_bytes = 300;
+inline constexpr std::size_t count_max = 1'500'000;
+}  // namespace script_credit
+
+/// The limit of the engine that a script has reached.
+enum class script_limit : std::uint8_t { none, steps, memory, reply };
+
 /// The interface through which a script uses the store.
 class script_host {
  public:
@@ -24,6 +36,14 @@ class script_host {
   [[nodiscard]] virtual std::optional<bool> permits(arguments_view words) const = 0;
   /// Selects the shape of the replies to later calls. At first, it is that of RESP2.
   virtual void set_protocol(protocol /*spoken*/) {}
+  /// Returns the credits that the last call() has earned; see script_credit.
+  [[nodiscard]] virtual std::size_t take_credits() { return 0; }
+  /// Returns whether the script must fail after the last call(), even if it catches errors.
+  [[nodiscard]] virtual bool must_stop() const { return false; }
+  /// Is called if the script ends with an uncaught error. Returns the error for the client.
+  [[nodiscard]] virtual std::string handle_failure(std::string error, script_limit /*reached*/) {
+    return error;
+  }
 };
 
 struct script_run {
