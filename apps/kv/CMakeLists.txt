@@ -20,6 +20,7 @@ bulwark_library(kv
     lua/lua_sandbox.cpp
     lua/lua_struct.cpp
     lua/lua_work_meter.cpp
+    src/cluster_clients.cpp
     src/cluster_subscribers.cpp
     src/connection.cpp
     src/connection_end.cpp

@@ -29,7 +29,9 @@ bulwark_library(kv_core
     include/bulwark/kv/core/sorted_chunks.hpp
     include/bulwark/kv/core/subscriber_counts.hpp
     include/bulwark/kv/core/subscription_changes.hpp
+    include/bulwark/kv/core/subscription_gate.hpp
     include/bulwark/kv/core/subscription_kind.hpp
+    include/bulwark/kv/core/subscription_order.hpp
     include/bulwark/kv/core/transaction.hpp
   SOURCES
     src/batch.cpp
@@ -120,6 +122,8 @@ bulwark_library(kv_core
     src/state/store_state.cpp
     src/state/user.cpp
     src/subscriber_counts.cpp
+    src/subscription_gate.cpp
+    src/subscription_order.cpp
     src/transaction.cpp
     src/transaction_needs.cpp
     src/transaction_words.cpp

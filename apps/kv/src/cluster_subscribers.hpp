@@ -16,8 +16,9 @@ namespace bulwark::kv {
 class cluster_subscribers {
  public:
   /// `options` must outlive it. `release` is called without a lock.
-  cluster_subscribers(const front_options& options, std::function<void(std::uint64_t client)> release)
-      : options_{options}, release_{std::move(release)} {}
+  cluster_subscribers(const front_options& options, std::function<void(std::uint64_t client)> release,
+                      char packet_mark = subscriber_counts::packet_mark)
+      : options_{options}, release_{std::move(release)}, counts_{packet_mark} {}
 
   /// Calls `action` with the counts, under their lock. Changes reach the peers with the next flush().
   template <class Action>

@@ -30,7 +30,11 @@ class session_sink final : public client_sink {
     caf::anon_send(to_.worker, client_opened{client_, std::make_shared<client_hold>(std::move(connection))});
   }
   void received(std::string data) override {
-    caf::anon_send(to_.worker, client_received{client_.id, std::move(data)});
+    client_received input{client_.id, std::move(data)};
+    // Only this thread knows the order in which the clients of different sessions have sent their input.
+    if (looks_like_subscription(input.data))
+      service_->publishers.use([&](subscription_gate& gate) { input.opened = gate.open(); });
+    caf::anon_send(to_.worker, std::move(input));
   }
   void input_ended() override { tell(client_change::input_ended); }
   void drained() override { tell(client_change::drained); }
@@ -150,6 +154,7 @@ void service::shared::forget(std::uint64_t client) {
   if (const auto gone = clients_.extract(client)) count_subscriptions(gone.mapped(), false);
   const bool was_subscriber = subscribers_.erase(client) > 0;
   monitors_.remove(client);
+  named_clients.remove(client);
   lock.unlock();
   if (was_subscriber) all_subscribers.flush();
 }
@@ -304,7 +309,7 @@ std::optional<resp_address> service::shared::address_of(std::uint32_t node) cons
 }
 
 void service::shared::update(const client_record& client) {
-  const std::lock_guard lock{mutex_};
+  std::unique_lock lock{mutex_};
   const auto found = clients_.find(client.id);
   if (found == clients_.end()) return;
   count_subscriptions(client, true);
@@ -312,6 +317,9 @@ void service::shared::update(const client_record& client) {
   subscribers_.erase(client.id);
   if (client.subscriptions() > 0 || client.monitors) subscribers_.insert(client.id);
   client.monitors ? monitors_.add(client.id) : monitors_.remove(client.id);
+  named_clients.update(client);
+  lock.unlock();
+  if (!client.name.empty()) named_clients.flush();
 }
 
 std::vector<std::uint32_t> service::shared::peers_up() const {

@@ -13,9 +13,11 @@
 #include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/front.hpp"
 #include "channel.hpp"
+#include "cluster_clients.hpp"
 #include "cluster_subscribers.hpp"
 #include "monitors.hpp"
 #include "session_messages.hpp"
+#include "shared_gate.hpp"
 #include "tcp_server.hpp"
 
 namespace bulwark::kv {
@@ -66,6 +68,13 @@ struct service::shared final : server_view {
   [[nodiscard]] bool is_short_of_memory() const override;
   [[nodiscard]] std::uint64_t applied_batches() const override { return applied_batches_; }
   void with_blocked_clients(const std::function<void(blocked_clients&)>& use) override;
+  void with_subscription_gate(const std::function<void(subscription_gate&)>& use) override {
+    publishers.use(use);
+  }
+  [[nodiscard]] bool may_have_pending_subscriptions() const override { return publishers.has_open_tickets(); }
+  [[nodiscard]] std::vector<std::string> clients_of_peers() const override {
+    return named_clients.of_peers();
+  }
   void count_error(std::string_view code) override;
   [[nodiscard]] std::map<std::string, std::uint64_t, std::less<>> errors() const override;
   void close_client(std::uint64_t client) override;
@@ -108,6 +117,8 @@ struct service::shared final : server_view {
   mutable cluster_subscribers all_subscribers{
       options, [this](std::uint64_t client) { tell_its_session(client, client_change::is_counted); }};
 
+  mutable cluster_clients named_clients{options};
+  shared_gate publishers{[this](std::uint64_t client) { tell_its_session(client, client_change::is_woken); }};
   traffic_meter traffic{started};
   std::atomic<bool> draining{false};  // open connections end once they are answered, new ones at once
   std::atomic<std::uint64_t> life{0}, hits{0}, misses{0};  // of the machine

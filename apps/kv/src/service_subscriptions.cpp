@@ -25,6 +25,7 @@ void service::shared::update_subscriptions(const client_record& client, subscrip
     for (std::size_t index = 0; index < names.size(); ++index)
       if (has_changed[index]) known.change(kind, names[index], is_wanted);
   });
+  named_clients.update(client);
   subscribers_.erase(client.id);
   if (client.subscriptions() > 0 || client.monitors) subscribers_.insert(client.id);
 }
@@ -50,6 +51,10 @@ std::vector<std::string> service::shared::subscribed_names(subscription_kind kin
 }
 
 bool service::receive_from_peer(std::uint32_t peer, std::string_view packet) const {
+  if (packet.starts_with(cluster_clients::packet_mark)) {
+    shared_->named_clients.receive(peer, packet);
+    return true;
+  }
   if (!packet.starts_with(subscriber_counts::packet_mark)) return false;
   shared_->all_subscribers.with_counts(
       [&](subscriber_counts& known) { known.receive(peer, packet, std::chrono::steady_clock::now()); });
@@ -58,6 +63,7 @@ bool service::receive_from_peer(std::uint32_t peer, std::string_view packet) con
 }
 
 void service::peer_link_changed(std::uint32_t peer, bool is_up) const {
+  shared_->named_clients.link_changed(peer, is_up);
   shared_->all_subscribers.with_counts([&](subscriber_counts& known) { known.link_changed(peer, is_up); });
   shared_->all_subscribers.flush();
 }

@@ -96,7 +96,7 @@ class session : public prompt_actor {
           const auto id = opened.client.id;
           clients_.emplace(id, std::make_unique<client>(std::move(opened), *service_));
         },
-        [this](client_received& bytes) { received(bytes.client, bytes.data); },
+        [this](client_received& bytes) { received(bytes); },
         [this](const client_changed& changed) { this->changed(changed.client, changed.what); },
         [this](const session_messages& published) { hear(published.all); },
         [this](session_turn_ended) { submit_bundles(); },
@@ -115,12 +115,13 @@ class session : public prompt_actor {
     return found == clients_.end() ? nullptr : found->second.get();
   }
 
-  void received(std::uint64_t id, std::string_view data) {
+  void received(const client_received& input) {
+    const auto& [id, data, opened] = input;
     auto* from = find(id);
     if (from == nullptr) return;
     if (from->talk.finished()) return from->connection.consumed(data.size());
     from->unread += data.size();
-    from->talk.received(data);
+    from->talk.received(data, opened);
     advance(*from);
   }
 
@@ -307,6 +308,8 @@ class session : public prompt_actor {
     if (service_->draining) drain();  // clients that were on their way here, too
     service_->traffic.add(0, std::exchange(waits_, {}));
     service_->all_subscribers.flush();
+    service_->named_clients.flush();
+    service_->publishers.use([](subscription_gate& gate) { gate.expire(std::chrono::steady_clock::now()); });
     give_up_pauses();
     give_up_overdue();
     for (const auto& [id, it] : clients_)

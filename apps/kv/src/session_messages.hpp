@@ -38,6 +38,7 @@ struct client_opened {
 struct client_received {
   std::uint64_t client = 0;
   std::string data;
+  subscription_gate::ticket opened{};  ///< It is set if the data looks like a subscription.
 };
 
 enum class client_change : std::uint8_t {

@@ -37,6 +37,15 @@ conversation::conversation(const conversation_limits& limits, client_record clie
       transaction_{limits.transactions, limits.requests.command_bytes_max, server} {}
 
 conversation::need conversation::advance() {
+  const auto next = process_input();
+  if (next != need::more && !asks_for_messages_ && !awaits_status()) {
+    listens_behind_.reset();
+    order_.end_subscribing();
+  }
+  return next;
+}
+
+conversation::need conversation::process_input() {
   if (awaiting_ != awaiting::nothing || finished_) return need::input;
   if (!resumed_.empty()) return need::submit;
   if (dump_) return go_on_dumping();
@@ -68,6 +77,8 @@ conversation::need conversation::advance() {
       return need::input;
     }
     const auto* spec = find_command(arguments);
+    if (spec && !refusal_ && order_.must_wait(*spec, *settings_, buffered()))
+      return stop_or_submit(need::input);
     if (spec && std::exchange(client_.command, spec->name).data() != spec->name.data())
       server_.note_command(client_.id, spec->name);
     if (spec && spec->id == command_id::select && arguments.size() == 2) note_selection(arguments[1]);
@@ -99,7 +110,9 @@ conversation::need conversation::carry_out(const command_spec* spec, arguments_v
 std::string conversation::fault_of(const command_spec* spec, arguments_view arguments) const {
   if (parser_.is_oversized())
     return "ERR the command is too long: at most " + std::to_string(limits_.requests.bulk_bytes_max) +
-           " bytes for an argument, and " + std::to_string(limits_.requests.command_bytes_max) + " for all";
+           " bytes for an argument, and " + std::to_string(limits_.requests.command_bytes_max) +
+           " for all; at most " + std::to_string(limits_.requests.arguments_max) +
+           " arguments; split it into several commands";
   if (spec == nullptr) return unknown_command(arguments);
   if (!arity_fits(*spec, arguments.size())) return wrong_arity(*spec);
   if (spec->id == command_id::session || spec->id == command_id::stale) {
@@ -203,7 +216,7 @@ bool conversation::keys_fit(const command_spec& spec, arguments_view arguments) 
 /// Returns need::more once the command is answered.
 conversation::need conversation::answer_locally(const command_spec* spec, arguments_view arguments) {
   if (const auto fault = fault_of(spec, arguments); !fault.empty()) {
-    if (listens_behind_) follow_subscriptions();
+    if (listens_behind_) follow_subscriptions(arguments);
     note_if_denied(spec, arguments, fault);
     reply_error(fault);
     return need::more;
@@ -211,11 +224,13 @@ conversation::need conversation::answer_locally(const command_spec* spec, argume
   const auto rest = arguments.subspan(spec->name_words());
   if (const auto shown = credentials_in(*spec, rest); shown && login_step_ != login_step::is_decided)
     return log_in(shown->user, shown->password);
-  if (spec->has(trait::needs_status) && !status_asked_) {
+  const bool subscribes = subscribes_to_messages(*spec, rest);
+  if (subscribes) order_.begin_subscribing();
+  if (spec->has(trait::needs_status) && !status_asked_ && !(subscribes && listens_behind_)) {
     awaiting_ = awaiting::status;
     return need::status;
   }
-  if (!listens_behind_ && subscribes_to_messages(*spec, rest)) return begin_listening();
+  if (subscribes && !listens_behind_) return begin_listening();
   if (spec->id == command_id::sync && client_.wants_dump) return begin_dump();
   show_to_monitors(*spec, arguments);
   std::string neutral;

@@ -51,7 +51,8 @@ void conversation::messages_counted(consensus::outcome result, std::string_view 
 
 void conversation::follow_subscriptions(arguments_view changed) {
   has_subscription_change_ = true;
-  inbox_.follow(client_, std::exchange(listens_behind_, std::nullopt), changed);
+  inbox_.follow(client_, listens_behind_, changed);
+  if (!listens()) listens_behind_.reset();  // A closed inbox misses messages.
   say_messages();
 }
 

@@ -114,7 +114,8 @@ request_parser::state request_parser::step() {
       return error_.empty() ? state::incomplete : state::failed;
     if (multibulk) {
       const auto count = to_number(line.substr(1));
-      if (!count || *count > static_cast<std::int64_t>(limits_.arguments_max))
+      if (!count ||
+          *count > static_cast<std::int64_t>(std::max(limits_.arguments_max, limits_.skipped_bytes_max)))
         return fail("invalid multibulk length");
       if (is_stranger_ && *count > stranger_words_max) return fail("unauthenticated multibulk length");
       missing_ = static_cast<std::size_t>(std::max<std::int64_t>(*count, 0));
@@ -153,6 +154,8 @@ request_parser::state request_parser::read_bulks() {
       if (is_stranger_ && *size > stranger_bulk_max) return fail("unauthenticated bulk length");
       bulk_ = static_cast<std::size_t>(*size);
       is_oversized_ |= bulk_ > limits_.bulk_bytes_max || cursor_ - begin_ + bulk_ > limits_.command_bytes_max;
+      // The name is read first, because a transaction must know which command was refused.
+      is_oversized_ |= !ranges_.empty() && ranges_.size() + missing_ > limits_.arguments_max;
       if (is_oversized_ && limits_.skipped_bytes_max == 0) return fail("too big request");
       in_bulk_ = true;
     }

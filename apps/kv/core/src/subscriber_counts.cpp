@@ -16,8 +16,8 @@ constexpr auto counts_refresh_interval = std::chrono::seconds{1};
 constexpr auto counts_expire_after = std::chrono::seconds{4};
 constexpr std::size_t count_packet_bytes = 128U << 10;
 
-std::string begin_packet(count_packet type, std::uint64_t number) {
-  std::string bytes(1, subscriber_counts::packet_mark);
+std::string begin_packet(char mark, count_packet type, std::uint64_t number) {
+  std::string bytes(1, mark);
   wire_writer{bytes}.write(type, number);
   return bytes;
 }
@@ -68,7 +68,7 @@ void subscriber_counts::forget(std::uint32_t peer) {
 
 void subscriber_counts::receive(std::uint32_t peer, std::string_view bytes, instant now) {
   wire_reader in{bytes};
-  in.require(in.take<std::uint8_t>() == packet_mark);
+  in.require(in.take<std::uint8_t>() == static_cast<std::uint8_t>(mark_));
   const auto type = in.take_enum(count_packet::rejected);
   const auto number = in.take<std::uint64_t>();
   if (!in.good()) return;
@@ -78,7 +78,7 @@ void subscriber_counts::receive(std::uint32_t peer, std::string_view bytes, inst
     return;
   }
   if (type == count_packet::update && !incoming_.contains(peer)) {
-    replies_.push_back({peer, begin_packet(count_packet::rejected, number)});
+    replies_.push_back({peer, begin_packet(mark_, count_packet::rejected, number)});
     return;
   }
   if (type == count_packet::reset) forget(peer);
@@ -90,7 +90,7 @@ void subscriber_counts::receive(std::uint32_t peer, std::string_view bytes, inst
     if (!in.good()) return;
     set_count(stream.peer_counts, subject, count);
   }
-  replies_.push_back({peer, begin_packet(count_packet::accepted, number)});
+  replies_.push_back({peer, begin_packet(mark_, count_packet::accepted, number)});
 }
 
 void subscriber_counts::acknowledged(outgoing& stream, bool is_accepted) {
@@ -108,8 +108,8 @@ void subscriber_counts::acknowledged(outgoing& stream, bool is_accepted) {
 std::string subscriber_counts::next_update(outgoing& stream, instant now) {
   stream.awaited = ++last_packet_;
   stream.sent_at = now;
-  if (!stream.is_open) return begin_packet(count_packet::reset, stream.awaited);
-  auto bytes = begin_packet(count_packet::update, stream.awaited);
+  if (!stream.is_open) return begin_packet(mark_, count_packet::reset, stream.awaited);
+  auto bytes = begin_packet(mark_, count_packet::update, stream.awaited);
   while (!stream.unsent.empty() && bytes.size() < count_packet_bytes) {
     const auto subject = std::move(stream.unsent.extract(stream.unsent.begin()).value());
     const auto found = own_.find(subject);

@@ -117,6 +117,15 @@ void kill_clients(local_call& call, arguments_view arguments, reply_builder& rep
   }
 }
 
+std::string_view id_in_description(std::string_view line) {
+  const auto first_field = line.substr(0, line.find(' '));
+  return first_field.substr(first_field.find('=') + 1);
+}
+
+std::string_view type_in_description(std::string_view line) {
+  return line.find(" sub=0 psub=0 ssub=0 ") == std::string_view::npos ? "pubsub" : "normal";
+}
+
 void list_clients(local_call& call, arguments_view arguments, reply_builder& reply) {
   const bool by_type = arguments.size() == 2 && equal_ignoring_case(arguments[0], "type");
   const bool by_id = arguments.size() >= 2 && equal_ignoring_case(arguments[0], "id");
@@ -130,6 +139,10 @@ void list_clients(local_call& call, arguments_view arguments, reply_builder& rep
     if (arguments.empty() ||
         has_word(arguments.subspan(1), by_id ? std::to_string(client.id) : std::string{type_of(client)}))
       lines += describe_client(client) + '\n';
+  for (const auto& line : call.server.clients_of_peers())
+    if (arguments.empty() ||
+        has_word(arguments.subspan(1), by_id ? id_in_description(line) : type_in_description(line)))
+      lines += line + '\n';
   reply.bulk(lines);
 }
 
@@ -171,6 +184,16 @@ std::string describe_client(const client_record& client) {
          " user=" + std::string{client.user_name()};
 }
 
+std::string describe_for_peers(const client_record& client, std::string_view node) {
+  if (client.name.empty()) return {};
+  // Each node counts its clients from 1. With such an ID, CLIENT KILL would close an unrelated local client.
+  constexpr std::uint64_t ids_per_node = 1'000'000'000'000;
+  const auto number = static_cast<std::uint64_t>(to_integer(bytes_after(node, 1)).value_or(1));
+  const auto line = describe_client(client);
+  return "id=" + std::to_string(number * ids_per_node + client.id) + line.substr(line.find(' ')) +
+         " node=" + std::string{node};
+}
+
 command_rows client_rows() {
   using namespace columns;
   // clang-format off
@@ -181,7 +204,7 @@ command_rows client_rows() {
       {"client|setname", other,      local, 3,  0, 0, 0, false, false, "Sets the name of this connection", on_connection, nullptr, set_name},
       {"client|setinfo", other,      local, 4,  0, 0, 0, false, false, "Sets LIB-NAME or LIB-VER of the client", on_connection, nullptr, set_info},
       {"client|info",    other,      local, 2,  0, 0, 0, false, false, "Describes this connection", on_connection, nullptr, client_info},
-      {"client|list",    other,      local, -2, 0, 0, 0, false, false, "Lists the connections to this node, optionally by TYPE or ID", on_connection | admin | dangerous, nullptr, list_clients},
+      {"client|list",    other,      local, -2, 0, 0, 0, false, false, "Lists the connections to this node and the named ones of other nodes, optionally by TYPE or ID", on_connection | admin | dangerous, nullptr, list_clients},
       {"client|kill",    other,      local, -3, 0, 0, 0, false, false, "Closes connections to this node by ID, ADDR, LADDR, USER or TYPE", on_connection | admin | dangerous, nullptr, kill_clients},
     {"client|unblock", other,      local, -3, 0, 0, 0, false, false, "Ends the wait of a blocked client of this node", typed | on_connection | admin | dangerous, nullptr, unblock_client},
   });

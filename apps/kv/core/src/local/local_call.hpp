@@ -12,8 +12,8 @@
 
 namespace bulwark::kv {
 
-/// INFO and HELLO report this role, because every node accepts writes and some clients never write to a
-/// replica. ROLE shows which node leads.
+/// INFO REPLICATION and HELLO report this role, because every node accepts writes and some clients never
+/// write to a replica. ROLE shows which node leads.
 inline constexpr std::string_view any_node_role = "master";
 
 /// The context of a command that the client's node answers by itself.

@@ -105,6 +105,49 @@ void keyspace_section(info_text& info, const server_counts& counts) {
                 "keys=" + std::to_string(keys) + ",expires=" + std::to_string(expiring) + ",avg_ttl=0");
 }
 
+std::vector<resp_address> addresses_of_peers(const server_view& server) {
+  std::vector<resp_address> addresses;
+  for (const auto node : server.peers_up())
+    if (const auto address = server.address_of(node)) addresses.push_back(*address);
+  return addresses;
+}
+
+/// ioredis reads from a replica only if the whole of INFO calls it one. StackExchange.Redis asks for this
+/// section by name, and would refuse to write to a replica, although every node accepts writes.
+void replication_section(info_text& info, const local_call& call, bool is_requested_by_name) {
+  const auto status = call.status.value_or(replica_view{});
+  const auto leader = status.leads() ? std::nullopt : call.server.address_of(status.leader);
+  if (leader && !is_requested_by_name) {
+    info.line("role", "slave");
+    info.line("master_host", leader->host);
+    info.line("master_port", leader->port);
+    info.line("master_link_status", status.quorum ? "up" : "down");
+    info.line("master_sync_in_progress", "0");
+    info.line("slave_repl_offset", status.applied);
+    info.line("slave_read_only", "0");
+  } else {
+    info.line("role", any_node_role);
+  }
+  const auto replicas = status.leads() ? addresses_of_peers(call.server) : std::vector<resp_address>{};
+  info.line("connected_slaves", replicas.size());
+  // A read at a follower sees every acknowledged write, so clients never observe a lag.
+  for (std::size_t index = 0; index < replicas.size(); ++index)
+    info.line("slave" + std::to_string(index),
+              "ip=" + replicas[index].host + ",port=" + std::to_string(replicas[index].port) +
+                  ",state=online,offset=" + std::to_string(status.applied) + ",lag=0");
+  info.line("master_repl_offset", status.applied);
+}
+
+/// The Cluster client of redis-py 4 needs this flag in the whole of INFO. Tools that detect the mode ask for
+/// the section by name, and see only database 0 if the flag is set.
+bool announces_cluster_mode(const client_record& client, const server_counts& counts,
+                            bool is_requested_by_name) {
+  if (is_requested_by_name)
+    for (const auto& [database, keys, expiring] : counts.databases)
+      if (database != 0 && keys > 0) return false;
+  return client.database == 0;
+}
+
 void answer_info(local_call& call, arguments_view sections, reply_builder& reply) {
   const auto facts = call.server.facts();
   const auto counts = call.server.counts();
@@ -132,11 +175,7 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
     info.line("rdb_last_save_time", counts.unix_seconds);
   }
   if (info.section("Stats")) stats_section(info, counts, call.server);
-  if (info.section("Replication")) {
-    info.line("role", any_node_role);
-    info.line("connected_slaves", "0");  // Every node reports itself as a master.
-    info.line("master_repl_offset", call.status ? call.status->applied : 0);
-  }
+  if (info.section("Replication")) replication_section(info, call, has_word(sections, "replication"));
   if (info.section("CPU")) {
     info.line("used_cpu_sys", with_decimals(counts.system_seconds, 6));
     info.line("used_cpu_user", with_decimals(counts.user_seconds, 6));
@@ -144,8 +183,9 @@ void answer_info(local_call& call, arguments_view sections, reply_builder& reply
   if (info.section("Errorstats"))
     for (const auto& [code, count] : call.server.errors())
       info.line("errorstat_" + code, "count=" + std::to_string(count));
-  // Some clients send CLUSTER SLOTS only if this field is set.
-  if (info.section("Cluster")) info.line("cluster_enabled", "1");
+  if (info.section("Cluster"))
+    info.line("cluster_enabled",
+              announces_cluster_mode(call.client, counts, has_word(sections, "cluster")) ? "1" : "0");
   if (info.section("Keyspace")) keyspace_section(info, counts);
   if (info.section("Bulwark")) bulwark_section(info, facts, counts, call.status);
   reply.bulk(info.text());
@@ -180,9 +220,7 @@ void answer_role(local_call& call, arguments_view, reply_builder& reply) {
   const auto offset = static_cast<std::int64_t>(status ? status->applied : 0);
   if (status && status->leads()) {
     reply.array(3);
-    std::vector<resp_address> replicas;
-    for (const auto node : call.server.peers_up())
-      if (const auto address = call.server.address_of(node)) replicas.push_back(*address);
+    const auto replicas = addresses_of_peers(call.server);
     reply.bulk("master");
     reply.integer(offset);
     reply.array(replicas.size());

@@ -16,6 +16,7 @@
 #include "bulwark/kv/core/inbox.hpp"
 #include "bulwark/kv/core/request_parser.hpp"
 #include "bulwark/kv/core/server_view.hpp"
+#include "bulwark/kv/core/subscription_order.hpp"
 #include "bulwark/kv/core/transaction.hpp"
 
 namespace bulwark::kv {
@@ -70,7 +71,11 @@ class conversation {
   conversation(const conversation_limits& limits, client_record client, server_view& server);
   ~conversation() { end_blocking(); }
 
-  void received(std::string_view data) { parser_.feed(data); }
+  /// The conversation closes `opened` once the subscriptions at the start of the data have begun.
+  void received(std::string_view data, subscription_gate::ticket opened = {}) {
+    parser_.feed(data);
+    order_.received(data.size(), opened);
+  }
 
   /// The client sends no more: what it sent is still answered.
   void input_ended() { input_ended_ = true; }
@@ -166,6 +171,7 @@ class conversation {
     std::uint64_t given = 0;  ///< bytes of the file
   };
 
+  need process_input();
   need carry_out(const command_spec* spec, arguments_view arguments);
   std::string fault_of(const command_spec* spec, arguments_view arguments) const;
   void add_session(std::string_view client, std::string_view number, arguments_view inner);
@@ -277,9 +283,10 @@ class conversation {
   int turns_held_ = 0;
   std::optional<resp_address> master_;  // as a client that has subscribed knows it
   inbox inbox_;
+  subscription_order order_{server_, client_.id};
   bool has_subscription_change_ = false;
   bool asks_for_messages_ = false;               // the submission
-  std::optional<std::uint64_t> listens_behind_;  // what has come of that
+  std::optional<std::uint64_t> listens_behind_;  // its result, which pipelined subscriptions share
   std::uint64_t listens_by_ = 0;  // the revision of the settings that were seen to allow its subscriptions
   int looks_without_quorum_ = 0;
   /// For each PUBLISH its place in the batch and its subscribers. Once submitted, both run from the end.

@@ -16,7 +16,8 @@ struct request_limits {
   std::size_t command_bytes_max = 4u << 20;  ///< one command as sent, headers included; at most 16 MiB
   std::size_t arguments_max = 1u << 16;      ///< arguments of one command, its name included
   std::size_t line_bytes_max = 1u << 16;     ///< an inline command, or the header of a bulk or multibulk
-  /// A command that is over the first two limits, with no argument above this, is read past instead.
+  /// A command that is over the first three limits is read past instead, unless the size of an argument or
+  /// their number is above this.
   std::size_t skipped_bytes_max = 0;
 };
 

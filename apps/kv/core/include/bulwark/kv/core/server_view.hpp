@@ -15,6 +15,7 @@
 #include "bulwark/kv/core/database_size.hpp"
 #include "bulwark/kv/core/reply.hpp"
 #include "bulwark/kv/core/settings.hpp"
+#include "bulwark/kv/core/subscription_gate.hpp"
 #include "bulwark/kv/core/subscription_kind.hpp"
 
 namespace bulwark::kv {
@@ -60,6 +61,10 @@ struct client_record {
   [[nodiscard]] bool may_listen(const store_settings& settings) const;
   [[nodiscard]] bool only_listens() const { return subscriptions() > 0 && spoken == protocol::resp2; }
 };
+
+/// Returns the line that CLIENT LIST shows at other nodes for a client of `node`, or an empty string if the
+/// client has no name.
+[[nodiscard]] std::string describe_for_peers(const client_record& client, std::string_view node);
 
 /// Something that a client was not let do, once or more often.
 struct denied_attempt {
@@ -152,6 +157,14 @@ class server_view {
   /// Calls `use` with the blocked clients of this node, and then has the conversations of signalled clients
   /// advance. Without it, a blocked client waits until its timeout.
   virtual void with_blocked_clients(const std::function<void(blocked_clients&)>& /*use*/) {}
+  /// Calls `use` with the gate of this node, and then has the conversations of released clients advance.
+  /// Without it, publishers never wait.
+  virtual void with_subscription_gate(const std::function<void(subscription_gate&)>& /*use*/) {}
+  /// A quick "no" saves with_subscription_gate().
+  [[nodiscard]] virtual bool may_have_pending_subscriptions() const { return true; }
+  /// Returns the results of describe_for_peers() for the clients of the other nodes.
+  [[nodiscard]] virtual std::vector<std::string> clients_of_peers() const { return {}; }
+
   /// Like update(), if only its subscriptions to these names have changed.
   virtual void update_subscriptions(const client_record& client, subscription_kind /*kind*/,
                                     arguments_view /*names*/) {

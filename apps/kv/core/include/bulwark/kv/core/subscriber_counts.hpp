@@ -29,6 +29,10 @@ class subscriber_counts {
   /// Other packets may share the channel if they begin with another byte.
   static constexpr char packet_mark = 1;
 
+  subscriber_counts() = default;
+  /// Creates separate counts, whose packets begin with another byte.
+  explicit subscriber_counts(char mark) : mark_{mark} {}
+
   /// Adds or removes one subscription of a client of this node.
   void change(subscription_kind kind, std::string_view name, bool is_added);
   /// Counts the calls of change().
@@ -72,6 +76,7 @@ class subscriber_counts {
   void acknowledged(outgoing& stream, bool is_accepted);
   [[nodiscard]] std::string next_update(outgoing& stream, instant now);
 
+  char mark_ = packet_mark;
   counts own_;
   counts totals_;
   std::map<std::uint32_t, outgoing> outgoing_;
