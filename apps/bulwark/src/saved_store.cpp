@@ -2,10 +2,12 @@
 #include "saved_store.hpp"
 
 #include <chrono>
+#include <filesystem>
 #include <fstream>
 #include <memory>
 #include <utility>
 
+#include "admin/incomplete_import.hpp"
 #include "bulwark/actors/unix_time.hpp"
 #include "bulwark/kv/core/machine.hpp"
 #include "bulwark/kv/lua_engine.hpp"
@@ -17,20 +19,43 @@ namespace {
 
 kv::clock_reading read_clocks() { return {std::chrono::steady_clock::now(), unix_ms()}; }
 
+/// Recognizes the manifest of an append-only file, and a part with commands, which may still be empty.
+bool is_append_only_text(const std::filesystem::path& path, std::string_view start) {
+  if (start.empty()) return path.extension() == ".aof";
+  return start.starts_with("file ") || start.starts_with("#TS:") ||
+         (start.starts_with('*') && start.find("\r\n$") != std::string_view::npos);
+}
+
+[[noreturn]] void refuse_directory(const std::filesystem::path& path) {
+  for (const auto& entry : std::filesystem::directory_iterator{path})
+    if (entry.path().extension() == ".aof" || entry.path().extension() == ".manifest")
+      throw std::runtime_error{std::string{kv::append_only_error}};
+  throw std::runtime_error{"this is a directory; name a backup file or an RDB file"};
+}
+
 std::unique_ptr<consensus::state_machine> import_rdb_file(const std::string& path) {
+  if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) refuse_directory(path);
   std::ifstream file{path, std::ios::binary};
   const auto read = [&file](std::streamsize size) {
     std::string piece(static_cast<std::size_t>(size), '\0');
     piece.resize(static_cast<std::size_t>(file.read(piece.data(), size).gcount()));
     return piece;
   };
-  if (read(5) != "REDIS") return nullptr;
+  if (!file) return nullptr;
+  const auto start = read(16);
+  if (is_append_only_text(path, start)) throw std::runtime_error{std::string{kv::append_only_error}};
+  if (!start.starts_with("REDIS") && !start.starts_with("VALKEY")) return nullptr;
+  file.clear();
   file.seekg(0);
   auto store = std::make_unique<kv::machine>(
       kv::machine::observer{},
       kv::machine_surroundings{.now = read_clocks, .scripts = kv::make_lua_engine()});
-  store->import_rdb([&] { return read(1 << 20); });
-  return store;
+  const auto report = store->import_supported([&] { return read(1 << 20); });
+  for (const auto& warning : report.warnings) std::cerr << "warning: " << warning << '\n';
+  if (report.skipped.empty()) return store;
+  std::string lines;
+  for (const auto& line : report.skipped) lines.append("\n  ").append(line);
+  throw incomplete_import{std::move(lines), std::move(store)};
 }
 
 }  // namespace

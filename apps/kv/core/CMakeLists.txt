@@ -12,6 +12,7 @@ bulwark_library(kv_core
     include/bulwark/kv/core/database_size.hpp
     include/bulwark/kv/core/door_log.hpp
     include/bulwark/kv/core/hash_index.hpp
+    include/bulwark/kv/core/import_report.hpp
     include/bulwark/kv/core/inbox.hpp
     include/bulwark/kv/core/keyspace.hpp
     include/bulwark/kv/core/keyspace_walk.hpp
@@ -97,6 +98,7 @@ bulwark_library(kv_core
     src/local/topology_commands.cpp
     src/machine.cpp
     src/movable_keys.cpp
+    src/rdb/foreign_data.cpp
     src/rdb/format.cpp
     src/rdb/import.cpp
     src/rdb/input.cpp

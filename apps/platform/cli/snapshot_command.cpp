@@ -7,6 +7,7 @@
 
 #include "admin/backup_source.hpp"
 #include "admin/cluster_contact.hpp"
+#include "admin/incomplete_import.hpp"
 #include "admin/json_fields.hpp"
 #include "admin/saved_state_files.hpp"
 #include "admin/state_transfer.hpp"
@@ -168,6 +169,7 @@ void declare_snapshot_command(command_registry& commands) {
     std::string file;
     std::string source_node;
     bool skips_lost = false;
+    bool skips_unsupported = false;
     cluster_wish wish;
   };
   auto& args = commands.make_arguments<arguments>();
@@ -194,19 +196,23 @@ void declare_snapshot_command(command_registry& commands) {
   verify.add_option("FILE", args.file, "Backup file to check")->required();
   commands.set_action(verify, [&](const common_options& common) {
     warn_about_remote_options(verify);
-    return run_snapshot_verify(store, common, args.file);
+    return run_snapshot_verify(with_import_policy(store, args.skips_unsupported), common, args.file);
   });
 
-  auto& restore = commands.add_to(group, "restore", "Restore a backup file into a new cluster",
-                                  [&](const common_options& common) {
-                                    return run_snapshot_restore(store, common, args.file, args.wish);
-                                  });
+  auto& restore = commands.add_to(
+      group, "restore", "Restore a backup file into a new cluster", [&](const common_options& common) {
+        return run_snapshot_restore(with_import_policy(store, args.skips_unsupported), common, args.file,
+                                    args.wish);
+      });
   set_details(
       restore,
       "Prepares a local cluster in --dir, which you then start with `bulwark up`.\n"
       "With --at or --context, replaces the data of a running cluster that no second node has joined yet.");
   restore.add_option("FILE", args.file, "Backup file to restore")->required();
   add_new_cluster_options(restore, args.wish, store.has_store);
+  if (store.import_file)
+    for (auto* command : {&verify, &restore})
+      command->add_flag(skip_unsupported_flag, args.skips_unsupported, skip_unsupported_help);
 }
 
 }  // namespace bulwark::cluster

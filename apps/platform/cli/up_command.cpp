@@ -18,6 +18,7 @@
 
 #include "admin/backup_source.hpp"
 #include "admin/cluster_contact.hpp"
+#include "admin/incomplete_import.hpp"
 #include "admin/json_fields.hpp"
 #include "admin/node_disks.hpp"
 #include "admin/saved_state_files.hpp"
@@ -316,6 +317,7 @@ void declare_up_command(command_registry& commands) {
   const auto& program = commands.program();
   auto& options = commands.make_arguments<up_options>();
   auto& extra_arguments = commands.make_arguments<std::vector<std::string>>();
+  auto& skips_unsupported = commands.make_arguments<bool>();
   options.drain_time = program.drain_time;
   auto& command =
       commands.add_bare({help_topic::local, 10}, "up", "Start a local cluster, creating it if necessary");
@@ -331,8 +333,10 @@ void declare_up_command(command_registry& commands) {
                    "Use TLS between nodes from now on; certificates are created in DIR/tls");
   command
       .add_option("--restore", options.restore,
-                  "Create the cluster from this backup, or from an RDB file of Redis")
-      ->check(CLI::ExistingFile);
+                  "Create the cluster from this backup, or from an RDB file of Redis or Valkey")
+      ->check(CLI::ExistingPath);
+  if (program.store.import_file)
+    command.add_flag(skip_unsupported_flag, skips_unsupported, skip_unsupported_help)->needs("--restore");
   add_forwarded_options(command, options.node_arguments, program.store.has_store);
   command
       .add_option("node_options", extra_arguments,
@@ -345,7 +349,7 @@ void declare_up_command(command_registry& commands) {
       std::cerr << "warning: --wait has no effect without -d\n";
     options.node_arguments.insert(options.node_arguments.end(), extra_arguments.begin(),
                                   extra_arguments.end());
-    const auto code = run_up(program.store, common, options);
+    const auto code = run_up(with_import_policy(program.store, skips_unsupported), common, options);
     if (options.detach && command.count("--partition") + command.count("--partitions") > 0)
       await_partitions(common, options.wait);
     return code;

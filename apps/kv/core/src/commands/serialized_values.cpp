@@ -16,6 +16,8 @@ constexpr std::size_t payload_checksum_bytes = 8;
 constexpr std::size_t payload_footer_bytes = 2 + payload_checksum_bytes;
 /// A payload is compressed, and the entries of a stream share their field names.
 constexpr std::size_t restored_bytes_max = 128u << 20;
+/// Each item of a packed block takes many times its size while the block is read.
+constexpr std::size_t restored_block_bytes_max = 5u << 20;
 
 void dump_value(execution& run, arguments_view arguments, reply_builder& reply) {
   const auto* found = run.read(arguments[0]);
@@ -29,15 +31,25 @@ void dump_value(execution& run, arguments_view arguments, reply_builder& reply) 
   run.emit(reply, payload);
 }
 
+/// Returns nullopt if the version is too new.
+std::optional<rdb::dialect> dialect_of_payload(const execution& run, std::uint16_t version) {
+  if (run.header.is_bounded && version == rdb::valkey_9_version) return rdb::dialect::valkey;
+  if (run.header.is_bounded && version <= rdb::redis_8_version) return rdb::dialect::redis;
+  if (version <= rdb::redis_7_version) return rdb::dialect::redis_7;
+  return std::nullopt;
+}
+
 keyspace::entry value_of_payload(const execution& run, std::string_view payload) try {
   wire_reader footer{bytes_after(payload, payload.size() - payload_footer_bytes)};
-  if (footer.take<std::uint16_t>() > rdb::newest_version || !footer.good() ||
+  const auto source = dialect_of_payload(run, footer.take<std::uint16_t>());
+  if (!source || !footer.good() ||
       footer.take<std::uint64_t>() !=
           rdb::checksum(payload.substr(0, payload.size() - payload_checksum_bytes)))
     fail("ERR DUMP payload version or checksum are wrong");
   rdb::input in{std::string{payload.substr(0, payload.size() - payload_footer_bytes)}};
+  if (run.header.is_bounded) in.limit_expansion(restored_block_bytes_max);
   const auto type = in.byte();
-  auto value = rdb::read_value(in, type, {run.limits.value_bytes_max, restored_bytes_max});
+  auto value = rdb::read_value(in, type, {run.limits.value_bytes_max, restored_bytes_max, *source});
   rdb::require(!value.elements || !value.elements->empty(), "the collection is empty");
   return value;
 } catch (const rdb::format_error& error) {

@@ -10,10 +10,19 @@
 namespace bulwark::kv::rdb {
 
 inline constexpr std::uint16_t written_version = 10;  ///< Redis 7.0 and later load it.
-inline constexpr std::uint16_t newest_version = 12;   ///< Redis 7.4 writes it.
+/// These are the newest versions that RESTORE accepts. They affect the results of log entries.
+inline constexpr std::uint16_t redis_7_version = 12, redis_8_version = 14, valkey_9_version = 80;
+
+/// Redis and Valkey have given different meanings to the same numbers.
+enum class dialect : std::uint8_t {
+  redis_7,  ///< RESTORE reads only this in a batch that is not bounded.
+  redis,    ///< Valkey 7 and 8 write it too.
+  valkey
+};
 
 /// The first byte of a record is one of these, or an encoding.
 enum class opcode : std::uint8_t {
+  key_metadata = 243,  ///< In Valkey, this record describes a migration of slots.
   slot_sizes = 244,
   library = 245,
   early_library = 246,
@@ -35,6 +44,7 @@ enum class encoding : std::uint8_t {
   text_zset = 3,
   hash = 4,
   zset = 5,
+  module_value = 7,
   list_ziplist = 10,
   intset = 11,
   zset_ziplist = 12,
@@ -46,7 +56,13 @@ enum class encoding : std::uint8_t {
   list_listpacks = 18,
   stream_2 = 19,
   set_listpack = 20,
-  stream_3 = 21
+  stream_3 = 21,
+  valkey_expiring_hash = 22,
+  expiring_hash = 24,
+  expiring_hash_listpack = 25,
+  stream_4 = 26,
+  stream_5 = 27,
+  array = 28
 };
 
 /// The flags of an entry in a block of a stream.

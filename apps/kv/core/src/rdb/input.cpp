@@ -83,6 +83,7 @@ std::string input::string() {
   if (first != compressed) return bytes(length_after(first));
   const auto compressed_size = length();
   const auto size = length();
+  require(size <= expanded_bytes_max_, "a compressed string is too large");
   return decompress(input{bytes(compressed_size)}, size);
 }
 

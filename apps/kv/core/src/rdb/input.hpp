@@ -28,11 +28,14 @@ class input {
   /// Reads the rest of a length whose first byte is known.
   std::uint64_t length_after(std::uint8_t first);
   std::string string();
+  /// Makes string() refuse compressed data that expands to more than this.
+  void limit_expansion(std::uint64_t bytes_max) { expanded_bytes_max_ = bytes_max; }
 
  private:
   std::string piece_;
   std::function<std::string()> next_piece_;
   std::size_t offset_ = 0;
+  std::uint64_t expanded_bytes_max_ = ~std::uint64_t{0};
   std::uint64_t earlier_bytes_ = 0, earlier_checksum_ = 0;
 };
 

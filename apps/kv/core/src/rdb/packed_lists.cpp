@@ -36,11 +36,15 @@ std::string listpack_value(input& in, std::uint8_t first) {
   return std::to_string(in.integer(first == 0xf4 ? 8 : first - 0xef));
 }
 
-std::string listpack_item(input& in, std::uint8_t first) {
+std::string listpack_item(input& in, std::uint8_t first, dialect source) {
   const auto begin = in.position() - 1;
   auto value = listpack_value(in, first);
-  const auto trailer = item_trailer(in.position() - begin);
-  require(in.bytes(trailer.size()) == trailer, damaged_list);
+  auto trailer = item_trailer(in.position() - begin);
+  // If a size fills all bits of its groups, older servers put an empty group in front, and newer ones do not.
+  const auto first_group = in.bytes(1);
+  if (source != dialect::redis_7 && trailer.front() == 0 && first_group == "\x7f")
+    trailer.replace(0, 2, first_group);
+  require(first_group + in.bytes(trailer.size() - 1) == trailer, damaged_list);
   return value;
 }
 
@@ -56,8 +60,7 @@ std::string ziplist_item(input& in, std::uint8_t first) {
 }
 
 /// `unused_bytes` lie between the size and the count in the header.
-std::vector<std::string> read_items(std::string block, std::size_t unused_bytes,
-                                    std::string (*read_item)(input&, std::uint8_t)) {
+std::vector<std::string> read_items(std::string block, std::size_t unused_bytes, const auto& read_item) {
   const auto size = std::ssize(block);
   input in{std::move(block)};
   require(in.integer(4) == size, damaged_list);
@@ -71,8 +74,9 @@ std::vector<std::string> read_items(std::string block, std::size_t unused_bytes,
 
 }  // namespace
 
-std::vector<std::string> read_listpack(std::string block) {
-  return read_items(std::move(block), 0, listpack_item);
+std::vector<std::string> read_listpack(std::string block, dialect source) {
+  return read_items(std::move(block), 0,
+                    [source](input& in, std::uint8_t first) { return listpack_item(in, first, source); });
 }
 
 std::vector<std::string> read_ziplist(std::string block) {

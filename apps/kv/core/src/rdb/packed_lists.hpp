@@ -9,7 +9,7 @@
 namespace bulwark::kv::rdb {
 
 /// These return integers as decimal text, and throw format_error.
-[[nodiscard]] std::vector<std::string> read_listpack(std::string block);
+[[nodiscard]] std::vector<std::string> read_listpack(std::string block, dialect source);
 [[nodiscard]] std::vector<std::string> read_ziplist(std::string block);
 [[nodiscard]] std::vector<std::string> read_intset(std::string block);
 

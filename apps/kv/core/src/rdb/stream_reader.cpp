@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <map>
 
+#include "foreign_data.hpp"
 #include "packed_lists.hpp"
 #include "src/types/consumer_group.hpp"
 #include "src/words.hpp"
@@ -14,7 +15,7 @@ constexpr const char* damaged_stream = "a stream is inconsistent";
 
 class block_items {
  public:
-  explicit block_items(std::string block) : items_{read_listpack(std::move(block))} {}
+  block_items(std::string block, dialect source) : items_{read_listpack(std::move(block), source)} {}
 
   [[nodiscard]] bool at_end() const { return next_ == items_.size(); }
   std::string_view text() {
@@ -40,7 +41,7 @@ std::int64_t read_time(input& in) { return std::max<std::int64_t>(in.integer(8),
 /// block.
 void read_block(input& in, collection& stream, const value_limits& limits) {
   const auto base = stream_id::from_bytes(in.string());
-  block_items items{in.string()};
+  block_items items{in.string(), limits.source};
   const auto expected_size = stream.ordered.size() + items.number();
   items.number();  // The number of deleted entries.
   std::vector<std::string_view> common_names;
@@ -58,7 +59,7 @@ void read_block(input& in, collection& stream, const value_limits& limits) {
     items.number();  // The number of items of this entry.
     if ((flags & entry_is_deleted) != 0) continue;
     require(id > last_entry_id(stream), damaged_stream);
-    require(bytes_in(words) <= stream_entry_bytes_max, "an entry of a stream has more than 4 MiB");
+    if (bytes_in(words) > stream_entry_bytes_max) limits.refuse("an entry of a stream has more than 4 MiB");
     append_entry(stream, id, words);
     limits.check(stream);
   }
@@ -79,18 +80,27 @@ void read_group(input& in, encoding form, collection& stream, const value_limits
     const auto id = stream_id::from_bytes(in.bytes(stream_id::size));
     unassigned[id] = {id, {}, read_time(in), static_cast<std::int64_t>(in.length())};
   }
+  const auto assign = [&](std::uint64_t count, const std::string& consumer) {
+    for (; count > 0; --count) {
+      auto entry = unassigned.extract(stream_id::from_bytes(in.bytes(stream_id::size)));
+      require(!entry.empty(), damaged_stream);
+      entry.mapped().consumer = consumer;
+      group.put_pending(stream, entry.mapped());
+      limits.check(stream);
+    }
+  };
   for (auto consumers = in.length(); consumers > 0; --consumers) {
     const auto name = in.string();
     group.see(stream, name, read_time(in));
     limits.check(stream);
-    if (form == encoding::stream_3) read_time(in);  // The time of its last successful read.
-    for (auto count = in.length(); count > 0; --count) {
-      auto pending = unassigned.extract(stream_id::from_bytes(in.bytes(stream_id::size)));
-      require(!pending.empty(), damaged_stream);
-      pending.mapped().consumer = name;
-      group.put_pending(stream, pending.mapped());
-      limits.check(stream);
-    }
+    if (form >= encoding::stream_3) read_time(in);  // The time of its last successful read.
+    assign(in.length(), name);
+  }
+  // Entries that XNACK has released have no owner. Here a consumer without a name holds them until they are
+  // claimed.
+  if (const auto released = form >= encoding::stream_5 ? in.length() : 0; released > 0) {
+    group.see(stream, "", 0);
+    assign(released, "");
   }
   require(unassigned.empty(), damaged_stream);
 }
@@ -110,6 +120,7 @@ collection read_stream(input& in, encoding form, const value_limits& limits) {
   require(header.last >= last_entry_id(stream), damaged_stream);
   put_header(stream, header);
   for (auto groups = in.length(); groups > 0; --groups) read_group(in, form, stream, limits);
+  if (form >= encoding::stream_4) skip_stream_producers(in);
   return stream;
 }
 

@@ -3,6 +3,7 @@
 
 #include <bit>
 
+#include "foreign_data.hpp"
 #include "packed_lists.hpp"
 #include "src/commands/floats.hpp"
 #include "src/types/field_table.hpp"
@@ -12,7 +13,23 @@ namespace bulwark::kv::rdb {
 
 namespace {
 
-value_kind kind_of(encoding form) {
+bool is_in_dialect(encoding form, dialect source) {
+  if (form == encoding::module_value) return source != dialect::redis_7;
+  if (form == encoding::valkey_expiring_hash) return source == dialect::valkey;
+  return form <= encoding::stream_3 || source == dialect::redis;
+}
+
+[[noreturn]] void throw_unknown_encoding(encoding form, dialect source) {
+  throw format_error{"the encoding " + std::to_string(static_cast<int>(form)) + " is not supported; " +
+                     (source == dialect::redis_7
+                          ? "it may belong to a module, or to a hash whose fields expire"
+                          : "if the server is newer than Redis 8.8 or Valkey 9.1, copy the key with a client "
+                            "and delete it there")};
+}
+
+/// Returns nullopt for a type that the store does not have.
+std::optional<value_kind> kind_of(encoding form, dialect source) {
+  if (!is_in_dialect(form, source)) throw_unknown_encoding(form, source);
   switch (form) {
     case encoding::string: return value_kind::string;
     case encoding::list:
@@ -28,13 +45,19 @@ value_kind kind_of(encoding form) {
     case encoding::zset_listpack: return value_kind::sorted_set;
     case encoding::hash:
     case encoding::hash_ziplist:
+    case encoding::valkey_expiring_hash:
+    case encoding::expiring_hash:
+    case encoding::expiring_hash_listpack:
     case encoding::hash_listpack: return value_kind::hash;
     case encoding::stream_1:
     case encoding::stream_2:
-    case encoding::stream_3: return value_kind::stream;
+    case encoding::stream_3:
+    case encoding::stream_4:
+    case encoding::stream_5: return value_kind::stream;
+    case encoding::module_value:
+    case encoding::array: return std::nullopt;
   }
-  throw format_error{"the encoding " + std::to_string(static_cast<int>(form)) +
-                     " is not supported; it may belong to a module, or to a hash whose fields expire"};
+  throw_unknown_encoding(form, source);
 }
 
 struct collection_builder {
@@ -80,18 +103,54 @@ void read_list_node(input& in, collection_builder& builder) {
   const auto container = in.length();
   if (container == single_element) return builder.add(in.string());
   require(container == packed, "a part of a list has an unknown form");
-  builder.add_all(read_listpack(in.string()));
+  builder.add_all(read_listpack(in.string(), builder.limits.source));
+}
+
+/// A hash can keep such an encoding after its last expiry time was removed.
+void read_expiring_hash(input& in, encoding form, collection_builder& builder) {
+  bool has_expiry = false;
+  if (form != encoding::valkey_expiring_hash) in.integer(8);  // The earliest expiry time.
+  if (form == encoding::expiring_hash_listpack) {
+    const auto items = read_listpack(in.string(), builder.limits.source);
+    require(items.size() % 3 == 0, "a field lacks its value or its expiry time");
+    for (std::size_t at = 0; at < items.size(); at += 3) {
+      builder.add(items[at], items[at + 1]);
+      has_expiry |= items[at + 2] != "0";
+    }
+  } else {
+    for (auto count = in.length(); count > 0; --count) {
+      if (form == encoding::expiring_hash) has_expiry |= in.length() != 0;
+      const auto name = in.string();
+      builder.add(name, in.string());
+      if (form == encoding::valkey_expiring_hash) has_expiry |= in.integer(8) != -1;
+    }
+  }
+  if (has_expiry)
+    builder.limits.refuse("hash fields that expire are not supported; HPERSIST removes their expiry times");
+}
+
+void refuse_foreign_value(input& in, encoding form, const value_limits& limits) {
+  if (form == encoding::array) {
+    limits.refuse("arrays are not supported");
+    skip_array(in);
+  } else {
+    limits.refuse("the module type " + read_module_type(in) + " is not supported");
+    skip_module_fields(in);
+  }
 }
 
 void read_elements(input& in, encoding form, collection_builder& builder) {
   switch (form) {
+    case encoding::valkey_expiring_hash:
+    case encoding::expiring_hash:
+    case encoding::expiring_hash_listpack: return read_expiring_hash(in, form, builder);
     case encoding::intset: return builder.add_all(read_intset(in.string()));
     case encoding::list_ziplist:
     case encoding::zset_ziplist:
     case encoding::hash_ziplist: return builder.add_all(read_ziplist(in.string()));
     case encoding::set_listpack:
     case encoding::zset_listpack:
-    case encoding::hash_listpack: return builder.add_all(read_listpack(in.string()));
+    case encoding::hash_listpack: return builder.add_all(read_listpack(in.string(), builder.limits.source));
     default: break;
   }
   for (auto count = in.length(); count > 0; --count) {
@@ -108,19 +167,29 @@ void read_elements(input& in, encoding form, collection_builder& builder) {
 
 }  // namespace
 
+void value_limits::refuse(const std::string& reason) const {
+  if (!refusal) throw format_error{reason};
+  if (refusal->empty()) *refusal = reason;
+}
+
 void value_limits::check(std::string_view element) const {
   if (element.size() > element_bytes_max)
-    throw format_error{"a string or an element has " + std::to_string(element.size()) +
-                       " bytes, but the limit is " + std::to_string(element_bytes_max)};
+    refuse("a string or an element has " + std::to_string(element.size()) + " bytes, but the limit is " +
+           std::to_string(element_bytes_max));
 }
 
 void value_limits::check(const collection& elements) const {
-  require(elements.bytes() <= collection_bytes_max, "the collection is too large");
+  if (elements.bytes() > collection_bytes_max) refuse("the collection is too large");
 }
 
 keyspace::entry read_value(input& in, std::uint8_t type, const value_limits& limits) {
   const auto form = encoding{type};
-  keyspace::entry entry{.value = {}, .kind = kind_of(form)};
+  const auto kind = kind_of(form, limits.source);
+  if (!kind) {
+    refuse_foreign_value(in, form, limits);
+    return {};
+  }
+  keyspace::entry entry{.value = {}, .kind = *kind};
   if (entry.kind == value_kind::string) {
     entry.value = in.string();
     limits.check(entry.value);

@@ -10,8 +10,14 @@ namespace bulwark::kv::rdb {
 struct value_limits {
   std::size_t element_bytes_max;
   std::size_t collection_bytes_max = ~std::size_t{0};
+  dialect source = dialect::redis_7;
+  /// If it is set, it receives the first reason why the store cannot hold the value, and reading goes on to
+  /// the end of the value.
+  std::string* refusal = nullptr;
 
-  /// These throw format_error.
+  /// Sets `refusal`, or throws format_error if that is null.
+  void refuse(const std::string& reason) const;
+  /// These call refuse() if the argument is too large.
   void check(std::string_view element) const;
   void check(const collection& elements) const;
 };

@@ -14,6 +14,7 @@
 #include "bulwark/kv/core/answer_cache.hpp"
 #include "bulwark/kv/core/blocked_clients.hpp"
 #include "bulwark/kv/core/database_size.hpp"
+#include "bulwark/kv/core/import_report.hpp"
 #include "bulwark/kv/core/inbox.hpp"
 #include "bulwark/kv/core/keyspace.hpp"
 #include "bulwark/kv/core/log_clock.hpp"
@@ -133,6 +134,8 @@ class machine final : public consensus::state_machine {
   /// std::runtime_error with the cause and the key, after which the machine must be discarded. @pre The
   /// machine is new and has a clock.
   void import_rdb(const std::function<std::string()>& next_piece);
+  /// Works like import_rdb(), but leaves out what the store cannot hold, and reports it.
+  [[nodiscard]] import_report import_supported(const std::function<std::string()>& next_piece);
 
   [[nodiscard]] machine_totals totals() const;
 
