@@ -13,7 +13,7 @@ namespace {
 
 constexpr int write_resends_max = 2;
 /// A script that processes a million jobs can outlast several attempts of five seconds.
-constexpr int script_resends_max = 11;
+constexpr int script_resends_max = 23;
 /// Giving up may lose a popped element. Without a leader, each attempt takes a second.
 constexpr int blocking_resends_max = 60;
 
