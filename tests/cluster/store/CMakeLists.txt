@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Locks, caches, passwords and TLS on real nodes under faults, with redis-py as the client.
 foreach(script locks finding_the_way messages tools who_gets_in client_tls full_stores long_commands like_redis upgrade
-    moving_data queues upgrade_to_types)
+    introspection moving_data queues upgrade_to_types)
   bulwark_script_test(store.${script} TIMEOUT 300
     ENVIRONMENT BULWARK=$<TARGET_FILE:bulwark> PARTS=$<TARGET_FILE:bulwark-parts> CLOCK_SHIM=$<TARGET_FILE:bulwark_clock_shim>
     COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/${script}.py)

@@ -41,6 +41,16 @@ class Messages(StoreTest):
         store.kill(others(leader)[0])
         self.expect_closed(listeners[1])
 
+    def test_a_message_does_not_overtake_an_unconfirmed_subscription(self):
+        store = self.enterContext(Bare(*LONG_TIMEOUTS))
+        store.await_serving()
+        for node in NODES:
+            publisher, listener = store.client(node), subscriber(store.client(node), "first")
+            for number in range(sized(100, 2000)):
+                listener.send_command("SUBSCRIBE", f"{node}:{number}")
+                self.assertEqual(publisher.publish(f"{node}:{number}", "hello"), 1)
+                self.assertEqual(receive(listener, 2), [number + 2, "hello"])
+
     def test_subscribers_are_counted_on_all_nodes(self):
         store = self.enterContext(Bare(*LONG_TIMEOUTS))
         store.await_serving()

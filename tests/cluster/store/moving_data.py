@@ -1,15 +1,19 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Goal: all types move from Redis into a cluster, through its backup, and back to Redis. A bad file imports nothing. Keyspace events match Redis.
-Method: real servers. `moving_data.py --fill PORT` has filled the Redis versions that saved the RDB files in this folder."""
+Method: real servers. `moving_data.py --fill PORT` has filled the servers that saved the RDB files in this folder, and
+`--fill-newer PORT` those of the files named `*-newer.rdb`."""
 import pathlib
+import re
 import subprocess
 import sys
 
+from nodes import until
 from stores import LONG_TIMEOUTS, Launched, StoreTest, main, redis, served
 
 YEAR_2100_MS = 4_102_444_800_000
 SAMPLES = [0, 12, 13, -1, 127, 128, -4096, 4095, 40_000, -2**23, 2**31, -2**63, "007", "", "a" * 63, b"\0\xff\r\n"]
 LONG_SAMPLES = ["b" * size for size in (64, 125, 126, 300, 4096, 16_378, 70_000)]
+DUMPS = {"redis-8.8": "000568656c6c6f0e00112907093607347b", "valkey-9.1": "000568656c6c6f5000ac5816e7fb6647fe"}  # DUMP of "hello"
 EVENTS = """set k 1 ex 100; incr k; append k 1; persist k; rename k j; copy j k; move k 1; getdel j; setbit k 1 1; bitop not j k; expire j -1
     hset h f 1; hincrby h f 1; hdel h none; hdel h f; rpush l 3 2 1; lset l 0 4; sort l store m; lmove l m left left; ltrim l 0 0; blpop l 0; lrem m 0 4
     sadd s a; sadd s a; sunionstore t s; smove s u a; spop t; sinterstore u s; zadd z 1 a 2 b; zincrby z 1 a; zpopmin z; zremrangebyscore z 0 9
@@ -33,6 +37,22 @@ def fill(port):
     client.xdel("stream", "2000-28")
     client.pexpireat("hash:small", YEAR_2100_MS)
     client.move("list:small", 15)
+
+
+def fill_newer(port):
+    """Uses what Redis 8 and Valkey 9 have added. Only the keys named `bad:*` cannot be imported."""
+    client = redis.Redis("127.0.0.1", port)
+    lines = ["pfadd visitors a", "setrange bad:long 1048576 x", "xadd stream 1 f v", "xgroup create stream g 0", "xreadgroup group g c streams stream >"]
+    for size in (1, 100):
+        for key in (f"bad:hash{size}", f"hash{size}"):
+            lines += [f"hset {key} f {'v' * size} g 1", f"hpexpireat {key} {YEAR_2100_MS} fields 1 f"]
+        lines.append(f"hpersist hash{size} fields 1 f")
+    if "valkey_version" not in client.info():
+        lines += ["xnack stream g fail ids 1 1-0", "xadd stream idmp producer first * f v", "vadd bad:vectors values 2 1 2 e",
+                  "arinsert bad:array short 7 1.5 a-much-longer-element"]
+    client.response_callbacks.clear()
+    for line in lines:
+        client.execute_command(*line.split())
 
 
 def content(port):
@@ -69,8 +89,8 @@ class MovingData(StoreTest):
 
     def test_files_of_other_versions(self):
         fill(self.port)
-        for version in ("6.2", "7.4"):
-            with Launched(*LONG_TIMEOUTS, restore=pathlib.Path(__file__).with_name(f"redis-{version}.rdb")) as store:
+        for version in ("redis-6.2", "redis-7.4", "redis-8.8", "valkey-9.1"):
+            with Launched(*LONG_TIMEOUTS, restore=pathlib.Path(__file__).with_name(f"{version}.rdb")) as store:
                 self.assertEqual(content(store.port(1)), content(self.port))
 
     def test_a_bad_file_names_the_key_and_imports_nothing(self):
@@ -87,6 +107,31 @@ class MovingData(StoreTest):
             (self.folder / "bad.rdb").write_bytes(data)
             self.assertRegex(store.run("snapshot restore", self.folder / "bad.rdb", code=1), f'key "orders".*{cause}')
             self.assertFalse((store.folder / "n1").exists())
+
+    def test_unsupported_keys_are_named_together_and_can_be_skipped(self):
+        for version, own_types in (("redis-8.8", ["array", "vectors"]), ("valkey-9.1", [])):
+            file = pathlib.Path(__file__).with_name(f"{version}-newer.rdb")
+            store = Launched(*LONG_TIMEOUTS, restore=file)
+            refusal = store.run("snapshot verify", file, code=1)
+            self.assertCountEqual(re.findall(r'"bad:(\w+)"', refusal), ["long", "hash1", "hash100", *own_types])
+            self.assertIn("--skip-unsupported", refusal)
+            self.assertRegex(store.run("snapshot verify", file, "--skip-unsupported"), '(?s)"visitors".*HyperLogLog.*bad:long.* 4 keys')
+            store.restore += ("--skip-unsupported",)
+            with store:
+                client = store.client(1)
+                self.assertCountEqual(served(client.keys), ["visitors", "stream", "hash1", "hash100"])
+                self.assertEqual(client.hgetall("hash1"), {"f": "v", "g": "1"})
+                self.assertEqual(client.xclaim("stream", "g", "next", 0, ["1-0"]), [("1-0", {"f": "v"})])
+                self.assertEqual([client.restore("moved", 0, bytes.fromhex(DUMPS[version])), client.get("moved")], ["OK", "hello"])
+
+    def test_an_append_only_file_is_named_as_such(self):
+        self.redis.config_set("appendonly", "yes")
+        until(lambda: list(self.folder.glob("appendonlydir/*.manifest")), "the append-only file exists")
+        self.redis.set("key", 1)
+        store = Launched()
+        self.addCleanup(store.__exit__)
+        for path in (self.folder / "appendonlydir", *self.folder.glob("appendonlydir/appendonly*")):
+            self.assertRegex(store.run("snapshot verify", path, code=1), "append-only file.*redis-cli --rdb")
 
     def test_keyspace_events(self):
         def events(writer, reader):
@@ -110,5 +155,7 @@ class MovingData(StoreTest):
 if __name__ == "__main__":
     if sys.argv[1:2] == ["--fill"]:
         fill(int(sys.argv[2]))
+    elif sys.argv[1:2] == ["--fill-newer"]:
+        fill_newer(int(sys.argv[2]))
     else:
         main()

@@ -34,7 +34,7 @@ bulwark_test(kv_store_test
   LABELS fast
   DEPENDS bulwark_kv_store_rig
   SOURCES dump_test.cpp every_command_test.cpp eviction_test.cpp expiry_test.cpp scan_test.cpp script_limits_test.cpp store_versions_test.cpp
-    store_rules_test.cpp users_test.cpp)
+    command_budget_test.cpp stopped_scripts_test.cpp store_rules_test.cpp subscription_order_test.cpp users_test.cpp)
 
 bulwark_test(kv_types_test TIMEOUT 600
   LABELS fast

@@ -44,6 +44,7 @@ TEST_F(scripting, patterns_that_take_for_ever_run_out_of_steps) {
 }
 
 TEST_F(scripting, the_work_of_commands_counts_as_steps) {
+  store.is_finalized = false;  // Otherwise the scripts would earn further steps.
   ask("setrange large 1000000 x");
   ask("setrange medium 1999 x");
   ask("set " + std::string(4000, 'a') + " v");
@@ -73,7 +74,8 @@ TEST_F(scripting, digits_of_numbers_count_as_steps) {
             bulk_reply("100000: 0.33"));
 }
 
-TEST_F(scripting, what_was_written_before_the_limit_stays_and_is_the_same_everywhere) {
+TEST_F(scripting, until_finalization_the_writes_before_the_limit_stay_and_are_the_same_everywhere) {
+  store.is_finalized = false;
   EXPECT_THAT(ask.eval("while true do redis.call('incr', 'n') end"), HasSubstr(out_of_steps));
   const auto first = ask("getdel n");
   EXPECT_NE(first, null_reply);

@@ -14,13 +14,16 @@ store_rig::store_rig() : leader_{make_machine()}, follower_{make_machine()} {}
 std::unique_ptr<machine> store_rig::make_machine() {
   return std::make_unique<machine>(
       machine::observer{},
-      machine_surroundings{.life = ++incarnations_,
-                           .now = [this] { return now; },
-                           .scripts = make_lua_engine(),
-                           .obstacle = [this] { return obstacle; },
-                           .rules = [this] { return rules; },
-                           .obstacle_to_types = [this] { return obstacle_to_types; },
-                           .on_ready = [this](const ready_keys& keys) { blocked.wake(keys); }});
+      machine_surroundings{
+          .life = ++incarnations_,
+          .now = [this] { return now; },
+          .scripts = make_lua_engine(),
+          .obstacle = [this] { return obstacle; },
+          .rules = [this] { return rules; },
+          .obstacle_to_types = [this] { return obstacle_to_types; },
+          .on_ready = [this](const ready_keys& keys) { blocked.wake(keys); },
+          .allows_bounded_batches =
+              [this] { return is_finalized && rules == store_rules::fourth && obstacle.empty(); }});
 }
 
 void store_rig::restore_follower() {

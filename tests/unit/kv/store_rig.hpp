@@ -53,9 +53,12 @@ class store_rig final : public server_view {
 
   [[nodiscard]] std::uint64_t applied_batches() const override { return leader_->totals().batches; }
   void with_blocked_clients(const std::function<void(blocked_clients&)>& use) override { use(blocked); }
+  void with_subscription_gate(const std::function<void(subscription_gate&)>& use) override { use(gate); }
 
   blocked_clients blocked;
   std::string obstacle_to_types;
+  bool is_finalized = true;  ///< Batches are bounded, unless the next fields describe an older cluster.
+  subscription_gate gate;
   clock_reading now{instant{} + std::chrono::hours{1}, 1'800'000'000'000};
   conversation_limits limits;
   store_rules rules = store_rules::fourth;
