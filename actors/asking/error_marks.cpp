@@ -6,6 +6,8 @@
 #include <charconv>
 
 #include "bulwark/actors/compat.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/refuse.hpp"
 
 namespace bulwark::detail {
 
@@ -37,6 +39,14 @@ duration retry_delay_in(std::string_view text) {
   constexpr std::uint64_t seconds_max = 3600;
   const auto mark = text.rfind(retry_delay_mark);
   if (mark == std::string_view::npos) return {};
+  // Other errors, and exceptions, may quote what a user has written.
+  const std::array causes{
+      caf::make_error(service_error::overloaded), caf::make_error(service_error::partly_done),
+      caf::make_error(caf::sec::unexpected_response), caf::make_error(http_error::call_rejected)};
+  if (std::ranges::none_of(causes,
+                           [&](const caf::error& cause) { return text.starts_with(error_text(cause)); }) ||
+      !text.substr(0, text.find_last_not_of("0123456789", mark - 1)).ends_with(" responded with status"))
+    return {};
   std::uint64_t seconds = 0;
   std::from_chars(text.data() + mark + retry_delay_mark.size(), text.data() + text.size(), seconds);
   return std::chrono::seconds{std::min(seconds, seconds_max)};

@@ -33,7 +33,7 @@ std::shared_ptr<const fronts::http_site> make_site(std::vector<http_route> route
   if (options.authenticate) {
     authenticate = std::bind_front(options.authenticate, names);
     consensus::set_status("unscoped-offers", fronts::describe_unscoped_offers(routes));
-    fronts::confine_unscoped_offers(routes);
+    fronts::share_ownership_rules(routes);
   }
   const bool has_rest_routes =
       std::ranges::any_of(routes, [](const http_route& route) { return route.respond != nullptr; });

@@ -170,11 +170,7 @@ later<http_answer> http_routes::run_once(const http_route& route, const http_cal
       .uses_session = route.uses_session,
       .retention_ms = std::chrono::ceil<std::chrono::milliseconds>(idempotency_.retention).count(),
       .bytes_max = idempotency_.bytes_max};
-  // Without an identity, only the request itself shows that a retry comes from the same caller.
-  const bool may_be_personal = route.is_anonymous || route.authorize ||
-                               std::ranges::count(route.parameters, "header", &http_parameter::location) > 0;
-  return fronts::answer_once(answers_, begin, work.otherwise(failure),
-                             {call, call.identity.empty() && may_be_personal});
+  return fronts::answer_once(answers_, begin, work.otherwise(failure), {route, call});
 } catch (...) {
   return fronts::answer_for_exception();
 }

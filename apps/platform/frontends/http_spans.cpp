@@ -10,16 +10,18 @@ namespace {
 
 using request_tracing::span_text;
 
-void add_attribute(span_text& text, const request_tracing::span_attribute& attribute) {
-  text.attributes.push_back(attribute);
+void add_attribute(span_text& text, const char* key, const auto& value) {
+  auto& attribute = text.attributes.emplace_back();
+  attribute.key = key;
+  attribute.value = value;
 }
 
 void add_method_and_status(span_text& text, const std::string& method, unsigned status) {
   constexpr std::array known{"CONNECT", "DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "TRACE"};
   const bool is_known = std::ranges::count(known, method) > 0;
-  add_attribute(text, {"http.request.method", is_known ? method : "_OTHER"});
-  if (!is_known) add_attribute(text, {"http.request.method_original", method});
-  if (status != 0) add_attribute(text, {"http.response.status_code", std::int64_t{status}});
+  add_attribute(text, "http.request.method", is_known ? method : "_OTHER");
+  if (!is_known) add_attribute(text, "http.request.method_original", method);
+  if (status != 0) add_attribute(text, "http.response.status_code", std::int64_t{status});
 }
 
 std::string redacted_path(std::string_view pattern) {
@@ -43,7 +45,7 @@ span_text server_span_text(const served_request& request, unsigned status, const
   add_method_and_status(text, method, status);
   if (status < 500) return text;
   text.error = error.empty() ? text.detail : error;
-  add_attribute(text, {"error.type", std::to_string(status)});
+  add_attribute(text, "error.type", std::to_string(status));
   return text;
 }
 
@@ -54,9 +56,9 @@ span_text client_span_text(const std::string& method, const parsed_url& url, uns
                      {"server.port", std::int64_t{std::stoi(url.port)}},
                      {"url.full", url.origin() + "/REDACTED"}};
   add_method_and_status(text, method, status);
-  if (status >= 400) add_attribute(text, {"error.type", std::to_string(status)});
+  if (status >= 400) add_attribute(text, "error.type", std::to_string(status));
   if (status == 0)
-    add_attribute(text, {"error.type", error == caf::sec::request_timeout ? "timeout" : "_OTHER"});
+    add_attribute(text, "error.type", error == caf::sec::request_timeout ? "timeout" : "_OTHER");
   return text;
 }
 

@@ -70,10 +70,15 @@ json_value read_json(std::string_view text) {
   return take_json_value(parsed, 0);
 }
 
+bool looks_like_form(std::string_view text) {
+  constexpr std::string_view blanks_and_byte_order_mark = " \t\r\n\xEF\xBB\xBF";
+  return text.find_first_not_of(blanks_and_byte_order_mark) != text.find_first_of("{[\"") &&
+         text.find('=') != std::string_view::npos;
+}
+
 std::size_t parsed_size_of(std::string_view text) {
   const auto first = text.find_first_of("[{");
-  const bool may_be_form = text.find('=') < first;
-  auto values = static_cast<std::size_t>(may_be_form ? 2 * std::ranges::count(text, '&') : 0);
+  auto values = static_cast<std::size_t>(looks_like_form(text) ? 2 * std::ranges::count(text, '&') : 0);
   bool is_in_string = false;
   for (auto index = first; index < text.size(); ++index) {
     const char character = text[index];

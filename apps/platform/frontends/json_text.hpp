@@ -14,6 +14,9 @@ namespace bulwark {
 /// Estimates the memory that JSON or a form takes once it is parsed, apart from its strings.
 [[nodiscard]] std::size_t parsed_size_of(std::string_view text);
 
+/// Returns whether the text has an equals sign, and does not begin like JSON that could contain one.
+[[nodiscard]] bool looks_like_form(std::string_view text);
+
 [[nodiscard]] bool is_utf8(const std::string& text);
 
 /// Formats JSON on one line. Invalid UTF-8 becomes U+FFFD, and a non-finite number becomes null.

@@ -65,6 +65,7 @@ class routing_connection final : public net::http_connection {
       send(std::move(*refusal), false);
       return false;
     }
+    if (header.method() == net::http::verb::head) header.erase(net::http::field::range);  // RFC 9110, 14.2
     for (const auto& field : header) headers_.emplace_back(field.name_string(), field.value());
     body_limit_ = site_->body_limit(header.method_string(), header.target());
     const auto* route = wants_event_source(header) ? site_->routes.find("GET", header.target()) : nullptr;

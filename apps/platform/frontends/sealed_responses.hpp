@@ -9,17 +9,18 @@ namespace bulwark::fronts {
 /// a response then does not reach the log, and only a client that repeats the request can read it.
 class response_seal {
  public:
-  /// With `seals_all`, every response is sealed, and otherwise only one that seems to hold a secret.
-  response_seal(const http_call& call, bool seals_all);
+  response_seal(const http_route& route, const http_call& call);
 
   /// Returns what to store for the response. Its body must not be shared.
   [[nodiscard]] http_answer seal(const http_answer& answer) const;
-  /// Returns the original response, or status 422 if it was sealed for another request.
+  /// Returns the original response, or an unknown outcome if it was sealed for another request.
   [[nodiscard]] http_answer open(const http_answer& stored) const;
 
  private:
-  std::string key_;
-  bool seals_all_;
+  std::string request_key_;  ///< This protects a secret, and depends on the whole request.
+  /// This keeps callers without an identity apart, and depends on their headers. It is empty if none matters.
+  std::string caller_key_;
+  bool is_anonymous_;
 };
 
 }  // namespace bulwark::fronts

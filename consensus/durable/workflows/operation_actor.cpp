@@ -39,7 +39,10 @@ later<entry_result> run_step(const operation_attempt& attempt) {
     return attempt.operation->step()
         .then([attempt](const packed& value) { return final_result(attempt, value); })
         .otherwise([attempt](const caf::error& cause) {
-          return attempt.failure(error_sentence(cause), classify_failure(cause));
+          auto result = attempt.failure(error_sentence(cause), classify_failure(cause));
+          result.retry_after_ms =
+              std::max(result.retry_after_ms, whole_ms(bulwark::detail::retry_delay_in(error_text(cause))));
+          return result;
         });
   } catch (const workflow_failed& refusal) {
     return entry_result{
@@ -121,7 +124,7 @@ entry_result operation_attempt::failure(const std::string& problem, attempt_fail
   for (auto count = std::min(entry.failures, 1000u) + 1; count > 0; --count)
     delay = delays.next(random.next01());
   if (!is_upgrade_finalized()) kind = attempt_failure::not_handled;
-  auto delay_ms = whole_ms(std::max(delay, bulwark::detail::retry_delay_in(problem)));
+  auto delay_ms = whole_ms(delay);
   if (kind == attempt_failure::node_lost)
     delay_ms = std::max(delay_ms, crash_policy::delay_ms(entry.crashes + 1));
   const auto state = is_last ? entry_state::failed : entry_state::pending;

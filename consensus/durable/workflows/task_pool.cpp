@@ -33,7 +33,9 @@ workflow_operation task_pool::operation(std::uint32_t task) const {
   }
   if (problem.empty() && made.compensation && task >= undoable_max_) problem = compensation_limit_text();
   if (!problem.empty())
-    made = step_task("task " + std::to_string(task), [problem] { throw workflow_failed{problem}; }).operation;
+    made = step_task("task " + std::to_string(task), [problem] { throw std::runtime_error{problem}; },
+                     {.attempts = 1})
+               .operation;
   made.entry.task_count = count_;
   made.entry.task = task;
   return made;

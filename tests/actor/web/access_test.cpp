@@ -80,19 +80,41 @@ TEST_P(web_access, scoped_offers_keep_their_callers_apart) {
   EXPECT_EQ(as("bob", {"POST", "/services/search/search"}).status, 403u);
 }
 
+TEST_P(web_access, a_scope_or_an_odd_identity_lifts_no_rule_of_another_route) {
+  launch({rest::start_workflow<note>("PUT /flows/{key}", "{identity}/{key}").identity_in("publisher"),
+          offer_workflow<note>().for_caller(),
+          rest::keyed<edit>("PUT /mine/{key}", "page", "{identity}/{key}"),
+          rest::keyed<read_page>("GET /mine", "page", "{identity}")});
+  EXPECT_EQ(as("bob", {"POST", "/workflows/note/1", R"({"publisher":"ann"})"}).status, 403u);
+  EXPECT_THAT(as("bob", {"POST", "/workflows/note/1", R"({"publisher":"bob"})"}).body, HasSubstr("bob/1"));
+  EXPECT_EQ(as("bob", {"GET", "/workflows/note/bob%2F1"}).status, 200u);
+  EXPECT_EQ(as("ann", {"GET", "/workflows/note/bob%2F1"}).status, 400u);
+  EXPECT_EQ(as("ann", {"PUT", "/mine/x"}).status, 200u);
+  EXPECT_EQ(as("ann/x", {"GET", "/mine"}).status, 403u);
+}
+
 TEST_P(web_access, a_stored_token_is_unreadable_without_its_request) {
-  launch({rest::route("POST /login", [] { return rest::new_token(); }).anonymous(),
-          rest::route("POST /tokens", [] { return rest::new_token(); })});
-  for (const auto* path : {"/login", "/tokens"}) {
-    const auto attempt = [&](const std::string& badge) {
-      return as("ann",
-                {"POST", path, "", "once", {{"Badge", badge}, {"X-Request-Id", std::to_string(requests)}}});
-    };
-    const auto first = attempt("1");
-    EXPECT_EQ(first.status, 200u);
-    EXPECT_EQ(attempt("2").status, 422u);
-    EXPECT_EQ(attempt("1").body, first.body);
-  }
+  const auto issue = [](const note&) { return rest::new_token(); };
+  launch({rest::route("POST /login", issue).anonymous(), rest::route("POST /tokens", issue)});
+  const auto attempt = [&](const char* path, const char* badge, const char* body = "{}") {
+    return as("ann",
+              {"POST", path, body, "once", {{"Badge", badge}, {"X-Request-Id", std::to_string(requests)}}});
+  };
+  const auto login = attempt("/login", "1"), token = attempt("/tokens", "1");
+  EXPECT_EQ(login.status, 200u);
+  EXPECT_EQ(attempt("/login", "2").status, 504u);
+  EXPECT_EQ(attempt("/login", "1").body, login.body);
+  EXPECT_EQ(attempt("/tokens", "1", R"({"text":"other"})").status, 504u);
+  EXPECT_EQ(attempt("/tokens", "2", "{ }").body, token.body);
+}
+
+TEST(web_access_without_a_hook, callers_with_other_headers_share_no_stored_response) {
+  const auto whoami = [](const rest::request& call) { return call.headers.bearer_token(); };
+  test_cluster cluster{1, {.parts = {http_front({rest::route("POST /me", whoami)})}}};
+  const auto node = cluster.node(1);
+  EXPECT_EQ(send(node, {"POST", "/me", "", "once"}).body, R"("ann")");
+  EXPECT_EQ(node.post("/me", "", "once").status, 504u);
+  EXPECT_EQ(send(node, {"POST", "/me", "another body", "once"}).body, R"("ann")");
 }
 
 TEST_P(web_access, internal_errors_reach_the_log_but_not_the_client) {
@@ -122,11 +144,17 @@ TEST_P(web_access, a_problem_shows_only_what_the_application_has_meant_to_say) {
     if (input.number == 1) throw std::runtime_error{"hunter2"};
     if (input.number == 2) flow.step("pay", [] { throw std::runtime_error{"hunter2"}; }, {.attempts = 1});
     if (input.number == 3) flow.call(flow.keyed("page")["hunter2"], read_page{});
+    if (input.number == 5)
+      flow.parallel_for(std::array{1}, 1,
+                        [](int) -> workflow_task<done> { throw std::runtime_error{"hunter2"}; });
     throw workflow_failed{"sold out"};
   };
   launch({offer_workflow<note>(), offer_job<note>()});
-  const std::map<std::string, std::string> cases{
-      {"1", "an operator"}, {"2", "an operator"}, {"3", "no such page"}, {"4", "sold out"}};
+  const std::map<std::string, std::string> cases{{"1", "an operator"},
+                                                 {"2", "an operator"},
+                                                 {"3", "no such page"},
+                                                 {"4", "sold out"},
+                                                 {"5", "an operator"}};
   for (const auto& [number, text] : cases)
     EXPECT_THAT(
         as("ann", {"POST", "/workflows/note/" + number + "?wait_ms=5000", R"({"number":)" + number + '}'})

@@ -35,6 +35,8 @@ TEST(request_bodies, forms_are_read_and_other_formats_are_named) {
       {form, "name=Zo%C3%AB+1&agrees=on&id=&tags=1&tags=2",
        R"(200 {"name":"Zoë 1","agrees":true,"id":null,"tags":[1,2]})"},
       {form, R"({"name":"a=b"})", R"(200 {"name":"a=b")"},
+      {form, "agrees=0&agrees=1", R"(200 {"name":"","agrees":true)"},
+      {form, "t[]=1", R"(400 {"outcome":"refused","error":"t[]: there is no)"},
       {form, "name=a&name=b", "400"},
       {form, "nmae=a", "400"},
       {form, "tags=", "400"},

@@ -40,11 +40,13 @@ TEST(http_client_rules, escaped_text_names_no_other_path_and_breaks_no_header) {
 }
 
 TEST(http_client_rules, retry_waits_as_long_as_it_is_told_or_gives_up) {
-  for (const auto* wait :
-       {"3", "Sun, 06 Nov 1994 08:49:40 GMT", "Sunday, 06-Nov-94 08:49:40 GMT", "Sun Nov  6 08:49:40 1994"}) {
+  for (const auto* wait : {"3", "2.5", "3.0", "Sun, 06 Nov 1994 08:49:40 GMT",
+                           "Sunday, 06-Nov-94 08:49:40 GMT", "Sun Nov  6 08:49:40 1994"}) {
     const incoming_response busy{429, "", {{"Date", "Sun, 06 Nov 1994 08:49:37 GMT"}, {"Retry-After", wait}}};
     EXPECT_EQ(bulwark::detail::retry_delay_in(error_text(fronts::error_of_status(busy, "a"))), 3s) << wait;
   }
+  EXPECT_EQ(
+      bulwark::detail::retry_delay_in("std::runtime_error: a responded with status 429; Retry-After: 9"), 0s);
   test_cluster cluster{1, {}};
   int calls = 0;
   const auto client = http_client::fake([&](const outgoing_request&) {

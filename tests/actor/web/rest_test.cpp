@@ -110,6 +110,19 @@ TEST(rest_routes, a_mistake_in_a_route_is_named) {
                 testing::ThrowsMessage<std::invalid_argument>(HasSubstr(mistake.second)));
 }
 
+caf::behavior show_arguments(keyed_actor<page>* self, const std::string& text, const std::string_view& view) {
+  return handlers(self, [&](const search&) { return search{.name = text + std::string{view}}; });
+}
+
+TEST(keyed_arguments, those_that_are_converted_for_a_reference_stay_alive) {
+  const auto kind = [](const services&) {
+    return keyed_kind_of("page", {}, show_arguments, "a", std::string(40, 'b'));
+  };
+  test_cluster cluster{1, {.parts = {consensus::keyed_part("page", kind)}}};
+  EXPECT_EQ(cluster.call(cluster.node(1).services().keyed("page")["a"], search{}).name,
+            'a' + std::string(40, 'b'));
+}
+
 TEST(key_scans, they_list_each_key_once_across_a_failover_and_activate_none) {
   test_cluster cluster{3, web_application()};
   std::set<std::string> expected;

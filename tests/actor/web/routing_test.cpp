@@ -66,8 +66,9 @@ TEST(route_matching, equivalent_spellings_reach_the_same_route_and_guard) {
   for (const auto& path : closed)
     EXPECT_THAT(seen, Contains(R"(403 {"outcome":"refused","error":")" + path + "\"}"));
   EXPECT_THAT(seen, Contains(testing::StartsWith("401")));
-  for (const auto* path : {"/docs/staff%2Fa", "/docs/a%2f..%2Fstaff/a"})
-    EXPECT_EQ(node.get(path).status, 403u);
+  for (const auto* path : {"/docs/staff%2Fa", "/docs/a%2f..%2Fb", "/docs/..%2Flists/a"})
+    EXPECT_EQ(node.get(path).status, 404u);
+  EXPECT_EQ(node.get("/docs/a%2Fb").body, node.get("/docs/a/b").body);
   EXPECT_EQ(node.get("/stock/st%2561ff").body, R"("st%61ff")");
   EXPECT_EQ(node.post("/lists/staff").allowed_methods, "GET, HEAD");
 }

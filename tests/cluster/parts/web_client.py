@@ -20,9 +20,10 @@ RESPONSES = {"/ok": OK + b"Content-Length: 2\r\n\r\nhi", "/close/ok": OK + b"Con
              "/close/cut": OK + b"Content-Length: 9\r\n\r\nhi", "/close/nothing": b"", "/silent": b""}
 RESPONSES |= {f"/{status}": b"HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n" % status for status in (404, 429, 500)}
 RESPONSES |= {path: OK + b"Content-Encoding: gzip\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body) for path, body in (
-    ("/gzip", gzip.compress(b"h") + gzip.compress(b"i")), ("/bomb", gzip.compress(bytes(100_000))), ("/torn", gzip.compress(b"hi")[:-1]))}
+    ("/gzip", gzip.compress(b"h") + gzip.compress(b"i") + b"\n"), ("/bomb", gzip.compress(bytes(100_000))), ("/torn", gzip.compress(b"hi")[:-1]))}
 RESPONSES |= {path: b"HTTP/1.1 %d X\r\nLocation: %s\r\nContent-Length: 0\r\n\r\n" % (status, target) for path, status, target in (
     ("/moved", 307, b"ok"), ("/loop", 307, b"/loop"), ("/created", 303, b"/ok"), ("/created-busy", 303, b"/429"), ("/moved-busy", 307, b"/429"))}
+RESPONSES |= {"/torn-busy": RESPONSES["/torn"].replace(b"200", b"429", 1), "/twice": RESPONSES["/gzip"].replace(b"gzip", b"gzip, gzip")}
 RESPONSES |= {"/terse": b"HTTP/1.1 200\r\nContent-Length: 2\r\n\r\nhi", "http://localhost:1/ok": RESPONSES["/ok"]}
 
 
@@ -74,7 +75,7 @@ class Client(unittest.TestCase):
         server = self.serve()
         for path, expected in (("/gzip", "^hi$"), ("/bomb", "^unknown .*1000 bytes"), ("/torn", "^unknown .*incomplete"), ("/terse", "^hi$"),
                                ("/moved", "^hi$"), ("/created", "^hi$"), ("/loop", "^refused .*307"), ("/moved-busy", "^not_done"),
-                               ("/created-busy", "^unknown .*was executed")):
+                               ("/created-busy", "^unknown .*was executed"), ("/torn-busy", "^not_done"), ("/twice", "^unknown")):
             self.assertRegex(self.call(f"http://127.0.0.1:{server.server_port}{path}"), expected, path)
 
     def test_only_the_proxy_sees_its_credentials(self):

@@ -36,6 +36,7 @@ class Standards(unittest.TestCase):
                                  ("8-", ("89", "bytes 8-9/10")), ("4-2", ("0123456789", None)), ("0-1,4-5", ("0123456789", None))):
             response = fetch(port, "GET", "/a.js", headers={"Range": "bytes=" + wanted})
             self.assertEqual((response.text, response.headers["Content-Range"]), expected)
+        self.assertEqual(fetch(port, "HEAD", "/a.js", headers={"Range": "bytes=1-"}).status, 200)
         tag = response.headers["ETag"]
         for headers, status in (({"Range": "bytes=10-"}, 416), ({"Range": "bytes=1-", "If-Range": tag}, 206), ({"If-None-Match": "*"}, 304),
                                 ({"Range": "bytes=1-", "If-Range": '"old"'}, 200), ({"If-None-Match": f'"old", W/{tag}'}, 304),

@@ -21,7 +21,7 @@ namespace bulwark::detail {
 
 /// Appends that the next attempt must wait for `delay`.
 [[nodiscard]] std::string with_retry_delay(const std::string& text, std::chrono::seconds delay);
-/// Returns that delay, but at most an hour, or zero if the text has none.
+/// Returns that delay, but at most an hour, or zero unless the text is that of an error of the HTTP client.
 [[nodiscard]] duration retry_delay_in(std::string_view text);
 
 }  // namespace bulwark::detail

@@ -29,7 +29,9 @@ std::string gunzip(std::string compressed, std::size_t bytes_max) {
     if (plain.size() > bytes_max)
       throw std::runtime_error{"it is larger than " + std::to_string(bytes_max) +
                                " bytes once it is decompressed"};
-    if (result == Z_STREAM_END && stream.avail_in == 0) return plain;
+    constexpr Bytef first_byte_of_member = 0x1f;  // Some servers append other bytes, such as a line break.
+    if (result == Z_STREAM_END && (stream.avail_in == 0 || *stream.next_in != first_byte_of_member))
+      return plain;
     if (result == Z_STREAM_END) ::inflateReset(&stream);
   }
 }

@@ -51,8 +51,9 @@ std::string format_request(const outgoing_request& request, const parsed_url& ur
 /// Throws std::runtime_error.
 void decompress(incoming_response& response, std::size_t bytes_max) {
   const auto coding = ascii_lowercase(response.headers.value_of("Content-Encoding"));
-  if (response.body.empty() || (coding != "gzip" && coding != "x-gzip")) return;
-  response.body = gunzip(std::move(response.body), bytes_max);
+  if (response.body.empty() || coding.find("gzip") == std::string::npos) return;
+  if (coding != "gzip" && coding != "x-gzip") throw std::runtime_error{"it is compressed more than once"};
+  response.body = gunzip(response.body, bytes_max);
   std::erase_if(response.headers, [](const auto& header) {
     return boost::beast::iequals(header.first, "Content-Encoding") ||
            boost::beast::iequals(header.first, "Content-Length");
@@ -201,7 +202,8 @@ class http_exchange : public std::enable_shared_from_this<http_exchange> {
     try {
       if (decompresses_) decompress(response, pool_->options.response_bytes_max);
     } catch (const std::runtime_error& problem) {
-      return fail(problem.what(), caf::sec::unexpected_response);
+      // The status of an error is worth more than its body.
+      if (response.status / 100 == 2) return fail(problem.what(), caf::sec::unexpected_response);
     }
     finish(std::move(response));
   }

@@ -29,9 +29,13 @@ std::optional<std::int64_t> unix_seconds_in(std::string_view date) {
 std::chrono::seconds retry_after(const http_headers& headers) {
   const auto field = headers.value_of("Retry-After");
   if (field.empty()) return {};
-  const auto* const end = field.data() + field.size();
-  if (std::uint32_t seconds = UINT32_MAX; std::from_chars(field.data(), end, seconds).ptr == end)
-    return std::chrono::seconds{seconds};
+  // Some servers send a fraction, which is rounded up.
+  if (field.find_first_not_of("0123456789.") == std::string_view::npos) {
+    std::uint32_t whole = field.starts_with('.') ? 0 : UINT32_MAX;
+    std::from_chars(field.data(), field.data() + field.size(), whole);
+    const bool has_fraction = field.find_first_not_of(".0", field.find('.')) != std::string_view::npos;
+    return std::chrono::seconds{std::int64_t{whole} + (has_fraction ? 1 : 0)};
+  }
   // The server's own clock counts, because it may differ from this one.
   const auto now = unix_seconds_in(headers.value_of("Date")).value_or(unix_ms() / 1000);
   return std::chrono::seconds{unix_seconds_in(field).value_or(now) - now};

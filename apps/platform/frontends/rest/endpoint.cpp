@@ -189,7 +189,8 @@ std::vector<http_route> endpoint::operator()(const services& names) const try {
 
   runner->status = route.status = status_;
   runner->subprotocols = subprotocols_;
-  runner->refuses_body = definition_.message_schema && route.request_schema.is.index() == 0;
+  runner->refuses_body =
+      (definition_.message_schema || definition_.receiver) && route.request_schema.is.index() == 0;
   route.access = {.resource = definition_.resource, .key_pattern = definition_.receiver.value_or("")};
   for (const auto& [field, source] : sources_)
     if (source.location == "identity") route.access.identity_fields.push_back(field);

@@ -36,7 +36,10 @@ json_value value_from_text(const std::string& text, const json_value& schema) {
 
 /// A browser sends "on" for a checked box, and no text for an input that was left empty.
 json_value value_from_form(const std::string& text, const json_value& schema) {
-  if (text == "on" && has_type(schema, "boolean")) return {true};
+  if (has_type(schema, "boolean")) {
+    if (text == "on" || text == "1" || text == "yes") return {true};
+    if (text == "off" || text == "0" || text == "no") return {false};
+  }
   const auto& type = without_null(schema);
   const bool is_free_text =
       has_type(type, "string") && !find_member(type, "enum") && !find_member(type, "format");
@@ -124,9 +127,11 @@ json_value read_form(std::string_view body, const json_value& fields) {
   std::map<std::string, std::vector<std::string>> inputs;
   for (auto& [name, text] : fronts::parse_form(body)) inputs[name].push_back(std::move(text));
   json_value::object members;
-  for (const auto& [name, texts] : inputs) {
+  for (auto& [name, texts] : inputs) {
     // An unknown input is kept, so that it is rejected or ignored like an unknown field of JSON.
     const auto* schema = find_member(fields, name);
+    // A hidden input before a checkbox gives the value for the unchecked box.
+    if (schema && has_type(*schema, "boolean")) texts.erase(texts.begin(), texts.end() - 1);
     members.push_back(
         {name, schema ? field_from_texts(name, texts, *schema, value_from_form) : json_value{}});
   }

@@ -46,7 +46,7 @@ json_value read_body(const http_request& request, const json_value& schema) {
     throw unsupported_body{"Content-Encoding", "a compressed body is not supported; send it uncompressed"};
   const content_type type{request.headers.value_of("Content-Type")};
   const auto* fields = detail::find_member(schema, "properties");
-  if (type.name == form_media_type && fields && body.find('=') < body.find_first_of("{[\"")) {
+  if (type.name == form_media_type && fields && looks_like_form(body)) {
     const auto decoded = percent_decode(body, true);
     type.require_utf8(decoded);
     if (!is_utf8(decoded)) throw json_mismatch{"the form is not valid UTF-8"};

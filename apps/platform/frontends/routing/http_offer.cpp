@@ -5,6 +5,7 @@
 #include "bulwark/actors/refuse.hpp"
 #include "frontends/rest/field_binding.hpp"
 #include "frontends/url_text.hpp"
+#include "offer_scopes.hpp"
 
 namespace bulwark {
 
@@ -52,9 +53,10 @@ void scope_keys_to_caller(http_route& route, const services& names, const std::s
   route.access.scope = route_scope::caller;
   if (!is_job) route.access.key_pattern = pattern;
   prepare_calls(route, [=](http_call& call) -> caf::error {
-    if (is_job) return {};
+    // A response shows the whole ID, so a client may send that back.
+    if (is_job || fronts::is_key_of(call.identity, call.key, pattern)) return {};
+    if (!uses_key) return refuse(403, "the caller is not allowed to use this key");
     auto own_key = rest::request{{.path = call.path, .identity = call.identity}, names}.expand(pattern);
-    if (!uses_key && own_key != call.key) return refuse(403, "the caller is not allowed to use this key");
     call.path["key"] = call.key = std::move(own_key);
     return {};
   });
@@ -74,6 +76,7 @@ bool fill_with_identity(http_route& route, const std::string& field) {
   auto& properties = std::ranges::find(*keywords, "properties", &json_member::name)->value;
   std::erase_if(std::get<json_value::object>(properties.is),
                 [&](const json_member& member) { return member.name == field; });
+  route.access.identity_fields.push_back(field);
   // Only the key could still name something of another user.
   if (route.path.find("{key}") == std::string::npos) mark_as_shared(route);
   return true;

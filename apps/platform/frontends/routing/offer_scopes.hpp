@@ -13,8 +13,12 @@ namespace bulwark::fronts {
 }
 [[nodiscard]] bool has_scope_prefix(std::string_view id);
 
-/// Makes unscoped offers respect the keys and fields that REST routes tie to the caller's identity.
-void confine_unscoped_offers(std::vector<http_route>& routes);
+/// Returns whether request::expand() can yield the key for this caller.
+[[nodiscard]] bool is_key_of(const std::string& identity, const std::string& key,
+                             const std::string& key_pattern);
+
+/// Makes routes respect the keys and fields that other routes tie to the caller's identity.
+void share_ownership_rules(std::vector<http_route>& routes);
 
 /// Returns the warning about the unscoped offers, or an empty string if there is none.
 [[nodiscard]] std::string describe_unscoped_offers(const std::vector<http_route>& routes);

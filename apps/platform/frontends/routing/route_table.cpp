@@ -48,14 +48,16 @@ route_table::match route_table::find_first(std::string_view method, url_path pat
   return {found, std::move(path), boost::join(others, ", ")};
 }
 
-/// A rest cannot tell an encoded slash from a plain one, so both must lead to the same route and its guard.
+/// A rest cannot tell an encoded slash from a plain one. So a path that has one is not found if the plain one
+/// would lead elsewhere, such as to a route with a guard.
 route_table::match route_table::find(std::string_view method, url_path path) const {
-  while (true) {
-    auto result = find_first(method, std::move(path));
-    if (!result.found || !result.found->pattern.has_rest()) return result;
-    path = split_at_encoded_slashes(result.path, result.found->pattern.size() - 1);
-    if (spelling_of(path) == spelling_of(result.path)) return result;
-  }
+  auto result = find_first(method, std::move(path));
+  if (!result.found || !result.found->pattern.has_rest()) return result;
+  const auto& pattern = result.found->pattern;
+  const auto plain = find_first(method, split_at_encoded_slashes(result.path, pattern.size() - 1));
+  if (plain.found != result.found || pattern.values_in(plain.path) != pattern.values_in(result.path))
+    return {};
+  return result;
 }
 
 }  // namespace bulwark::fronts

@@ -88,28 +88,37 @@ using host_finder = std::function<caf::expected<caf::actor>(std::uint32_t node)>
 
 namespace detail {
 
-/// Converts an argument now if binding it to the parameter would create a temporary, which would dangle.
+/// Keeps an argument, and the temporary that binding it to a reference parameter may create.
 template <class Parameter, class Argument>
-auto lasting_argument(Argument argument) {
+class lasting_argument {
+ public:
+  explicit lasting_argument(Argument argument) : argument_{std::move(argument)} {}
+  lasting_argument(const lasting_argument&) = delete;
+
+  [[nodiscard]] const auto& get() const { return passed_; }
+
+ private:
   using value = std::remove_cvref_t<Parameter>;
   using source = std::remove_reference_t<std::unwrap_reference_t<Argument>>;
-  if constexpr (std::is_lvalue_reference_v<Parameter> && !std::is_convertible_v<source*, const value*>)
-    return static_cast<value>(std::move(argument));
-  else
-    return argument;
-}
+  static constexpr bool needs_temporary =
+      std::is_lvalue_reference_v<Parameter> && !std::is_convertible_v<source*, const value*>;
+
+  const Argument argument_;
+  std::conditional_t<needs_temporary, value, const Argument&> passed_ = argument_;
+};
 
 }  // namespace detail
 
 /// Creates a keyed_kind from a behaviour. `arguments` are copied once, and all actors share that copy.
+/// An object in std::ref() or std::cref() is not copied, and must outlive them.
 template <class State, class... Parameters, class... Arguments>
 [[nodiscard]] consensus::keyed_kind keyed_kind_of(std::string name, const keyed_options& options,
                                                   caf::behavior (*behaviour)(keyed_actor<State>*,
                                                                              Parameters...),
                                                   Arguments... arguments) {
   const auto factory = std::make_shared<const typename keyed_actor<State>::behaviour>(
-      [behaviour, ... kept = detail::lasting_argument<Parameters>(std::move(arguments))](
-          keyed_actor<State>* self) { return behaviour(self, kept...); });
+      [behaviour, ... kept = std::make_shared<detail::lasting_argument<Parameters, Arguments>>(std::move(
+                      arguments))](keyed_actor<State>* self) { return behaviour(self, kept->get()...); });
   return {std::move(name), options,
           [factory](caf::actor_system& system, key_start start) -> caf::actor {
             return system.spawn<keyed_actor<State>>(std::move(start), factory);
