@@ -26,6 +26,16 @@ const journal_entry* find_winner(std::span<const journal_entry> race, const std:
 
 }  // namespace
 
+journal_entry entry_for(const new_entry& request, std::size_t branches) {
+  return {.kind = request.kind,
+          .name = request.name,
+          .branches = static_cast<std::uint32_t>(branches),
+          .value = request.input,
+          .is_race = request.is_race,
+          .task_count = request.task_count,
+          .task = request.task};
+}
+
 std::span<journal_entry> last_group(workflow_record& record) { return last_group_in(record.journal); }
 
 std::span<const journal_entry> last_group(const workflow_record& record) {

@@ -18,16 +18,6 @@ constexpr std::uint32_t mismatch_doublings_max = 6;
 constexpr std::size_t compensation_history_bytes_max = 64u << 10;
 constexpr const char* cancellation_text = "the workflow was cancelled";
 
-journal_entry entry_for(const new_entry& request, std::size_t branches) {
-  return {.kind = request.kind,
-          .name = request.name,
-          .branches = static_cast<std::uint32_t>(branches),
-          .value = request.input,
-          .is_race = request.is_race,
-          .task_count = request.task_count,
-          .task = request.task};
-}
-
 /// A running workflow checks its job at the ages of 1, 2, 4 and more minutes, and later about once an hour.
 /// The time does not change with each message, so a message without an effect needs no save.
 std::int64_t next_run_check_ms(std::int64_t started_ms, std::int64_t now_ms) {

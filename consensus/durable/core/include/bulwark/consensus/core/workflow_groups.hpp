@@ -10,6 +10,9 @@
 /// unfinished. This header is internal and is not installed.
 namespace bulwark::consensus::workflows {
 
+/// Returns the entry for one branch of a group.
+[[nodiscard]] journal_entry entry_for(const new_entry& request, std::size_t branches);
+
 [[nodiscard]] std::span<journal_entry> last_group(workflow_record& record);
 [[nodiscard]] std::span<const journal_entry> last_group(const workflow_record& record);
 
