@@ -53,9 +53,9 @@ std::unique_ptr<consensus::state_machine> import_rdb_file(const std::string& pat
   const auto report = store->import_supported([&] { return read(1 << 20); });
   for (const auto& warning : report.warnings) std::cerr << "warning: " << warning << '\n';
   if (report.skipped.empty()) return store;
-  std::string lines;
-  for (const auto& line : report.skipped) lines.append("\n  ").append(line);
-  throw incomplete_import{std::move(lines), std::move(store)};
+  std::string listed;
+  for (const auto& line : report.skipped) listed.append(listed.empty() ? " " : ". Also ").append(line);
+  throw incomplete_import{std::move(listed), std::move(store)};
 }
 
 }  // namespace

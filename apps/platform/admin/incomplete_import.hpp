@@ -15,12 +15,12 @@ inline constexpr const char* skip_unsupported_help =
 
 /// store_support::import_file throws this if a file is intact, but the store cannot hold all of it.
 struct incomplete_import : std::runtime_error {
-  /// `lines` names each key that was left out, after a line break. `rest` holds all other keys.
-  incomplete_import(std::string lines, std::unique_ptr<consensus::state_machine> rest)
-      : std::runtime_error{"the file is intact, but the following cannot be imported:" + lines +
-                           "\nChange or delete these at the old server, or leave them out by passing " +
+  /// `listed` names each key that was left out. `rest` holds all other keys.
+  incomplete_import(std::string listed, std::unique_ptr<consensus::state_machine> rest)
+      : std::runtime_error{"the file is intact, but the following cannot be imported:" + listed +
+                           ". Change or delete these at the old server, or leave them out by passing " +
                            skip_unsupported_flag + " to `up`, `snapshot restore` or `snapshot verify`"},
-        skipped{std::move(lines)},
+        skipped{std::move(listed)},
         imported{std::make_shared<std::unique_ptr<consensus::state_machine>>(std::move(rest))} {}
 
   std::string skipped;

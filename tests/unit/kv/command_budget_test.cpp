@@ -77,6 +77,16 @@ TEST_F(command_budgets, repeated_work_is_refused) {
     expect_refusal(line, "too much work");
 }
 
+TEST_F(command_budgets, many_small_sets_can_be_subtracted_from_a_large_one) {
+  fill(2000, "'sadd', 's', i");
+  ask("sadd few 1 2 other");
+  const auto others = repeated("few missing", 2000);
+  EXPECT_EQ(ask("sdiffstore t s" + others), integer_reply(1998));
+  EXPECT_EQ(ask("zdiffstore t 4001 s" + others), integer_reply(1998));
+  EXPECT_EQ(ask("sdiffstore t few s missing"), integer_reply(1));
+  EXPECT_EQ(ask("zdiffstore t 3 few s missing"), integer_reply(1));
+}
+
 TEST_F(command_budgets, sizes_decide_whether_a_command_takes_long) {
   const auto lines = {"smembers s", "spop s 100000", "sunionstore t s", "lrange l 0 -1", "ltrim l 0 0",
                       "lrem l 0 x", "del l"};

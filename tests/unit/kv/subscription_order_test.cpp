@@ -35,6 +35,12 @@ TEST_F(subscribing, a_publisher_waits_for_earlier_subscriptions_only) {
   EXPECT_EQ(store.leader().state().messages, 2u);
 }
 
+TEST_F(subscribing, a_subscription_behind_a_read_holds_publishers_too) {
+  subscriber.connection().received("get a\r\nsubscribe news\r\n", store.gate.open());
+  ASSERT_EQ(subscriber.connection().advance(), conversation::need::submit);
+  EXPECT_EQ(ask("publish news first"), "");
+}
+
 TEST_F(subscribing, a_stuck_subscriber_holds_publishers_only_briefly) {
   static_cast<void>(store.gate.open());
   store.gate.expire(store.now.steady);

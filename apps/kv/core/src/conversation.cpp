@@ -40,7 +40,8 @@ conversation::need conversation::advance() {
   const auto next = process_input();
   if (next != need::more && !asks_for_messages_ && !awaits_status()) {
     listens_behind_.reset();
-    order_.end_subscribing();
+    const bool may_subscribe_next = (next == need::submit || awaits_answer()) && buffered() > 0;
+    if (!may_subscribe_next) order_.end_subscribing();
   }
   return next;
 }

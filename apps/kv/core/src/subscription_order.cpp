@@ -15,7 +15,7 @@ bool may_publish(const command_spec& spec, const store_settings& settings) {
 }  // namespace
 
 bool looks_like_subscription(std::string_view input) {
-  constexpr std::size_t name_end_max = 32;
+  constexpr std::size_t name_end_max = 256;
   const auto start = input.substr(0, name_end_max);
   return start.find("SUBSCRIBE") != std::string_view::npos ||
          start.find("subscribe") != std::string_view::npos;

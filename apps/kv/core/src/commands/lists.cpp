@@ -30,7 +30,8 @@ std::vector<std::size_t> ranks_of_element(execution& run, const element_sequence
   std::size_t compared = 0;
   for (const auto element :
        list.slice(list.ranks().take(search.compared_max, search.from_right), search.from_right)) {
-    ++compared;
+    // A comparison is cheap, and scripts of job queues search long lists.
+    if (++compared % 16 == 0) run.traverse(1);
     if (element.size() == wanted.size()) run.traverse(wanted.size() / 1024);
     if (element != wanted) continue;
     if (search.skipped > 0)
@@ -39,8 +40,7 @@ std::vector<std::size_t> ranks_of_element(execution& run, const element_sequence
       ranks.push_back(search.from_right ? list.size() - compared : compared - 1);
     if (ranks.size() == search.matches_max) break;
   }
-  // A comparison is cheap, and scripts of job queues search long lists.
-  run.traverse(compared / 16 + ranks.size());
+  run.traverse(ranks.size());
   return ranks;
 }
 

@@ -47,6 +47,7 @@ class store_host final : public script_host {
   [[nodiscard]] std::string handle_failure(std::string error, script_limit reached) override {
     if (!run_.header.is_bounded || (reached == script_limit::none && !run_.has_met_limit)) return error;
     if (start_) start_->roll_back();
+    if (!error.ends_with('.')) error += '.';
     if (must_stop())
       error = growth_error_;
     else if (reached == script_limit::reply)

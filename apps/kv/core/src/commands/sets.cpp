@@ -121,16 +121,30 @@ collection intersection_of_sets(execution& run, arguments_view keys) {
   return limited_intersection(run, keys, 0);
 }
 
+void add_all_members(execution& run, collection& result, const collection& members) {
+  run.traverse(fields_of(members).size() + members.bytes() / 256);
+  for (const auto element : fields_of(members).all()) put_field(result, field_in(members, element).name);
+}
+
+/// A bounded batch merges the sets that are smaller than the first, so that each member needs few lookups.
 collection difference_of_sets(execution& run, arguments_view keys) {
-  return filter_first_set(run, sets_at(run, keys), false);
+  const auto sets = sets_at(run, keys);
+  if (!run.header.is_bounded || sets.size() <= 2) return filter_first_set(run, sets, false);
+  collection smaller;
+  std::vector<const collection*> merged{sets[0], &smaller};
+  for (const auto* other : std::span{sets}.subspan(1)) {
+    if (fields_of(*other).size() < fields_of(*sets[0]).size()) {
+      add_all_members(run, smaller, *other);
+    } else {
+      merged.push_back(other);
+    }
+  }
+  return filter_first_set(run, merged, false);
 }
 
 collection union_of_sets(execution& run, arguments_view keys) {
   auto result = run.read(keys[0], set_kind);
-  for (const auto* members : sets_at(run, keys.subspan(1))) {
-    run.traverse(fields_of(*members).size() + members->bytes() / 256);
-    for (const auto element : fields_of(*members).all()) put_field(result, field_in(*members, element).name);
-  }
+  for (const auto* members : sets_at(run, keys.subspan(1))) add_all_members(run, result, *members);
   return result;
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <unordered_map>
+#include <unordered_set>
 
 #include "execution.hpp"
 #include "rows.hpp"
@@ -121,13 +122,36 @@ std::vector<scored_member> filtered_members(execution& run, const algebra_reques
   return result;
 }
 
+/// Reads each input that is smaller than the first only once, so that each member needs few lookups.
+std::vector<scored_member> subtracted_members(execution& run, algebra_request request) {
+  const auto first_size = request.inputs[0].members().size();
+  const auto is_smaller = [first_size](const auto& input) { return input.members().size() < first_size; };
+  std::unordered_set<std::string_view> removed;
+  for (const auto& input : request.inputs) {
+    if (!is_smaller(input)) continue;
+    for (const auto element : input.members().all()) {
+      run.traverse(1 + element.size() / 256);
+      removed.insert(input.weighted(element).name);
+    }
+  }
+  std::erase_if(request.inputs, is_smaller);
+  auto members = filtered_members(run, request, false);
+  std::erase_if(members, [&](const scored_member& member) { return removed.contains(member.name); });
+  return members;
+}
+
+std::vector<scored_member> combined_members(execution& run, algebra operation,
+                                            const algebra_request& request) {
+  if (operation == algebra::unite) return united_members(run, request);
+  if (operation == algebra::subtract && run.header.is_bounded) return subtracted_members(run, request);
+  return filtered_members(run, request, operation == algebra::intersect);
+}
+
 void run_algebra(execution& run, algebra operation, algebra_output output, arguments_view arguments,
                  reply_builder& reply) {
   const auto request = read_algebra(
       run, operation, output, option_reader{arguments.subspan(output == algebra_output::stored ? 1 : 0)});
-  auto members = operation == algebra::unite
-                     ? united_members(run, request)
-                     : filtered_members(run, request, operation == algebra::intersect);
+  auto members = combined_members(run, operation, request);
   if (output == algebra_output::count) return reply.integer(std::ssize(members));
   std::ranges::sort(members, {}, [](const scored_member& member) {
     return std::pair{member.score, member.name};

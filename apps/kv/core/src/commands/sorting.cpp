@@ -85,10 +85,11 @@ struct sort_item {
   double number = 0;
 };
 
-std::vector<sort_item> unsorted_items(const record* source) {
+std::vector<sort_item> unsorted_items(execution& run, const record* source) {
   if (!source) return {};
   const auto kind = source->kind();
   if (kind != value_kind::list && kind != value_kind::set && kind != value_kind::sorted_set) fail(wrong_type);
+  run.traverse(4 * members_of(*source->elements(), kind).size());
   std::vector<sort_item> items;
   for (auto element : members_of(*source->elements(), kind).all()) {
     if (kind == value_kind::set) element = field_in(*source->elements(), element).name;
@@ -99,8 +100,7 @@ std::vector<sort_item> unsorted_items(const record* source) {
 }
 
 std::vector<sort_item> sorted_items(execution& run, const record* source, const sort_options& options) {
-  auto items = unsorted_items(source);
-  run.traverse(4 * items.size());
+  auto items = unsorted_items(run, source);
   if (!options.keeps_order)
     for (auto& item : items) {
       const auto weight = resolve_pattern(run, options.weights.value_or("#"), item.element);
