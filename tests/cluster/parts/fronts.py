@@ -103,7 +103,7 @@ class OpenFronts(unittest.TestCase):
         response = raw(port, b"".join(b"K o%d\r\nR\nK o%d\nK o%d\n" % (index, index, index) for index in range(100))).split()
         # Two messages for a key may be reordered while the key moves.
         self.assertEqual([(response[index + 1], sorted(response[index:index + 4])) for index in range(0, 400, 4)], [("1", ["1", "1", "2", "3"])] * 100)
-        self.assertRegex(raw(port, b"J\nR\n"), r"^ERROR unknown .*out_of_range.*\n1\n$")
+        self.assertRegex(raw(port, b"J\nR\n"), r"^ERROR unknown [^:]* trace ID [0-9a-f]{32}\n1\n$")
         self.assertRegex(raw(port, b"R\n" + b"x" * (2 << 20)), r"^1\nERROR refused .*too long.*\n$")
 
     def test_ten_thousand_connections_may_rest(self):
