@@ -13,12 +13,21 @@ KEYS = 24
 
 
 class Schemas(unittest.TestCase):
+    def cause_of(self, body):
+        """Looks up what the frontend has withheld from its client, as an operator would."""
+        if "trace_id" in body:
+            logged = [line for line in self.cluster.logs().splitlines() if f"{body['trace_id']} a client's request" in line]
+            return "".join(logged) or self.cluster.must("trace", body["trace_id"], "-o", "json")
+        if "problem" in body:
+            return self.cluster.must("jobs show", body["id"], "-o", "json")
+        return str(body)
+
     def expect(self, pair, response, values, writer=None, reader=None):
         """The answer names the writer or the reader, whichever is not given. Returns whether the value went between the releases."""
         status, body = response
         if status != 200:
             self.assertIsNotNone(pair.culprit, body)
-            self.assertIn(pair.culprit, str(body))
+            self.assertIn(pair.culprit, self.cause_of(body))
             return True
         report = json.loads(body) if isinstance(body, str) else body
         writer, reader = writer or report["release"], reader or report["release"]
