@@ -50,10 +50,11 @@ http_answer load_file(const fs::directory_entry& file) {
 bool is_hidden(const fs::path& name) { return name.native().starts_with('.') && name != ".well-known"; }
 
 bool leads_to_hidden_file(const fs::path& link, const fs::path& root) {
+  if (!fs::is_symlink(link)) return false;
   // Kubernetes mounts the files of a volume as links into the directory that "..data" leads to.
   const auto visible = fs::is_symlink(root / "..data") ? fs::canonical(root / "..data") : root;
   const auto target = fs::canonical(link).lexically_relative(visible);
-  return fs::is_symlink(link) && std::any_of(target.begin(), target.end(), is_hidden);
+  return std::any_of(target.begin(), target.end(), is_hidden);
 }
 
 site load_site(const std::string& directory) try {
