@@ -288,12 +288,16 @@ class engine final : public script_engine {
     if (invocation.slow_ms != 0 && ms > invocation.slow_ms)
       complain("slow script",
                "scripts: " + std::string{invocation.name} + " took " + std::to_string(ms) + " ms");
-    if (error.empty()) return;
-    if (reply.size() - from > invocation.reply_bytes_max) context.reached = script_limit::reply;
-    reply.cut(from);
-    if (context.line > 0)
+    if (error.empty()) {
+      auto returned = reply.error_at(from);
+      if (!returned) return;
+      error = std::move(*returned);
+    } else if (context.line > 0) {
       error += " script: " + std::string{invocation.name} + ", on " + context.source() + ':' +
                std::to_string(context.line) + '.';
+    }
+    if (reply.size() - from > invocation.reply_bytes_max) context.reached = script_limit::reply;
+    reply.cut(from);
     reply.error(host.handle_failure(std::move(error), context.reached));
   }
 
@@ -302,8 +306,9 @@ class engine final : public script_engine {
   std::string error_of(run_context& context) noexcept {
     auto* state = sandbox_.fresh();
     work_meter meter{state, rules_};
-    if (lua_cpcall(state, execute_run, &context) == 0) return {};
+    const bool has_returned = lua_cpcall(state, execute_run, &context) == 0;
     context.reached = reached_limit(state);
+    if (has_returned) return {};
     const std::string text{lua_type(state, -1) == LUA_TSTRING ? text_at(state, -1).substr(0, error_bytes_max)
                                                               : ""};
     if (!context.has_compiled)

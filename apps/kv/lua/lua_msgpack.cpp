@@ -134,7 +134,7 @@ class unpacker {
 
   void push_value(int depth) {
     spend(state_, steps_by_value);
-    if (depth > unpacked_depth_max) luaL_error(state_, "nested too deeply");
+    if (depth > unpacked_depth_max) refuse_nesting(state_, "nested too deeply");
     luaL_checkstack(state_, 4, "too many values: use unpack_one or unpack_limit");
     const auto tag = take_number(1);
     const auto tag_in = [tag](std::uint64_t first, std::uint64_t last) {

@@ -190,7 +190,7 @@ class matcher {
   }
 
   std::size_t match_rest(std::size_t at, std::string_view rest, int depth) {
-    if (depth > depth_max) fail("pattern too complex");
+    if (depth > depth_max) refuse_nesting(state_, "pattern too complex");
     for (spend(state_, 1); !rest.empty() && at != nowhere;) {
       if (rest[0] == '(') return open_capture(at, rest, depth);
       if (rest[0] == ')') return close_capture(at, rest, depth);

@@ -224,6 +224,11 @@ void spend_with_reserve(lua_State* state, std::int64_t steps) {
   spend(state, 0);
 }
 
+void refuse_nesting(lua_State* state, const char* message) {
+  if (auto& reached = heap_of(state).reached; reached == script_limit::none) reached = script_limit::nesting;
+  luaL_error(state, "%s", message);
+}
+
 script_limit reached_limit(lua_State* state) { return heap_of(state).reached; }
 
 void use_up_steps(lua_State* state) {

@@ -52,7 +52,9 @@ void grant_credits(lua_State* state, std::size_t credits);
 void refill_steps(lua_State* state);
 /// Works like spend(), but may use the reserve.
 void spend_with_reserve(lua_State* state, std::int64_t steps);
-/// Returns whether the running script has lacked steps or memory.
+/// Raises an error for input that is nested more deeply than this engine allows, although Redis accepts it.
+void refuse_nesting(lua_State* state, const char* message);
+/// Returns the limit that the running script has reached, if any.
 [[nodiscard]] script_limit reached_limit(lua_State* state);
 
 /// Makes the next step fail. It raises no error itself, so it may be called from within Lua.

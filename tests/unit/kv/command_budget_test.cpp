@@ -25,9 +25,9 @@ struct command_budgets : store_fixture {
     EXPECT_EQ(store.leader().hash(), before) << line.substr(0, 40);
   }
 
-  bool takes_long(const std::string& line) {
+  bool takes_long(const std::vector<std::string>& lines) {
     batch_writer batch{{}, {.is_extended = true, .is_typed = true}};
-    add_words(batch, line);
+    for (const auto& line : lines) add_words(batch, line);
     return store.leader().may_take_long(std::move(batch).take());
   }
 
@@ -93,11 +93,46 @@ TEST_F(command_budgets, sizes_decide_whether_a_command_takes_long) {
   for (const int count : {10, 5000}) {
     fill(count, "'sadd', 's', i");
     fill(count, "'rpush', 'l', i");
-    for (const auto* line : lines) EXPECT_EQ(takes_long(line), count > 10) << line;
+    for (const auto* line : lines) EXPECT_EQ(takes_long({line}), count > 10) << line;
   }
   for (const auto* line : {"sadd s 100000", "lpop l", "llen l", "set k v"})
-    EXPECT_FALSE(takes_long(line)) << line;
-  EXPECT_TRUE(takes_long("sadd new" + repeated("m", 5000)));
+    EXPECT_FALSE(takes_long({line})) << line;
+  EXPECT_TRUE(takes_long({"sadd new" + repeated("m", 5000)}));
+}
+
+TEST_F(command_budgets, data_that_the_same_batch_creates_counts_too) {
+  fill(1000, "'rpush', 'old', i");
+  std::vector<std::string> lines(100, "lrem new 0 x");
+  EXPECT_FALSE(takes_long(lines));
+  for (const auto& first :
+       std::vector<std::string>{"rpush new" + repeated("m", 1000), "copy old new", "rename old new"}) {
+    lines.front() = first;
+    EXPECT_TRUE(takes_long(lines)) << first.substr(0, 20);
+  }
+}
+
+TEST_F(command_budgets, consumers_of_a_full_store_get_fewer_entries_and_miss_none) {
+  fill(4, "'setrange', i, 1e6, 'x'");
+  for (const std::string key : {"s", "t"}) {
+    fill(200, "'xadd', '" + key + "', i, 'f', i");
+    ask("xgroup create " + key + " g 0");
+  }
+  ask("config set maxmemory 1mb");
+  for (int round = 0; round < 20; ++round)
+    ASSERT_THAT(ask("xreadgroup group g worker streams s t > >"), StartsWith("*"));
+  for (const std::string key : {"s", "t"})
+    EXPECT_THAT(ask("xpending " + key + " g"), StartsWith("*4\r\n:200\r\n"));
+}
+
+TEST_F(command_budgets, pending_entries_cause_evictions) {
+  fill(90, "'set', i, ('x'):rep(1e4), 'ex', 1000");
+  fill(300, "'xadd', 's', i, 'f', i");
+  ask("xgroup create s g 0");
+  ask("config set maxmemory 1mb maxmemory-policy volatile-lru");
+  for (int round = 0; round < 30; ++round)
+    ASSERT_THAT(ask("xreadgroup group g " + long_name.substr(0, 1000) + " count 10 streams s >"),
+                StartsWith("*1"));
+  EXPECT_LT(totals().bytes, (1u << 20) + 30'000);
 }
 
 TEST_F(command_budgets, too_many_arguments_leave_the_connection_open) {

@@ -32,7 +32,8 @@ TEST_F(stopped_scripts, every_limit_rolls_the_script_back) {
        {"while true do end", "pcall(function() while true do end end)", "return #('x'):rep(7e7)",
         "return ('x'):rep(9e6)", "redis.call('set', 'long', ('x'):rep(2e6))",
         "redis.call('set', ('x'):rep(1e5), 1)", "redis.call('setrange', 'long', 2e6, 'x')",
-        "redis.call('hrandfield', 'c', -1e8)"})
+        "redis.call('hrandfield', 'c', -1e8)", "return redis.pcall('setrange', 'long', 2e6, 'x')",
+        "string.find(('a'):rep(300), ('a?'):rep(300))", "cmsgpack.unpack(string.char(0x91):rep(300) .. 'x')"})
     expect_no_effect("redis.call('incr', 'a') redis.call('del', 'b') redis.call('publish', 'news', 1) " +
                      ending);
 }
@@ -61,7 +62,20 @@ TEST_F(stopped_scripts, random_writes_are_rolled_back_while_a_snapshot_is_taken)
 TEST_F(stopped_scripts, the_writes_before_a_mistake_or_a_handled_limit_stay) {
   EXPECT_THAT(ask.eval("redis.call('incr', 'a') redis.call('incr', 'b')"), StartsWith("-WRONGTYPE"));
   EXPECT_EQ(ask.eval("redis.call('incr', 'a') redis.pcall('setrange', 'long', 2e6, 'x')"), null_reply);
-  EXPECT_EQ(ask("get a"), bulk_reply("3"));
+  EXPECT_EQ(ask.eval("redis.call('incr', 'a') return redis.error_reply('MY reason')"), "-MY reason\r\n");
+  EXPECT_EQ(ask("get a"), bulk_reply("4"));
+}
+
+TEST_F(stopped_scripts, a_script_whose_reply_does_not_fit_into_its_transaction_is_rolled_back) {
+  const auto script = [](std::size_t reply_bytes) {
+    return R"(eval 'redis.call("incr", "a") return ("x"):rep(ARGV[1])' 0 )" + std::to_string(reply_bytes);
+  };
+  for (const std::size_t first_bytes : {5'000'000, (8 << 20) - 20}) {
+    ask("set a 0");
+    const auto replies = ask.transact({script(first_bytes), script(5'000'000), script(1)});
+    EXPECT_THAT(replies.substr(first_bytes), HasSubstr("had no effect"));
+    EXPECT_EQ(ask("get a"), bulk_reply("2"));
+  }
 }
 
 TEST_F(stopped_scripts, the_other_commands_of_a_transaction_stay) {

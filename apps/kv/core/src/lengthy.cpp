@@ -63,7 +63,9 @@ std::uint64_t largest_number_in(arguments_view arguments) {
   return static_cast<std::uint64_t>(largest);
 }
 
-std::uint64_t cost_of_command(const keyspace& keys, const command_spec& spec, arguments_view arguments) {
+/// `added` is the cost of what earlier commands of the batch may have added to any value.
+std::uint64_t cost_of_command(const keyspace& keys, std::uint64_t added, const command_spec& spec,
+                              arguments_view arguments) {
   const auto argument_cost = arguments.size() + bytes_in(arguments) / bytes_per_cost;
   // GET, SET and their relatives copy only their arguments and their replies, whose total size is limited.
   if (spec.has(trait::on_strings) && !spec.has(trait::extended)) return argument_cost / 4;
@@ -72,7 +74,7 @@ std::uint64_t cost_of_command(const keyspace& keys, const command_spec& spec, ar
   std::uint64_t value_cost = 0;
   if (!is_selective || spec.returns_values)
     for_each_key_argument(spec, arguments,
-                          [&](std::string_view key) { value_cost += cost_of_value(keys.look(key)); });
+                          [&](std::string_view key) { value_cost += added + cost_of_value(keys.look(key)); });
   if (is_selective && value_cost > 0) value_cost = std::min(value_cost, largest_number_in(arguments));
   const bool pads_to_offset = spec.grows && (spec.has(trait::on_bits) || spec.name == "setrange");
   if (pads_to_offset)
@@ -95,12 +97,15 @@ bool is_lengthy_batch(const store_state& state, std::string_view payload) {
   batch_reader batch{payload};
   auto cost = cost_of_eviction(state, batch.limits());
   const auto& keys = state.database(batch.header().database);
+  std::uint64_t added = 0;
   return any_command(batch, [&](const command_spec& spec, arguments_view arguments) {
     if (spec.has(trait::scripting | trait::lengthy)) return true;
     // After these two, a name may refer to any value in the store.
     if (spec.id == command_id::select || spec.name == "swapdb")
       cost += state.bytes() / collection::element_overhead_bytes;
-    cost += cost_of_command(keys, spec, arguments);
+    const auto command_cost = cost_of_command(keys, added, spec, arguments);
+    if (spec.grows || spec.has_source_and_target()) added += command_cost;
+    cost += command_cost;
     return cost > quick_cost_max;
   });
 }

@@ -37,7 +37,7 @@ void execute_numbered(execution& run, command_id id, arguments_view arguments, r
   run.returns_settings |= spec->has(trait::alone);
   if (run.changes && run.header.is_extended) {
     erase_expired(run, erased_by_command);
-    if (spec->may_need_room()) make_room(run, bytes_in(arguments));
+    make_room_for(run, *spec, arguments);
   }
   run.counts_subscribers = id == command_id::transaction;
   if (run.header.is_bounded)

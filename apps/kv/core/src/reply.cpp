@@ -84,6 +84,12 @@ void reply_builder::put_text(char tag, std::string_view text) {
   wire_writer{out_}.put_bytes(text);
 }
 
+std::optional<std::string> reply_builder::error_at(std::size_t offset) const {
+  wire_reader in{std::string_view{out_}.substr(offset)};
+  if (in.take<std::uint8_t>() != '-') return std::nullopt;
+  return std::string{in.take<std::string_view>()};
+}
+
 void reply_builder::put_size(char tag, std::size_t size) {
   out_.push_back(tag);
   wire_writer{out_}.put(static_cast<std::uint32_t>(size));

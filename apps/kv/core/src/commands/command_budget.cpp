@@ -37,11 +37,10 @@ command_budget::command_budget(std::uint64_t store_bytes, std::uint64_t memory_l
       credits_{std::min<std::size_t>(store_bytes / store_bytes_per_credit, script_credit::count_max)} {}
 
 std::string command_budget::growth_error() const {
-  const auto room = store_bytes_max_ - store_bytes_;
-  if (room < growth_bytes_max(store_bytes_))
+  if (room(store_bytes_) < growth_bytes_max(store_bytes_))
     return "OOM command not allowed when used memory would exceed 'maxmemory': process less at once, delete "
            "keys, or raise that limit";
-  return "OOM the command would add more than " + std::to_string(room) +
+  return "OOM the command would add more than " + std::to_string(room(store_bytes_)) +
          " bytes to the store: process less at once";
 }
 

@@ -22,6 +22,10 @@ class command_budget {
 
   /// Returns whether the store may grow to this size.
   [[nodiscard]] bool admits(std::uint64_t store_bytes) const { return store_bytes <= store_bytes_max_; }
+  /// Returns by how much a store of this size may still grow.
+  [[nodiscard]] std::uint64_t room(std::uint64_t store_bytes) const {
+    return admits(store_bytes) ? store_bytes_max_ - store_bytes : 0;
+  }
   /// Returns the error for a command that needs more than that.
   [[nodiscard]] std::string growth_error() const;
   /// Returns the value that execution::walked may reach in a single command that starts now.

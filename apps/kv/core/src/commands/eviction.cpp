@@ -107,6 +107,13 @@ void make_room(execution& run, std::uint64_t bytes) {
   }
 }
 
+void make_room_for(execution& run, const command_spec& spec, arguments_view arguments) {
+  if (spec.may_need_room()) return make_room(run, bytes_in(arguments));
+  // A full store admits commands such as XREADGROUP, so that consumers can empty it. They add data too.
+  if (run.header.is_bounded && spec.kind == command_kind::write && spec.has(trait::on_collections))
+    make_room(run, 0);
+}
+
 void charge_generated_bytes(execution& run, std::size_t bytes) { run.traverse(bytes / bytes_per_key_cost); }
 
 bool admits_generated_bytes(execution& run, std::size_t bytes, std::size_t replaced_bytes) {

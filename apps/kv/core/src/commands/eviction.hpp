@@ -13,6 +13,8 @@ void erase_expired(execution& run, std::size_t limit);
 /// Erases keys until a new key of this size fits: first expired keys, then those that the eviction policy
 /// selects. The work is bounded, so several calls may be needed after the memory limit was lowered.
 void make_room(execution& run, std::uint64_t bytes);
+/// Makes the room that a command may need.
+void make_room_for(execution& run, const command_spec& spec, arguments_view arguments);
 
 /// Charges the calling script for writing bytes that were not passed as arguments.
 void charge_generated_bytes(execution& run, std::size_t bytes);

@@ -22,6 +22,9 @@ inline constexpr std::string_view near_memory_limit =
     "OOM command not allowed when the node is near its memory limit; delete keys, or raise that limit";
 inline constexpr std::string_view lacks_login = "NOAUTH Authentication required.";
 
+/// A command of a transaction may have a reply of this size even if the others have used up the limit.
+inline constexpr std::size_t spare_reply_bytes = 127;
+
 /// The context in which the commands of one batch run. They access keys only through it, so they never see an
 /// expired key.
 struct execution {

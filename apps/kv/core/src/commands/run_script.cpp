@@ -16,8 +16,8 @@ constexpr std::size_t script_key_bytes_max = 1u << 16;
 
 class store_host final : public script_host {
  public:
-  store_host(execution& run, bool only_reads, bool has_memory)
-      : run_{run}, only_reads_{only_reads}, has_memory_{has_memory} {
+  store_host(execution& run, bool only_reads, bool has_memory, std::size_t reply_bytes_max)
+      : run_{run}, only_reads_{only_reads}, reply_bytes_max_{reply_bytes_max}, has_memory_{has_memory} {
     run_.has_met_limit = false;
     if (run_.header.is_bounded && run_.changes && !only_reads) start_.emplace(run_);
   }
@@ -51,8 +51,8 @@ class store_host final : public script_host {
     if (must_stop())
       error = growth_error_;
     else if (reached == script_limit::reply)
-      error = "ERR the script's reply is too long: return at most " +
-              std::to_string(run_.limits.reply_bytes_max) + " bytes";
+      error =
+          "ERR the script's reply is too long: return at most " + std::to_string(reply_bytes_max_) + " bytes";
     else if (reached == script_limit::steps && credits_ > 0)
       error += " It had earned " + std::to_string(credits_ * script_credit::steps) + " further steps.";
     if (!error.ends_with('.')) error += '.';
@@ -124,6 +124,7 @@ class store_host final : public script_host {
 
   execution& run_;
   const bool only_reads_;
+  const std::size_t reply_bytes_max_;
   /// It is also set once the script has written, so that the script is not stopped halfway.
   bool has_memory_;
   std::optional<savepoint> start_;
@@ -174,8 +175,10 @@ void run_script(execution& run, script_run invocation, const function_entry* dec
   invocation.seed = run.dice();
   invocation.spoken = run.header.spoken;
   invocation.reply_bytes_max = run.limits.reply_bytes_max;
+  if (run.header.is_bounded)  // Earlier commands of a transaction may have used a part of the limit.
+    invocation.reply_bytes_max = std::max(run.reply_end - reply.size(), spare_reply_bytes);
   invocation.slow_ms = run.state.settings->slow_script_ms;
-  store_host host{run, only_reads, has_memory};
+  store_host host{run, only_reads, has_memory, invocation.reply_bytes_max};
   const bool counted_subscribers = std::exchange(run.counts_subscribers, false);
   run.scripts->set_rules(run.rules());
   const database_scope scope{run, run.database};  // A SELECT lasts until the end of the script.

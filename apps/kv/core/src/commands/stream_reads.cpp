@@ -156,6 +156,17 @@ class group_changes {
   group_changes(execution& run, const read_request& request)
       : run_{run}, name_bytes_{request.group->size() + request.consumer.size()} {}
 
+  /// Returns how many new entries to deliver. A full store delivers those that it has room to track, so that
+  /// consumers can empty it whatever their COUNT is. Only the first entry of a command may be refused.
+  [[nodiscard]] std::size_t affordable(std::size_t wanted, bool is_first) const {
+    if (run_.has_room_for(0)) return wanted;
+    // The record of a consumer is smaller than the two of a pending entry, and each entry may need one.
+    constexpr std::size_t overhead_bytes = 96;
+    const auto used = 2 * static_cast<std::uint64_t>(std::max<std::int64_t>(growth_, 0));
+    const auto fitting = run_.budget.room(run_.state.bytes() + used) / (4 * name_bytes_ + overhead_bytes);
+    return std::min<std::size_t>(wanted, std::max<std::size_t>(fitting, is_first ? 1 : 0));
+  }
+
   /// Calls `change`, which writes a record to the draft of a stream.
   void apply(const collection& draft, const auto& change) {
     run_.traverse_text(name_bytes_);
@@ -176,7 +187,9 @@ bool deliver_new(const read_request& request, std::string_view key, collection& 
                  delivery& result, group_changes& changes) {
   const consumer_group group{*request.group};
   auto position = require_group(stream, key, *request.group);
-  const auto ids = deliver_after(position.last_delivered, key, stream, request.count, result);
+  const auto count =
+      request.needs_acknowledgement ? changes.affordable(request.count, result.empty()) : request.count;
+  const auto ids = deliver_after(position.last_delivered, key, stream, count, result);
   for (const auto id : ids) {
     position.advance(stream, id);
     if (request.needs_acknowledgement)

@@ -88,10 +88,12 @@ void run_transaction(execution& run, arguments_view arguments, reply_builder& re
     run.invoke(*spec, command_words.subspan(spec->name_words()), reply, before - from);
     // The reply sizes of scripts and scans are not known in advance.
     if (!run.header.is_extended || reply.size() - from <= run.limits.reply_bytes_max ||
-        reply.size() - before < 128)
+        reply.size() - before <= spare_reply_bytes)
       continue;
+    const auto error = run.header.is_bounded ? reply.error_at(before) : std::nullopt;
     reply.cut(before);
-    reply.error("ERR executed, but the replies of the transaction are too long");
+    reply.error(error ? error->substr(0, spare_reply_bytes)
+                      : "ERR executed, but the replies of the transaction are too long");
   }
 }
 
@@ -101,7 +103,7 @@ void run_inner(execution& run, arguments_view words, reply_builder& reply) {
   if (const auto fault = fault_of_inner(spec, words); !fault.empty()) return reply.error(fault);
   if (const auto fault = fault_of_version(run, *spec, words); !fault.empty()) return reply.error(fault);
   const auto arguments = words.subspan(spec->name_words());
-  if (run.changes && run.header.is_extended && spec->may_need_room()) make_room(run, bytes_in(arguments));
+  if (run.changes && run.header.is_extended) make_room_for(run, *spec, arguments);
   run.execute(*spec, arguments, reply);
 }
 

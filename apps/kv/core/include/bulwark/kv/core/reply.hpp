@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,8 @@ class reply_builder {
   void boolean(bool is) { out_.push_back(is ? 't' : 'f'); }
 
   [[nodiscard]] std::size_t size() const { return out_.size(); }
+  /// Returns the text of the reply that begins at this offset, if that reply is an error.
+  [[nodiscard]] std::optional<std::string> error_at(std::size_t offset) const;
   /// Takes back all that was written since it had that size.
   void cut(std::size_t size) { out_.resize(size); }
 

@@ -22,7 +22,7 @@ inline constexpr std::size_t count_max = 1'500'000;
 }  // namespace script_credit
 
 /// The limit of the engine that a script has reached.
-enum class script_limit : std::uint8_t { none, steps, memory, reply };
+enum class script_limit : std::uint8_t { none, steps, memory, reply, nesting };
 
 /// The interface through which a script uses the store.
 class script_host {
@@ -40,7 +40,7 @@ class script_host {
   [[nodiscard]] virtual std::size_t take_credits() { return 0; }
   /// Returns whether the script must fail after the last call(), even if it catches errors.
   [[nodiscard]] virtual bool must_stop() const { return false; }
-  /// Is called if the script ends with an uncaught error. Returns the error for the client.
+  /// Is called if the script raises or returns an error. Returns the error for the client.
   [[nodiscard]] virtual std::string handle_failure(std::string error, script_limit /*reached*/) {
     return error;
   }
