@@ -3,6 +3,7 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/behavior.hpp>
+#include <functional>
 #include <memory>
 #include <ranges>
 #include <string>
@@ -24,10 +25,26 @@ struct actor_child_options {
 
 namespace detail {
 
+/// Owns a text and a view of it, so that a parameter can also be a reference to that view.
+class kept_text {
+ public:
+  explicit kept_text(std::string_view text) : text_{text} {}
+  template <class Text>
+  explicit kept_text(std::reference_wrapper<Text> text) : text_{text.get()} {}
+  kept_text(const kept_text& other) : text_{other.text_} {}
+  kept_text& operator=(const kept_text&) = delete;
+
+  operator const std::string_view&() const { return view_; }
+
+ private:
+  std::string text_;
+  std::string_view view_ = text_;
+};
+
 /// The type in which a child keeps the argument for a parameter of its behaviour.
 template <class Parameter>
-using kept_argument = std::conditional_t<std::is_same_v<std::decay_t<Parameter>, std::string_view>,
-                                         std::string, std::decay_t<Parameter>>;
+using kept_argument = std::conditional_t<std::is_same_v<std::decay_t<Parameter>, std::string_view>, kept_text,
+                                         std::decay_t<Parameter>>;
 
 template <class Parameter, class Argument>
 concept view_of_temporary = std::ranges::borrowed_range<kept_argument<Parameter>> &&
