@@ -36,6 +36,19 @@ TEST(attempt_limit, a_few_quick_steps_do_not_hide_an_overloaded_host) {
   EXPECT_EQ(process.admitted_after({900ms, 5ms, 900ms}), 0U);
 }
 
+TEST(attempt_limit, attempts_that_open_quickly_but_get_no_further_do_not_raise_the_limit) {
+  limited_process process;
+  const auto after_quick_opening = [&] {
+    process.limit.on_step(step::open, 5ms);
+    return process.admitted_after({});
+  };
+  ASSERT_EQ(process.admitted_after({}), 1000U);
+  ASSERT_EQ(process.admitted_after({900ms}), 1000U);
+  for (int period = 0; period < 99; ++period) ASSERT_EQ(after_quick_opening(), 0U) << period;
+  // By now the attempts may be of a kind that prepares nothing.
+  EXPECT_GT(after_quick_opening(), 0U);
+}
+
 TEST(attempt_limit, a_slow_step_long_ago_does_not_limit_a_batch) {
   limited_process process;
   process.limit.on_step(step::propose, 400ms);

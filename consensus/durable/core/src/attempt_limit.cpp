@@ -11,6 +11,9 @@ namespace {
 
 constexpr duration adjustment_period = std::chrono::milliseconds{100};
 constexpr duration calm_time = std::chrono::seconds{1};
+/// In a severe overload, attempts still open, but time out before their later steps. The absence of those
+/// steps is then no sign of recovery, so their last slow measurement counts for this long.
+constexpr duration stall_time_max = std::chrono::seconds{10};
 /// Each step may wait for this part of the queue time.
 constexpr int queue_time_parts = 5;
 constexpr std::size_t many_attempts = 128;
@@ -47,9 +50,10 @@ void attempt_limit::on_step(step kind, duration time) {
 void attempt_limit::adjust(duration queue_time, instant now) {
   // After a quiet time, nothing is known about the load.
   if (now - std::exchange(period_ends_, now + adjustment_period) > calm_time)
-    for (auto& times : steps_) times.recent.clear();
+    for (auto& times : steps_) times = {.unloaded = times.unloaded};
   // A few attempts are no danger, unless they come near their timeout.
   const auto wait = running_ < many_attempts ? queue_time / 2 : queue_time / queue_time_parts;
+  const auto& opening = steps_[static_cast<std::size_t>(step::open)];
   std::optional<double> change;
   for (auto& times : steps_) {
     if (const auto median = take_median(times.recent)) {
@@ -57,7 +61,9 @@ void attempt_limit::adjust(duration queue_time, instant now) {
       times.change = std::chrono::duration<double>{times.unloaded + wait} / std::max(*median, duration{1});
       times.measured_at = now;
     }
-    if (now - times.measured_at < calm_time) change = std::min(change.value_or(times.change), times.change);
+    const bool is_stalled = times.change < 1 && now - opening.measured_at < calm_time;
+    if (now - times.measured_at < (is_stalled ? stall_time_max : calm_time))
+      change = std::min(change.value_or(times.change), times.change);
   }
   // After a failover, the first steps to end are all slow.
   const bool was_slow = std::exchange(is_slow_, change.value_or(1) < 1);
