@@ -64,6 +64,10 @@ bool comparable(const std::vector<node_hash>& all) {
   return slots.size() == 1;
 }
 
+std::ptrdiff_t count_missing(const std::vector<node_hash>& all) {
+  return std::ranges::count(all, std::string{}, &node_hash::hash);
+}
+
 std::uint64_t furthest(const std::vector<node_hash>& all) {
   std::uint64_t at = 0;
   for (const auto& one : all) at = std::max(at, one.at);
@@ -82,9 +86,11 @@ std::vector<node_hash> compare(const cluster_directory& directory, const cluster
     auto now = ask_hashes(directory, config, request, std::nullopt, patience);
     const auto passed = furthest(now) - std::min(furthest(now), furthest(all));
     all = std::move(now);
-    if (!comparable(all) && passed > 0)
-      all =
-          ask_hashes(directory, config, request, furthest(all) + std::max(slots_ahead, 4 * passed), patience);
+    if (comparable(all) || passed == 0) continue;
+    auto ahead =
+        ask_hashes(directory, config, request, furthest(all) + std::max(slots_ahead, 4 * passed), patience);
+    // Some nodes may reach that slot just in time, and others just too late. Those are not unhealthy.
+    if (count_missing(ahead) <= count_missing(all)) all = std::move(ahead);
   }
   return all;
 }
@@ -108,7 +114,7 @@ ordered_json comparison_json(const std::vector<node_hash>& all) {
 ordered_json report_hashes(const common_options& common, const std::string& prefix,
                            const std::vector<node_hash>& all, bool& is_complete) {
   auto result = comparison_json(all);
-  if (std::ranges::count(all, std::string{}, &node_hash::hash) > 0) is_complete = false;
+  if (count_missing(all) > 0) is_complete = false;
   if (common.json) return result;
   std::cout << prefix << "slot " << furthest(all) << ": "
             << (result["equal"] == true ? "all reported states are equal" : "THE STATES DIFFER") << "\n";
@@ -126,7 +132,7 @@ exit_code run_hash(const common_options& common) {
   const auto directory = resolve_cluster(common);
   const auto config = require_config(directory);
   const auto all = compare(directory, config, {{"do", "hash"}}, common.timeout);
-  if (std::ranges::count(all, std::string{}, &node_hash::hash) == std::ssize(all))
+  if (count_missing(all) == std::ssize(all))
     throw failure(exit_code::unreachable, "no node returned a hash: " + all.front().trouble,
                   "see `bulwark ps`");
   bool is_complete = true;

@@ -18,6 +18,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// The followers lag in the first two rounds, and do not reach a future slot in time.
+std::string hash_answer(bool is_leader, bool is_for_future_slot) {
+  static int rounds = 0;
+  if (is_for_future_slot && !is_leader) return R"({"ok":false,"error":"no answer in time"})";
+  if (!is_for_future_slot) ++rounds;
+  const int slot = is_leader || rounds > 2 ? rounds + 1 : rounds;
+  return R"({"ok":true,"hash":"abc","slot":)" + std::to_string(slot) + "}";
+}
+
 std::string answer_to(const std::string& request, const std::string& id) {
   const auto has = [&](const char* word) { return request.find(word) != std::string::npos; };
   const std::string role = id == "n1" ? "leader" : "follower";
@@ -28,6 +37,7 @@ std::string answer_to(const std::string& request, const std::string& id) {
   if (has("\"tree\""))
     return R"({"ok":true,"tree":{"id":"root","kind":"supervisor","state":"up","strategy":"one_for_one","restarts":0,)"
            R"("uptime_s":1.5,"children":[{"id":"heartbeats","kind":"worker","state":"up","restarts":2}]}})";
+  if (has("\"hash\"")) return hash_answer(id == "n1", has("\"at\""));
   if (has("\"kill\"") && has("heartbeats")) return R"({"ok":true,"killed":"heartbeats"})";
   return R"({"ok":false,"error":"no such actor: expected heartbeats"})";
 }

@@ -154,6 +154,13 @@ TEST_F(local_cluster, a_paused_node_is_listed_as_such_and_goes_on_when_resumed) 
   EXPECT_EQ(bulwark("down").code, 0) << "a paused node must not keep the cluster up";
 }
 
+TEST_F(local_cluster, hash_asks_again_if_only_some_nodes_reach_a_future_slot_in_time) {
+  ASSERT_EQ(up().code, 0);
+  const auto result = bulwark("hash");
+  EXPECT_EQ(result.code, 0) << result.out;
+  EXPECT_THAT(result.out, HasSubstr("slot 4: all reported states are equal"));
+}
+
 TEST_F(local_cluster, pause_answers_once_every_thread_stands_still) {
   ASSERT_EQ(up().code, 0);
   const fs::path threads_of_n3 = "/proc/" + std::to_string(pid_of(2)) + "/task";
