@@ -46,10 +46,13 @@ class Messages(StoreTest):
         store.await_serving()
         for node in NODES:
             publisher, listener = store.client(node), subscriber(store.client(node), "first")
-            for number in range(sized(100, 2000)):
+            numbers = range(sized(100, 2000))
+            for number in numbers:
                 listener.send_command("SUBSCRIBE", f"{node}:{number}")
-                self.assertEqual(publisher.publish(f"{node}:{number}", "hello"), 1)
-                self.assertEqual(receive(listener, 2), [number + 2, "hello"])
+                self.assertEqual(publisher.publish(f"{node}:{number}", number), 1)
+            # To await each message would take a heartbeat at a follower. Confirmations are integers, and messages are text.
+            received = receive(listener, 2 * len(numbers))
+            self.assertEqual([item for item in received if isinstance(item, str)], list(map(str, numbers)))
 
     def test_subscribers_are_counted_on_all_nodes(self):
         store = self.enterContext(Bare(*LONG_TIMEOUTS))
