@@ -16,7 +16,7 @@ import threading
 import time
 
 from nodes import sized, until
-from stores import Launched, StoreTest, main, repeating
+from stores import LONG_TIMEOUTS, Launched, StoreTest, main, repeating, served
 
 JOBS, KILLS_PER_HALF = 10_000, 5
 PYTHON = os.environ.get("BULWARK_JOB_PYTHON", sys.executable)
@@ -141,6 +141,26 @@ class JobLibraries(StoreTest):
     def test_rq(self):
         self.require(PYTHON, "-c", "import rq")
         self.check(PYTHON, SCRIPTS / "rq_jobs.py", popped_at_once=1)
+
+    def test_rq_empties_a_queue_of_a_million_jobs(self):
+        self.require(PYTHON, "-c", "import rq")
+        copy_job = """local first = redis.call('lindex', KEYS[1], 0)
+                      for number = ARGV[1], ARGV[1] + 4999 do
+                        local id = redis.sha1hex(number):sub(1, #first)
+                        redis.call('copy', 'rq:job:' .. first, 'rq:job:' .. id)
+                        redis.call('rpush', KEYS[1], id)
+                      end"""
+        with Launched(*LONG_TIMEOUTS) as store:
+            def on_queue(call):
+                program = f"import redis, rq; print(rq.Queue(connection=redis.Redis('127.0.0.1', {store.port(1)})).{call})"
+                return subprocess.check_output([PYTHON, "-c", program], text=True)
+
+            on_queue("enqueue('os.getpid')")
+            client = store.client(1)
+            for first in range(0, 1_000_000, 5000):
+                client.eval(copy_job, 1, "rq:queue:default", first)
+            self.assertEqual(int(on_queue("empty()")), 1_000_001)
+            self.assertEqual(served(client.keys), ["rq:queues"])
 
     def test_sidekiq(self):
         self.require("sidekiq", "--version")
