@@ -32,9 +32,15 @@ json_value status_schema_of(const detail::workflow_types& types) {
   return detail::schema_with("object", {{"properties", {fields}}});
 }
 
+/// A reason begins with bulwark's own words. Exceptions follow a colon, and names with keys are in quotes.
+std::string pause_summary_for_client(const std::string& reason) {
+  const auto summary = reason.substr(0, std::min(reason.find(": "), reason.find("; ")));
+  return "the workflow is paused" + (summary.find('"') == std::string::npos ? ": " + summary : "");
+}
+
 std::string workflow_problem_for_client(const workflow_record& record) {
   const std::string advice = "; an operator can see why with `workflows show`";
-  if (!record.pause_reason.empty()) return "the workflow is paused" + advice;
+  if (!record.pause_reason.empty()) return pause_summary_for_client(record.pause_reason) + advice;
   if (has_internal_problem(record) || detail::quotes_internal_error(record.problem))
     return "the workflow has failed within the server" + advice;
   auto problem = record.problem;

@@ -151,6 +151,7 @@ TEST_P(workflow_endings, a_changed_result_type_names_its_entry) {
   is_changed = true;
   approve();
   EXPECT_THAT(status().pause_reason, HasSubstr("at entry 3: the result of the step \"quote\""));
+  EXPECT_THAT(node.get("/workflows/order/w").body, HasSubstr("the journal at entry 3; an operator can see"));
 }
 
 TEST_P(workflow_endings, a_compensation_gets_the_answer_of_a_later_has_change) {
