@@ -53,6 +53,9 @@ class Messages(StoreTest):
             # To await each message would take a heartbeat at a follower. Confirmations are integers, and messages are text.
             received = receive(listener, 2 * len(numbers))
             self.assertEqual([item for item in received if isinstance(item, str)], list(map(str, numbers)))
+            self.assertEqual([item for item in received if isinstance(item, int)], [number + 2 for number in numbers])
+            for number in numbers:
+                self.assertLess(received.index(number + 2), received.index(str(number)))
 
     def test_subscribers_are_counted_on_all_nodes(self):
         store = self.enterContext(Bare(*LONG_TIMEOUTS))
