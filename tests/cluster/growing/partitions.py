@@ -17,6 +17,7 @@ from under_faults import clients
 
 ACCOUNTS, COUNTERS = "abcdefgh", "stuvwxyz"
 OPTIONS = ("--lines-port", 7500, "--election-timeout-ms", 1500, "--timeout-ms", 1500, "--replace-after-s", 8)
+PROBATION_SECONDS_MAX = 320  # A node that has failed repeatedly gets no replicas for up to this long.
 
 
 def numbers_in(port, line):
@@ -67,7 +68,7 @@ class Partitions(Machines):
             replicas = [replica for row in view.get("list", ()) for replica in row["replicas"].items()]
             return view.get("balanced") and not view["migrating"] and set(replicas) == {(f"n{node}", "in_sync") for node in nodes}
 
-        until(is_balanced, f"the partitions are spread over {nodes}", 120)
+        until(is_balanced, f"the partitions are spread over {nodes}", 120 + PROBATION_SECONDS_MAX)
 
     def check_data(self, port, acknowledged):
         def logs(keys):
@@ -145,7 +146,7 @@ class Partitions(Machines):
             for machine in nodes[3:]:
                 self.cli(1, "retire", f"n{machine}", "--wait", 1, code=None)
                 backups.append(self.inject(machine % 2 + 2))
-                self.assertEqual(self.processes.pop(machine).wait(90), 0)
+                self.assertEqual(self.processes.pop(machine).wait(90 + PROBATION_SECONDS_MAX), 0)
             self.await_balance([1, 2, 3])
         print(len(self.answers), "requests,", len(self.acknowledged()), "acknowledged")
         self.check_data(self.lines(1), self.acknowledged())
