@@ -3,7 +3,9 @@ bulwark_library(actors_core
   HEADERS
     include/bulwark/actors/core/admission_control.hpp
     include/bulwark/actors/core/backoff.hpp
+    include/bulwark/actors/core/call_limiter.hpp
     include/bulwark/actors/core/choosers.hpp
+    include/bulwark/actors/core/circuit_breaker.hpp
     include/bulwark/actors/core/cluster_clock.hpp
     include/bulwark/actors/core/complaint_log.hpp
     include/bulwark/actors/core/delivery_log.hpp
@@ -22,8 +24,11 @@ bulwark_library(actors_core
     include/bulwark/actors/core/peer_address.hpp
     include/bulwark/actors/core/plain_bytes.hpp
     include/bulwark/actors/core/plain_fields.hpp
+    include/bulwark/actors/core/policy_options.hpp
     include/bulwark/actors/core/pool_size.hpp
     include/bulwark/actors/core/random.hpp
+    include/bulwark/actors/core/rate_limiter.hpp
+    include/bulwark/actors/core/retry_budget.hpp
     include/bulwark/actors/core/routing_policy.hpp
     include/bulwark/actors/core/routing_rules.hpp
     include/bulwark/actors/core/routing_table.hpp
@@ -45,7 +50,9 @@ bulwark_library(actors_core
   SOURCES
     src/admission_control.cpp
     src/backoff.cpp
+    src/call_limiter.cpp
     src/choosers.cpp
+    src/circuit_breaker.cpp
     src/cluster_clock.cpp
     src/event.cpp
     src/enum_table.cpp
@@ -55,6 +62,7 @@ bulwark_library(actors_core
     src/mail_policy.cpp
     src/one_line.cpp
     src/object_form.cpp
+    src/policy_options.cpp
     src/pool_size.cpp
     src/routing_policy.cpp
     src/routing_table.cpp

@@ -13,6 +13,7 @@ bulwark_test(actors_unit_test LABELS fast
     routing_policy_test.cpp
     routing_queues_test.cpp
     routing_table_test.cpp
+    policy_cores_test.cpp
     pool_size_test.cpp
     pool_size_queue_test.cpp
     thread_budget_test.cpp
