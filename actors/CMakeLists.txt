@@ -126,6 +126,7 @@ bulwark_library(actors
     asking/known_schemas.cpp
     asking/later.cpp
     asking/message_schemas.cpp
+    asking/policy_errors.cpp
     asking/request_context.cpp
     asking/request_outcome.cpp
     asking/stored_message.cpp
@@ -134,6 +135,7 @@ bulwark_library(actors
     asking/refuse.cpp
     diagnostics/complaints.cpp
     diagnostics/error_names.cpp
+    diagnostics/handling_scope.cpp
     diagnostics/load_shedding.cpp
     diagnostics/node_warnings.cpp
     diagnostics/part_metrics.cpp

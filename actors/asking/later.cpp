@@ -11,6 +11,7 @@
 #include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/policy_errors.hpp"
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/actors/request_outcome.hpp"
 
@@ -33,10 +34,16 @@ struct retry_loop : std::enable_shared_from_this<retry_loop> {
   void failed(const caf::error& latest) {
     const auto outcome = outcome_of(latest);
     error = detail::graver_of(std::move(error), latest);
+    // The layers above see an earlier error if that was graver, and must not retry either.
+    if (detail::forbids_retries(latest)) return give_up(detail::without_retries(error));
     const auto now = context.self->clock().now();
     const auto seed = context.self->id() + static_cast<std::uint64_t>(now.time_since_epoch().count());
-    const auto delay =
+    auto delay =
         std::max(delays.next(random_stream{seed}.next01()), detail::retry_delay_in(error_text(latest)));
+    if (const auto rejection = detail::rejection_in(latest)) {
+      if (rejection->retry_after > std::chrono::hours{1}) return give_up(error);
+      delay += rejection->retry_after;
+    }
     const bool may_help = outcome == request_outcome::not_done ||
                           (outcome == request_outcome::unknown && options.is_repeatable);
     const auto remaining = detail::time_for_step(context, duration::max());

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/policy_errors.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 
 namespace bulwark {
@@ -27,7 +28,7 @@ caf::error shed_request(std::string_view queue) {
 
 bool is_shed(const caf::error& error) {
   return error == service_error::overloaded && error.context().match_elements<std::string>() &&
-         error.context().get_as<std::string>(0).ends_with(shed_text);
+         detail::text_without_mark(error).ends_with(shed_text);
 }
 
 bool is_memory_short() {

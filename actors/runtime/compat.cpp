@@ -13,6 +13,7 @@
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/process_messages.hpp"
 #include "elements.hpp"
 
 namespace bulwark {
@@ -148,6 +149,8 @@ std::string type_text(const std::type_info& type) {
 caf::error error_of_exception(const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
+  } catch (const detail::remote_exception& remote) {
+    return remote.error;
   } catch (const std::exception& problem) {
     return error_of_thrown(typeid(problem), problem.what());
   } catch (...) {

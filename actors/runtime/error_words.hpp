@@ -17,4 +17,7 @@ namespace bulwark {
 /// Makes CAF print the category with error_sentence(), if this version of CAF supports error renderers.
 void render_by_sentence(caf::actor_system_config& config, error_category category);
 
+/// Returns an error with the same category and code.
+[[nodiscard]] caf::error with_context(const caf::error& error, caf::message context);
+
 }  // namespace bulwark

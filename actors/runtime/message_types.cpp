@@ -4,6 +4,7 @@
 #include <caf/all.hpp>
 #include <cstddef>
 
+#include "bulwark/actors/process_messages.hpp"
 #include "elements.hpp"
 
 namespace bulwark {
@@ -30,6 +31,14 @@ std::string find_unregistered(const caf::actor_system& system, const message_con
       found = part_type_text(type_at(content, index));
   }
   return found;
+}
+
+caf::error detail::append_message(caf::actor_system& system, std::string& out, caf::message content) {
+  const auto type = find_unregistered(system, content);
+  if (type.empty() && append_by_caf(&system, out, content)) return {};
+  return caf::make_error(caf::sec::unknown_type,
+                         (type.empty() ? types_text(content) : type) +
+                             " cannot be sent to another process; name it in BULWARK_MESSAGES");
 }
 
 caf::error unregistered_error(const std::string& type) {

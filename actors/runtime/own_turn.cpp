@@ -4,6 +4,8 @@
 #include <caf/all.hpp>
 #include <utility>
 
+#include "bulwark/actors/process_messages.hpp"
+#include "elements.hpp"
 #include "node_scheduler.hpp"
 
 namespace bulwark {
@@ -11,6 +13,15 @@ namespace bulwark {
 namespace {
 
 thread_local own_turn* open_turn = nullptr;
+
+void run_here(caf::actor_system& system, caf::resumable* job, std::size_t throughput) {
+  switch (job->resume(host_of(system), throughput)) {
+    case caf::resumable::resume_later: schedule_turn(system, job); break;
+    case caf::resumable::done:
+    case caf::resumable::awaiting_message: caf::intrusive_ptr_release(job); break;
+    case caf::resumable::shutdown_execution_unit: break;
+  }
+}
 
 }  // namespace
 
@@ -35,15 +46,21 @@ void own_turn::run() {
       schedule_turn(system_, job);
       continue;
     }
-    switch (job->resume(host_of(system_), throughput)) {
-      case caf::resumable::resume_later: schedule_turn(system_, job); break;
-      case caf::resumable::done:
-      case caf::resumable::awaiting_message: caf::intrusive_ptr_release(job); break;
-      case caf::resumable::shutdown_execution_unit: break;
-    }
+    run_here(system_, job, throughput);
   }
   waiting_.clear();
   next_ = 0;
+}
+
+std::function<void()> detail::post_for_this_thread(const caf::actor& receiver, letter message) {
+  auto& system = receiver->home_system();
+  std::function<void()> turn;
+  taking_host mine{system, [&](caf::resumable* job) {
+                     turn = [&system, job] { run_here(system, job, throughput_of(system)); };
+                   }};
+  hand_on(receiver, new_element(std::move(message.sender), message.id, std::move(message.content)),
+          actor_host{&mine});
+  return turn;
 }
 
 void prompt_actor::enqueue(caf::mailbox_element_ptr element, actor_host host) {

@@ -11,8 +11,10 @@
 #include "bulwark/actors/child_name.hpp"
 #include "bulwark/actors/compat.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/handling_scope.hpp"
 #include "bulwark/actors/short_turn.hpp"
 #include "element_in_hand.hpp"
+#include "elements.hpp"
 #include "links/packets_taken.hpp"
 #include "message_types.hpp"
 #include "quiet_logger.hpp"
@@ -121,6 +123,8 @@ bool is_from_kill_now(const caf::mailbox_element& element) {
   const bool may_be_traced =
       element.mid.is_request() && request_tracing::has_begun && !getf(is_system_actor_flag);
   const traced_turn traced{*this, may_be_traced ? errand_of(element.sender, element.mid) : nullptr};
+  const handling_scope for_crash_reports{child_.empty() ? name() : child_.c_str(),
+                                         first_type(std::as_const(element).content())};
   const bool is_kill = is_from_kill_now(element);
   try {
     const auto result = takes(element)              ? caf::invoke_message_result::consumed

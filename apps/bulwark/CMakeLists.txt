@@ -14,7 +14,7 @@ bulwark_library(assembly COLD
   DEPENDS bulwark::parts bulwark::platform
   PRIVATE_DEPENDS ${internals}
   HEADERS include/bulwark/parts.hpp include/bulwark/program.hpp
-  SOURCES src/node_tree.cpp src/program.cpp src/run_node.cpp
+  SOURCES src/isolation.cpp src/node_tree.cpp src/program.cpp src/run_node.cpp
   PCH <caf/all.hpp>)
 
 bulwark_library(node COLD

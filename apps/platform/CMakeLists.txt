@@ -50,7 +50,6 @@ bulwark_library(os COLD
     os/plain_text.cpp
     os/port_locker.cpp
     os/program_name.cpp
-    os/spawn_process.cpp
     os/table.cpp
     os/terminal.cpp
     os/whole_file.cpp)
@@ -219,6 +218,7 @@ bulwark_library(platform COLD
     node/option_files.cpp
     node/options.cpp
     node/partition_options.cpp
+    node/previous_crash.cpp
     node/process_end.cpp
     node/request_reports.cpp
     node/resource_watch.cpp
@@ -243,7 +243,7 @@ bulwark_library(platform COLD
     dashboard/status_collector.cpp)
 
 bulwark_library(parts
-  UNITY_GROUPS "^parts/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/|routing/"
+  UNITY_GROUPS "^parts/" "external/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/|routing/"
   DEPENDS bulwark::durable
   PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::platform OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
     ${BULWARK_CCTZ_LIBRARY} ${ZLIB_LIBRARIES}
@@ -260,6 +260,9 @@ bulwark_library(parts
     frontends/include/bulwark/parts/rest_endpoint.hpp
     parts/include/bulwark/parts/durable_jobs.hpp
     parts/include/bulwark/parts/durable_workflows.hpp
+    parts/include/bulwark/parts/external_program.hpp
+    parts/include/bulwark/parts/isolated_service.hpp
+    parts/include/bulwark/parts/call_policies.hpp
     parts/include/bulwark/parts/schedule_options.hpp
     parts/include/bulwark/parts/schedules.hpp
     parts/include/bulwark/parts/service.hpp
@@ -300,12 +303,15 @@ bulwark_library(parts
     frontends/routing/http_offer.cpp
     frontends/routing/offer_scopes.cpp
     frontends/routing/path_pattern.cpp
+    frontends/routing/route_policy.cpp
     frontends/routing/route_table.cpp
     frontends/routing/url_path.cpp
     frontends/streams/event_stream.cpp
     frontends/streams/stream_hub.cpp
     frontends/streams/websocket_stream.cpp
     parts/admin_service.cpp
+    parts/external/external_program.cpp
+    parts/external/json_lines_protocol.cpp
     parts/job_admin.cpp
     parts/key_admin.cpp
     parts/outbox_admin.cpp

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "bulwark/actors/simulated_process.hpp"
+#include "bulwark/consensus/inherited_version.hpp"
 #include "bulwark/consensus/member_board.hpp"
 #include "bulwark/consensus/replicated_forms.hpp"
 
@@ -17,6 +18,7 @@ namespace {
 struct followed_boards {
   std::mutex mutex;
   std::vector<std::weak_ptr<const std::shared_ptr<const member_board>>> boards;
+  std::uint32_t version_without_board = newest_cluster_version;
 };
 
 struct held_back_layouts {
@@ -38,7 +40,13 @@ std::uint32_t cluster_version() {
   std::optional<std::uint32_t> version;
   for (const auto& entry : followed.boards)
     if (const auto board = entry.lock()) version = std::max(version.value_or(0), (*board)->cluster_version());
-  return version.value_or(newest_cluster_version);
+  return version.value_or(followed.version_without_board);
+}
+
+void inherit_cluster_version(std::uint32_t version) {
+  auto& followed = process_local<followed_boards>();
+  const std::lock_guard guard{followed.mutex};
+  followed.version_without_board = version;
 }
 
 std::shared_ptr<const void> follow_cluster_version(std::shared_ptr<const member_board> board) {

@@ -28,6 +28,10 @@ class stopped_key_host final : public proxy_actor {
   const char* name() const override { return "bulwark.stopped_key_host"; }
 };
 
+caf::error unavailable_in_isolation(const std::string& function) {
+  return caf::make_error(caf::sec::invalid_argument, function + " is not available in an isolated process");
+}
+
 }  // namespace
 
 std::string services_options::validate() const {
@@ -66,6 +70,7 @@ const caf::actor& services::envoy() const { return state_->envoy(); }
 void services::look() const { state_->look(); }
 
 caf::error services::publish(const std::string& name, const caf::actor& service) const {
+  if (state_->find_in_parent) return unavailable_in_isolation("publish()");
   return state_->publish(name, service);
 }
 
@@ -91,11 +96,15 @@ caf::actor services::own_state(const std::string& name) const {
 }
 
 caf::actor services::local(const std::string& name) const {
-  return state_->locals().find_or_make(state_->system(), name);
+  auto ref = state_->locals().find_or_make(state_->system(), name);
+  if (state_->find_in_parent && ref_stats(ref).state == ref_state::holding)
+    bind(ref, state_->find_in_parent(child_processes::receiver_kind::local, name));
+  return ref;
 }
 
 keyed_ref services::keyed(const std::string& name) const {
   if (auto host = state_->locals().find(keyed_ref::host_name(name))) return keyed_ref{std::move(host)};
+  if (state_->find_in_parent) return keyed_ref{local(keyed_ref::host_name(name))};
   if (state_->locals().was_cleared(keyed_ref::host_name(name)))
     return keyed_ref{make_proxy<stopped_key_host>(state_->system())};
   throw std::invalid_argument{"there is no keyed service \"" + name +
@@ -103,6 +112,7 @@ keyed_ref services::keyed(const std::string& name) const {
 }
 
 caf::expected<caf::actor> services::whereis(const std::string& name) const {
+  if (state_->find_in_parent) return state_->find_in_parent(child_processes::receiver_kind::service, name);
   auto found = state_->reference(name, true);
   // Key hosts and topic brokers find each other by name, but are not services of the application.
   if (found && !name.starts_with(keyed_ref::host_name({})) && !name.starts_with("bulwark."))
@@ -134,6 +144,7 @@ std::shared_ptr<void> services::attachment(const std::string& name, std::shared_
 std::uint32_t services::node() const { return state_->options().self; }
 
 caf::error services::watch(const std::string& name, const caf::actor& watcher) const {
+  if (state_->find_in_parent) return unavailable_in_isolation("watch()");
   return state_->watch(name, watcher);
 }
 
@@ -145,6 +156,7 @@ router_options patient_router() {
 }
 
 caf::expected<caf::actor> services::router(const std::string& service, router_options options) const {
+  if (state_->find_in_parent) return state_->find_in_parent(child_processes::receiver_kind::router, service);
   auto found = state_->router(service, std::move(options));
   if (found) meter_as_service(*found, service);
   return found;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "bulwark/supervision/node_endpoints.hpp"
+#include "bulwark/supervision/process_protocol.hpp"
 #include "bulwark/supervision/services.hpp"
 #include "export_table.hpp"
 #include "local_refs.hpp"
@@ -156,6 +157,9 @@ class services_state {
   [[nodiscard]] bool has_keeper(const std::string& child) const;
 
   [[nodiscard]] local_refs& locals() noexcept { return locals_; }
+
+  /// An isolated process sets this before it uses its services. All references then lead to its node.
+  std::function<caf::actor(child_processes::receiver_kind, const std::string& name)> find_in_parent;
 
   // -- draining
   std::atomic<bool> is_draining{false};

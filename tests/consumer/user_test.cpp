@@ -3,6 +3,7 @@
 // it.
 #include <bulwark/actors/compat.hpp>
 #include <bulwark/actors/service_actor.hpp>
+#include <bulwark/supervision/isolated_child.hpp>
 #include <bulwark/testkit/matchers.hpp>
 #include <bulwark/testkit/router_matchers.hpp>
 #include <caf/all.hpp>
@@ -15,6 +16,10 @@ namespace {
 
 caf::actor echo(caf::actor_system& system) {
   return system.spawn([](service_actor*, bool) -> caf::behavior { return {[](int n) { return n; }}; }, true);
+}
+
+caf::behavior fragile(service_actor*) {
+  return {[](int) { std::abort(); }};
 }
 
 }  // namespace
@@ -30,6 +35,13 @@ TEST(my_service, comes_back_after_a_crash_and_leaves_its_sibling_alone) {
   EXPECT_THAT(tree, InOrder(Crashed("w1", Reason("boom")), Restarted("w1", After(0ms))));
   EXPECT_THAT(tree, Tree({"w1 up", "w2 up"}));
   EXPECT_THAT(tree, NoEventsFor("w2"));
+}
+
+TEST(my_service, survives_an_abort_in_its_own_process) {
+  deterministic_system world;
+  auto tree = observe(world, {.children = {isolated_child("w1", fragile)}});
+  send(tree / "w1", caf::make_message(1));
+  EXPECT_THAT(tree, InOrder(Crashed("w1", Reason("SIGABRT")), Restarted("w1")));
 }
 
 TEST(my_pool, loses_nothing_unseen_when_a_worker_is_killed) {

@@ -32,6 +32,10 @@ std::string render_error(std::uint8_t code, error_category category, const caf::
   return category == category_of<caf::sec> ? std::string{"system"} : caf::to_string(category);
 }
 
+caf::error with_context(const caf::error& error, caf::message context) {
+  return {error.code(), error.category(), std::move(context)};
+}
+
 void render_by_sentence(caf::actor_system_config& config, error_category category) {
   config.add_error_category(category, render_error);
 }

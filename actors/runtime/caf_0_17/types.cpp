@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "bulwark/actors/handling_scope.hpp"
 #include "runtime/message_types.hpp"
 
 BULWARK_DETAIL_COMMON_MESSAGE_STORAGE()
@@ -14,7 +15,7 @@ namespace bulwark {
 namespace {
 
 /// CAF identifies its built-in types by number, and does not use their C++ names.
-std::string builtin_text(std::uint16_t number) {
+std::string_view builtin_text(std::uint16_t number) {
   using named = std::pair<std::uint16_t, std::string_view>;
   static constexpr std::array names{
       named{caf::type_nr<bool>::value, "bool"},
@@ -36,13 +37,17 @@ std::string builtin_text(std::uint16_t number) {
       named{caf::type_nr<caf::strong_actor_ptr>::value, "caf::strong_actor_ptr"},
   };
   const auto found = std::ranges::find(names, number, &named::first);
-  return found == names.end() ? "a type of CAF" : std::string{found->second};
+  return found == names.end() ? "a type of CAF" : found->second;
 }
 
 }  // namespace
 
 std::string part_type_text(caf::rtti_pair type) {
-  return type.second ? type_text(*type.second) : builtin_text(type.first);
+  return type.second ? type_text(*type.second) : std::string{builtin_text(type.first)};
+}
+
+std::string_view handling_scope::type() const noexcept {
+  return type_.second ? type_.second->name() : builtin_text(type_.first);
 }
 
 bool can_travel(const caf::actor_system& system, caf::rtti_pair type) {

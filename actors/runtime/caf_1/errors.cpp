@@ -39,6 +39,13 @@ std::string category_text(error_category category) {
 }
 
 // A CAF 1 configuration has no error renderers. Errors are printed by the `to_string` of their enum.
+/// CAF 1 constructs errors only from enums. A copy owns its context, which is not itself constant.
+caf::error with_context(const caf::error& error, caf::message context) {
+  auto copy = error;
+  const_cast<caf::message&>(copy.context()) = std::move(context);
+  return copy;
+}
+
 void render_by_sentence(caf::actor_system_config&, error_category) {}
 void learn_errors_of(const caf::actor_system_config&) {}
 

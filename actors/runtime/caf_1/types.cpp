@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <stdexcept>
 
+#include "bulwark/actors/handling_scope.hpp"
 #include "runtime/message_types.hpp"
 
 namespace bulwark {
@@ -70,6 +71,8 @@ std::string part_type_text(caf::type_id_t type) {
   if (name.empty()) return "the type with the id " + std::to_string(type);
   return name.starts_with("int") || name.starts_with("uint") ? "std::" + name : name;
 }
+
+std::string_view handling_scope::type() const noexcept { return caf::query_type_name(type_); }
 
 bool can_travel(const caf::actor_system&, caf::type_id_t type) {
   return (type < first_local_id || type >= local_ids_end) && caf::detail::global_meta_object_or_null(type);

@@ -25,8 +25,10 @@
 #include "bulwark/jobs_command.hpp"
 #include "bulwark/node/options.hpp"
 #include "bulwark/parts/reminder_admin.hpp"
+#include "bulwark/supervision/crash_reports.hpp"
 #include "bulwark/supervision/supervisor.hpp"
 #include "cli/store_commands.hpp"
+#include "isolation.hpp"
 #include "node/option_parser.hpp"
 #include "node_assembly.hpp"
 #include "parts/key_admin.hpp"
@@ -170,7 +172,7 @@ void fill_closed_descriptors(bool is_node) {
 
 int node::run_program_with(const primary_service_factory& primary, int argc, char** argv,
                            const application& given) {
-  const auto app = with_administration(given);
+  const auto app = with_administration(with_isolation(given));
   cluster::set_program_name(app.name);
   const std::string_view command = argc > 1 ? argv[1] : "";
   const bool is_own = std::ranges::count(app.commands, command, &program_command::name) > 0;
@@ -182,6 +184,7 @@ int node::run_program_with(const primary_service_factory& primary, int argc, cha
     cluster::launcher_link::of_process();  // first of all: it may be gone already
     return with_output(app.name, run_node_with(primary, argc - 1, argv + 1, patient(app)));
   }
+  report_crashes();
   std::vector<std::pair<std::string, std::string>> others;
   for (const auto& one : app.commands) {
     if (command == one.name) return with_output(app.name, one.run(argc - 1, argv + 1));

@@ -25,16 +25,19 @@
 #include "bulwark/cluster/launcher_link.hpp"
 #include "bulwark/consensus/cluster_node.hpp"
 #include "bulwark/consensus/holder_identity.hpp"
+#include "bulwark/supervision/crash_reports.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/supervision/storm_sink.hpp"
 #include "enrollment/enrol.hpp"
 #include "enrollment/local_registry.hpp"
+#include "isolation.hpp"
 #include "node/architecture.hpp"
 #include "node/crash_history.hpp"
 #include "node/drain_times.hpp"
 #include "node/logging.hpp"
 #include "node/option_parser.hpp"
+#include "node/previous_crash.hpp"
 #include "node/process_end.hpp"
 #include "node/resource_watch.hpp"
 #include "node/service_manager.hpp"
@@ -149,6 +152,7 @@ class node_run {
       log_.tick(clock::now());
       if (got == signal_ready) announce();
       resources_.check(clock::now());
+      previous_crash_.check(clock::now(), sink());
       if (is_duplicate()) node::end_process(exit_data);
       if (is_watched_ && cluster::ask({options_.data, R"({"do":"status"})"}, 1s).ok())
         node::notify_service_manager("WATCHDOG=1");
@@ -272,6 +276,7 @@ class node_run {
   std::unique_ptr<node::node_tree> tree_;
   node::resource_watch resources_;
   const node::crash_history crashes_{options_.data, options_.id};
+  node::previous_crash previous_crash_{options_.data};
   std::set<std::string> told_;  ///< what it has said that it waits for
   bool has_ended_ = false;      ///< the tree, while it was to drain
   const bool is_watched_ = std::getenv("WATCHDOG_USEC") != nullptr;
@@ -287,6 +292,8 @@ int run(const node::primary_service_factory& primary, node::node_options options
       options.is_supervised || std::getenv("NOTIFY_SOCKET") || cluster::launcher_link::of_process().exists();
   const auto signals = block_signals();
   node::set_up_logging(options);
+  report_crashes(
+      {node::previous_crash::record_in(options.data), options.format == node::log_format::json_lines});
   process_shedding().queue_time = options.queue_time;
   std::unique_ptr<consensus::data_directory> data;
   bool is_restart = false;
@@ -335,7 +342,7 @@ int run(const node::primary_service_factory& primary, node::node_options options
 
 int node::run_node_with(const primary_service_factory& primary, int argc, char** argv,
                         const application& given) {
-  const auto app = with_parts_taken_in(given);
+  const auto app = with_parts_taken_in(with_isolation(given));
   try {
     auto options = node::parse_node_options(argc, argv, app.name, app.options, primary.store.has_store);
     // Whoever lists the processes would see it for as long as the node runs.

@@ -17,8 +17,8 @@
 #include <system_error>
 
 #include "bulwark/actors/errno_error.hpp"
+#include "bulwark/actors/spawn_process.hpp"
 #include "bulwark/cluster/unique_fd.hpp"
-#include "os/spawn_process.hpp"
 
 namespace bulwark::load {
 
@@ -50,10 +50,10 @@ process::process(const std::vector<std::string>& arguments, const std::filesyste
   if (!out_file) throw_errno("open " + out.string());
   const unique_fd err_file(::open(err.c_str(), how, 0600));
   if (!err_file) throw_errno("open " + err.string());
-  pid_ = cluster::spawn_process({.program = arguments.front().c_str(),
-                                 .arguments = arguments,
-                                 .output = out_file.get(),
-                                 .errors = err_file.get()});
+  pid_ = spawn_process({.program = arguments.front().c_str(),
+                        .arguments = arguments,
+                        .output = out_file.get(),
+                        .errors = err_file.get()});
   pidfd_ = static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0));
 }
 

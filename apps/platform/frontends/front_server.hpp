@@ -17,6 +17,7 @@
 #include "bulwark/parts/front_options.hpp"
 #include "flood_filter.hpp"
 #include "net/server.hpp"
+#include "routing/route_policy.hpp"
 #include "simulated_front.hpp"
 
 namespace bulwark::fronts {
@@ -82,11 +83,12 @@ class server final : public net::server {
 
 [[nodiscard]] bool is_overload_refusal(const caf::error& error);
 
+/// The rejection of a policy says nothing about the other requests of its connection.
 template <class T>
 [[nodiscard]] bool is_overload_refusal(const caf::expected<T>& result) {
   if constexpr (std::is_same_v<T, http_answer>)
-    if (result) return result->status == 503;
-  return !result && is_overload_refusal(result.error());
+    if (result) return result->status == 503 && !is_policy_rejection(*result);
+  return !result && is_overload_refusal(result.error()) && !rejection_delay(result.error());
 }
 
 template <class T, class Handler, class Callback>

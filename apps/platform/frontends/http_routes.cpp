@@ -20,6 +20,7 @@
 #include "openapi.hpp"
 #include "routing/call_parser.hpp"
 #include "routing/offer_scopes.hpp"
+#include "routing/route_policy.hpp"
 #include "routing/route_table.hpp"
 #include "stored_responses.hpp"
 #include "url_text.hpp"
@@ -134,8 +135,12 @@ http_answer http_routes::refusal(unsigned status, const std::string& reason, con
 
 http_answer http_routes::failure(const caf::error& error) {
   if (const auto refused = detail::refusal_in(error)) return refusal(refused->first, refused->second);
-  return fronts::error_answer(fronts::http_status_of(error), outcome_of(error),
-                              fronts::describe_for_client(error));
+  auto answer = fronts::error_answer(fronts::http_status_of(error), outcome_of(error),
+                                     fronts::describe_for_client(error));
+  if (const auto delay = rejection_delay(error))
+    answer.headers = {{"Retry-After", std::to_string(std::max<std::int64_t>(
+                                          std::chrono::ceil<std::chrono::seconds>(*delay).count(), 1))}};
+  return answer;
 }
 
 later<http_answer> http_routes::run(const http_route& route, const http_request& request, path_values values,
@@ -144,9 +149,19 @@ later<http_answer> http_routes::run(const http_route& route, const http_request&
   if (authenticate_ && !call.idempotency_key.empty())
     call.idempotency_key.insert(
         0, identity.empty() ? anonymous_prefix(request, route) : fronts::user_prefix(identity));
-  if (!route.authorize) return run_once(route, call, request.target);
+  if (route.policies.empty()) return authorize_and_run(route, call, request.target);
+  return fronts::under_policies(route.policies, call, [this, &route, call, target = request.target] {
+    return authorize_and_run(route, call, target);
+  });
+} catch (...) {
+  return fronts::answer_for_exception();
+}
+
+later<http_answer> http_routes::authorize_and_run(const http_route& route, const http_call& call,
+                                                  const std::string& target) const try {
+  if (!route.authorize) return run_once(route, call, target);
   return as_precondition(route.authorize(call))
-      .then([this, &route, call, target = request.target](bool is_allowed) -> later<http_answer> {
+      .then([this, &route, call, target](bool is_allowed) -> later<http_answer> {
         if (!is_allowed) return refusal(403, "the caller is not allowed to do this");
         return run_once(route, call, target);
       });

@@ -50,12 +50,14 @@ json_object operation_of(const http_route& route) {
   };
   json_object success{{"description", json_string_value("The request succeeded.")}};
   if (route.status != 204) success.push_back({"content", as_content(route.answer_schema, route.media_type)});
-  const json_object responses{
+  json_object responses{
       {std::to_string(route.status), {success}},
       {"4XX", error("The request was rejected. Do not retry it unchanged.")},
       {"5XX", error("The server has failed. The outcome says whether the request was executed.")},
       {"503", error("The request was not executed. It is safe to retry.")},
       {"504", error("The request may or may not have been executed.")}};
+  if (!route.policies.empty())
+    responses.push_back({"429", error("A rate limit is reached. Retry after the time in Retry-After.")});
   json_object operation{{"parameters", parameters_of(route)}, {"responses", {responses}}};
   if (route.request_schema.is.index() != 0)
     operation.push_back({"requestBody", {json_object{{"content", as_content(route.request_schema)}}}});

@@ -23,6 +23,7 @@ void end_cause::note(const supervision_event& event) {
     case event_kind::exited:
     case event_kind::start_failed:
     case event_kind::hung:
+      if (event.path.empty()) break;  // This reports the crash of an earlier process.
       // When a supervisor fails after its child, the child's failure remains the cause.
       if (is_orderly(event.reason.kind) || (latest_ && is_below(latest_->path, event.path))) break;
       latest_ = failure{event.path, event.reason};

@@ -21,8 +21,8 @@ extern "C" {
 #include <utility>
 
 #include "bulwark/actors/errno_error.hpp"
+#include "bulwark/actors/spawn_process.hpp"
 #include "bulwark/cluster/launcher_link.hpp"
-#include "spawn_process.hpp"
 
 namespace bulwark::cluster {
 
@@ -78,12 +78,12 @@ child_process::child_process(const child_command& command) {
     if (!std::string_view{*one}.starts_with(launcher_link::name)) environment.push_back(*one);
   environment.insert(environment.end(), {link.data(), nullptr});
 
-  const node_inheritance inheritance{environment.data(), inherited};
+  const process_inheritance inheritance{environment.data(), inherited};
   pid_ = spawn_process({.program = command.program.c_str(),
                         .arguments = command.arguments,
                         .output = output.get(),
                         .errors = errors.get(),
-                        .node = &inheritance});
+                        .inherits = &inheritance});
   ::setpgid(pid_, pid_);  // here as well, since either may come first
   pidfd_.reset(::pidfd_open(pid_, 0));
   if (!pidfd_) {

@@ -150,7 +150,8 @@ later<json_fields> handle_job_request(const job_queue& queue, const known_kinds&
 
 application_part durable_jobs(std::function<std::vector<job_kind>(const services&)> make_kinds,
                               job_storage_options storage) {
-  const auto children = [make_kinds = std::move(make_kinds), storage](const services& names) {
+  const auto children = [make_kinds = consensus::with_isolated_workers(std::move(make_kinds)),
+                         storage](const services& names) {
     const auto kinds = std::make_shared<const std::vector<job_kind>>(make_kinds(names));
     const auto answer = [kinds](const services& node, const json_value& request) {
       return handle_job_request(job_queue{node}, kinds, from_json<job_admin_request>(request))

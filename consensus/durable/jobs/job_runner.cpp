@@ -14,6 +14,7 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/request_meter.hpp"
 #include "bulwark/actors/tracing.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/replicated_error.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
@@ -30,6 +31,8 @@ using namespace std::chrono_literals;
 /// The runner waits this much longer than an attempt's timeout, because the worker may be restarting, and a
 /// hung worker is detected with a short delay.
 constexpr duration worker_slack = 2s;
+/// The report on a killed process may have to read the debug information first.
+constexpr duration process_slack = 15s;
 /// On shutdown, attempts have this long to obey their stop signal before their jobs go to other nodes.
 constexpr duration stop_grace = 500ms;
 constexpr duration cancel_check_period = 1s;
@@ -45,6 +48,46 @@ std::set<std::string> kinds_with_workers(const std::vector<worker_pool>& pools) 
     kinds.insert(candidate.former_kinds.begin(), candidate.former_kinds.end());
   }
   return kinds;
+}
+
+bool is_up(const caf::actor& worker) { return ref_stats(worker).state == ref_state::bound; }
+
+/// A process may be slow to start, or may not start at all on this node. Its job would then wait in vain.
+std::uint32_t available_workers(const worker_pool& pool) {
+  return static_cast<std::uint32_t>(pool.options.isolated ? std::ranges::count_if(pool.workers, is_up)
+                                                          : std::ssize(pool.workers));
+}
+
+caf::actor take_worker(worker_pool& pool) {
+  if (pool.options.isolated) std::ranges::stable_partition(pool.workers, std::not_fn(is_up));
+  auto worker = std::move(pool.workers.back());
+  pool.workers.pop_back();
+  return worker;
+}
+
+later<attempt_result> under_policy(const call_policy& policy, const later<attempt_result>& work,
+                                   const std::stop_token& stop) {
+  if (!policy) return work;
+  const auto unless_stopped = later<done>{done{}}.then([work, stop]() -> later<attempt_result> {
+    if (!stop.stop_requested()) return work;
+    return attempt_result{
+        attempt_outcome::failed, {}, "it was stopped while it waited", call_verdict::inconclusive};
+  });
+  return policy.run(unless_stopped, {}, [](const caf::expected<attempt_result>& result) {
+    return result ? result->verdict : verdict_on(result.error());
+  });
+}
+
+duration delay_before_retry(const job_options& options, const job_attempt& attempt,
+                            const attempt_result& result) {
+  random_stream random{attempt.token};
+  const duration wanted = std::chrono::milliseconds{result.retry_after_ms};
+  if (result.how == attempt_outcome::postponed)
+    return wanted + std::chrono::duration_cast<duration>(random.next01() * 250ms);
+  backoff delays{options.delays};
+  duration delay{};
+  for (auto tries = std::min(attempt.number, 1000u); tries > 0; --tries) delay = delays.next(random.next01());
+  return std::max({delay, wanted, bulwark::detail::retry_delay_in(result.problem)});
 }
 
 exchange follow_up_of(exchange command) {
@@ -166,11 +209,11 @@ class job_runner final : public lease_holder {
   [[nodiscard]] std::vector<want> wants() const {
     std::vector<want> wanted;
     if (stop_reason_ || node_context_.is_draining()) return wanted;
-    for (std::size_t offset = 0; offset < idle_pools_.size(); ++offset)
-      if (const auto& pool = idle_pools_[(offset + identity_.turn) % idle_pools_.size()];
-          !pool.workers.empty())
-        wanted.push_back({pool.kind, static_cast<std::uint32_t>(pool.workers.size()), pool.options.tries,
-                          pool.options.running_max, pool.former_kinds});
+    for (std::size_t offset = 0; offset < idle_pools_.size(); ++offset) {
+      const auto& pool = idle_pools_[(offset + identity_.turn) % idle_pools_.size()];
+      if (const auto count = available_workers(pool); count > 0)
+        wanted.push_back({pool.kind, count, pool.options.tries, pool.options.running_max, pool.former_kinds});
+    }
     return wanted;
   }
 
@@ -243,28 +286,43 @@ class job_runner final : public lease_holder {
                         std::to_string(assigned.crashes) + " node failures, and now runs as the only suspect";
       complain(text, text);
     }
-    const auto worker = std::move(pool.workers.back());
-    pool.workers.pop_back();
+    const auto worker = take_worker(pool);
     const auto& running =
         running_.emplace(assigned.token, running_attempt{assigned.id, begin_span(assigned)}).first->second;
     cancel_checks_.push_back({clock().now() + cancel_check_period, assigned.token});
     const job_attempt attempt{std::move(assigned.id), assigned.tries, assigned.token,
                               running.stop.get_token()};
     const request_tracing::scope traced{running.span.context()};
-    ask<attempt_result>(worker, pool.options.time_limit + worker_slack,
-                        attempt_request{std::move(assigned.input), attempt})
-        .start(this, [this, &pool, worker, attempt](caf::expected<attempt_result> result) {
-          // A worker that did not answer may be restarting, so it is the last to get another job.
-          pool.workers.insert(result ? pool.workers.end() : pool.workers.begin(), worker);
-          if (result) {
-            finish_attempt(attempt, pool, std::move(*result));
+    const auto work = ask<attempt_result>(
+        worker, pool.options.time_limit + (pool.options.isolated ? process_slack : worker_slack),
+        attempt_request{std::move(assigned.input), attempt});
+    under_policy(pool.options.policy, work, attempt.stop)
+        .start(this, [this, &pool, worker, attempt](caf::expected<attempt_result> answer) {
+          auto result = answer ? std::move(*answer) : result_of_error(answer.error());
+          if (result.how == attempt_outcome::postponed) {
+            rest(pool, worker, std::chrono::milliseconds{result.retry_after_ms});
           } else {
-            finish_attempt(attempt, pool, {attempt_outcome::failed, {}, error_sentence(result.error())});
+            // A worker that did not answer may be restarting, so it is the last to get another job.
+            pool.workers.insert(answer ? pool.workers.end() : pool.workers.begin(), worker);
           }
+          finish_attempt(attempt, pool, std::move(result));
         });
   }
 
+  /// Without a pause, the worker would fetch and postpone a whole backlog as fast as it can. The rejection of
+  /// a call within a job says less about the next job than that of the kind's own policy.
+  void rest(worker_pool& pool, const caf::actor& worker, duration wanted) {
+    const auto pause = std::clamp<duration>(wanted, 10ms, pool.options.policy ? 1000ms : 100ms);
+    bulwark::detail::wait_then(this, pause, [this, &pool, worker] {
+      pool.workers.push_back(worker);
+      fetch_soon();
+    });
+  }
+
   static void log_failure(const job_attempt& attempt, const worker_pool& pool, const attempt_result& result) {
+    if (result.how == attempt_outcome::postponed)
+      return complain("job " + pool.kind + " postponed", "the job \"" + attempt.id + "\" of kind " +
+                                                             pool.kind + " is postponed: " + result.problem);
     const bool is_last =
         result.how == attempt_outcome::failed_for_good || attempt.number >= pool.options.tries;
     const std::string failure = is_last ? "failed its last attempt" : "failed and will be retried";
@@ -275,23 +333,20 @@ class job_runner final : public lease_holder {
   }
 
   void finish_attempt(const job_attempt& attempt, const worker_pool& pool, attempt_result result) {
-    end_span(attempt, pool, result);
+    if (result.how == attempt_outcome::postponed && !is_upgrade_finalized())
+      result.how = attempt_outcome::failed;
+    if (result.how != attempt_outcome::postponed) end_span(attempt, pool, result);
     auto stop = running_.extract(attempt.token).mapped().stop;
     if (attempt.token == suspect_token_) suspect_token_ = 0;
     flush_soon();
     // An attempt that obeyed the shutdown is returned with the last exchange, and does not count.
     if (stop_reason_ && result.how == attempt_outcome::failed) return;
     result.problem.resize(std::min(result.problem.size(), problem_bytes_max));
-    const auto& options = pool.options;
-    auto wait = options.keep;
+    auto wait = pool.options.keep;
     if (result.how != attempt_outcome::succeeded) {
       if (!stop.stop_requested()) log_failure(attempt, pool, result);
       stop.request_stop();  // After a timeout, its function may still be running.
-      backoff delays{options.delays};
-      random_stream random{attempt.token};
-      for (auto tries = std::min(attempt.number, 1000u); tries > 0; --tries)
-        wait = delays.next(random.next01());
-      wait = std::max(wait, bulwark::detail::retry_delay_in(result.problem));
+      wait = delay_before_retry(pool.options, attempt, result);
     }
     reports_.push_back({attempt.id, attempt.token, result.how, std::move(result.output),
                         std::move(result.problem), whole_ms(wait)});

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "bulwark/consensus/attempt_messages.hpp"
 #include "bulwark/consensus/job_kind.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 
@@ -19,11 +20,10 @@ struct attempt_request {
   packed input;
   job_attempt attempt;
 };
-struct attempt_result {
-  attempt_outcome how = attempt_outcome::succeeded;
-  packed output{};
-  std::string problem{};
-};
+using attempts::attempt_result;
+
+/// Returns the result of an attempt that has ended with this error.
+[[nodiscard]] attempt_result result_of_error(const caf::error& cause);
 
 struct worker_pool {
   std::string kind;
@@ -40,4 +40,3 @@ struct worker_pool {
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::job_available)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::attempt_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::attempt_result)

@@ -4,6 +4,7 @@
 #include <mutex>
 
 #include "bulwark/actors/link_loss.hpp"
+#include "bulwark/actors/policy_errors.hpp"
 #include "bulwark/actors/request_outcome.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 
@@ -21,7 +22,9 @@ struct isolated_suspect {
 
 bool is_node_loss(const caf::error& error) {
   return error == caf::exit_reason::remote_link_unreachable ||
-         (error == caf::sec::request_receiver_down && error.context().empty() && has_just_lost_link());
+         (error == caf::sec::request_receiver_down &&
+          bulwark::detail::text_without_mark(error) == error_text(caf::sec::request_receiver_down) &&
+          has_just_lost_link());
 }
 
 attempt_failure classify_failure(const caf::error& error) {

@@ -47,11 +47,17 @@ node_context ties_of(const services& names, const std::string& state) {
 
 child unlimited_supervisor(std::string name, std::vector<child> children) {
   for (auto& supervised : children)
-    supervised.spec.delays = {.initial = std::chrono::milliseconds{20}, .max = std::chrono::seconds{1}};
+    if (supervised.spec.delays == child_spec{}.delays)
+      supervised.spec.delays = {.initial = std::chrono::milliseconds{20}, .max = std::chrono::seconds{1}};
   // A blocked worker cannot be killed. Waiting for it would only keep its process alive.
   constexpr auto kill_limit = std::chrono::milliseconds{100};
+  // Children that take their time, such as processes, hold up neither each other nor the rest.
+  const auto start_width =
+      1 + static_cast<std::uint32_t>(std::ranges::count(children, true, &child::reports_ready));
   return supervisor_child({.name = std::move(name),
-                           .flags = {.intensity = supervisor_flags::unlimited, .kill_limit = kill_limit},
+                           .flags = {.intensity = supervisor_flags::unlimited,
+                                     .kill_limit = kill_limit,
+                                     .start_width = start_width},
                            .children = std::move(children)});
 }
 

@@ -3,9 +3,11 @@
 
 #include <openssl/sha.h>
 
+#include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/handling_scope.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/consensus/cluster_version.hpp"
@@ -34,20 +36,29 @@ entry_result final_result(const operation_attempt& attempt, const caf::expected<
           shortened(error_sentence(outcome.error()))};
 }
 
+/// A step that has waited for long asks less often, because each attempt writes to the journal.
+std::int64_t postponement_ms(const operation_attempt& attempt) {
+  constexpr std::int64_t backoff_ms_min = 250, backoff_ms_max = 30'000;
+  const auto age_ms = cluster_time().likely_ms - attempt.entry.started_ms;
+  const auto backoff_ms = std::clamp(age_ms / 4, backoff_ms_min, backoff_ms_max);
+  random_stream random{attempt.nonce + attempt.entry.number + static_cast<std::uint64_t>(age_ms)};
+  return static_cast<std::int64_t>((0.5 + random.next01() / 2) * static_cast<double>(backoff_ms));
+}
+
 later<entry_result> run_step(const operation_attempt& attempt) {
+  const handling_scope for_crash_reports{attempt.replay->kind_name()};
   try {
     return attempt.operation->step()
         .then([attempt](const packed& value) { return final_result(attempt, value); })
         .otherwise([attempt](const caf::error& cause) {
-          auto result = attempt.failure(error_sentence(cause), classify_failure(cause));
-          result.retry_after_ms =
-              std::max(result.retry_after_ms, whole_ms(bulwark::detail::retry_delay_in(error_text(cause))));
-          return result;
+          *attempt.verdict = verdict_on(cause);
+          return attempt.step_failure(cause);
         });
   } catch (const workflow_failed& refusal) {
     return entry_result{
         attempt.nonce, attempt.entry.number, entry_state::failed, {}, shortened(refusal.what())};
   } catch (...) {
+    *attempt.verdict = call_verdict::failed;
     return attempt.failure(bulwark::detail::current_exception_text(), attempt_failure::handled);
   }
 }
@@ -130,6 +141,19 @@ entry_result operation_attempt::failure(const std::string& problem, attempt_fail
   const auto state = is_last ? entry_state::failed : entry_state::pending;
   entry_result result{nonce, entry.number, state, {}, shortened(problem), delay_ms, kind};
   result.is_problem_internal = is_upgrade_finalized();
+  return result;
+}
+
+entry_result operation_attempt::step_failure(const caf::error& cause) const {
+  auto result = failure(error_sentence(cause), classify_failure(cause));
+  const auto rejected_for = rejection_delay(cause);
+  const auto wanted_ms = whole_ms(rejected_for.value_or(bulwark::detail::retry_delay_in(error_text(cause))));
+  result.retry_after_ms = std::max(result.retry_after_ms, wanted_ms);
+  if (rejected_for && is_upgrade_finalized()) {
+    result.state = entry_state::pending;
+    result.failure = attempt_failure::postponed;
+    result.retry_after_ms = wanted_ms + postponement_ms(*this);
+  }
   return result;
 }
 

@@ -22,6 +22,8 @@ struct operation_attempt {
                        ///< `fenced`.
   bool is_cancelling = false;
   std::shared_ptr<step_control> control = std::make_shared<step_control>();
+  /// A step sets this for its policy before it answers.
+  std::shared_ptr<call_verdict> verdict = std::make_shared<call_verdict>(call_verdict::succeeded);
 
   [[nodiscard]] std::string name() const { return unique_name(replay->id, nonce, entry.number); }
   /// Returns a digest of the name, or the name itself for a step that an earlier release may have attempted.
@@ -29,6 +31,8 @@ struct operation_attempt {
   /// Returns the result of a failure that another attempt may overcome.
   [[nodiscard]] entry_result failure(const std::string& problem,
                                      attempt_failure kind = attempt_failure::not_handled) const;
+  /// Returns the result of a step that has yielded this error, or that a policy has rejected.
+  [[nodiscard]] entry_result step_failure(const caf::error& cause) const;
 };
 
 /// Spawns an actor that answers one operation_attempt and exits. Operations may block or throw, and run in

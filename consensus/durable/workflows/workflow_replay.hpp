@@ -61,6 +61,8 @@ class workflow_replay {
   const services names;
   const std::string id;
 
+  [[nodiscard]] const std::string& kind_name() const { return kind_->types.input.name; }
+
  private:
   /// A compensation's replay stops early, so it does not see the later calls of has_change(). A survey is a
   /// second replay, which runs no compensation and goes on to the point of the failure.

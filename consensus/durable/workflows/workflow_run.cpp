@@ -35,6 +35,24 @@ std::string describe_loss(const operation_attempt& attempt, const caf::error& ca
          std::to_string(attempt.operation->options.timeout / std::chrono::milliseconds{1}) + " ms";
 }
 
+/// The step must begin by `start_by`, so that time limits the wait for its policy, but not the step.
+later<entry_result> under_step_policy(const later<entry_result>& work, const operation_attempt& attempt,
+                                      instant now) {
+  const auto& policy = attempt.operation->options.policy;
+  if (!policy) return work;
+  const later<entry_result> step{[work](const asking& context, const later<entry_result>::taker& callback) {
+    work.start({.self = context.self, .trace = context.trace}, callback);
+  }};
+  const auto judge = [verdict = attempt.verdict](const caf::expected<entry_result>& result) {
+    if (result) return *verdict;
+    return result.error() == service_error::fenced ? call_verdict::inconclusive : call_verdict::failed;
+  };
+  const auto not_begun = [](const caf::error& cause) {
+    return cause == service_error::expired ? caf::make_error(service_error::fenced) : cause;
+  };
+  return policy.run(step, {}, judge).within(attempt.start_by - now).otherwise(not_begun);
+}
+
 class workflow_run : public std::enable_shared_from_this<workflow_run> {
  public:
   workflow_run(services names, std::shared_ptr<const workflow_kind> kind, claim_run claim, asking context,
@@ -149,12 +167,14 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
                                      attempt.entry.kind == entry_kind::step ? consumer : internal};
     const request_tracing::scope traced{span.context()};
     // It has no context, so that it cannot fail before this function has returned.
-    ask(actor, attempt.operation->options.timeout, attempt)
+    under_step_policy(ask(actor, attempt.operation->options.timeout, attempt), attempt, now())
         .start(context_.self,
                [this, self = shared_from_this(), attempt, span](caf::expected<entry_result> result) {
                  if (!callback_) return;
                  const auto finished = operations_.extract(attempt.entry.number).mapped();
                  if (!result) abandon(finished);
+                 if (!result && rejection_delay(result.error()))
+                   result = attempt.step_failure(result.error());
                  if (!result && result.error() != service_error::fenced) {
                    may_be_running_ = true;
                    result = attempt.failure(describe_loss(attempt, result.error()));
@@ -167,6 +187,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
 
   static void end_span(const request_tracing::span& span, const journal_entry& entry,
                        const entry_result& result) {
+    if (result.failure == attempt_failure::postponed) return;
     const bool is_step = entry.kind == entry_kind::step;
     // A call that was refused has worked as intended. Its name is left out because it contains the key.
     const bool has_failed =

@@ -52,5 +52,11 @@ foreach(script web web_client web_export web_proxy web_standards)
 endforeach()
 bulwark_tests_need(web_nodes)
 
+bulwark_program(isolated_nodes DEPENDS bulwark::program_without_store SOURCES isolated_nodes.cpp)
+target_include_directories(isolated_nodes PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
+target_compile_options(isolated_nodes PRIVATE -O0 -g1)  # Crash reports need the lines.
+bulwark_unittest_cases(parts.isolation isolation.py TIMEOUT 600 SLOTS 5 ENVIRONMENT APP=$<TARGET_FILE:isolated_nodes>)
+bulwark_tests_need(isolated_nodes)
+
 bulwark_unittest_cases(parts.overload overload.py TIMEOUT 600 SLOTS 9 ENVIRONMENT OPEN_LOOP=$<TARGET_FILE:bulwark-open-loop>)
 bulwark_tests_need(bulwark-open-loop bulwark-bank)

@@ -14,6 +14,7 @@
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/service_actor.hpp"
+#include "bulwark/supervision/isolated_child.hpp"
 #include "bulwark/supervision/messages.hpp"
 #include "bulwark/testkit/eventually.hpp"
 #include "bulwark/testkit/manual_scheduler.hpp"
@@ -21,6 +22,17 @@
 namespace bulwark::testkit {
 
 namespace {
+
+/// A test program usually has GoogleTest's main(), so its isolated processes branch off before the first
+/// test.
+class isolation_listener final : public testing::EmptyTestEventListener {
+  void OnTestProgramStart(const testing::UnitTest&) override { run_if_isolated(); }
+};
+
+[[maybe_unused]] const bool listens_for_isolation = [] {
+  testing::UnitTest::GetInstance()->listeners().Append(new isolation_listener);
+  return true;
+}();
 
 /// Counts as running for the actor system, which waits for its end.
 caf::actor is_running(const caf::actor_addr& whom) {

@@ -93,6 +93,12 @@ later<incoming_response> send_and_follow(const std::shared_ptr<fronts::connectio
   return send_over_network(pool, request).reads_only().then(follow);
 }
 
+call_verdict verdict_on_status(const caf::expected<incoming_response>& response) {
+  if (!response) return verdict_on(response.error());
+  return response->status < 400 ? call_verdict::succeeded
+                                : verdict_on(fronts::error_of_status(*response, {}));
+}
+
 bool fits_into_header(unsigned char byte) { return (byte >= ' ' && byte != 0x7f) || byte == '\t'; }
 
 void add_unless_set(http_headers& headers, const std::string& name, const std::string& value) {
@@ -114,6 +120,12 @@ http_client http_client::fake(transport respond) {
   http_client client;
   client.transport_ = std::move(respond);
   return client;
+}
+
+http_client http_client::with_policy(const call_policy& policy) const {
+  auto copy = *this;
+  copy.policies_.push_back(policy);
+  return copy;
 }
 
 later<incoming_response> http_client::send(outgoing_request request) const try {
@@ -147,7 +159,10 @@ later<incoming_response> http_client::send(outgoing_request request) const try {
         });
   };
   const bool may_change = request.method != "GET" && request.method != "HEAD";
-  return later<incoming_response>{launch, may_change};
+  later<incoming_response> call{launch, may_change};
+  for (auto policy = policies_.rbegin(); policy != policies_.rend(); ++policy)
+    call = policy->run(call, url.origin(), verdict_on_status);
+  return call;
 } catch (const std::invalid_argument& problem) {
   return detail::internal_error(std::string{"the HTTP request was not sent: "} + problem.what());
 }

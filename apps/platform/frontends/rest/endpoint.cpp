@@ -129,6 +129,12 @@ endpoint endpoint::body_bytes_max(std::size_t bytes) const {
   return copy;
 }
 
+endpoint endpoint::with_policy(const call_policy& policy, route_policy::caller_function caller_of) const {
+  auto copy = *this;
+  copy.policies_.push_back({policy, std::move(caller_of)});
+  return copy;
+}
+
 endpoint endpoint::subprotocols(std::vector<std::string> names) const {
   auto copy = *this;
   copy.subprotocols_ = std::move(names);
@@ -202,6 +208,7 @@ std::vector<http_route> endpoint::operator()(const services& names) const try {
   route.media_type = definition_.media_type;
   route.takes_idempotency_key = deduplicates_;
   route.body_bytes_max = body_bytes_max_;
+  route.policies = policies_;
   route.is_anonymous = is_anonymous_;
   route.accepts_any_query = !definition_.message_schema;
   if (!conditions_.empty())

@@ -121,6 +121,13 @@ http_offer http_offer::identity_in(const std::string& field) const {
   };
 }
 
+http_offer http_offer::with_policy(const call_policy& policy,
+                                   const route_policy::caller_function& caller_of) const {
+  return with_each_route(*this, [=](http_route& route, const services&) {
+    route.policies.push_back({policy, caller_of});
+  });
+}
+
 http_offer http_offer::body_bytes_max(std::size_t bytes) const {
   return with_each_route(*this,
                          [bytes](http_route& route, const services&) { route.body_bytes_max = bytes; });

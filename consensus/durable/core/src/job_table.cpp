@@ -220,7 +220,7 @@ void job_table::apply_report(const report& result, std::int64_t now_ms) {
     ++kept.kinds[found->second.kind].late;
   else
     change(*found, [&](job& stored) {
-      stored.crashes = 0;
+      if (result.how != attempt_outcome::postponed) stored.crashes = 0;
       finish_attempt(stored, result, now_ms);
     });
 }
@@ -229,6 +229,12 @@ void job_table::finish_attempt(job& stored, const report& result, std::int64_t n
   auto& totals = kept.kinds[stored.kind];
   now_ms = std::clamp<std::int64_t>(now_ms, 0, time_ms_max);
   stored.due_ms = now_ms + std::clamp<std::int64_t>(result.for_ms, 0, time_ms_max);
+  if (result.how == attempt_outcome::postponed) {
+    --stored.tries;
+    stored.state = job_state::waiting;
+    stored.problem = result.problem.substr(0, problem_bytes_max);
+    return;
+  }
   if (result.how == attempt_outcome::succeeded) {
     ++totals.done;
     stored.state = job_state::done;

@@ -156,7 +156,7 @@ void apply_result(workflow_record& record, const entry_result& result, std::int6
   }
   if (entry->state == entry_state::succeeded) {
     entry->value = result.value;
-  } else {
+  } else if (result.failure != attempt_failure::postponed) {
     ++entry->failures;
   }
 }

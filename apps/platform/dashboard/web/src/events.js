@@ -20,6 +20,13 @@ function sentence(event) {
   }
 }
 
+/** The stack trace of a crash report is folded. @param {TimedEvent} event */
+function description(event) {
+  const [summary, stack] = sentence(event).split('; stack: ');
+  if (!stack) return summary.slice(0, 300);
+  return [summary.slice(0, 300), h('details', {}, h('summary', {}, 'Stack trace'), stack.split(' <- ').map(frame => h('p', {}, h('code', {}, frame))))];
+}
+
 /** @param {string} kind */
 function toneOfEvent(kind) {
   if (exitKinds.has(kind) || kind.endsWith('_up')) return 'bad';
@@ -42,6 +49,6 @@ export function eventsView(model, view, controls) {
     events.length === 0 ? withoutEvents(model.report, view)
       : h('div.scrolls.long', {tabindex: 0, role: 'group', 'aria-label': 'The latest events'}, h('ol.events', {}, events.map(event => h('li', {key: event.number},
         h('time', {}, timeOfDay(event.at)), statusIcon(toneOfEvent(event.kind)),
-        h('p', {}, event.path ? actorLink(controls, event) : h('strong', {}, event.node), ' ', sentence(event).slice(0, 300)))))),
+        h('div', {}, event.path ? actorLink(controls, event) : h('strong', {}, event.node), ' ', description(event)))))),
     model.skipped > 0 && hint(`${counted(model.skipped, 'event')} arrived too quickly to be shown or counted.`));
 }

@@ -17,8 +17,14 @@
 #include "bulwark/actors/packed.hpp"
 #include "bulwark/consensus/node_context.hpp"
 #include "bulwark/consensus/replicated.hpp"
+#include "bulwark/supervision/call_policy.hpp"
+#include "bulwark/supervision/process_options.hpp"
 
 namespace bulwark {
+
+namespace child_processes {
+struct process_definition;
+}
 
 /// Configures how the jobs of one kind are run.
 struct job_options {
@@ -31,6 +37,11 @@ struct job_options {
   duration keep = std::chrono::hours{24};  ///< How long a completed job's id and result are retained.
   /// If this is set, an exception also crashes the worker actor, so that `tree` and `events` show a restart.
   bool crashes_worker = false;
+  /// Each worker runs in a process of its own, so that a crash fails only its attempt; see docs/isolation.md.
+  bool isolated = false;
+  std::uint64_t memory_max = 0;  ///< The memory limit of each such process, or 0 for no limit.
+  duration start_timeout = std::chrono::minutes{1};  ///< Each such process must be ready within this time.
+  call_policy policy{};                              ///< Each attempt is a call under this policy.
 
   /// Returns an empty string if the options are valid, and otherwise describes the problem.
   [[nodiscard]] std::string validate() const;
@@ -63,6 +74,8 @@ struct job_kind {
   /// These convert a job's message and result to JSON for display. Both may throw.
   json_value (*input_as_json)(const packed&) = nullptr;
   json_value (*output_as_json)(const packed&) = nullptr;
+  std::shared_ptr<const child_processes::process_definition>
+      process{};  ///< This is null if the workers are actors.
 };
 
 /// The limits of all jobs of a cluster together.
@@ -94,6 +107,13 @@ std::string job_kind_name() {
   return name;
 }
 
+template <class Job>
+job_kind job_kind_of(const job_options& options, decltype(job_kind::work) work) {
+  return {job_kind_name<Job>(), options, std::move(work),
+          [](const packed& stored) { return as_json(unpack<Job>(stored, unknown_fields::ignore)); },
+          [](const packed& stored) { return as_json(unpack_result<bulwark::answer_to<Job>>(stored)); }};
+}
+
 }  // namespace detail
 
 /// Defines the worker for jobs of type `Job`.
@@ -119,9 +139,7 @@ template <class Job, class Work>
                   "the worker's return type must match the `answer` type of its job");
     return call().then([](const returned& value) { return detail::pack_result(value); });
   };
-  return {detail::job_kind_name<Job>(), options, std::move(run),
-          [](const packed& stored) { return as_json(unpack<Job>(stored, unknown_fields::ignore)); },
-          [](const packed& stored) { return as_json(detail::unpack_result<result>(stored)); }};
+  return detail::job_kind_of<Job>(options, std::move(run));
 }
 
 namespace consensus {
@@ -135,6 +153,11 @@ namespace consensus {
 /// Returns the "jobs" supervisor for a cluster node. The node's replicated states must include jobs_state().
 [[nodiscard]] child jobs_child(const services& names, const std::vector<job_kind>& kinds,
                                job_storage_options storage = {});
+/// Returns a function that makes the same kinds, with the processes for those that are isolated.
+/// durable_jobs() calls it. A program that uses jobs_child() calls it before run_if_isolated().
+[[nodiscard]] std::function<std::vector<job_kind>(const services&)> with_isolated_workers(
+    std::function<std::vector<job_kind>(const services&)> make_kinds);
+
 /// Returns the replicated state that stores the jobs.
 [[nodiscard]] replicated_state jobs_state();
 

@@ -10,6 +10,7 @@
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/core/workflow_record.hpp"
 #include "bulwark/consensus/transaction.hpp"
+#include "bulwark/supervision/call_policy.hpp"
 
 namespace bulwark {
 
@@ -32,6 +33,7 @@ struct step_options {
   /// If you set only an `initial` above five seconds, `max` is ten minutes or `initial`, whichever is longer.
   backoff_options delays{.initial = std::chrono::seconds{1}, .max = std::chrono::minutes{10}};
   duration timeout = std::chrono::minutes{5};  ///< This limits one attempt. It may be at most 12 hours.
+  call_policy policy{};                        ///< Each attempt is a call under this policy.
 };
 
 namespace detail {

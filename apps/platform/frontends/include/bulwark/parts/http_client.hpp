@@ -7,6 +7,7 @@
 
 #include "bulwark/actors/json_value.hpp"
 #include "bulwark/parts/http_headers.hpp"
+#include "bulwark/supervision/call_policy.hpp"
 
 namespace bulwark {
 
@@ -50,7 +51,10 @@ class http_client {
   /// Returns a client for tests, which passes its requests to the function instead of the network.
   [[nodiscard]] static http_client fake(transport respond);
 
-  /// Returns a future that sends the request at most once each time it is started.
+  /// Returns a client that shares the connections, and makes its calls under this policy as well.
+  [[nodiscard]] http_client with_policy(const call_policy& policy) const;
+
+  /// Returns a future that sends the request at most once each time it is started, unless a policy hedges it.
   later<incoming_response> send(outgoing_request request) const;
 
   /// These two read the response as JSON, and ignore the fields that `Answer` lacks. With `done`, any body is
@@ -96,6 +100,7 @@ class http_client {
   [[nodiscard]] static json_value read_known_fields(const std::string& body, const json_value& schema);
 
   transport transport_;
+  std::vector<call_policy> policies_;  ///< The first one is the outermost.
 };
 
 }  // namespace bulwark

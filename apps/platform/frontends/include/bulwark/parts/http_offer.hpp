@@ -27,6 +27,9 @@ class http_offer : public std::function<std::vector<http_route>(const services& 
   [[nodiscard]] http_offer identity_in(const std::string& field) const;
   /// Replaces front_options::request_bytes_max.
   [[nodiscard]] http_offer body_bytes_max(std::size_t bytes) const;
+  /// Adds a policy for the requests; see route_policy.
+  [[nodiscard]] http_offer with_policy(const call_policy& policy,
+                                       const route_policy::caller_function& caller_of = {}) const;
 };
 
 }  // namespace bulwark

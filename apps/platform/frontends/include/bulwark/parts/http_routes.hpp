@@ -12,6 +12,7 @@
 #include "bulwark/actors/later.hpp"
 #include "bulwark/parts/front_options.hpp"
 #include "bulwark/parts/http_headers.hpp"
+#include "bulwark/supervision/call_policy.hpp"
 
 namespace bulwark {
 
@@ -92,6 +93,15 @@ struct route_access {
   std::vector<std::string> identity_fields{};
 };
 
+/// Applies a policy to the requests of a route.
+struct route_policy {
+  using caller_function = std::function<std::string(const http_call&)>;
+
+  call_policy policy;
+  caller_function
+      caller_of{};  ///< It serves a rate limit per caller. By default, the caller is the identity.
+};
+
 /// Describes one HTTP endpoint and its handler.
 struct http_route {
   std::string method = "POST";
@@ -120,6 +130,7 @@ struct http_route {
   std::size_t body_bytes_max = 0;  ///< Unless this is 0, it replaces front_options::request_bytes_max.
   json_style style{};
   route_access access{};
+  std::vector<route_policy> policies{};  ///< They apply in this order, after authentication.
 };
 
 namespace fronts {
@@ -168,6 +179,8 @@ class http_routes {
   [[nodiscard]] later<http_answer> run(const http_route& route, const http_request& request,
                                        path_values values, const std::string& identity) const;
 
+  [[nodiscard]] later<http_answer> authorize_and_run(const http_route& route, const http_call& call,
+                                                     const std::string& target) const;
   [[nodiscard]] later<http_answer> run_once(const http_route& route, const http_call& call,
                                             const std::string& target) const;
 

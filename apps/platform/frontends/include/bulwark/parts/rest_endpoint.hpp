@@ -70,6 +70,9 @@ class endpoint {
   [[nodiscard]] endpoint deduplicates() const;
   /// Replaces front_options::request_bytes_max for this route.
   [[nodiscard]] endpoint body_bytes_max(std::size_t bytes) const;
+  /// Adds a policy for the requests; see route_policy.
+  [[nodiscard]] endpoint with_policy(const call_policy& policy,
+                                     route_policy::caller_function caller_of = {}) const;
   /// Lists the WebSocket subprotocols that an event route accepts, the preferred one first.
   [[nodiscard]] endpoint subprotocols(std::vector<std::string> names) const;
 
@@ -85,6 +88,7 @@ class endpoint {
   std::map<std::string, http_parameter> sources_;  ///< These fields do not come from the body.
   std::vector<std::function<later<bool>(const request&)>> conditions_;
   std::vector<std::string> subprotocols_;
+  std::vector<route_policy> policies_;
   std::size_t body_bytes_max_ = 0;
   unsigned status_ = 200;
   bool is_anonymous_ = false;

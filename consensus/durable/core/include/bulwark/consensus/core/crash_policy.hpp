@@ -9,6 +9,7 @@ enum class attempt_failure : std::uint8_t {
   not_handled,  ///< Nothing is known about the application's code, so the count of crashes stays.
   handled,      ///< That code has failed without a crash.
   node_lost,    ///< A node died while it had the work.
+  postponed,    ///< A policy has rejected a workflow's step, so the attempt does not count.
 };
 
 }  // namespace bulwark::consensus

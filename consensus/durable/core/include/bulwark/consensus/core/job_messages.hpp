@@ -113,7 +113,8 @@ struct want {
   std::vector<std::string> former_kinds{};
 };
 
-enum class attempt_outcome : std::uint8_t { succeeded, failed, failed_for_good };
+/// A `postponed` attempt does not count. Runners report it only with the newest cluster version.
+enum class attempt_outcome : std::uint8_t { succeeded, failed, failed_for_good, postponed };
 using try_end = attempt_outcome;  ///< Release 0.2.0 used this name.
 
 /// Reports the outcome of one attempt.

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <string>
+
+#include "bulwark/actors/core/circuit_breaker.hpp"
+
+namespace bulwark::policy_actors {
+
+/// Shows the state of a policy on this node in the log, in `status` and in the metrics.
+class policy_status {
+ public:
+  explicit policy_status(std::string name) : name_{std::move(name)} {}
+
+  /// Call this whenever the breaker may have changed its state.
+  void observe(const circuit_breaker& breaker);
+  /// `consequence` is empty while the cluster's limiter is available.
+  void set_limiter_outage(const std::string& consequence) const;
+  void publish(std::size_t running, std::size_t waiting) const;
+  void clear() const;
+
+  std::uint64_t calls = 0, failures = 0, rejections = 0, denied_retries = 0, hedges = 0;
+
+ private:
+  const std::string name_;
+  circuit_state state_ = circuit_state::closed;
+};
+
+}  // namespace bulwark::policy_actors
