@@ -15,6 +15,8 @@ bulwark_program(bulwark-bench
 
 bulwark_program(bulwark-sleepers DEPENDS bulwark::program SOURCES src/sleepers_main.cpp PCH <caf/all.hpp>)
 
+bulwark_program(bulwark-isolation-bench DEPENDS bulwark::supervision SOURCES isolation/main.cpp PCH <caf/all.hpp>)
+
 bulwark_program(bench_detector
   DEPENDS bulwark::supervision_core CLI11::CLI11
   SOURCES src/detector/main.cpp src/detector/plot.cpp src/detector/rivals.cpp src/detector/traces.cpp)

@@ -35,13 +35,15 @@ find_package(CLI11 2.1 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
 bulwark_library(load COLD
+  UNITY_GROUPS "containment"
   DEPENDS bulwark::checked_load
-  PRIVATE_DEPENDS bulwark::cluster CLI11::CLI11 nlohmann_json::nlohmann_json
+  PRIVATE_DEPENDS bulwark::cluster bulwark::supervision CLI11::CLI11 nlohmann_json::nlohmann_json
   HEADERS
     include/bulwark/load/demo.hpp
     include/bulwark/load/local_cluster.hpp
   SOURCES
     src/cluster_events.cpp
+    src/containment_demo.cpp
     src/demo.cpp
     src/demo_options.cpp
     src/demo_report.cpp

@@ -82,6 +82,8 @@ class demo {
     const auto latencies = load.write_latencies();
     report.write_p50 = latencies.quantile(0.5);
     report.write_p99 = latencies.quantile(0.99);
+    progress_.step("crashing an isolated worker, and calling a partner that is down");
+    report.containment = show_containment();
     progress_.step("stopping the cluster");
     return report;
   }

@@ -48,12 +48,21 @@ nlohmann::json as_json(const load_totals& totals) {
           {"torn", totals.torn}, {"unexpected", totals.unexpected}};
 }
 
+std::string containment_text(const containment_report& scenes) {
+  const auto requests = std::to_string(scenes.requests);
+  return "A segmentation fault in an isolated worker failed " + std::to_string(scenes.failed_by_crash) +
+         " of " + requests + " requests:\n  " + scenes.crash.substr(0, scenes.crash.find(" <- ")) +
+         "\nDuring an outage, three layers of retries turned " + requests + " requests into " +
+         std::to_string(scenes.calls_without_policy) + " calls, and with a retry budget into " +
+         std::to_string(scenes.calls_with_policy) + ".\n";
+}
+
 }  // namespace
 
 bool demo_report::ok() const {
   const bool survived =
       std::all_of(rows.begin(), rows.end(), [](const auto& row) { return row.recovered.has_value(); });
-  return survived && total.clean() && last_audit.unverified == 0;
+  return survived && total.clean() && last_audit.unverified == 0 && containment.ok();
 }
 
 std::string to_table(const demo_report& report) {
@@ -80,6 +89,7 @@ std::string to_table(const demo_report& report) {
   if (report.last_audit.unverified > 0) {
     table += std::to_string(report.last_audit.unverified) + " keys could not be read back.\n";
   }
+  table += containment_text(report.containment);
   table += report.ok() ? "No acknowledged write was lost.\n" : "CHECK FAILED: see above.\n";
   return table;
 }
@@ -96,6 +106,7 @@ std::string to_json(const demo_report& report) {
     entry["no_writes_ms"] = milliseconds(row.writes_stopped);
     faults.push_back(std::move(entry));
   }
+  const auto& scenes = report.containment;
   const nlohmann::json json = {
       {"ok", report.ok()},
       {"nodes", report.nodes},
@@ -104,6 +115,12 @@ std::string to_json(const demo_report& report) {
       {"keys_verified", report.last_audit.verified},
       {"keys_unverified", report.last_audit.unverified},
       {"write_ms", {{"p50", milliseconds(report.write_p50)}, {"p99", milliseconds(report.write_p99)}}},
+      {"crash",
+       {{"requests", scenes.requests}, {"failed", scenes.failed_by_crash}, {"report", scenes.crash}}},
+      {"outage",
+       {{"requests", scenes.requests},
+        {"calls_without_policy", scenes.calls_without_policy},
+        {"calls_with_policy", scenes.calls_with_policy}}},
       {"findings", report.findings}};
   return json.dump(2) + "\n";
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "bulwark/load/checked_load.hpp"
+#include "containment_demo.hpp"
 
 #include <optional>
 #include <string>
@@ -29,6 +30,7 @@ struct demo_report {
   std::vector<std::string> findings{};
   duration write_p50{};
   duration write_p99{};
+  containment_report containment{};
 
   /// Was every fault survived, and is everything acknowledged there?
   bool ok() const;
