@@ -13,9 +13,10 @@ bulwark_program(example_cluster_service DEPENDS bulwark::consensus SOURCES src/c
 bulwark_program(example_shop DEPENDS bulwark::program SOURCES src/shop.cpp PCH <caf/all.hpp>)
 # tests/cluster/parts runs it.
 bulwark_program(example_jobs DEPENDS bulwark::program SOURCES src/jobs.cpp PCH <caf/all.hpp>)
-# tests/docs runs these two.
+# tests/docs runs these three.
 bulwark_program(example_bank DEPENDS bulwark::program SOURCES src/bank.cpp PCH <caf/all.hpp>)
 bulwark_program(example_checkout DEPENDS bulwark::program SOURCES src/checkout.cpp PCH <caf/all.hpp>)
+bulwark_program(example_photos DEPENDS bulwark::program SOURCES src/photos.cpp PCH <caf/all.hpp>)
 # tests/page runs it.
 bulwark_program(example_market DEPENDS bulwark::program SOURCES market/market.cpp PCH <caf/all.hpp>)
 
