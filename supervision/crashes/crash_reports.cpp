@@ -4,6 +4,7 @@
 #include "bulwark/supervision/crash_reports.hpp"
 
 #include <fcntl.h>
+#include <sched.h>
 #include <sys/auxv.h>
 #include <sys/file.h>
 #include <sys/mman.h>
@@ -37,17 +38,19 @@ int open_record() {
   return ::memfd_create("crash", 0);  // There is no file, or its disk is full.
 }
 
-[[noreturn]] void execute_reporter(int record) {
+int execute_reporter(void* record) {
   ::setsid();
-  ::dup2(record, STDIN_FILENO);
+  ::dup2(*static_cast<int*>(record), STDIN_FILENO);
   ::dup2(STDERR_FILENO, STDOUT_FILENO);
   ::close_range(STDERR_FILENO + 1, ~0U, 0);
   ::execl("/proc/self/exe", program_invocation_short_name, reporter_flag, report_format, nullptr);
-  ::_exit(1);
+  return 1;
 }
 
+/// This does what vfork() does. AddressSanitizer's version of that function crashes on a signal stack.
 void start_reporter(int record) {
-  if (::vfork() == 0) execute_reporter(record);
+  alignas(16) static constinit std::array<char, 65536> stack{};
+  ::clone(execute_reporter, stack.data() + stack.size(), CLONE_VM | CLONE_VFORK | SIGCHLD, &record);
 }
 
 std::string report_of(const crashes::crash_record& record) {
