@@ -59,7 +59,8 @@ std::uint32_t available_workers(const worker_pool& pool) {
 }
 
 caf::actor take_worker(worker_pool& pool) {
-  if (pool.options.isolated) std::ranges::stable_partition(pool.workers, std::not_fn(is_up));
+  if (pool.options.isolated)
+    std::stable_partition(pool.workers.begin(), pool.workers.end(), std::not_fn(is_up));
   auto worker = std::move(pool.workers.back());
   pool.workers.pop_back();
   return worker;
