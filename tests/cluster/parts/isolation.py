@@ -69,13 +69,14 @@ class Isolation(unittest.TestCase):
 
         until(lambda: all(children == 12 for children, _ in usage()), "each node has eight workers and four spares")
         before = usage()
-        inject(80)  # Each node reads the debug information once.
+        until(lambda: inject(40) or all("; stack: " in log.read_text() for log in self.cluster.home.glob("c/n*.log")),
+              "each node has read the debug information, which it keeps", 300)
         warm_kib = memory_kib()
         inject(sized(80, 1000))
         self.assertEqual(self.pids(), nodes)
         until(lambda: all(now[0] == then[0] and now[1] <= then[1] + 2 for now, then in zip(usage(), before)), "nothing has leaked")
         print(f"the nodes had {warm_kib} KiB, and now have {memory_kib()} KiB")
-        self.assertLess(memory_kib(), warm_kib + 30_000)
+        self.assertLess(memory_kib(), warm_kib + 20_000)
 
     def test_a_crash_is_reported_everywhere_but_to_the_client(self):
         cluster = self.start(time_limit_ms=2000)
