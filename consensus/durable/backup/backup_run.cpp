@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "backup/backup_run.hpp"
 
+#include <set>
+
 #include "backup/backup_format.hpp"
 #include "bulwark/consensus/core/wire.hpp"
 #include "log/random_not_zero.hpp"
@@ -79,6 +81,8 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
           node == directory.self() ? context_->backups : directory.endpoints().find(node, partition_endpoint);
       if (receiver)
         sources_.push_back({partition, receiver});
+      else if (!options_.is_rescue && awaits_founding(partition))
+        unfounded_.insert(partition);
       else if (!is_unused(partition))
         missing += ' ' + partition_name(partition, directory.count());
     }
@@ -97,6 +101,21 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
            std::ranges::count(context_->tables, has_keys, &movable_table::has_keys) == 0;
   }
 
+  /// A partition is founded only once all of its first nodes are up. Until then, its data is in the root.
+  [[nodiscard]] bool awaits_founding(std::uint32_t partition) const {
+    const auto layout = context_->directory->layout();
+    return partition < layout->map.partitions.size() && !layout->map.partitions[partition].is_founded();
+  }
+
+  /// The layout comes from the replica whose capture has begun, so it is no older than that capture, unless
+  /// the replica has restarted and forgotten the cut.
+  [[nodiscard]] later<done> confirm_unfounded() const {
+    for (const auto partition : unfounded_)
+      if (!awaits_founding(partition) || context_->directory->cuts[root_index] != id_)
+        return temporary_error("a partition was founded during the backup");
+    return done{};
+  }
+
   /// Waits for all partitions, and then fails if any of them has failed.
   later<done> control_partitions(const bytes& command) const {
     const auto failure = std::make_shared<caf::error>();
@@ -106,7 +125,8 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     };
     std::vector<later<done>> tasks;
     for (std::uint32_t partition = 0; partition <= context_->directory->count(); ++partition)
-      tasks.push_back(context_->control(partition, command).otherwise(remember).reads_only());
+      if (!unfounded_.contains(partition))
+        tasks.push_back(context_->control(partition, command).otherwise(remember).reads_only());
     return when_all(std::move(tasks))
         .then([failure](const std::vector<done>&) -> later<done> {
           if (*failure) return *failure;
@@ -127,6 +147,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     return control_partitions(placement::begin_cut_command(id_))
         .then([self] { return self->context_->control(root_index, placement::begin_cut_command(self->id_)); })
         .then([self] { return self->begin_captures(); })
+        .then([self] { return self->confirm_unfounded(); })
         .within(cut_timeout)
         .otherwise(resume_and_fail)
         .then([resume] { return later<done>{resume}; });
@@ -189,6 +210,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
   const backup_options options_;
   const std::uint64_t id_ = random_not_zero();
   std::vector<source> sources_;
+  std::set<std::uint32_t> unfounded_;  ///< The backup leaves these partitions out.
   std::shared_ptr<snapshot_writer> output_;
   std::size_t next_source_ = 0;
   snapshot_hasher copied_;  ///< Covers the section that is being copied.

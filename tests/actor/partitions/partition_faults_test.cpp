@@ -156,6 +156,30 @@ TEST(partition_faults, backups_during_the_migration_restore_into_any_shape) {
   EXPECT_GE(check_backup(backups.back().first, 3, 2), backups.back().second);
 }
 
+TEST(partition_faults, a_backup_does_not_wait_for_partitions_that_a_dead_node_has_yet_to_found) {
+  for (const auto nodes : {3U, 4U}) {
+    std::string backup;
+    int acknowledged = 0;
+    {
+      test_cluster cluster{nodes, partitioned_bank()};
+      const auto survivor = cluster.leader(), victim = survivor % nodes + 1;
+      checked_load load{cluster, survivor, true};
+      cluster.advance(500ms);
+      cluster.enable_partitions(4);
+      cluster.kill(victim);
+      cluster.advance(6s);
+      const auto layout = directory_on(cluster.node(survivor))->layout();
+      EXPECT_FALSE(
+          std::ranges::all_of(layout->map.partitions, [](const auto& entry) { return entry.is_founded(); }));
+      acknowledged = load.increments();
+      backup = cluster.node(survivor).await(cluster.node(survivor).backup());
+      cluster.restart(victim);
+      load.finish();
+    }
+    EXPECT_GE(check_backup(backup), acknowledged);
+  }
+}
+
 TEST(partition_faults, nothing_is_lost_or_doubled_under_random_faults) {
   explore({.seeds = test::sized(2U, 60U)}, [] {
     constexpr int transfers = 40;
