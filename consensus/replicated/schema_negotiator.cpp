@@ -164,9 +164,10 @@ void schema_negotiator::receive(const forms_answer& answer) {
 
 void schema_negotiator::send_answer() {
   // A new cluster learns its version within moments, and should begin with the newest layouts.
-  if (earlier_ && cluster_version() == unknown_cluster_version)
-    return self_.delayed_send(&self_, leader_poll_interval,
-                              negotiation_timer{negotiation_timer::kind::answer});
+  if (earlier_ && cluster_version() == unknown_cluster_version) {
+    self_.delayed_send(&self_, leader_poll_interval, negotiation_timer{negotiation_timer::kind::answer});
+    return;
+  }
   self_.request(self_.replica_, 5s, get_replica_status{})
       .then(
           [this, question = std::exchange(unanswered_question_, 0)](const replica_report& report) {
