@@ -129,7 +129,7 @@ duration watched_handler::busy_for() {
 
 void watched_handler::report_if_blocked() {
   const pin inside{*this};
-  if (!inside || is_reported_) return;
+  if (!inside || is_reported_ || may_block_) return;
   const auto length = elapsed();
   if (length < report_threshold || (coarse_now() < quiet_until_ && length < 2 * reported_)) return;
   is_reported_ = true;

@@ -62,7 +62,8 @@ class guarded_call : public std::enable_shared_from_this<guarded_call> {
 
   void acquire(bool is_hedge) {
     ++open_attempts_;
-    const auto keeper = find_policy(context_.self->home_system(), task_->policy.name());
+    const auto& options = task_->policy.options();
+    const auto keeper = find_policy(context_.self->home_system(), task_->policy.name(), &options);
     const auto remaining = bulwark::detail::time_for_step(context_, duration::max());
     if (!keeper || !remaining) {
       // Like every other rejection, this one comes after start() has returned.
@@ -70,7 +71,6 @@ class guarded_call : public std::enable_shared_from_this<guarded_call> {
                                           keeper ? remaining.error() : keeper.error());
       return bulwark::detail::wait_then(context_.self, {}, reject);
     }
-    const auto& options = task_->policy.options();
     const auto wait_max = options.rate.wait_max +
                           (options.concurrency.calls > 0 ? options.concurrency.wait_max : duration::zero());
     // A call that has waited until its deadline would only time out, and count against the dependency.
@@ -177,7 +177,7 @@ call_policy::call_policy(std::string name, const policy_options& options) {
 
 caf::error call_policy::check_listed(caf::actor_system& system) const {
   if (!definition_) return {};
-  const auto found = policy_actors::find_policy(system, name());
+  const auto found = policy_actors::find_policy(system, name(), &options());
   return found ? caf::error{} : found.error();
 }
 

@@ -20,11 +20,12 @@ constexpr retry_budget_options hedge_budget{.ratio = 0.1, .reserve = 5};
 class policy_actor final : public limiting_actor {
  public:
   /// `cluster_limiter` is null if the limits apply to this node.
-  policy_actor(caf::actor_config& config, const call_policy& policy, caf::actor cluster_limiter)
+  policy_actor(caf::actor_config& config, const call_policy& policy, caf::actor cluster_limiter,
+               const caf::actor& supervisor)
       : limiting_actor{config, policy.options(), {}},
         options_{policy.options()},
         cluster_limiter_{std::move(cluster_limiter)},
-        status_{policy.name()} {}
+        status_{policy.name(), supervisor.address()} {}
 
   const char* name() const override { return "bulwark.policy"; }
 
@@ -180,10 +181,10 @@ child supervisor_of(caf::actor_system& system, const services* names,
     auto& added = children.emplace_back();
     added.spec.id = policy.name();
     added.ref = make_stable_ref(system, {.name = policy.name()});
-    added.start = [policy, limiter](caf::actor_system& where, const caf::actor&) {
-      return where.spawn<policy_actor>(policy, limiter);
+    added.start = [policy, limiter](caf::actor_system& where, const caf::actor& supervisor) {
+      return where.spawn<policy_actor>(policy, limiter, supervisor);
     };
-    register_policy(policy.name(), added.ref);
+    register_policy(policy, added.ref);
   }
   return supervisor_child({.name = "policies",
                            .flags = {.intensity = supervisor_flags::unlimited},

@@ -1,23 +1,37 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "policy_status.hpp"
 
+#include "bulwark/actors/actor_as.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/part_metrics.hpp"
-#include "bulwark/actors/spdlog.hpp"
+#include "trees/supervisor_actor.hpp"
 
 namespace bulwark::policy_actors {
 
 /// The node itself is healthy, so its warnings are only notes.
 void policy_status::observe(const circuit_breaker& breaker) {
-  if (std::exchange(state_, breaker.state()) == breaker.state()) return;
+  const auto previous = std::exchange(state_, breaker.state());
+  if (previous == state_) return;
   if (state_ == circuit_state::open) {
     const auto text = "the circuit of the policy \"" + name_ + "\" is open, because " + breaker.cause();
-    if (process_warnings().warn({"circuit-" + name_, warning_level::note, text})) spdlog::warn("{}", text);
+    process_warnings().warn({"circuit-" + name_, warning_level::note, text});
+    // The failed trials of a long outage must not displace other events.
+    if (previous == circuit_state::closed)
+      emit(event_kind::circuit_opened, {exit_kind::failure, breaker.cause()});
   } else if (state_ == circuit_state::closed) {
     process_warnings().clear("circuit-" + name_);
-    spdlog::info("the circuit of the policy \"{}\" is closed again", name_);
+    emit(event_kind::circuit_closed, {exit_kind::normal, "its trial calls succeeded"});
   }
+}
+
+void policy_status::emit(event_kind kind, exit_status reason) const {
+  const auto handle = caf::actor_cast<caf::actor>(supervisor_);
+  if (const auto* supervisor = actor_as<const supervisor_actor>(handle))
+    supervisor->tell({.kind = kind,
+                      .path = supervisor->path_of(name_),
+                      .reason = std::move(reason),
+                      .at = handle->home_system().clock().now()});
 }
 
 void policy_status::set_limiter_outage(const std::string& consequence) const {

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <caf/actor_addr.hpp>
 #include <string>
 
 #include "bulwark/actors/core/circuit_breaker.hpp"
+#include "bulwark/actors/core/event.hpp"
 
 namespace bulwark::policy_actors {
 
-/// Shows the state of a policy on this node in the log, in `status` and in the metrics.
+/// Shows the state of a policy on this node in events, in `status` and in the metrics.
 class policy_status {
  public:
-  explicit policy_status(std::string name) : name_{std::move(name)} {}
+  policy_status(std::string name, caf::actor_addr supervisor)
+      : name_{std::move(name)}, supervisor_{std::move(supervisor)} {}
 
   /// Call this whenever the breaker may have changed its state.
   void observe(const circuit_breaker& breaker);
@@ -22,7 +25,10 @@ class policy_status {
   std::uint64_t calls = 0, failures = 0, rejections = 0, denied_retries = 0, hedges = 0;
 
  private:
+  void emit(event_kind kind, exit_status reason) const;
+
   const std::string name_;
+  const caf::actor_addr supervisor_;
   circuit_state state_ = circuit_state::closed;
 };
 

@@ -168,7 +168,7 @@ caf::invoke_message_result isolated_host::run_turn(
 }
 
 caf::behavior isolated_host::run_start(service_actor& self, const std::function<caf::behavior()>& make) {
-  self.handler_watch().report_to(parent_.address());  // It may block, which the relay then ignores.
+  self.handler_watch().allow_blocking();
   self.attach_functor([this](const caf::error& reason) { exit_with(reason); });
   handling_scope::add_signal_stack();
   try {

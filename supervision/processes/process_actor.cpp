@@ -35,13 +35,6 @@ constexpr std::uint32_t unread_exits_tolerated = 2;
 /// A request without a deadline is not kept forever.
 constexpr duration answer_time_max = 1h;
 
-duration start_delay_after(std::uint32_t early_exits) {
-  backoff delays;
-  duration delay{};
-  for (auto count = std::min(early_exits, 20u); count > 1; --count) delay = delays.next(0.5);
-  return delay;
-}
-
 /// Other threads use a connection for answers and kills, so it is shared.
 struct process_connection {
   process_connection(service_actor& self, const std::string& id, const process_definition& definition)
@@ -60,14 +53,15 @@ class process_actor final : public service_actor {
   process_actor(caf::actor_config& config, std::shared_ptr<process_child_state> state, caf::actor supervisor)
       : service_actor{config}, state_{std::move(state)}, supervisor_{std::move(supervisor)} {
     state_->current = id();
+    handler_watch().allow_blocking();
   }
 
   const char* name() const override { return "bulwark.process"; }
 
   caf::behavior make_behavior() override {
     set_default_handler(caf::skip);  // A message waits while there is no process.
-    if (const auto delay = start_delay_after(state_->early_exits); delay > duration::zero()) {
-      delayed_send(this, delay, process_wakeup{});
+    if (state_->early_exits > 1) {
+      delayed_send(this, delay_after(state_->early_exits - 1, {}, 0.5), process_wakeup{});
     } else {
       wake_up();
     }
@@ -251,8 +245,6 @@ class process_actor final : public service_actor {
   }
 
   void receive(std::chrono::milliseconds timeout) {
-    // It is this actor's job to wait, so that is not reported as blocking.
-    handler_watch().report_to(discards_reports_.address());
     for (auto& frame : connection_->channel.receive(timeout)) {
       const auto error =
           frame.content.match_elements<caf::error>() ? frame.content.get_as<caf::error>(0) : caf::error{};
@@ -310,7 +302,6 @@ class process_actor final : public service_actor {
   caf::actor supervisor_;
   const std::string child_id_{child_being_started};
   const bool is_virtual_ = has_virtual_time(home_system());
-  const caf::actor discards_reports_ = make_relay(home_system(), [](const letter&) {});
 
   std::shared_ptr<process_connection> connection_;
   std::atomic<std::shared_ptr<process_connection>> shared_connection_;

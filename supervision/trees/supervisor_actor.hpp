@@ -59,6 +59,7 @@ class supervisor_actor final : public system_actor {
 
   // Never change after construction, so that any thread may read them.
   [[nodiscard]] const std::string& path() const noexcept { return path_; }
+  [[nodiscard]] std::string path_of(const std::string& id) const;
   [[nodiscard]] const event_sink& sink() const noexcept { return sink_; }
   [[nodiscard]] const std::shared_ptr<event_feed>& feed() const noexcept { return feed_; }
   [[nodiscard]] const std::shared_ptr<shared_rate>& rate() const noexcept { return rate_; }
@@ -119,7 +120,6 @@ class supervisor_actor final : public system_actor {
   /// Nothing if the address is of none.
   [[nodiscard]] std::optional<incarnation> take_incarnation(const caf::actor_addr& ended);
 
-  [[nodiscard]] std::string path_of(const std::string& id) const;
   [[nodiscard]] instant now() const;
   void take(plan::event event);
   void step(const plan::event& event);

@@ -28,4 +28,12 @@ duration backoff::next(double random01) {
   return disturbed < limit ? duration{static_cast<duration::rep>(std::max(disturbed, 1.0))} : options_.max;
 }
 
+duration delay_after(std::uint32_t failures, const backoff_options& options, double random01) {
+  constexpr std::uint32_t growth_steps_max = 1000;
+  backoff delays{options};
+  duration delay{};
+  for (auto count = std::min(failures, growth_steps_max); count > 0; --count) delay = delays.next(random01);
+  return delay;
+}
+
 }  // namespace bulwark

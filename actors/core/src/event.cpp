@@ -64,6 +64,8 @@ void add_more(event_line& line, const supervision_event& event) {
       break;
     case event_kind::gave_up:
     case event_kind::shut_down:
+    case event_kind::circuit_opened:
+    case event_kind::circuit_closed:
     case event_kind::hook_failed: line.quote(event.reason.text); break;
     case event_kind::restored:
     case event_kind::point_given_up:
@@ -118,6 +120,8 @@ const char* to_string(event_kind kind) noexcept {
     case event_kind::hook_failed: return "hook_failed";
     case event_kind::blocked: return "blocked";
     case event_kind::unblocked: return "unblocked";
+    case event_kind::circuit_opened: return "circuit_opened";
+    case event_kind::circuit_closed: return "circuit_closed";
   }
   return "unknown";
 }

@@ -14,7 +14,7 @@ namespace {
 /// Those that a reader looks for.
 bool is_trouble(const std::string& kind) {
   return kind != "started" && kind != "ready" && kind != "stopped" && kind != "restarted" &&
-         kind != "unblocked";
+         kind != "unblocked" && kind != "circuit_closed";
 }
 
 std::string with_unit(double number, const char* unit) {

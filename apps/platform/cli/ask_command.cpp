@@ -85,7 +85,7 @@ std::string ask_service(const common_options& common, const std::string& service
   if (!response) throw nobody_answers(directory);
   if (!field<bool>(*response, "ok").value_or(false))
     throw failure(exit_code::unhealthy, refusal_in(*response),
-                  "`bulwark services` lists the available services");
+                  is_safe_to_retry(response) ? "`bulwark services` lists the available services" : "");
   return field<std::string>(*response, "answer").value_or("");
 }
 

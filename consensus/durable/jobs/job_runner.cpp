@@ -85,9 +85,7 @@ duration delay_before_retry(const job_options& options, const job_attempt& attem
   const duration wanted = std::chrono::milliseconds{result.retry_after_ms};
   if (result.how == attempt_outcome::postponed)
     return wanted + std::chrono::duration_cast<duration>(random.next01() * 250ms);
-  backoff delays{options.delays};
-  duration delay{};
-  for (auto tries = std::min(attempt.number, 1000u); tries > 0; --tries) delay = delays.next(random.next01());
+  const auto delay = delay_after(attempt.number, options.delays, random.next01());
   return std::max({delay, wanted, bulwark::detail::retry_delay_in(result.problem)});
 }
 

@@ -6,7 +6,6 @@
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/handling_scope.hpp"
-#include "bulwark/actors/relay.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/job_kind.hpp"
@@ -65,10 +64,8 @@ later<attempt_result> run_attempt(const job_kind& kind, const packed& input, con
 }
 
 caf::behavior job_worker(service_actor* self, const std::shared_ptr<const job_kind>& kind) {
-  const auto discard = make_relay(self->home_system(), [](const letter&) {});
-  return handlers(self, [self, kind, discard](const jobs::attempt_request& request) {
-    // Workers may block, so blocking is not logged. The metrics and the timeout are not affected.
-    self->handler_watch().report_to(discard.address());
+  self->handler_watch().allow_blocking();
+  return handlers(self, [kind](const jobs::attempt_request& request) {
     return run_attempt(*kind, request.input, request.attempt);
   });
 }

@@ -9,7 +9,6 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/handling_scope.hpp"
 #include "bulwark/actors/messages.hpp"
-#include "bulwark/actors/relay.hpp"
 #include "bulwark/consensus/cluster_version.hpp"
 #include "keyed/suspects.hpp"
 #include "lease/lease_holder.hpp"
@@ -109,9 +108,7 @@ class operation_actor final : public service_actor {
  private:
   later<entry_result> run(const operation_attempt& attempt) {
     if (attempt.entry.kind != entry_kind::step) return run_named_transaction(home_system(), attempt);
-    // Steps may block, so blocking is not logged.
-    discards_reports_ = make_relay(home_system(), [](const letter&) {});
-    handler_watch().report_to(discards_reports_.address());
+    handler_watch().allow_blocking();
     running_attempt = &attempt;
     attempt.control->enter_function();
     auto future = run_step(attempt);
@@ -119,8 +116,6 @@ class operation_actor final : public service_actor {
     running_attempt = nullptr;
     return future;
   }
-
-  caf::actor discards_reports_;
 };
 
 }  // namespace
@@ -129,11 +124,9 @@ entry_result operation_attempt::failure(const std::string& problem, attempt_fail
   // A transaction is retried until it is decided, because an earlier attempt may have committed.
   const bool is_step = entry.kind == entry_kind::step;
   const bool is_last = is_step && entry.failures + 1 >= operation->options.attempts;
-  backoff delays{is_step ? operation->options.delays : transaction_delays};
-  random_stream random{nonce + entry.number};
-  duration delay{};
-  for (auto count = std::min(entry.failures, 1000u) + 1; count > 0; --count)
-    delay = delays.next(random.next01());
+  random_stream random{nonce + entry.number + entry.failures};
+  const auto delay = delay_after(entry.failures + 1, is_step ? operation->options.delays : transaction_delays,
+                                 random.next01());
   if (!is_upgrade_finalized()) kind = attempt_failure::not_handled;
   auto delay_ms = whole_ms(delay);
   if (kind == attempt_failure::node_lost)

@@ -31,6 +31,8 @@ bool is_decision(event_kind kind) {
     case event_kind::shut_down:
     case event_kind::resized:
     case event_kind::hook_failed:
+    case event_kind::circuit_opened:
+    case event_kind::circuit_closed:
     case event_kind::crash_storm: return true;
     default: return false;
   }

@@ -86,10 +86,15 @@ TEST_F(guarded_futures, an_open_circuit_fails_fast_and_shows_in_the_status_until
   EXPECT_EQ(outcome_of(rejection), request_outcome::not_done);
   EXPECT_EQ(rejection_delay(rejection), 1900ms);
   EXPECT_THAT(process_warnings().all().at(0).text, testing::HasSubstr("10 of 20 calls failed"));
-  failure = {};
   world.advance(2s);
+  for (int call = 0; call < 3; ++call) start(policy.run(partner()), 10ms);
+  EXPECT_EQ(calls, 32);
+  failure = {};
+  world.advance(4s);
   for (int call = 0; call < 3; ++call) EXPECT_TRUE(start(policy.run(partner()), 10ms)->value);
   EXPECT_THAT(process_warnings().all(), testing::IsEmpty());
+  EXPECT_THAT(*tree, Exactly(CircuitOpened("policies/partner", Reason("10 of 20 calls failed")),
+                             CircuitClosed("policies/partner")));
 }
 
 TEST_F(guarded_futures, calls_wait_in_a_bounded_queue_and_a_crashed_caller_frees_its_permit) {
@@ -126,6 +131,10 @@ TEST_F(guarded_futures, only_reads_are_hedged_and_only_within_a_budget) {
 TEST_F(guarded_futures, a_policy_that_is_not_listed_says_so) {
   EXPECT_THAT(error_text(start(call_policy{"missing", {}}.run(partner()), 1ms)->error.value()),
               testing::HasSubstr("call_policies()"));
+  use({.concurrency = {.calls = 9}});
+  const call_policy namesake{"partner", {.concurrency = {.calls = 1}}};
+  EXPECT_THAT(error_text(start(namesake.run(partner()), 1s)->error.value()),
+              testing::HasSubstr("other options"));
   EXPECT_THROW((call_policy{"a b", {}}), std::invalid_argument);
 }
 

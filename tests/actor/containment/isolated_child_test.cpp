@@ -163,6 +163,13 @@ TEST_F(isolated_children, can_quit_and_be_killed) {
                             Crashed("worker", Reason(exit_kind::killed))));
 }
 
+TEST_F(isolated_children, keep_their_queue_when_they_are_killed) {
+  auto tree = start();
+  for (int count = 0; count < 3; ++count) caf::anon_send(ref, work{});
+  kill(tree / "worker");
+  EXPECT_EQ(call(work{}).value, "hello 4");
+}
+
 TEST_F(isolated_children, say_why_they_cannot_start) {
   for (const auto& [fault, cause] : {std::pair{"throw", "std::out_of_range"}, {"abort", "SIGABRT"}}) {
     auto tree = observe(world, {.children = {isolated_child("worker", working, fault)}});

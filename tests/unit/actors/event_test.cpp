@@ -56,7 +56,7 @@ TEST(event, of_a_pool_tells_both_sizes_and_why) {
 }
 
 TEST(event, stays_on_one_line_whatever_its_texts_say) {
-  for (int number = 0; number <= static_cast<int>(event_kind::unblocked); ++number) {
+  for (int number = 0; number <= static_cast<int>(event_kind::circuit_closed); ++number) {
     auto event = event_about(static_cast<event_kind>(number), "shop\r\nexited till");
     event.reason.text = "no such table:\n\tprices\v\x1b[2J\x7f\u0085\u2028\u2029";
     const auto line = to_string(event);

@@ -76,6 +76,8 @@ class watched_handler {
 
   /// Sets the receiver of handler_blocked. Without a receiver, blocking is logged.
   void report_to(caf::actor_addr supervisor);
+  /// Turns the reports off, for an actor whose job is to block. Statistics and time limits are not affected.
+  void allow_blocking() noexcept { may_block_ = true; }
   /// Reports a message that has taken 100 ms. For a minute after a report, a message is reported only if it
   /// takes twice as long as the last reported one.
   void report_if_blocked();
@@ -95,6 +97,7 @@ class watched_handler {
 
   service_actor& actor_;
   std::atomic<phase> phase_{phase::outside};
+  std::atomic<bool> may_block_{false};
 
   // Outside a handler, the actor owns these members. Inside a handler, the thread that holds the pin does.
   bool is_answer_ = false;

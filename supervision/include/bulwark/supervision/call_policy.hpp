@@ -22,8 +22,8 @@ struct child;
 /// Protects the calls to one dependency; see docs/policies.md. It is an immutable value that any thread may
 /// use. Its state is in an actor of each node, so it must also be listed in the part call_policies().
 ///
-///     const call_policy payments{"payments", {.breaker = {.failure_rate = 0.5}, .concurrency = {.calls =
-///     5}}}; return payments.run(ask(bank, 5s, charge{42}));
+///     const call_policy payments{"payments", {.breaker = {.failure_rate = 0.5}}};
+///     return payments.run(ask(bank, 5s, charge{42}));
 class call_policy {
  public:
   /// This policy lets every call through.

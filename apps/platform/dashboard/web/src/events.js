@@ -31,7 +31,7 @@ function description(event) {
 function toneOfEvent(kind) {
   if (exitKinds.has(kind) || kind.endsWith('_up')) return 'bad';
   if (routineKinds.has(kind)) return 'off';
-  return ['restarted', 'leads', 'unblocked', 'restored', 'resized'].includes(kind) ? 'good' : 'warn';
+  return ['restarted', 'leads', 'unblocked', 'restored', 'resized', 'circuit_closed'].includes(kind) ? 'good' : 'warn';
 }
 
 /** @param {ClusterReport | null} report @param {ViewState} view */

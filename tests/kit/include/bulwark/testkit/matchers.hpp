@@ -64,6 +64,8 @@ BULWARK_EVENT_MATCHER(PointGivenUp, point_given_up)
 BULWARK_EVENT_MATCHER(PointLost, point_lost)
 BULWARK_EVENT_MATCHER(CrashStorm, crash_storm)
 BULWARK_EVENT_MATCHER(Resized, resized)
+BULWARK_EVENT_MATCHER(CircuitOpened, circuit_opened)
+BULWARK_EVENT_MATCHER(CircuitClosed, circuit_closed)
 
 #undef BULWARK_EVENT_MATCHER
 

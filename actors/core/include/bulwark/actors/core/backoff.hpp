@@ -51,4 +51,8 @@ class backoff {
   std::uint32_t attempts_ = 0;
 };
 
+/// Returns the delay after this many failures in a row, or zero after none. It is for callers that keep the
+/// count themselves. `random01` is as for backoff::next().
+[[nodiscard]] duration delay_after(std::uint32_t failures, const backoff_options& options, double random01);
+
 }  // namespace bulwark

@@ -35,6 +35,8 @@ enum class event_kind : std::uint8_t {
   hook_failed,     ///< a function of its child, which is told what became of it, threw; `reason` tells what
   blocked,         ///< a handler holds a thread of the scheduler; `reason` names the type of its message
   unblocked,       ///< that handler has returned
+  circuit_opened,  ///< The child is a policy that now rejects all calls; `reason` says why.
+  circuit_closed,  ///< The trial calls of that policy have succeeded.
 };
 
 /// One fact of supervision, in the one schema that log, test kit, command line and dashboard share.
