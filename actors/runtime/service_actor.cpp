@@ -124,7 +124,8 @@ bool is_from_kill_now(const caf::mailbox_element& element) {
       element.mid.is_request() && request_tracing::has_begun && !getf(is_system_actor_flag);
   const traced_turn traced{*this, may_be_traced ? errand_of(element.sender, element.mid) : nullptr};
   const handling_scope for_crash_reports{child_.empty() ? name() : child_.c_str(),
-                                         first_type(std::as_const(element).content())};
+                                         first_type(std::as_const(element).content()),
+                                         element.mid.is_response()};
   const bool is_kill = is_from_kill_now(element);
   try {
     const auto result = takes(element)              ? caf::invoke_message_result::consumed

@@ -71,8 +71,11 @@ class guarded_call : public std::enable_shared_from_this<guarded_call> {
                                           keeper ? remaining.error() : keeper.error());
       return bulwark::detail::wait_then(context_.self, {}, reject);
     }
-    const auto wait_max = options.rate.wait_max +
-                          (options.concurrency.calls > 0 ? options.concurrency.wait_max : duration::zero());
+    auto wait_max = options.rate.wait_max;
+    if (options.concurrency.calls > 0) {
+      wait_max += options.concurrency.wait_max;
+      if (options.scope == policy_scope::cluster) wait_max += learning_time + renewal_period;
+    }
     // A call that has waited until its deadline would only time out, and count against the dependency.
     const auto timeout = is_hedge ? duration::zero() : std::min(wait_max, *remaining / 2);
     const auto permit = std::make_shared<call_permit>(*keeper);

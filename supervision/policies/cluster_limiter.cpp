@@ -9,9 +9,6 @@ namespace bulwark::policy_actors {
 
 namespace {
 
-/// A limiter stores nothing. A new one waits this long for the nodes to tell it of their running calls.
-constexpr duration learning_time = 3 * renewal_period;
-
 class cluster_limiter final : public limiting_actor {
  public:
   cluster_limiter(caf::actor_config& config, const policy_options& options, permit_ptr lease)

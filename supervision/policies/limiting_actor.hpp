@@ -12,6 +12,8 @@ namespace bulwark::policy_actors {
 /// A node renews its permits this often, and loses them if the cluster's limiter hears nothing for a lease.
 inline constexpr duration renewal_period = std::chrono::milliseconds{500};
 inline constexpr duration permit_lease = std::chrono::seconds{5};
+/// A limiter stores nothing. A new one waits this long for the nodes to tell it of their running calls.
+inline constexpr duration learning_time = 3 * renewal_period;
 /// A node waits this much longer for the cluster's limiter than a call may wait in its queue.
 inline constexpr duration limiter_timeout = std::chrono::seconds{1};
 

@@ -67,18 +67,30 @@ class policy_actor final : public limiting_actor {
     if (!cluster_limiter_) return request_turn(wanted);
     if (is_limiter_lost_) return decide_without_limiter(wanted);
     call.is_known_to_cluster = true;
+    ask_limiter(wanted, clock().now() + duration{wanted.timeout_ns}, 0);
+  }
+
+  /// A call that was queued at a limiter which has moved goes on waiting at the next one.
+  void ask_limiter(acquire_permit wanted, instant deadline, std::uint32_t failures) {
+    if (!calls_.contains(wanted.call)) return;
     const bool has_fallback = options_.concurrency.calls == 0;
-    request(cluster_limiter_,
-            duration{wanted.timeout_ns} + (has_fallback ? limiter_timeout / 4 : limiter_timeout), wanted)
+    const auto wait_max = std::max(deadline - clock().now(), duration::zero());
+    wanted.timeout_ns = wait_max.count();
+    const auto on_error = [=, this](const caf::error&) {
+      if (!calls_.contains(wanted.call)) return;
+      const auto delay = delay_after(failures + 1, {}, 0.5);
+      if (!has_fallback && !is_limiter_lost_ && clock().now() + delay < deadline)
+        return bulwark::detail::wait_then(this, delay,
+                                          [=, this] { ask_limiter(wanted, deadline, failures + 1); });
+      set_limiter_lost(true);
+      decide_without_limiter({wanted.call, wanted.caller});
+    };
+    request(cluster_limiter_, wait_max + (has_fallback ? limiter_timeout / 4 : limiter_timeout), wanted)
         .then(
             [this, wanted](const permit_decision& decision) {
               on_decision({wanted.call, decision.rejection, duration{decision.retry_after_ns}});
             },
-            [this, wanted](const caf::error&) {
-              if (!calls_.contains(wanted.call)) return;
-              set_limiter_lost(true);
-              decide_without_limiter({wanted.call, wanted.caller});
-            });
+            on_error);
   }
 
   /// A rate limit must not take a service down with its limiter. A concurrency limit may guard a contract.
@@ -136,16 +148,25 @@ class policy_actor final : public limiting_actor {
       if (call.holder.is_abandoned()) orphans.push_back(id);
     for (const auto id : orphans) release(id, call_verdict::inconclusive);
     renew_permits renewal;
+    duration longest{};
     for (const auto& [id, call] : calls_) {
       auto& list = call.promise.pending() ? renewal.waiting : renewal.running;
       list.push_back(id);
+      if (!call.promise.pending()) longest = std::max(longest, clock().now() - call.started);
     }
+    if (options_.concurrency.calls > 0) status_.set_longest_call(longest);
     status_.publish(renewal.running.size(), renewal.waiting.size());
     if (!cluster_limiter_) return;
     if (options_.concurrency.calls == 0) renewal.running.clear();
     request(cluster_limiter_, limiter_timeout, std::move(renewal))
-        .then([this](bool) { set_limiter_lost(false); },
-              [this](const caf::error&) { set_limiter_lost(true); });
+        .then(
+            [this](bool) {
+              renewed_at_ = clock().now();
+              set_limiter_lost(false);
+            },
+            [this](const caf::error&) {
+              if (clock().now() - renewed_at_ > limiter_timeout) set_limiter_lost(true);
+            });
   }
 
   void set_limiter_lost(bool is_lost) {
@@ -158,6 +179,7 @@ class policy_actor final : public limiting_actor {
   const policy_options options_;
   caf::actor cluster_limiter_;
   bool is_limiter_lost_ = false;
+  instant renewed_at_ = clock().now();  ///< One renewal may fail because the limiter moves.
   circuit_breaker breaker_{options_.breaker};
   retry_budget retries_{options_.retries};
   retry_budget hedges_{hedge_budget};

@@ -44,6 +44,17 @@ void policy_status::set_limiter_outage(const std::string& consequence) const {
   }
 }
 
+void policy_status::set_longest_call(duration length) const {
+  const auto subject = "long-call-" + name_;
+  if (length < std::chrono::minutes{1}) {
+    process_warnings().clear(subject);
+  } else {
+    process_warnings().warn({subject, warning_level::note,
+                             "a call has counted against the concurrency limit of the policy \"" + name_ +
+                                 "\" for more than a minute"});
+  }
+}
+
 void policy_status::publish(std::size_t running, std::size_t waiting) const {
   const auto sample = [this](const std::string& metric, const char* help, std::uint64_t value) {
     return metric_sample{"bulwark_policy_" + metric, help, "policy", name_, static_cast<double>(value)};
@@ -64,6 +75,7 @@ void policy_status::publish(std::size_t running, std::size_t waiting) const {
 void policy_status::clear() const {
   process_warnings().clear("circuit-" + name_);
   set_limiter_outage({});
+  set_longest_call({});
   publish_part_metrics("policy " + name_, {});
 }
 

@@ -19,6 +19,8 @@ class policy_status {
   void observe(const circuit_breaker& breaker);
   /// `consequence` is empty while the cluster's limiter is available.
   void set_limiter_outage(const std::string& consequence) const;
+  /// A future that never ends keeps its permit, because its dependency may still be working.
+  void set_longest_call(duration length) const;
   void publish(std::size_t running, std::size_t waiting) const;
   void clear() const;
 

@@ -87,10 +87,9 @@ process_frame await_frame(parent_link& link) {
   ::prctl(PR_SET_NAME, "spare");
   std::fflush(stdout);
   std::setvbuf(stdout, nullptr, _IONBF, 0);  // What was printed before a crash must not be lost.
-  std::signal(SIGPIPE, SIG_IGN);
   // A service manager signals all processes at once, but the node needs its workers while it drains. Unlike
   // SIG_IGN, a handler is not inherited by other programs.
-  std::signal(SIGTERM, [](int) {});
+  for (const int ignored : {SIGTERM, SIGPIPE}) std::signal(ignored, [](int) {});
   crashes::install_crash_handler({[] { return own_crash_record; }});
   request_tracing::has_begun = true;
 

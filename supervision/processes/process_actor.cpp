@@ -4,6 +4,7 @@
 #include "bulwark/actors/child_name.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/process_messages.hpp"
 #include "bulwark/actors/short_turn.hpp"
 #include "descriptor_watch.hpp"
@@ -28,6 +29,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr duration idle_check_period = 250ms;
+constexpr duration slow_start_time = 5s;
 constexpr duration early_exit_time = 1s;
 constexpr std::uint32_t early_exits_tolerated = 2;
 /// If more processes die while they read a message, that message is the cause.
@@ -136,7 +138,7 @@ class process_actor final : public service_actor {
     auto& channel = connection_->channel;
     if (is_killed_) channel.kill();
     channel.send({.kind = frame_kind::start, .text = definition.start_data, .key = child_id_});
-    while (!channel.is_ready() && !has_ended()) receive(process_channel::check_period);
+    await_ready();
     if (has_ended()) return exit_with_process();
     if (!is_virtual_)
       watch_.emplace(channel.events(), [weak = address()] {
@@ -148,6 +150,22 @@ class process_actor final : public service_actor {
     definition.source->start_spare();
   } catch (...) {
     quit(error_of_exception(std::current_exception()));  // A failure rule must not resume a failed start.
+  }
+
+  void await_ready() {
+    const auto subject = std::string{slow_start_subject} + std::to_string(id());
+    // After a failed start, the supervisor's warning has the cause.
+    auto slow_from = state_->early_exits == 0 ? clock().now() + slow_start_time : instant::max();
+    while (!connection_->channel.is_ready() && !has_ended()) {
+      receive(process_channel::check_period);
+      if (clock().now() < slow_from) continue;
+      slow_from = instant::max();
+      const auto text = "the process " + label() + " is not ready yet; its start_timeout is " +
+                        std::to_string(state_->definition.limits.start_timeout / 1s) + " s";
+      process_warnings().warn({subject, warning_level::note, text});
+      complain("slow start of " + child_id_, text);
+    }
+    process_warnings().clear(subject);
   }
 
   void stop_process() {

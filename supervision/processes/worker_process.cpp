@@ -86,13 +86,14 @@ worker_process::worker_process(const process_command& command)
   environment.push_back(nullptr);
   const process_inheritance inheritance{environment.data(), descriptors, true, their_lifeline.get()};
   // This link leads to the running executable even after a deploy has replaced its file.
-  pid_ =
-      spawn_process({.program = command.is_own_executable ? "/proc/self/exe" : command.arguments[0].c_str(),
-                     .arguments = command.arguments,
-                     .input = command.is_own_executable ? -1 : their_socket.get(),
-                     .output = command.is_own_executable ? their_output.get() : their_socket.get(),
-                     .errors = their_output.get(),
-                     .inherits = &inheritance});
+  pid_ = spawn_process(
+      {.program = command.is_own_executable ? "/proc/self/exe" : command.arguments[0].c_str(),
+       .arguments = command.arguments,
+       .input = command.is_own_executable ? -1 : their_socket.get(),
+       .output = command.is_own_executable ? their_output.get() : their_socket.get(),
+       .errors = their_output.get(),
+       .inherits = &inheritance,
+       .directory = command.is_own_executable ? nullptr : std::getenv(start_directory_variable)});
   pidfd_.reset(static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)));
   if (!pidfd_) {
     const int cause = errno;

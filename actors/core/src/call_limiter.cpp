@@ -5,8 +5,11 @@ namespace bulwark {
 
 namespace {
 
-/// Nobody knows when a running call will end.
-constexpr duration busy_retry_after = std::chrono::milliseconds{100};
+/// Nobody knows when a running call will end, so the delay is a guess.
+limiter_decision lack_of_room(std::uint64_t call, bool is_closed) {
+  return {call, is_closed ? call_rejection::no_limiter : call_rejection::concurrency_limit,
+          std::chrono::milliseconds{100}};
+}
 
 }  // namespace
 
@@ -23,13 +26,14 @@ void call_limiter::request(std::uint64_t call, std::uint64_t caller, duration ti
   const bool is_queue_full = waiting_.size() >= options_.queue_max;
   if (delay > duration::zero() && (is_queue_full || delay > std::min(timeout, options_.rate.wait_max)))
     return out.push_back({call, call_rejection::rate_limit, delay});
-  const auto wait_max = std::min(timeout, delay + options_.concurrency.wait_max);
+  const auto earliest = std::max(now + delay, opens_at_);
+  const auto wait_max = std::min(timeout, earliest - now + options_.concurrency.wait_max);
   const bool starts_now = delay == duration::zero() && has_room() && now >= opens_at_ &&
                           starts_rate_.delay_of(caller, now) == duration::zero();
   if (!starts_now && (is_queue_full || wait_max <= duration::zero()))
-    return out.push_back({call, call_rejection::concurrency_limit, busy_retry_after});
+    return out.push_back(lack_of_room(call, now < opens_at_));
   arrivals_rate_.take(caller, now);
-  start_or_queue(call, {{std::max(now + delay, opens_at_), ++arrivals_}, now + wait_max, caller}, now, out);
+  start_or_queue(call, {{earliest, ++arrivals_}, now + wait_max, caller}, now, out);
 }
 
 void call_limiter::start_or_queue(std::uint64_t call, waiting_call entry, instant now, decisions& out) {
@@ -72,7 +76,7 @@ void call_limiter::tick(instant now, decisions& out) {
   while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
     const auto call = deadlines_.begin()->second;
     withdraw(call);
-    out.push_back({call, call_rejection::concurrency_limit, busy_retry_after});
+    out.push_back(lack_of_room(call, now < opens_at_));
   }
 }
 

@@ -28,6 +28,7 @@
 #include "bulwark/supervision/crash_reports.hpp"
 #include "bulwark/supervision/heartbeat_monitor.hpp"
 #include "bulwark/supervision/messages.hpp"
+#include "bulwark/supervision/process_child.hpp"
 #include "bulwark/supervision/storm_sink.hpp"
 #include "enrollment/enrol.hpp"
 #include "enrollment/local_registry.hpp"
@@ -202,8 +203,11 @@ class node_run {
   void tell_what_it_waits_for() {
     if (!cluster::launcher_link::of_process().exists()) return;
     for (const auto& one : process_warnings().all()) {
-      if (one.bars != warning_bar::starting || !told_.insert(one.about).second) continue;
-      std::puts((std::string{cluster::launcher_link::waits} + one_line(one.text)).c_str());
+      const bool is_slow_start = one.about.starts_with(child_processes::slow_start_subject);
+      if (!is_slow_start && one.bars != warning_bar::starting) continue;
+      if (is_slow_start) std::puts(std::string{cluster::launcher_link::needs_time}.c_str());
+      if (told_.insert(one.about).second)
+        std::puts((std::string{cluster::launcher_link::waits} + one_line(one.text)).c_str());
       std::fflush(stdout);
     }
   }

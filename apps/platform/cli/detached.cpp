@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "bulwark/actors/errno_error.hpp"
+#include "bulwark/actors/spawn_process.hpp"
 #include "bulwark/cluster/log_file.hpp"
 
 namespace bulwark::cluster {
@@ -39,6 +40,8 @@ void leave_terminal(const std::filesystem::path& log) {
   ::dup2(null.get(), STDIN_FILENO);
   ::dup2(null.get(), STDOUT_FILENO);
   ::dup2(errors.get(), STDERR_FILENO);
+  std::error_code ignored;
+  ::setenv(start_directory_variable, std::filesystem::current_path(ignored).c_str(), 1);
   if (::chdir("/") != 0) throw_errno("cannot leave the current directory");
 }
 

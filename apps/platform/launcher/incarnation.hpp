@@ -33,7 +33,8 @@ struct incarnation {
   boost::asio::posix::stream_descriptor output;
   boost::asio::streambuf lines{output_bytes_max};
   std::chrono::steady_clock::time_point began;
-  std::string waits_for;  ///< by its own word, until it is ready
+  std::chrono::steady_clock::time_point extended_deadline{};  ///< See launcher_link::needs_time.
+  std::string waits_for;                                      ///< by its own word, until it is ready
 };
 
 }  // namespace bulwark::cluster

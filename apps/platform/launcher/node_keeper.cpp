@@ -154,7 +154,8 @@ void node_keeper::settle_timer() {
   timer_.cancel();
   const auto wakeup = plan_->next_wakeup();
   if (!wakeup) return;
-  timer_.expires_at(*wakeup);
+  const bool is_starting = current_ && state() == child_state::starting;
+  timer_.expires_at(is_starting ? std::max(*wakeup, current_->extended_deadline) : *wakeup);
   timer_.async_wait([this](error_code error) {
     if (!error && !parked_) feed(plan::tick{});
   });
@@ -229,6 +230,10 @@ void node_keeper::await_output(const std::shared_ptr<incarnation>& process) {
 }
 
 void node_keeper::on_line(const std::shared_ptr<incarnation>& process, const std::string& line) {
+  if (line == launcher_link::needs_time) {
+    process->extended_deadline = clock::now() + options_.policy.start_deadline;
+    return settle_timer();
+  }
   append_to_log(options_.directory.node_log(node_.id), line + "\n");
   if (process != current_ || state() != child_state::starting) return;
   if (line.starts_with(launcher_link::waits)) {
@@ -278,6 +283,7 @@ void node_keeper::on_published(const supervision_event& event) {
   switch (event.kind) {
     case event_kind::exited:
     case event_kind::start_failed: {
+      reason_ = event.reason.text;  // After a missed deadline, the signal alone would mislead.
       // The first restart after a calm time is immediate; then the plan's next wakeup is another matter.
       const auto due = state() == child_state::waiting ? plan_->next_wakeup() : std::nullopt;
       const auto pause = due ? std::max(seconds(*due - clock::now()), 0.0) : 0.0;

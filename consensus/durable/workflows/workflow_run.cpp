@@ -202,9 +202,12 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   void record(const journal_entry& entry, entry_result result) {
     if (auto problem = check_result_size(entry, result.value); !problem.empty())
       result = {result.nonce, result.number, entry_state::failed, {}, std::move(problem)};
-    if (result.state == entry_state::pending)
-      complain("step of " + record_.kind, '"' + entry.name + "\" of the workflow \"" + claim_.id +
-                                              "\" failed and will be retried: " + result.problem);
+    if (result.state == entry_state::pending) {
+      const std::string fate =
+          result.failure == attempt_failure::postponed ? "is postponed" : "failed and will be retried";
+      complain("step of " + record_.kind + ' ' + fate,
+               '"' + entry.name + "\" of the workflow \"" + claim_.id + "\" " + fate + ": " + result.problem);
+    }
     apply_result(record_, result, 0);
     unsaved_.results.push_back(std::move(result));
   }

@@ -77,6 +77,7 @@ TEST_F(guarded_futures, the_budget_reaches_another_actor_even_if_the_dependency_
 
 TEST_F(guarded_futures, an_open_circuit_fails_fast_and_shows_in_the_status_until_it_closes) {
   use({.breaker = {.failure_rate = 0.5}});
+  tree->forget();
   failure = caf::sec::invalid_argument;
   for (int call = 0; call < 20; ++call) start(policy.run(partner()), 10ms);
   failure = caf::sec::request_timeout;
@@ -104,6 +105,15 @@ TEST_F(guarded_futures, calls_wait_in_a_bounded_queue_and_a_crashed_caller_frees
   EXPECT_TRUE(rejection_delay(start(policy.run(partner()))->error.value()));
   world.advance(20ms);
   EXPECT_EQ(queued->value, 2);
+}
+
+TEST_F(guarded_futures, a_call_that_keeps_its_permit_for_long_shows_in_the_status) {
+  use({.concurrency = {.calls = 1}});
+  latency = 90s;
+  start(policy.run(partner()), 61s);
+  EXPECT_THAT(process_warnings().all().at(0).text, testing::HasSubstr("more than a minute"));
+  world.advance(30s);
+  EXPECT_THAT(process_warnings().all(), testing::IsEmpty());
 }
 
 TEST_F(guarded_futures, a_retry_waits_for_its_callers_token) {

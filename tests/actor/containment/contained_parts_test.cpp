@@ -132,6 +132,20 @@ TEST_P(contained_parts, the_waiting_calls_of_a_lost_node_block_nobody_for_long) 
   cluster.node(host).await(guarded.within(14s));
 }
 
+TEST_P(contained_parts, a_planned_move_of_the_limiter_rejects_no_call) {
+  const auto program = app({.concurrency = {.calls = 2}, .scope = policy_scope::cluster});
+  test_cluster cluster{3, program, {.partitions = GetParam()}};
+  const auto host = cluster.host_of("limiter:bank");
+  latency = 100ms;
+  auto client_calls = guarded;
+  for (int call = 1; call < 40; ++call) client_calls = client_calls.then([this] { return guarded; });
+  for (int caller = 0; caller < 3; ++caller) cluster.node(host % 3 + 1).start(client_calls);
+  cluster.advance(3s);
+  cluster.upgrade(host, program);
+  cluster.wait_for_calls();
+  EXPECT_EQ(calls, 120) << cluster;
+}
+
 TEST_P(contained_parts, five_calls_at_once_hold_while_each_node_is_killed) {
   test_cluster cluster{
       3, app({.concurrency = {.calls = 5}, .scope = policy_scope::cluster}), {.partitions = GetParam()}};

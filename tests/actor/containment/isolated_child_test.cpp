@@ -200,7 +200,8 @@ TEST_F(isolated_children, inherit_no_files) {
 TEST_F(isolated_children, use_the_policies_of_their_parent_and_lose_their_permits_in_a_crash) {
   auto policies = observe(world, {.children = {policies_child(world.system(), {one_at_a_time})}});
   auto tree = start();
-  EXPECT_THAT(error_text(call(guarded_work{"kill"}).error.value()), HasSubstr("SIGKILL"));
+  EXPECT_THAT(error_text(call(guarded_work{"abort"}).error.value()),
+              HasSubstr("while handling an answer or a timer"));
   EXPECT_TRUE(call(guarded_work{}).value);
 }
 

@@ -8,6 +8,7 @@ import pathlib
 import random
 import signal
 import unittest
+import unittest.mock
 
 from deployed import Deployed, call, load
 from nodes import sized, until
@@ -138,7 +139,9 @@ class Isolation(unittest.TestCase):
         until(lambda: not any(map(is_running, processes)), "all have exited", 10)
 
     def test_the_python_example_serves_requests_and_jobs(self):
-        cluster = self.start()
+        os.environ["APP"] = os.path.abspath(os.environ["APP"])
+        with contextlib.chdir(WORDS.parent):
+            cluster = self.start(script=WORDS.name)
         self.assertEqual(cluster.post("/services/words/count_words", {"text": "a\nb ü \U0001f600"}), 4)
         self.assertEqual(call(self.port, "/services/words/count_words")[0], 400)
         self.assertIn("result: 2", self.job("count_words", "two", {"text": "a b"}, "done"))
@@ -155,6 +158,12 @@ class Isolation(unittest.TestCase):
             self.assertIn(cause, cluster.logs())
             self.assertEqual(call(self.port, "/services/words/count_words"), (200, 1))
         self.assertFalse(is_running(grandchild))
+
+    def test_a_node_says_which_slow_process_it_waits_for(self):
+        with unittest.mock.patch.dict(os.environ, START_SECONDS="8"):
+            cluster = self.start(script=UNRULY)
+        self.assertIn('waits: the process "words-1" is not ready yet', cluster.logs())
+        self.assertNotIn("not ready yet", cluster.status())
 
     def test_a_program_that_cannot_start_is_reported_and_gets_no_jobs(self):
         cluster = self.start(script="missing.py")

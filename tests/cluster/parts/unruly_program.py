@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """An external program for isolation.py, which does what the text of a request says."""
 import json
+import os
 import subprocess
 import sys
 import time
 
+time.sleep(int(os.environ.get("START_SECONDS", 0)))
 print('{"ready": true}', flush=True)
 while line := sys.stdin.readline(65536):
     request = json.loads(line)

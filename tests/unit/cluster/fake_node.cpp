@@ -14,6 +14,8 @@
 #include <stdexcept>
 #include <string>
 
+#include "bulwark/cluster/launcher_link.hpp"
+
 namespace {
 
 namespace fs = std::filesystem;
@@ -84,6 +86,10 @@ int fake_node(int argc, char** argv) {
   fs::create_directories(data);
   const int listener = listen_in(data);
   if (listener < 0) return 71;
+  for (; told_to("slow"); ::poll(nullptr, 0, 50)) {
+    std::puts(std::string{bulwark::cluster::launcher_link::needs_time}.c_str());
+    std::fflush(stdout);
+  }
   if (!told_to("mute")) {
     std::printf("ready id=%s resp=%s listen=%s\n", id.c_str(), options["--resp"].c_str(),
                 options["--listen"].c_str());

@@ -104,6 +104,17 @@ TEST_F(node_deadlines, one_that_does_not_get_ready_is_killed_and_tried_again) {
   EXPECT_TRUE(came(kind::node_started, "n1", 3));
   EXPECT_TRUE(came(kind::node_ready, "n2"));
   EXPECT_EQ(count(kind::node_started, "n2"), 1);
+  EXPECT_THAT(order(R"({"do":"ps"})"), HasSubstr("not ready within"));
+}
+
+TEST_F(node_deadlines, one_that_asks_for_more_time_gets_it_until_it_stops_asking) {
+  policy.start_deadline = 1s;
+  for (const auto* file : {"n1.slow", "n1.mute", "n2.mute"}) tell(file);
+  launch();
+  EXPECT_TRUE(came(kind::node_started, "n2", 3));
+  EXPECT_EQ(count(kind::node_started, "n1"), 1);
+  fs::remove(root_ / "n1.slow");
+  EXPECT_TRUE(came(kind::node_started, "n1", 2));
 }
 
 TEST_F(node_deadlines, one_that_is_held_comes_back_after_a_while_unless_it_is_held_for_good) {

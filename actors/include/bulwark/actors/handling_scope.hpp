@@ -17,7 +17,11 @@ class handling_scope {
   /// The crash handler sets this. It needs a stack of its own to report a stack overflow.
   static inline constinit std::atomic<bool> needs_signal_stacks{false};
 
-  handling_scope(const char* actor, detail::part_type type) noexcept : actor_{actor}, type_{std::move(type)} {
+  /// The type of a response would mislead, because a timer arrives as an error.
+  handling_scope(const char* actor, detail::part_type type, bool is_response) noexcept
+      : actor_{actor},
+        type_{std::move(type)},
+        work_{is_response ? "an answer or a timer" : std::string_view{}} {
     if (!has_signal_stack && needs_signal_stacks.load(std::memory_order_relaxed)) add_signal_stack();
   }
   /// Names the application's work within a message of the library, such as the kind of a job.

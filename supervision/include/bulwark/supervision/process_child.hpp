@@ -13,6 +13,9 @@
 /// not installed.
 namespace bulwark::child_processes {
 
+/// A node_warning whose subject begins with this says that a process is starting, within its own time limit.
+inline constexpr std::string_view slow_start_subject = "slow-start-";
+
 /// Each busy process occupies one of the scheduler's spare threads.
 inline constexpr std::uint32_t pool_processes_max = 64;
 

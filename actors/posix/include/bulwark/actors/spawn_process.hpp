@@ -16,6 +16,9 @@
 
 namespace bulwark {
 
+/// A launcher that detaches leaves its working directory, and keeps the path in this environment variable.
+inline constexpr const char* start_directory_variable = "BULWARK_START_DIRECTORY";
+
 /// Lists all that a process inherits from its parent.
 struct process_inheritance {
   char* const* environment;
@@ -35,6 +38,7 @@ struct spawn_request {
   /// If this is null, the program is looked up in PATH, and inherits the environment, the descriptors and the
   /// ignored signals (except SIGPIPE) of this process.
   const process_inheritance* inherits = nullptr;
+  const char* directory = nullptr;  ///< The process starts there if it can.
 };
 
 /// These functions run in the child. They must not allocate or take locks, because the parent may have other
@@ -47,7 +51,7 @@ inline constexpr int cannot_execute = 127;  // Shells use the same exit code.
 [[noreturn]] inline void fail(const spawn_request& request, const char* message) {
   const char* const cause = ::strerrordesc_np(errno);
   if (request.inherits)
-    for (const char* text : {message, cause, "\n"})
+    for (const char* text : {message, cause, " (", request.program, ")\n"})
       static_cast<void>(!::write(STDERR_FILENO, text, std::strlen(text)));
   ::_exit(cannot_execute);
 }
@@ -82,6 +86,7 @@ inline void die_with_parent(const spawn_request& request, pid_t parent) {
     ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
     for (const int fd : request.inherits->descriptors) ::fcntl(fd, F_SETFD, 0);
   }
+  if (request.directory) static_cast<void>(!::chdir(request.directory));
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);

@@ -35,6 +35,8 @@ class launcher_link {
   static constexpr std::string_view name{"BULWARK_LAUNCHER="};
   /// A node that cannot become ready yet prints this prefix and the reason on its standard output.
   static constexpr std::string_view waits{"waits: "};
+  /// This line starts the launcher's start deadline again, for a part that has a time limit of its own.
+  static constexpr std::string_view needs_time{"needs more time to start"};
   static constexpr std::size_t words_bytes_max = PIPE_BUF;  ///< A write of this size is atomic.
 
   /// Returns the environment entry for a child. `descriptors` lists the exit reason pipe, the lifeline and
