@@ -8,6 +8,7 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/job_board.hpp
     include/bulwark/consensus/core/job_messages.hpp
     include/bulwark/consensus/core/job_table.hpp
+    include/bulwark/consensus/core/key_control_messages.hpp
     include/bulwark/consensus/core/key_extension.hpp
     include/bulwark/consensus/core/key_listing.hpp
     include/bulwark/consensus/core/key_lock.hpp

@@ -7,7 +7,7 @@
 
 #include "bulwark/actors/declared_messages.hpp"
 #include "bulwark/actors/packed.hpp"
-#include "bulwark/consensus/core/key_extension.hpp"
+#include "bulwark/consensus/core/key_control_messages.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -20,27 +20,7 @@ BULWARK_FIELDS(outgoing)
 /// These messages are addressed to a key, but its host handles them.
 namespace bulwark::consensus::key_control {
 
-/// Identifies one run of a handler of a keyed actor.
-struct turn_id {
-  std::string service{};
-  std::string key{};
-  std::uint64_t number = 0;  ///< 0 stands for no turn.
-};
 BULWARK_FIELDS(turn_id)
-
-/// Travels from a blocked request to the turns that wait for it, directly or not. If it reaches the turn that
-/// blocks the request, they are deadlocked.
-struct deadlock_probe {
-  std::uint64_t request = 0;
-  std::vector<turn_id> path{};  ///< Each waits for the one before it. The last is the receiver.
-};
-
-/// Schedules a dead-lettered reminder for now.
-struct revive_reminder {
-  std::string name{};
-};
-
-enum class lock_step : std::uint8_t { acquire, call, prepare, commit, abort };
 
 /// One step of a transaction at one of its keys; see key_lock. The answer to `prepare` says whether the key
 /// has changed, and that to `call` comes from the key's handler.
@@ -82,15 +62,6 @@ namespace bulwark::consensus::dead_letters {
 struct suspect_call {
   std::uint64_t id = 0;
   caf::message content{};
-};
-
-enum class outbox_action : std::uint8_t { retry, discard, discard_all };
-
-/// Acts on an entry of the key's outbox that is the oldest for its receiver.
-struct steer_outbox {
-  using answer = std::uint64_t;  ///< The number of entries that have changed.
-  outbox_action action = outbox_action::retry;
-  keys::outbox_position position{};
 };
 
 }  // namespace bulwark::consensus::dead_letters
