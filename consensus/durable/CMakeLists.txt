@@ -54,26 +54,22 @@ bulwark_library(durable
     jobs/job_workers.cpp
     jobs/missing_worker_watch.cpp
     keyed/ask_once.cpp
+    keyed/host_status.cpp
     keyed/key_activations.cpp
-    keyed/key_deadlocks.cpp
-    keyed/key_duties.cpp
     keyed/key_host.cpp
-    keyed/key_outbox.cpp
     keyed/key_relays.cpp
-    keyed/key_routing.cpp
+    keyed/key_router.cpp
+    keyed/key_scan.cpp
     keyed/key_status.cpp
-    keyed/key_transactions.cpp
-    keyed/key_turns.cpp
     keyed/keyed_service.cpp
     keyed/lease_watchdog.cpp
     keyed/outbox.cpp
     keyed/outbox_transport.cpp
     keyed/partition_hosts.cpp
     keyed/pending_request.cpp
-    keyed/request_lookups.cpp
     keyed/state_versions.cpp
+    keyed/stored_answers.cpp
     keyed/suspects.cpp
-    keyed/key_scan.cpp
     keyed/table_layouts.cpp
     topics/subscriber_table.cpp
     topics/topic.cpp

@@ -26,6 +26,7 @@ bulwark_program(consensus_soak DEPENDS bulwark_simulated_group SOURCES shrink.cp
 bulwark_test(consensus_simulation_test TIMEOUT 300
   DEPENDS bulwark_simulated_group
   SOURCES copied_disks_test.cpp linearizability_test.cpp overload_test.cpp planned_changes_test.cpp simulation_test.cpp)
+add_subdirectory(keys)
 add_subdirectory(long)
 add_subdirectory(placement)
 if(BULWARK_BUILD_APPS AND NOT BULWARK_CORES_ONLY)

@@ -28,6 +28,21 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/workflow_instance.hpp
     include/bulwark/consensus/core/workflow_record.hpp
   PRIVATE
+    keys/deadlocks.cpp
+    keys/host_core.cpp
+    keys/host_shards.cpp
+    keys/key_actors.cpp
+    keys/key_locks.cpp
+    keys/key_outboxes.cpp
+    keys/key_reminders.cpp
+    keys/key_scheduler.cpp
+    keys/key_wakeups.cpp
+    keys/load_queue.cpp
+    keys/request_queue.cpp
+    keys/request_records.cpp
+    keys/save_queue.cpp
+    keys/size_limits.cpp
+    keys/turns.cpp
     src/attempt_limit.cpp
     src/job_table.cpp
     src/job_table_migration.cpp

@@ -1,387 +1,292 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "key_activations.hpp"
 
-#include <algorithm>
-#include <caf/all.hpp>
 #include <utility>
 
+#include "arbiter_messages.hpp"
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
+#include "bulwark/consensus/unreplicated.hpp"
 #include "lease/lease_holder.hpp"
 #include "log/random_not_zero.hpp"
+#include "outbox_transport.hpp"
+#include "stored_answers.hpp"
+#include "suspects.hpp"
 
 namespace bulwark::consensus::keys {
 
 namespace {
 
-constexpr std::size_t loads_max = 4096;  ///< The limit applies to one exchange.
-constexpr std::size_t stops_max = 2048;  ///< The limit applies to one tick.
-/// A key and its replies are saved in one exchange, so the key pauses when its unsaved replies reach this
-/// size.
-constexpr std::size_t unsaved_answer_bytes_max = 1u << 20;
-constexpr duration status_period = std::chrono::seconds{1};
-constexpr duration agreement_time = std::chrono::seconds{10};
+constexpr duration inquiry_timeout = std::chrono::seconds{10};
 
-caf::error unknown_outcome_error(const std::string& cause) {
-  return caf::make_error(caf::sec::request_receiver_down, cause);
+host_settings settings_of(const keyed_kind& kind, const service_actor& host) {
+  // A deterministic_system has no seeded random source.
+  const bool lacks_seed = has_virtual_time(host.home_system()) && !is_simulated();
+  return {.service = kind.name,
+          .idle = kind.options.idle,
+          .turn_limit = kind.options.turn_limit,
+          .request_retention = kind.options.request_retention,
+          .receipt_retention = kind.options.receipt_retention,
+          .waiting_for_key_max = kind.options.waiting_for_key_max,
+          .bytes_max = kind.options.bytes_max,
+          .request_bytes_max = kind.options.request_bytes_max,
+          .key_bytes_max = kind.key_bytes_max,
+          .size_option = kind.size_option,
+          .needs_version_3 = kind.needs_version_3,
+          .waits_for_outbox = kind.waits_for_outbox,
+          .first_number = lacks_seed ? host.id() << 32 : random_not_zero() / 2};
 }
 
-/// An `abort` overtakes the `acquire` of its attempt, which would then lock the key for nobody.
-void drop_aborted_acquire(std::list<pending_request>& waiting, const key_control::lock_request& step) {
-  if (step.step != key_control::lock_step::abort) return;
-  waiting.remove_if([&](const pending_request& queued) {
-    const auto* earlier = queued.as<key_control::lock_request>();
-    if (!earlier || queued.passes_lock() || earlier->attempt != step.attempt) return false;
-    queued.fail(caf::make_error(service_error::expired));
-    return true;
-  });
+handler_outcome outcome_of_answer(const caf::message& answer) {
+  if (!answer.match_elements<caf::error>() || !answer.get_as<caf::error>(0))
+    return handler_outcome::succeeded;
+  const auto& error = answer.get_as<caf::error>(0);
+  if (is_node_loss(error)) return handler_outcome::node_lost;
+  // A later release may have the handler that is missing now.
+  const bool is_final =
+      outcome_of(error) == request_outcome::refused && error != caf::sec::unexpected_message;
+  return is_final ? handler_outcome::refused : handler_outcome::failed;
+}
+
+caf::error error_of_exit(const key_request& turn, const caf::error& reason) {
+  // An exception is the handler's way to reject a transaction, so there is no point in another attempt.
+  if (turn.passes_lock() && reason == caf::sec::runtime_error)
+    return bulwark::detail::internal_error("a handler threw " + error_text(reason));
+  return caf::make_error(caf::sec::request_receiver_down, "the key's actor exited: " + error_text(reason));
 }
 
 }  // namespace
 
-key_activations::key_activations(service_actor& host, keyed_kind kind, permit_ptr permit,
-                                 std::shared_ptr<lease_watchdog> watchdog,
-                                 std::function<void(pending_request)> reroute, const node_context& node)
+key_activations::key_activations(service_actor& host, std::uint64_t holder_id, keyed_kind kind,
+                                 const node_context& node, std::shared_ptr<lease_watchdog> watchdog,
+                                 std::function<void(pending_ptr)> on_reroute)
     : host_{host},
       kind_{std::move(kind)},
-      permit_{std::move(permit)},
-      watchdog_{std::move(watchdog)},
-      reroute_{std::move(reroute)},
       node_{node},
-      versions_{kind_.default_state, kind_.options.accepts_new_default},
-      // Tests in virtual time must be deterministic.
-      last_request_number_{has_virtual_time(host.home_system()) && !is_simulated() ? host.id() << 32
-                                                                                   : random_not_zero() / 2} {}
+      watchdog_{std::move(watchdog)},
+      on_reroute_{std::move(on_reroute)},
+      core_{settings_of(kind_, host), *this, holder_id} {}
 
-key_activations::key_activation* key_activations::find(const std::string& key) {
-  auto& shard = shards_[shard_of(key)];
-  const auto found = shard.find(key);
-  return found == shard.end() ? nullptr : &found->second;
+host_core& key_activations::core() {
+  core_.observe({host_.clock().now(), process_shedding().queue_time.load() != duration::zero()});
+  return core_;
 }
 
-void key_activations::move_to_queue(key_activation& activation, std::list<key_activation*>* queue) {
-  if (queue && activation.queue)
-    queue->splice(queue->end(), *activation.queue, activation.position);
-  else if (queue)
-    activation.position = queue->insert(queue->end(), &activation);
-  else if (activation.queue)
-    activation.queue->erase(activation.position);
-  activation.queue = queue;
-  activation.since = host_.clock().now();
+caf::error key_activations::check_support(const pending_request& request) const {
+  return core_.context().supports(request) ? caf::error{} : error_for(core_.context().unsupported_error());
 }
 
-void key_activations::admit(pending_request incoming, std::uint64_t token) {
-  if (incoming.envelope.content.match_elements<key_control::deadlock_probe>()) {
-    if (auto* activation = find(incoming.key))
-      follow(*activation, incoming.envelope.content.get_as<key_control::deadlock_probe>(0));
-    return incoming.answer({});
+// -- events
+
+void key_activations::admit(pending_ptr request) {
+  if (request->prepare_to_run(node_)) return core().admit(std::move(request));
+  request->fail(caf::make_error(service_error::not_handled,
+                                std::string{"other work that may crash this node is running"}));
+}
+
+void key_activations::take(turn_report& report) {
+  const auto* activation = core_.find(report.key);
+  if (!activation || !activation->actor.turn()) return;
+  auto& turn = static_cast<pending_request&>(*activation->actor.turn());
+  auto& result = report.result;
+  result.outcome = outcome_of_answer(report.answer);
+  turn.handler_answer = std::move(report.answer);
+  if (turn.as<outbox_message>() && result.outcome == handler_outcome::refused)
+    complain("delivery to " + kind_.name,
+             "an actor of the keyed service " + kind_.name + " rejected a " +
+                 turn.envelope.content.get_as<key_control::delivery>(0).type +
+                 " from an outbox: " + error_sentence(turn.handler_answer.get_as<caf::error>(0)));
+  if (!rolls_back(turn, result.outcome))
+    if (auto problem = prepare_to_store(turn, key_locks::visible_record(*activation), result)) {
+      result.outcome = handler_outcome::unusable;
+      turn.handler_answer = caf::make_message(std::move(problem));
+    }
+  core().on_turn_finished(report.key, std::move(result));
+}
+
+caf::error key_activations::prepare_to_store(const pending_request& turn, const kept_key& before,
+                                             turn_result& result) try {
+  if (!result.is_erased || versions_.keeps_old_default()) {
+    kept_key converted{.state = before.state, .default_version = before.default_version};
+    versions_.store(std::move(result.state), converted);
+    result.state = std::move(converted.state);
+    result.default_version = converted.default_version;
   }
-  if (!incoming.isolate_if_suspect(node_))
-    return incoming.fail(caf::make_error(service_error::not_handled,
-                                         std::string{"other work that may crash this node is running"}));
-  const auto* named = incoming.named_call();
-  if (named && (named->request.empty() || named->request.size() > key_bytes_max))
-    return incoming.fail(caf::make_error(caf::sec::invalid_argument,
-                                         std::string{"the idempotency key must have 1 to 255 bytes"}));
-  auto& activation = activate(incoming.key, token);
-  auto& waiting = activation.waiting;
-  if (incoming.needs_free_key() && (activation.turn || !waiting.empty()))
-    return incoming.answer(caf::make_message(false));
-  if (incoming.is_reminder && std::exchange(activation.expects_reminder, true)) return;
-  const bool passes_lock = incoming.passes_lock();
-  if (!incoming.is_reminder && !passes_lock)
-    if (auto refusal = check_key_queue(activation, incoming)) return incoming.fail(std::move(refusal));
-  incoming.number = ++last_request_number_;
-  if (passes_lock) drop_aborted_acquire(waiting, *incoming.as<key_control::lock_request>());
-
-  if (named) incoming.request = requests_.open(incoming.key, scoped_name(incoming.key, named->request));
-  if (const auto* delivered = incoming.as<key_control::delivery>(); delivered && !delivered->sender.empty())
-    incoming.request = requests_.open(incoming.key, receipt_name(incoming.key, delivered->sender));
-  if (incoming.timeline.trace)
-    if (const auto* reason = reason_to_wait(activation, incoming)) incoming.timeline.enter("wait", reason);
-  const auto position =
-      passes_lock ? std::ranges::find_if_not(waiting, &pending_request::passes_lock) : waiting.end();
-  waiting.insert(position, std::move(incoming));
-  advance(activation);
-}
-
-caf::error key_activations::check_key_queue(key_activation& activation,
-                                            const pending_request& request) const {
-  const auto length = activation.waiting.size();
-  if (length >= kind_.options.waiting_for_key_max) return caf::make_error(service_error::overloaded);
-  if (!request.is_new_work && !request.as<key_control::lock_request>()) return {};
-  if (!activation.admission && length < admission_control::overloaded_length_min) return {};
-  if (!activation.admission) activation.admission = std::make_unique<admission_control>();
-  const auto now = host_.clock().now();
-  // The handler needs some of the time, too.
-  const auto limit = std::min(request.worth_lock_until - now, (request.start_by - now) / 4 * 3);
-  if (process_shedding().queue_time.load() == duration::zero() ||
-      activation.admission->admits_within(length, limit, now))
-    return {};
-  ++process_shedding().refused_requests;
-  return caf::make_error(service_error::overloaded,
-                         std::string{"too many requests wait for this key; retry later"});
-}
-
-const char* key_activations::reason_to_wait(key_activation& activation,
-                                            const pending_request& request) const {
-  if (!activation.kept) return "for the key's state to load";
-  if (is_blocked(activation) && !request.passes_lock()) return "for a transaction that holds the key";
-  if (activation.turn || activation.is_stopping || !activation.waiting.empty())
-    return "for the key's earlier requests";
-  if (request.request) return "for the lookup of its idempotency key";
-  return permit_->may_act(host_.clock().now()) ? nullptr : "for the node to renew its lease";
-}
-
-key_activations::key_activation& key_activations::activate(const std::string& key, std::uint64_t token) {
-  const auto [entry, is_new] = shards_[shard_of(key)].try_emplace(key);
-  auto& activation = entry->second;
-  if (is_new) {
-    activation.key = &entry->first;
-    activation.token = token;
-    activation.saved_serial = last_request_number_;
-    unloaded_.push_back(&activation);
+  if (turn.as<idempotent_call>()) {
+    auto& system = host_.home_system();
+    auto value = once::pack_answer(turn.handler_answer);
+    result.is_reply_a_value = value.has_value();
+    result.reply =
+        value ? *std::move(value)
+              : pack_other_answer(system, turn.message_for(handler_reply{.has_changed_key = true}, system));
   }
-  // The table raises early tokens without a move. Unsaved outbox entries must not look older than they are.
-  if (!activation.is_unsaved && !activation.is_saving) activation.token = std::max(activation.token, token);
-  return activation;
+  return check_transports(node_, result.outbox);
+} catch (const schema_error& problem) {
+  return note_schema_problem(problem);
+} catch (const std::length_error& problem) {
+  return error_for(unsaved_state_error(problem.what()));
 }
 
-void key_activations::reroute_waiting(key_activation& activation) {
-  if (activation.duties) activation.waiting.splice(activation.waiting.end(), activation.duties->watchers);
-  for (auto& queued : std::exchange(activation.waiting, {})) {
-    if (accepts(queued, shard_of(*activation.key))) {
-      activation.waiting.push_back(std::move(queued));
-      continue;
-    }
-    queued.request.reset();
-    if (queued.is_reminder)
-      activation.expects_reminder = false;
-    else
-      reroute_(std::move(queued));
-  }
-}
-
-bool key_activations::run_waiting(key_activation& activation) {
-  auto& waiting = activation.waiting;
-  while (!activation.turn && !activation.is_stopping) {
-    if (!waiting.empty() && waiting.front().needs_free_key() && is_blocked(activation)) {
-      waiting.front().answer(caf::make_message(false));
-      waiting.pop_front();
-      continue;
-    }
-    if (waiting.empty() || (is_blocked(activation) && !waiting.front().passes_lock())) return true;
-    if (waiting.front().is_reminder && kind_.waits_for_outbox &&
-        !activation.kept->extension().outbox.empty()) {
-      if (waiting.size() == 1) return true;
-      waiting.splice(waiting.end(), waiting, waiting.begin());
-    }
-    if (!permit_->may_act(host_.clock().now())) {
-      move_to_queue(activation, &stalled_);
-      return false;
-    }
-    const auto& request = waiting.front().request;
-    if ((request && !request->record) || activation.handled_bytes >= unsaved_answer_bytes_max) {
-      move_to_queue(activation, nullptr);
-      return false;
-    }
-    auto next = std::move(waiting.front());
-    waiting.pop_front();
-    const auto now = host_.clock().now();
-    // A lock that goes to an attempt which is about to expire is wasted for all who wait behind it.
-    const bool is_too_late = now > next.worth_lock_until && !waiting.empty();
-    if (activation.admission && !next.passes_lock())
-      activation.admission->on_served(is_too_late || now > next.start_by ? 0 : 1, waiting.size(), now);
-    if (is_too_late) {
-      next.fail(caf::make_error(service_error::expired));
-      continue;
-    }
-    begin_turn(activation, std::move(next));
-  }
-  return false;
-}
-
-void key_activations::advance(key_activation& activation) {
-  auto& shard = shards_[shard_of(*activation.key)];
-  const bool is_releasing = vacating_[shard_of(*activation.key)];
-  if (is_releasing) reroute_waiting(activation);
-  if (!activation.kept) return;
-  attend(activation);
-  if (activation.is_stuck) {
-    for (const auto& queued : std::exchange(activation.waiting, {}))
-      queued.answer(caf::make_message(caf::make_error(
-          service_error::not_handled, std::string{"the key's actor is blocked in a handler"})));
-    activation.expects_reminder = false;
-    return;
-  }
-  if (!run_waiting(activation)) return;
-  if (activation.actor) {
-    if (is_releasing) {
-      stop(activation);
-    } else if (activation.queue != &idle_) {
-      move_to_queue(activation, &idle_);
-    }
-    return;
-  }
-  move_to_queue(activation, nullptr);
-  if (activation.is_unsaved || activation.is_saving || is_needed(activation)) return;
-  shard.erase(shard.find(*activation.key));
-}
-
-void key_activations::reply_when_saved(key_activation& activation, pending_request finished,
-                                       caf::message answer, kept_key stored) {
-  const bool is_safe =
-      !activation.is_unsaved && !activation.is_saving && permit_->may_act(host_.clock().now());
-  if (is_safe && stored == *activation.kept) return finished.answer(std::move(answer));
-  finished.timeline.enter("save", "on a majority of the nodes");
-  activation.held.push_back({std::move(finished), std::move(answer)});
-  ++held_answers_;
-  save(activation, std::move(stored));
-}
-
-void key_activations::save(key_activation& activation, kept_key stored) {
-  activation.kept = std::move(stored);
-  if (!std::exchange(activation.is_unsaved, true)) unsaved_.push_back(&activation);
-}
-
-void key_activations::stop(key_activation& activation) {
-  move_to_queue(activation, &stopping_);
-  activation.is_stopping = true;
-  --active_actors_;
-  kill_now(activation.actor);
+caf::error key_activations::note_schema_problem(const schema_error& problem) {
+  status_.note_schema_problem(problem.what(), host_.clock().now());
+  return caf::make_error(caf::sec::unexpected_message, std::string{problem.what()});
 }
 
 void key_activations::take(const key_ended& ended) {
-  auto* activation = find(ended.key);
-  if (!activation || !activation->actor || activation->actor.id() != ended.actor) return;
-  // An exception is the handler's way to reject a transaction, so there is no point in another attempt.
-  if (activation->turn && activation->turn->passes_lock() && ended.reason == caf::sec::runtime_error)
-    fail_turn(*activation, bulwark::detail::internal_error("a handler threw " + error_text(ended.reason)));
-  if (activation->turn)
-    fail_turn(*activation, unknown_outcome_error("the key's actor exited: " + error_text(ended.reason)));
-  if (!std::exchange(activation->is_stopping, false)) --active_actors_;
-  if (std::exchange(activation->is_stuck, false)) --stuck_[shard_of(ended.key)];
-  activation->actor = nullptr;
-  advance(*activation);
-}
-
-void key_activations::tick() {
-  const auto now = host_.clock().now();
-  probe_blocked_requests();
-  attend_due_keys();
-  while (!busy_.empty() && now - busy_.front()->since >= kind_.options.turn_limit) {
-    fail_turn(*busy_.front(), caf::make_error(service_error::hung));
-    stop(*busy_.front());
-  }
-  while (!stopping_.empty() && now - stopping_.front()->since >= kind_.options.turn_limit) {
-    auto& activation = *stopping_.front();
-    move_to_queue(activation, nullptr);
-    activation.is_stuck = true;
-    ++stuck_[shard_of(*activation.key)];
-    reopen(shard_of(*activation.key));
-    advance(activation);
-  }
-  for (std::size_t stopped = 0; !idle_.empty(); ++stopped) {
-    const bool has_timed_out = stopped < stops_max && now - idle_.front()->since >= kind_.options.idle;
-    if (!has_timed_out && active_actors_ <= awake_max_) break;
-    stop(*idle_.front());
-  }
-}
-
-void key_activations::vacate(std::uint32_t shard) {
-  if (stuck_[shard] > 0 || std::exchange(vacating_[shard], true)) return;
-  vacating_since_[shard] = host_.clock().now();
-  reminder_delays_[shard].clear();
-  for (auto next = shards_[shard].begin(); next != shards_[shard].end();) advance(next++->second);
+  const auto* activation = core_.find(ended.key);
+  const auto* actor = activation ? std::any_cast<caf::actor>(&activation->actor.handle()) : nullptr;
+  if (!actor || actor->id() != ended.actor) return;
+  if (auto* turn = static_cast<pending_request*>(activation->actor.turn()))
+    turn->handler_answer = caf::make_message(error_of_exit(*turn, ended.reason));
+  core().on_actor_exited(ended.key);
 }
 
 std::size_t key_activations::fill(exchange& command, std::size_t bytes_max) {
-  ++exchanges_sent_;
-  std::size_t bytes = 0;
-  for (; !unsaved_.empty() && bytes < bytes_max; unsaved_.pop_front()) {
-    auto& activation = *saving_.emplace_back(unsaved_.front());
-    activation.is_unsaved = false;
-    activation.is_saving = true;
-    activation.saving_serial = last_request_number_;
-    command.saves.push_back({*activation.key, *activation.kept});
-    bytes += activation.key->size() + activation.kept->size() + std::exchange(activation.handled_bytes, 0);
-    if (activation.reminder_saved_by == not_sent_yet) activation.reminder_saved_by = exchanges_sent_;
-    for (auto& handled : std::exchange(activation.handled, {})) command.handled.push_back(std::move(handled));
-    std::ranges::move(std::exchange(activation.dead_reminders, {}),
-                      std::back_inserter(command.dead_reminders));
-    for (auto& held : std::exchange(activation.held, {})) answers_.push_back(std::move(held));
-  }
-  const auto loads = std::min({unloaded_.size(), loads_max, 1 + bytes_max / (load_bytes_ + 1)});
-  for (std::size_t index = 0; index < loads; ++index) command.loads.push_back(*unloaded_[index]->key);
-  command.retention_ms = whole_ms(kind_.options.request_retention);
-  command.receipt_retention_ms = whole_ms(kind_.options.receipt_retention);
-  command.needs_room = are_requests_full_;
-  requests_.fill(command);
+  const auto bytes = core_.fill(command, bytes_max);
   versions_.fill(command);
   return bytes;
 }
 
-void key_activations::publish() {
-  const auto now = host_.clock().now();
-  if (exchanges_settled_ == 1) version_2_expected_by_ = now + agreement_time;
-  if (now < next_status_) return;
-  next_status_ = now + status_period;
-  if (now >= schema_problem_until_) status_.schema_problem.clear();
-  if (now >= outbox_problem_until_ || status_.usage.outbox_messages == 0) status_.outbox_problem.clear();
-  status_.keeps_old_default = versions_.keeps_old_default();
-  status_.awaits_version_2 = !kind_.needs_version_3 && !is_version_2_ && now >= version_2_expected_by_;
-  publish_status(kind_, host_.id(), status_);
-}
-
-void key_activations::settle(view& reply) {
-  ++exchanges_settled_;
-  is_version_2_ = reply.is_version_2;
-  is_version_3_ = reply.is_version_3;
-  is_version_6_ = reply.is_version_6;
-  is_full_ = is_version_2_ ? reply.usage.key_bytes >= kind_.options.bytes_max : reply.is_full;
-  are_requests_full_ = reply.usage.request_bytes >= kind_.options.request_bytes_max;
-  isolated_key_ = reply.isolated_key;
-  status_.usage = reply.usage;
-  versions_.update(reply);
-  publish();
-  held_answers_ -= answers_.size();
-  for (auto& held : std::exchange(answers_, {})) held.request.answer(std::move(held.answer));
-  for (auto* activation : std::exchange(saving_, {})) {
-    activation->is_saving = false;
-    activation->saved_serial = activation->saving_serial;
-    advance(*activation);
-  }
-  if (!reply.loaded.empty()) load_bytes_ = 0;
-  for (auto& kept : reply.loaded) {
-    load_bytes_ += kept.size() / reply.loaded.size();
-    auto& activation = *unloaded_.front();
-    unloaded_.pop_front();
-    activation.kept = std::move(kept);
-    advance(activation);
-  }
-  for (const auto& key : requests_.settle(reply))
-    if (auto* activation = find(key)) advance(*activation);
-  for (auto left = stalled_.size(); left > 0 && !stalled_.empty(); --left) advance(*stalled_.front());
+void key_activations::settle(view& table, instant lease_end) {
+  permit_->extend(lease_end);
+  versions_.update(table);
+  status_.on_view(table, versions_.keeps_old_default(), host_.clock().now());
+  core().settle(table, lease_end, versions_.keeps_old_default() ? kind_.default_state() : packed{});
 }
 
 void key_activations::abandon() {
-  withdraw_status();
-  const auto lost = caf::make_message(unknown_outcome_error("the key's host stopped before it could reply"));
-  for (const auto& held : std::exchange(answers_, {})) held.request.answer(lost);
-  for (auto& shard : shards_)
-    for (const auto& [key, activation] : shard) {
-      if (activation.actor) kill_now(activation.actor);
-      if (activation.turn) activation.turn->answer(lost);
-      for (const auto& held : activation.held) held.request.answer(lost);
-      for (const auto& queued : activation.waiting)
-        queued.refuse(caf::make_error(service_error::not_handled));
-      if (activation.duties)
-        for (const auto& watcher : activation.duties->watchers)
-          watcher.refuse(caf::make_error(service_error::not_handled));
-    }
+  permit_->end();
+  status_.withdraw();
+  core_.abandon();
+}
+
+// -- effects
+
+std::int64_t key_activations::time_of_day_ms() const {
+  return consensus::time_of_day_ms(host_.home_system());
+}
+
+std::string_view key_activations::memory_problem() const {
+  return is_memory_short() ? memory_shortage_text : "";
+}
+
+void key_activations::reply(const key_request& request, const key_reply& answer) {
+  const auto& pending = static_cast<const pending_request&>(request);
+  if (const auto* error = std::get_if<host_error>(&answer)) {
+    if (error->cause == host_error::code::try_another_host) return pending.refuse(error_for(*error));
+    if (error->cause == host_error::code::shed) ++process_shedding().refused_requests;
+  }
+  pending.answer(pending.message_for(answer, host_.home_system()));
+}
+
+void key_activations::reroute(key_request_ptr request) {
+  on_reroute_(pending_ptr{static_cast<pending_request*>(request.release())});
+}
+
+bool key_activations::run_handler(key_request& request, std::any& actor, const kept_key& record,
+                                  std::uint64_t token) {
+  auto& turn = static_cast<pending_request&>(request);
+  caf::message content;
+  try {
+    content = turn.content_for_handler(host_.home_system());
+    if (!actor.has_value()) actor = start_actor(turn.key, record, token);
+  } catch (const schema_error& problem) {
+    turn.handler_answer = caf::make_message(note_schema_problem(problem));
+    return false;
+  }
+  const auto& receiver = std::any_cast<const caf::actor&>(actor);
+  // The reply goes back to the actor, because only the actor may read its state.
+  const auto reply_relay = make_relay(host_.home_system(), [receiver](letter answer) {
+    if (answer.id.is_response()) caf::anon_send(receiver, turn_over{std::move(answer.content)});
+  });
+  const auto id = caf::make_message_id(1);
+  request_context context{
+      turn.deadline, host_.address(), turn.above,
+      std::make_shared<const key_control::turn_id>(key_control::turn_id{kind_.name, turn.key, turn.number}),
+      turn.timeline.trace};
+  turn.timeline.enter("handle");
+  turn.registration = {reply_relay.address(), id, std::make_shared<request_context>(std::move(context))};
+  post_letter(receiver, {caf::actor_cast<caf::strong_actor_ptr>(reply_relay), id, std::move(content)});
+  return true;
+}
+
+caf::actor key_activations::start_actor(const std::string& key, const kept_key& record, std::uint64_t token) {
+  auto state = versions_.for_actor(record);
+  auto actor =
+      kind_.spawn(host_.home_system(), {key, token, std::move(state), permit_, watchdog_, host_.address()});
+  actor->attach_functor([host = host_.address(), key, id = actor.id()](const caf::error& reason) {
+    if (const auto alive = caf::actor_cast<caf::actor>(host))
+      caf::anon_send(alive, key_ended{key, id, reason});
+  });
+  return actor;
+}
+
+void key_activations::kill_actor(const std::any& actor) { kill_now(std::any_cast<const caf::actor&>(actor)); }
+
+void key_activations::transmit(const std::string& key, const std::vector<outgoing>& entries,
+                               bool is_suspect) {
+  const request_tracing::scope traced{request_tracing::parse_traceparent(entries.front().trace)};
+  keys::transmit(node_, scoped_name(kind_.name, key), entries, is_suspect)
+      .start(&host_, [this, key, last = entries.back()](const caf::expected<done>& result) {
+        defer([this, key, last, error = result ? caf::error{} : result.error()] {
+          const auto failure = error ? std::optional{classify_failure(error)} : std::nullopt;
+          const auto failures = core().on_transmitted(key, last, failure);
+          status_.note_failed_delivery(last, error, failures, host_.clock().now());
+        });
+      });
+}
+
+void key_activations::ask_arbiter(const std::string& key, const attempt_id& attempt) {
+  using key_control::lock_request, key_control::lock_step;
+  ask(find_key(node_, arbitration::arbiter_service, attempt.name), inquiry_timeout,
+      arbitration::resolve{attempt})
+      .start(&host_, [this, attempt, key](const caf::expected<bool>& has_committed) {
+        if (!has_committed) return;
+        caf::anon_send(keyed_ref{caf::actor_cast<caf::actor>(&host_)}[key],
+                       lock_request{*has_committed ? lock_step::commit : lock_step::abort, attempt});
+      });
+}
+
+void key_activations::send_probe(key_control::deadlock_probe probe) {
+  const auto receiver = probe.path.back();
+  const auto host = receiver.service == kind_.name ? caf::actor_cast<caf::actor>(&host_)
+                                                   : node_.find_key_host(receiver.service);
+  if (host) caf::anon_send(keyed_ref{host}[receiver.key], std::move(probe));
+}
+
+void key_activations::list_unfinished(const key_listing::list_keys& query) {
+  ask(node_.state, holder_lease, query)
+      .start(&host_, [this, query](const caf::expected<key_listing::key_page>& page) {
+        defer([this, query, page] {
+          if (!page) return core().on_search_failed();
+          for (const auto& listed : page->keys) core().on_unfinished_key(listed.key);
+          if (page->keys.size() == query.count)
+            list_unfinished({.shards = query.shards, .after = page->keys.back().key});
+        });
+      });
+}
+
+void key_activations::trace(key_request& request, std::string_view phase, std::string_view reason) {
+  static_cast<pending_request&>(request).timeline.enter(phase, reason);
+}
+
+void key_activations::log_suspect(const std::string& text) { complain(text, text); }
+
+/// The key is not logged, because it is user data and there may be millions of keys.
+void key_activations::log_failure(const key_request& turn, const key_reply& cause, duration retry_after) {
+  const auto answer = static_cast<const pending_request&>(turn).message_for(cause, host_.home_system());
+  const auto sentence = error_sentence(answer.get_as<caf::error>(0));
+  if (const auto* due = turn.as<due_reminder>()) {
+    complain("reminder of " + kind_.name, "the reminder \"" + due->name + "\" of the keyed service " +
+                                              kind_.name + " failed and is retried in " +
+                                              std::to_string(whole_ms(retry_after)) + " ms: " + sentence);
+  } else {
+    complain("keyed " + kind_.name, "an actor of the keyed service " + kind_.name + " failed: " + sentence);
+  }
 }
 
 }  // namespace bulwark::consensus::keys

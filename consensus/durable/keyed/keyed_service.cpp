@@ -11,7 +11,7 @@
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
-#include "key_activations.hpp"
+#include "host_messages.hpp"
 #include "key_host.hpp"
 #include "lease/lease_holder.hpp"
 #include "lease_watchdog.hpp"
@@ -94,11 +94,14 @@ void keyed_actor_base::erase() {
 bool keyed_actor_base::takes(caf::mailbox_element& element) {
   const auto& content = std::as_const(element).content();
   if (content.match_elements<consensus::keys::turn_over>()) {
+    consensus::keys::turn_result result{.state = state_to_save(),
+                                        .alarms = std::exchange(alarms_, {}),
+                                        .is_erased = std::exchange(is_erased_, false),
+                                        .outbox = std::exchange(outbox_, {}),
+                                        .label_and_retention = std::exchange(label_and_retention_, {})};
+    const auto& answer = content.get_as<consensus::keys::turn_over>(0).answer;
     if (const auto host = caf::actor_cast<caf::actor>(start_.host))
-      caf::anon_send(host, consensus::keys::turn_report{
-                               key(), content.get_as<consensus::keys::turn_over>(0).answer, state_to_save(),
-                               std::exchange(alarms_, {}), std::exchange(is_erased_, false),
-                               std::exchange(outbox_, {}), std::exchange(label_and_retention_, {})});
+      caf::anon_send(host, consensus::keys::turn_report{key(), answer, std::move(result)});
     return true;
   }
   return !is_exit(content) && !may_work();

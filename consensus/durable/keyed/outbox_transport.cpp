@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "outbox_transport.hpp"
 
+#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/job_queue.hpp"
@@ -38,6 +39,17 @@ caf::expected<caf::actor> find_key(const node_context& node, const std::string& 
                                    const std::string& key) {
   if (auto host = node.find_key_host(service)) return keyed_ref{std::move(host)}[key];
   return caf::make_error(service_error::not_handled, "this program has no keyed service " + service);
+}
+
+caf::error check_transports(const node_context& node, const std::vector<outgoing>& entries) {
+  for (const auto& entry : entries) {
+    if (entry.kind == outgoing_kind::job && !node.find_job_queue(entry.service).first)
+      return bulwark::detail::internal_error(
+          "a job cannot be submitted; add durable_jobs() to the application's parts");
+    if (entry.kind == outgoing_kind::publication && !node.topic_broker)
+      return bulwark::detail::internal_error(std::string{topics::missing_part_problem});
+  }
+  return {};
 }
 
 later<done> transmit(const node_context& node, const std::string& sender,

@@ -43,6 +43,8 @@ class partition_hosts : public std::enable_shared_from_this<partition_hosts> {
 
 /// Says which table a key host serves.
 struct host_scope {
+  [[nodiscard]] std::uint32_t partition_count() const { return hosts ? hosts->directory().count() : 0; }
+
   std::shared_ptr<partition_hosts> hosts{};  ///< This is null if the node does not support partitions.
   std::optional<std::uint32_t> partition{};  ///< This is empty for the root's table.
   caf::actor_addr supervisor{};

@@ -1,9 +1,99 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "pending_request.hpp"
 
+#include "bulwark/actors/core/stable_hash.hpp"
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/stored_message.hpp"
+#include "bulwark/consensus/keyed_actor.hpp"
+#include "stored_answers.hpp"
 #include "suspects.hpp"
 
 namespace bulwark::consensus::keys {
+
+namespace {
+
+request_kind kind_of(const pending_request& request) {
+  using std::chrono::milliseconds;
+  if (const auto* call = request.content_as<once::named_call>()) return idempotent_call{call->request};
+  if (const auto* lock = request.content_as<key_control::lock_request>())
+    return lock_operation{lock->step, lock->attempt, milliseconds{lock->timeout_ms}, lock->calls,
+                          lock->only_if_free};
+  if (const auto* message = request.content_as<key_control::delivery>())
+    return outbox_message{message->sender, message->position};
+  if (const auto* watch = request.content_as<key_control::when_finished>())
+    return finish_watch{milliseconds{watch->wait_ms}};
+  if (const auto* probe = request.content_as<key_control::deadlock_probe>()) return *probe;
+  if (const auto* command = request.content_as<key_control::revive_reminder>()) return *command;
+  if (const auto* command = request.content_as<key_scan::erase_key>()) return *command;
+  if (const auto* command = request.content_as<dead_letters::steer_outbox>()) return *command;
+  return plain_message{};
+}
+
+}  // namespace
+
+caf::error error_for(const host_error& error) {
+  const auto with_text = [&](auto code) {
+    return error.text.empty() ? caf::make_error(code) : caf::make_error(code, error.text);
+  };
+  switch (error.cause) {
+    case host_error::code::expired: return with_text(service_error::expired);
+    case host_error::code::overloaded:
+    case host_error::code::shed: return with_text(service_error::overloaded);
+    case host_error::code::not_handled:
+    case host_error::code::try_another_host: return with_text(service_error::not_handled);
+    case host_error::code::invalid:
+    case host_error::code::other_message_type: return with_text(caf::sec::invalid_argument);
+    case host_error::code::hung: return with_text(service_error::hung);
+    case host_error::code::unknown_outcome: break;
+  }
+  return with_text(caf::sec::request_receiver_down);
+}
+
+pending_request::pending_request(std::string receiver, letter message) : envelope{std::move(message)} {
+  key = std::move(receiver);
+  kind = kind_of(*this);
+}
+
+bool pending_request::prepare_to_run(const node_context& node) {
+  if (const auto* suspect = content_as<dead_letters::suspect_call>()) {
+    isolation = isolate_suspect(node.runs_suspect, suspect->id);
+    if (!isolation) return false;
+    envelope.content = caf::message{suspect->content};
+    kind = kind_of(*this);
+  }
+  if (auto* call = std::get_if<idempotent_call>(&kind))
+    call->message_type =
+        stable_hash_of(message_type_names(envelope.content.get_as<once::named_call>(0).content)) | 1;
+  return true;
+}
+
+caf::message pending_request::content_for_handler(caf::actor_system& system) const {
+  const auto& content = envelope.content;
+  if (const auto* due = as<due_reminder>()) return caf::make_message(reminder{due->name});
+  if (as<idempotent_call>()) return content.get_as<once::named_call>(0).content;
+  if (as<lock_operation>()) return content.get_as<key_control::lock_request>(0).content;
+  if (as<finish_watch>()) return content.get_as<key_control::when_finished>(0).content;
+  if (!as<outbox_message>()) return content;
+  const auto& delivered = content.get_as<key_control::delivery>(0);
+  return load_message(system, {delivered.type, delivered.value});
+}
+
+caf::message pending_request::message_for(const key_reply& reply, caf::actor_system& system) const {
+  if (const auto* handled = std::get_if<handler_reply>(&reply)) {
+    if (!handled->has_changed_key || !handler_answer.match_elements<caf::error>()) return handler_answer;
+    return caf::make_message(bulwark::detail::after_a_change(handler_answer.get_as<caf::error>(0)));
+  }
+  if (const auto* stored = std::get_if<packed>(&reply)) return replay_answer(system, *stored);
+  if (const auto* flag = std::get_if<bool>(&reply)) return caf::make_message(*flag);
+  if (const auto* total = std::get_if<std::uint64_t>(&reply)) return caf::make_message(*total);
+  if (std::holds_alternative<empty_reply>(reply)) return {};
+  auto error = std::get<host_error>(reply);
+  if (error.cause == host_error::code::other_message_type)
+    error.text = "this idempotency key was already used for a message type other than " +
+                 message_type_names(content_for_handler(system));
+  return caf::make_message(error_for(error));
+}
 
 void pending_request::answer(caf::message reply) const {
   timeline.finish();
@@ -15,24 +105,9 @@ void pending_request::answer(caf::message reply) const {
   answer_letter(envelope, caf::make_message(std::move(wrapped)));
 }
 
-const once::named_call* pending_request::named_call() const { return as<once::named_call>(); }
-
-bool pending_request::passes_lock() const {
-  const auto* step = as<key_control::lock_request>();
-  return step && step->step != key_control::lock_step::acquire;
-}
-
-bool pending_request::needs_free_key() const {
-  const auto* step = as<key_control::lock_request>();
-  return step && step->only_if_free;
-}
-
-bool pending_request::isolate_if_suspect(const node_context& node) {
-  const auto* suspect = as<dead_letters::suspect_call>();
-  if (!suspect) return true;
-  isolation = isolate_suspect(node.runs_suspect, suspect->id);
-  envelope.content = caf::message{suspect->content};
-  return isolation != nullptr;
+void pending_request::refuse(caf::error cause) const {
+  timeline.finish();
+  answer_letter(envelope, caf::make_message(std::move(cause)));
 }
 
 }  // namespace bulwark::consensus::keys

@@ -10,7 +10,7 @@
 #include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
-#include "keyed/request_lookups.hpp"
+#include "keyed/stored_answers.hpp"
 #include "keyed/suspects.hpp"
 #include "lease/lease_holder.hpp"
 #include "log/random_not_zero.hpp"

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "request_lookups.hpp"
-
-#include <algorithm>
-#include <utility>
+#include "stored_answers.hpp"
 
 #include "bulwark/actors/core/wire.hpp"
 #include "bulwark/actors/error_names.hpp"
@@ -12,39 +9,11 @@
 namespace bulwark::consensus::keys {
 namespace {
 
-constexpr std::size_t lookups_max = 4096;  ///< The limit applies to one exchange.
 /// This value of packed::form marks a reply from pack_other_answer(). Its bytes are the major version of CAF
 /// (u8), the outcome (u8), the text and the message (each a u32 length and bytes).
 constexpr const char* other_answer_form = "!";
 
 }  // namespace
-
-std::shared_ptr<request_lookups::slot> request_lookups::open(const std::string& key, std::string id) {
-  if (const auto found = open_.find(id); found != open_.end()) return found->second.lock();
-  const auto close = [this](const slot* released) {
-    open_.erase(released->id);
-    delete released;
-  };
-  const auto& opened = unanswered_.emplace_back(new slot{key, std::move(id)}, close);
-  open_.emplace(opened->id, opened);
-  return opened;
-}
-
-void request_lookups::fill(exchange& command) {
-  in_flight_ = std::min(unanswered_.size(), lookups_max);
-  for (std::size_t index = 0; index < in_flight_; ++index) command.lookups.push_back(unanswered_[index]->id);
-}
-
-std::vector<std::string> request_lookups::settle(view& reply) {
-  if (!reply.is_version_2) reply.requests.resize(in_flight_);  // Such a table has no records.
-  std::vector<std::string> keys;
-  for (auto& record : reply.requests) {
-    unanswered_.front()->record = std::move(record);
-    keys.push_back(unanswered_.front()->key);
-    unanswered_.pop_front();
-  }
-  return keys;
-}
 
 packed pack_other_answer(caf::actor_system& system, const caf::message& answer) {
   auto error = caf::make_error(caf::sec::unexpected_response, message_type_names(answer));

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <string>
+
+#include "host_effects.hpp"
+
+namespace bulwark::consensus::keys {
+
+/// Has the fields of keyed_kind and keyed_options that the core needs. They are explained there.
+struct host_settings {
+  std::string service;
+  duration idle, turn_limit, request_retention, receipt_retention;
+  std::size_t waiting_for_key_max;
+  std::uint64_t bytes_max, request_bytes_max;
+  std::size_t key_bytes_max = kept_bytes_max;
+  std::string size_option{};
+  bool needs_version_3 = false;
+  bool waits_for_outbox = false;
+  /// Requests and outbox entries are numbered from here. The ranges of two hosts should not overlap.
+  std::uint64_t first_number = 0;
+};
+
+/// Describes the node at the start of an event.
+struct host_moment {
+  instant now{};
+  bool sheds_load = true;
+};
+
+/// Has what the last view has said about the table.
+struct table_facts {
+  bool is_version_2 = false, is_version_3 = false, is_version_6 = false;
+  bool is_full = false;
+  bool are_requests_full = false;
+  std::uint64_t key_bytes = 0;
+  std::string isolated_key{};
+  packed erased_state{};  ///< An erased key stores this state. It is usually empty.
+};
+
+/// Has the inputs that all parts of a host_core read. Only the host_core itself changes them.
+struct host_context {
+  [[nodiscard]] instant now() const { return moment.now; }
+  [[nodiscard]] bool has_lease() const { return moment.now < lease_end; }
+
+  /// Returns false if the request needs a feature that some node still lacks.
+  [[nodiscard]] bool supports(const key_request& request) const {
+    return table.is_version_3 ||
+           !(settings.needs_version_3 || request.as<lock_operation>() || request.as<outbox_message>());
+  }
+  [[nodiscard]] host_error unsupported_error() const {
+    return {host_error::code::not_handled,
+            "transactions, outboxes and workflows are off until every node has started with this release "
+            "of bulwark and with the service " +
+                settings.service};
+  }
+
+  const host_settings settings;
+  host_effects& effects;
+  host_moment moment{};
+  instant lease_end{};
+  table_facts table{};
+};
+
+struct key_activation;
+
+}  // namespace bulwark::consensus::keys

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include "host_shards.hpp"
+#include "load_queue.hpp"
+#include "request_records.hpp"
+
+namespace bulwark::consensus::keys {
+
+/// Connects the parts of a host_core. Each part can use only those that it is given here.
+struct host_parts {
+  const host_context& context;
+  host_shards shards{};
+  load_queue loads{};
+  key_wakeups wakeups{};
+  save_queue saves{context};
+  key_actors actors{context};
+  request_records records{context, saves};
+  key_reminders reminders{context, saves};
+  key_outboxes outboxes{context, saves, wakeups};
+  key_locks locks{context, saves, actors, wakeups};
+};
+
+}  // namespace bulwark::consensus::keys

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "save_queue.hpp"
+
+namespace bulwark::consensus::keys {
+
+/// Finds out whether idempotent calls and the messages of outboxes were handled before, and records that
+/// they were.
+///
+/// Invariant: All copies of a request that are at the host share one record_lookup, until their replies are
+///            saved. So a repetition either finds the outcome there, or is looked up after the table has it.
+class request_records {
+ public:
+  request_records(const host_context& context, save_queue& saves) : context_{context}, saves_{saves} {}
+
+  /// Sets `request.lookup` if the request needs one. That must be reset if the request leaves the host.
+  void look_up(key_request& request);
+  /// Returns nothing if the handler must run. @pre The request's lookup has its record.
+  [[nodiscard]] std::optional<key_reply> known_reply(const key_activation& activation,
+                                                     const key_request& request) const;
+
+  void record_reply(key_activation& activation, const key_request& call, const packed& reply);
+  void record_receipt(key_activation& activation, const key_request& delivery);
+  /// Version 1 of the table has no request records, so it stores the last replies in the key.
+  void add_reply_for_version_1(kept_key& stored, const idempotent_call& call, const packed& reply) const;
+
+  [[nodiscard]] bool needs_exchange() const { return !unanswered_.empty(); }
+  void fill(exchange& command);
+  /// Returns the keys whose requests can now go on.
+  [[nodiscard]] std::vector<std::string> settle(view& reply);
+
+ private:
+  using lookup_index = std::unordered_map<std::string_view, std::weak_ptr<record_lookup>>;
+
+  [[nodiscard]] std::shared_ptr<record_lookup> open(const std::string& key, std::string id);
+  [[nodiscard]] std::optional<key_reply> refuse_if_full(const char* subject) const;
+
+  const host_context& context_;
+  save_queue& saves_;
+  /// Lookups remove themselves from the index, and may outlive this object.
+  const std::shared_ptr<lookup_index> index_ = std::make_shared<lookup_index>();
+  std::deque<std::shared_ptr<record_lookup>> unanswered_;
+  std::size_t in_flight_ = 0;
+};
+
+}  // namespace bulwark::consensus::keys

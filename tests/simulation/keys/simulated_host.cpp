@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "simulated_host.hpp"
+
+#include <algorithm>
+
+#include "key_world.hpp"
+
+namespace bulwark::consensus::keys::simulation {
+
+simulated_host::simulated_host(key_world& world, std::uint64_t id)
+    : world_{world},
+      identity_{id, static_cast<std::uint32_t>(id)},
+      core_{{.service = "logs",
+             .idle = 2s,
+             .turn_limit = 1s,
+             .request_retention = 24h,
+             .receipt_retention = 24h,
+             .waiting_for_key_max = 24,
+             .bytes_max = 1u << 30,
+             .request_bytes_max = 1u << 30,
+             .first_number = (1 + world.random.below(1000)) << 32},
+            *this,
+            id} {
+  post({}, [this] { tick(); });
+}
+
+void simulated_host::post(duration delay, const std::function<void()>& event) {
+  world_.after(delay, [this, event] {
+    if (!is_alive_) return;
+    if (world_.now < frozen_until_) return post(frozen_until_ - world_.now, event);
+    core_.observe({world_.now});
+    event();
+    flush();
+  });
+}
+
+void simulated_host::receive(std::unique_ptr<simulated_request> request) {
+  if (!is_alive_ || world_.now < frozen_until_) return world_.route(std::move(request));
+  core_.observe({world_.now});
+  if (!core_.accepts(*request)) return world_.route(std::move(request));
+  request->at_arrival = world_.model.log_of(request->key);
+  core_.admit(std::move(request));
+  flush();
+}
+
+void simulated_host::freeze(duration length) { frozen_until_ = std::max(frozen_until_, world_.now + length); }
+
+void simulated_host::cut_off(duration length) { cut_off_until_ = world_.now + length; }
+
+void simulated_host::leave() {
+  post({}, [this] {
+    is_leaving_ = true;
+    core_.leave();
+  });
+  post(5s, [this] { crash(); });
+}
+
+void simulated_host::crash() {
+  if (!std::exchange(is_alive_, false)) return;
+  core_.abandon();
+  world_.after(world_.up_to(2s), [this] { world_.add_host(); });
+}
+
+void simulated_host::tick() {
+  core_.tick(3);
+  post(50ms, [this] { tick(); });
+}
+
+duration simulated_host::link_delay() {
+  return std::max(cut_off_until_ - world_.now, duration::zero()) +
+         world_.up_to(world_.fault(3) ? 400ms : 10ms);
+}
+
+void simulated_host::flush() {
+  if (!is_alive_ || is_exchanging_) return;
+  if (!core_.needs_exchange() && core_.shards().ready_to_give_up().empty() &&
+      world_.now < sent_at_ + holder_renewal)
+    return;
+  is_exchanging_ = true;
+  sent_at_ = world_.now;
+  ++identity_.turn;
+  exchange command{.host = identity_,
+                   .now_ms = time_of_day_ms(),
+                   .silent = others_.silent(),
+                   .drains = is_leaving_,
+                   .may_isolate = true,
+                   .token_floor = world_.token_floor};
+  core_.fill(command, world_.chance(30) ? 1 : batch_bytes_max);
+  world_.after(link_delay(), [this, command] {
+    auto table = world_.apply(command);
+    if (command.leaves) table.is_dismissed = true;
+    post(link_delay(), [this, table] { on_view(table); });
+  });
+}
+
+void simulated_host::on_view(view table) {
+  is_exchanging_ = false;
+  if (table.is_dismissed) return crash();
+  others_.saw(table.hosts, world_.now);
+  core_.settle(table, sent_at_ + holder_lease, {});
+}
+
+void simulated_host::require_ownership(const std::string& key) const {
+  require(world_.owner_of(key).host == identity_.id, "only the owner acts for a key");
+}
+
+std::int64_t simulated_host::time_of_day_ms() const { return world_.now.time_since_epoch() / 1ms; }
+
+void simulated_host::reply(const key_request& request, const key_reply& answer) {
+  world_.answer(static_cast<const simulated_request&>(request), answer);
+}
+
+void simulated_host::reroute(key_request_ptr request) {
+  ++world_.seen["rerouted"];
+  world_.route(std::unique_ptr<simulated_request>{static_cast<simulated_request*>(request.release())});
+}
+
+turn_result simulated_host::run_script(const handler_script& script, simulated_actor& actor) {
+  if (!script.appends.empty()) actor.log += script.appends + ' ';
+  turn_result result{.state = {"", actor.log}, .reply = {"", actor.log}};
+  if (script.reminds) result.alarms = {{script.appends, time_of_day_ms() + world_.up_to(2s) / 1ms}};
+  if (!script.sends_to.empty())
+    result.outbox = {{.service = "logs", .key = script.sends_to, .value = {"", echo(script.appends)}}};
+  return result;
+}
+
+bool simulated_host::run_handler(key_request& request, std::any& handle, const kept_key& record,
+                                 std::uint64_t token) {
+  auto& turn = static_cast<simulated_request&>(request);
+  require_ownership(turn.key);
+  require(token > 0 && token <= world_.owner_of(turn.key).token, "a key has a token of its shard");
+  require(world_.now <= turn.start_by, "an expired request does not run");
+  if (const auto* due = turn.as<due_reminder>()) {
+    require(record.alarms.at(0).due_ms <= time_of_day_ms(), "a reminder is not early");
+    turn.script = {echo(due->name)};
+    ++world_.seen["reminded"];
+  }
+  if (!handle.has_value()) {
+    if (world_.fault(2)) return false;
+    require(keys_with_actors_.insert(turn.key).second, "a key has one actor");
+    handle = std::make_shared<simulated_actor>(simulated_actor{turn.key, record.state.bytes});
+  }
+  const auto actor = std::any_cast<actor_ptr>(handle);
+  require(actor->busy_until <= world_.now, "an actor has one turn");
+  require(actor->log == record.state.bytes, "an actor has the state of its record");
+  auto result = run_script(turn.script, *actor);
+  const auto time = world_.up_to(world_.fault(1) ? 4s : 5ms);
+  actor->busy_until = world_.now + time;
+  if (world_.fault(2)) {
+    kill_actor(handle);
+    return true;
+  }
+  const bool is_repeated = turn.as<due_reminder>() || turn.as<outbox_message>() || turn.as<lock_operation>();
+  if (world_.fault(3)) result.outcome = is_repeated ? handler_outcome::failed : handler_outcome::unusable;
+  post(time, [this, actor, result] {
+    auto* const running = static_cast<simulated_request*>(core_.find(actor->key)->actor.turn());
+    if (!running) return;
+    if (result.outcome == handler_outcome::succeeded) running->shown = actor->log;
+    core_.on_turn_finished(actor->key, result);
+  });
+  return true;
+}
+
+void simulated_host::kill_actor(const std::any& handle) {
+  const auto actor = std::any_cast<actor_ptr>(handle);
+  if (std::exchange(actor->is_exiting, true)) return;
+  post(std::max(actor->busy_until - world_.now, duration::zero()) + 1ms, [this, actor] {
+    if (core_.find(actor->key)->actor.phase() == actor_phase::stuck) ++world_.seen["stuck"];
+    keys_with_actors_.erase(actor->key);
+    core_.on_actor_exited(actor->key);
+  });
+}
+
+void simulated_host::transmit(const std::string& key, const std::vector<outgoing>& entries,
+                              bool /*is_suspect*/) {
+  require_ownership(key);
+  const auto& entry = entries.at(0);
+  require(std::ranges::count(world_.model.record_of(key).extension().outbox, entry.position,
+                             &outgoing::position) == 1,
+          "a message is saved before it is sent");
+  ++world_.seen["transmitted"];
+  world_.send(entry.key, outbox_message{key, entry.position}, {entry.value.bytes},
+              [this, key, entry](const key_reply& answer, const key_log*) {
+                std::optional<attempt_failure> failure;
+                if (!std::holds_alternative<empty_reply>(answer) || world_.fault(10))
+                  failure = attempt_failure::handled;
+                post({}, [=, this] { core_.on_transmitted(key, entry, failure); });
+              });
+}
+
+void simulated_host::ask_arbiter(const std::string& key, const attempt_id& attempt) {
+  require_ownership(key);
+  ++world_.seen["inquired"];
+  if (!world_.fault(30)) world_.send_decision(key, attempt);
+}
+
+void simulated_host::find_unfinished_keys(migration::shard_mask shards) {
+  const auto page = world_.table.answer(key_listing::list_keys{.shards = shards});
+  post(link_delay(), [this, page] {
+    if (world_.fault(20)) return core_.on_search_failed();
+    for (const auto& listed : page.keys) core_.on_unfinished_key(listed.key);
+  });
+}
+
+}  // namespace bulwark::consensus::keys::simulation
