@@ -210,10 +210,11 @@ TEST_P(workflow_waiting, mistakes_with_a_pool_are_named) {
 }
 
 TEST_P(workflow_waiting, the_token_of_a_step_is_stopped_by_a_timeout_or_a_cancellation) {
-  std::map<std::string, std::stop_token> tokens;
-  code = [&](workflow& flow, const order& input) {
+  // Other nodes take the steps over while the cluster stops, after this function has returned.
+  const auto tokens = std::make_shared<std::map<std::string, std::stop_token>>();
+  code = [tokens](workflow& flow, const order& input) {
     const auto work = [&] {
-      tokens.emplace(flow.id(), flow.stop_token());
+      tokens->emplace(flow.id(), flow.stop_token());
       return wait_for(20s);
     };
     flow.step("work", work, {.timeout = std::chrono::seconds{input.number}});
@@ -222,10 +223,10 @@ TEST_P(workflow_waiting, the_token_of_a_step_is_stopped_by_a_timeout_or_a_cancel
   start(2, "timed out");
   for (const auto* id : {"cancelled", "forced", "healthy"}) start(60, id);
   cluster.advance(1500ms);
-  EXPECT_FALSE(tokens.at("timed out").stop_requested());
+  EXPECT_FALSE(tokens->at("timed out").stop_requested());
   node.await(when_all(client.cancel("cancelled"), client.force_cancel("forced")));
   cluster.advance(1500ms);
-  for (const auto& [id, token] : tokens) EXPECT_EQ(token.stop_requested(), id != "healthy") << id;
+  for (const auto& [id, token] : *tokens) EXPECT_EQ(token.stop_requested(), id != "healthy") << id;
 }
 
 INSTANTIATE_TEST_SUITE_P(partitions, workflow_waiting, testing::Values(0, 4));
