@@ -33,6 +33,7 @@ bulwark_library(consensus_core
     src/disks.cpp
     src/election.cpp
     src/gathering.cpp
+    src/guard_table.cpp
     src/identity_check.cpp
     src/leader.cpp
     src/leases.cpp

@@ -6,6 +6,7 @@
 
 #include "bulwark/consensus/core/state_pieces.hpp"
 #include "bulwark/consensus/core/wire.hpp"
+#include "guard_table.hpp"
 #include "named_snapshot.hpp"
 #include "unclaimed_state.hpp"
 
@@ -33,6 +34,10 @@ std::optional<addressed> address_of(std::string_view request) {
   return found;
 }
 
+guard_table& guards_in(const std::map<std::string, std::shared_ptr<state_machine>>& machines) {
+  return static_cast<guard_table&>(*machines.at(joint_address));
+}
+
 }  // namespace
 
 bytes addressed_to(std::string_view name, std::string_view payload) {
@@ -56,6 +61,7 @@ named_machines::named_machines(std::unique_ptr<state_machine> unnamed, std::map<
 
 named_machines::contents named_machines::fresh() const {
   contents made;
+  made.known.emplace(joint_address, std::make_shared<guard_table>());
   for (const auto& [name, make] : factories_) made.known.emplace(name, make());
   return made;
 }
@@ -63,13 +69,17 @@ named_machines::contents named_machines::fresh() const {
 bytes named_machines::apply(const bytes& command) {
   const auto to = address_of(command);
   if (!to) return unnamed_->apply(command);
-  const auto found = named_.known.find(std::string{to->name});
-  if (found != named_.known.end()) return found->second->apply(bytes{to->payload});
-  if (to->name == drop_address)
-    drop(std::string{to->payload});
-  else
-    keep_unclaimed(std::string{to->name}, to->payload);
-  return {};
+  const auto apply_to = [this](std::string_view name, std::string_view payload) {
+    const auto found = named_.known.find(std::string{name});
+    if (found != named_.known.end()) return found->second->apply(bytes{payload});
+    if (name == drop_address)
+      drop(std::string{payload});
+    else
+      keep_unclaimed(std::string{name}, payload);
+    return bytes{};
+  };
+  if (to->name == joint_address) return guards_in(named_.known).apply_joint(to->payload, apply_to);
+  return apply_to(to->name, to->payload);
 }
 
 void named_machines::report(const std::string& name, claim_status status) const {
@@ -92,6 +102,7 @@ void named_machines::keep_unclaimed(const std::string& name, std::string_view co
 }
 
 void named_machines::drop(const std::string& name) {
+  guards_in(named_.known).revoke_all();  // Some of them may stand for what that state had.
   if (named_.unknown.erase(name) > 0) report(name, claim_status::gone);
   if (!factories_.contains(name)) return;
   const auto& machine = named_.known[name] = factories_.at(name)();
@@ -132,6 +143,7 @@ std::unique_ptr<state_cursor> named_machines::save_before(std::unique_ptr<state_
   constexpr std::uint64_t lengths = 2 * sizeof(std::uint32_t);
   std::uint64_t size = 0;
   for (const auto& [name, machine] : named_.known) {
+    if (name == joint_address && guards_in(named_.known).is_unused()) continue;
     auto& source = sources[name] = {machine, machine->begin_save()};
     if (!source.content) return nullptr;
     if (!source.content->known_size()) source.to_measure = machine->begin_save();
