@@ -5,6 +5,8 @@
 #include <mutex>
 #include <shared_mutex>
 
+#include "bulwark/actors/compact_messages.hpp"
+#include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/known_schemas.hpp"
 #include "bulwark/actors/simulated_process.hpp"
@@ -45,6 +47,9 @@ bool has_portable_name(const std::string& type, const std::string& name) {
   if (is_simulated()) return portable_type_name(type) == name;
   return type == name;
 }
+
+/// The result is never 0.
+std::uint64_t number_of_type(const std::string& type) { return stable_hash_of(portable_type_name(type)) | 1; }
 
 caf::message encode_value(caf::actor_system& system, const caf::message& content, std::size_t index) {
   const auto* found = codecs().find([&](const auto& entry) { return entry.second.matches(content, index); });
@@ -124,6 +129,58 @@ caf::message attach_schemas(caf::actor_system& system, const caf::message& conte
 
 caf::message resolve_schemas(caf::actor_system& system, const caf::message& content) {
   return convert_values(system, content, decode_value);
+}
+
+const compact_messages::known_type& compact_messages::type_of(const caf::message& content) {
+  static const known_type several_values{};
+  if (content.size() != 1) return several_values;
+  const auto type = type_at(content, 0);
+  if (const auto known = std::ranges::find(written_, type, &known_type::type); known != written_.end())
+    return *known;
+  const auto* found = codecs().find([&](const auto& entry) { return entry.second.matches(content, 0); });
+  return written_.emplace_back(found ? known_type{type, number_of_type(found->first), &found->second}
+                                     : known_type{type, 0, nullptr});
+}
+
+const detail::message_codec* compact_messages::codec_of(std::uint64_t number) {
+  if (const auto known = std::ranges::find(read_, number, &known_type::number); known != read_.end())
+    return known->codec;
+  const auto* found = codecs().find([&](const auto& entry) { return number_of_type(entry.first) == number; });
+  return found ? read_.emplace_back(known_type{{}, number, &found->second}).codec : nullptr;
+}
+
+caf::error compact_messages::append(std::string& out, const caf::message& content) {
+  const auto& known = type_of(content);
+  std::string encoded, unregistered;
+  bool is_written = true;
+  if (known.codec) {
+    detail::form_writer writer{encoded, &system_};
+    is_written = known.codec->write(writer, content, 0);
+  } else if (!content.empty()) {
+    unregistered = find_unregistered(system_, content);
+    is_written = unregistered.empty() && detail::append_by_caf(&system_, encoded, detail::unlocked(content));
+  }
+  if (is_written) {
+    wire_writer{out}.write(known.number, encoded);
+    return {};
+  }
+  auto problem =
+      unregistered_error(unregistered.empty() ? "a value in " + types_text(content) : unregistered);
+  complain(error_text(problem), "a message to another node was not sent: " + error_text(problem));
+  return problem;
+}
+
+std::optional<caf::message> compact_messages::take(wire_reader& in) {
+  std::uint64_t number = 0;
+  std::string_view encoded;
+  if (!in.read(number, encoded)) return std::nullopt;
+  caf::message content;
+  if (number == 0)
+    return encoded.empty() || detail::take_by_caf(&system_, encoded, content) ? std::optional{content}
+                                                                              : std::nullopt;
+  detail::form_reader reader{encoded, &system_};
+  if (const auto* codec = codec_of(number)) content = codec->read(reader, nullptr);
+  return !content.empty() && reader.is_over() ? std::optional{content} : std::nullopt;
 }
 
 std::string message_type_names(const caf::message& content) {

@@ -3,7 +3,7 @@
 find_package(OpenSSL 3.0 REQUIRED)
 
 bulwark_library(durable
-  UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/"
+  UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/" "table_(layouts|replicas)|large_states|keyed_service"
   DEPENDS bulwark::consensus
   PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> bulwark::placement OpenSSL::Crypto spdlog::spdlog
   PCH <caf/all.hpp>
@@ -47,6 +47,7 @@ bulwark_library(durable
     lease/holder_identity.cpp
     lease/large_states.cpp
     lease/lease_holder.cpp
+    jobs/attempt_reports.cpp
     jobs/job_kind_names.cpp
     jobs/job_queue.cpp
     jobs/job_runner.cpp
@@ -54,6 +55,8 @@ bulwark_library(durable
     jobs/job_workers.cpp
     jobs/missing_worker_watch.cpp
     keyed/ask_once.cpp
+    keyed/forwarded_calls.cpp
+    keyed/group_writer.cpp
     keyed/host_status.cpp
     keyed/key_activations.cpp
     keyed/key_host.cpp
@@ -67,13 +70,16 @@ bulwark_library(durable
     keyed/outbox_transport.cpp
     keyed/partition_hosts.cpp
     keyed/pending_request.cpp
+    keyed/received_calls.cpp
     keyed/state_versions.cpp
     keyed/stored_answers.cpp
     keyed/suspects.cpp
     keyed/table_layouts.cpp
+    keyed/table_replicas.cpp
     topics/subscriber_table.cpp
     topics/topic.cpp
     topics/topic_broker.cpp
+    transactions/one_phase_commit.cpp
     transactions/transaction.cpp
     transactions/transaction_attempt.cpp
     transactions/transaction_service.cpp

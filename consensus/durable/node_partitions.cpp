@@ -8,6 +8,7 @@
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
+#include "keyed/group_writer.hpp"
 #include "migration/movable_tables.hpp"
 #include "partitions/map_planning.hpp"
 #include "partitions/overview.hpp"
@@ -112,6 +113,7 @@ node_partitions::~node_partitions() {
 node_branches_options node_partitions::extend(node_branches_options options) {
   const auto directory = context_->directory =
       std::make_shared<partitions::partition_directory>(options.self.node);
+  directory->writer = make_stable_ref(system_, {.name = "writer", .hold_max = group_mail_max});
   context_->node = options;
   for (const auto& state : options.states) {
     const auto table = partitions::find_movable_table(state.name);
@@ -147,7 +149,7 @@ child node_partitions::attach(const node_branches& branches) {
   context_->peers = branches.peers();
   context_->board = branches.board();
   context_->disk = branches.disk();
-  context_->directory->attach_to(branches.services());
+  context_->directory->attach_to(branches.services(), branches.board());
   context_->directory->add_local(root_index, {{"", branches.replica()}});
   context_->directory->endpoints().offer(partitions::partition_endpoint, make_endpoint(*context_));
 
@@ -162,10 +164,17 @@ child node_partitions::attach(const node_branches& branches) {
         };
         return partitions::spawn_partition_manager(system, context, replicas, start_children);
       });
-  const auto current_branch = [replicas, children, manager] {
+  std::optional<child> writer;
+  if (!context_->query_routers.empty())
+    writer = member_child("writer", context_->directory->writer,
+                          [directory = context_->directory](caf::actor_system& system, const caf::actor&) {
+                            return keys::spawn_group_writer(system, directory);
+                          });
+  const auto current_branch = [replicas, children, manager, writer] {
     auto options = member_tree("partitions", restart_strategy::one_for_one);
     if (replicas->is_prepared()) options.children = children;
     options.children.push_back(manager);
+    if (writer) options.children.push_back(*writer);
     return supervisor_child(std::move(options));
   };
   auto branch = current_branch();

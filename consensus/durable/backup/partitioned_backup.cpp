@@ -76,9 +76,14 @@ class loaded_group {
     const auto add = [&](const std::string& name, named_machines::claim_status) {
       const auto table = partitions::find_movable_table(name);
       if (!table) return;
-      factories[name] = [this, state = table->make_state(name)] {
-        auto machine = state.machine();
-        tables_[state.name] = machine.get();
+      factories[name] = [this, name, has_keys = table->has_keys] {
+        std::unique_ptr<state_machine> machine;
+        if (has_keys) {
+          machine = std::make_unique<replicated_machine<keys::replicated_table>>();
+        } else {
+          machine = std::make_unique<replicated_machine<jobs::replicated_job_table>>();
+        }
+        tables_[name] = machine.get();
         return machine;
       };
     };

@@ -13,6 +13,7 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/key_listing.hpp
     include/bulwark/consensus/core/key_lock.hpp
     include/bulwark/consensus/core/key_messages.hpp
+    include/bulwark/consensus/core/key_rows.hpp
     include/bulwark/consensus/core/key_table.hpp
     include/bulwark/consensus/core/large_map.hpp
     include/bulwark/consensus/core/lease_table.hpp
@@ -33,13 +34,14 @@ target_sources(bulwark_consensus_core
     keys/host_shards.cpp
     keys/key_actors.cpp
     keys/key_locks.cpp
+    keys/key_offers.cpp
     keys/key_outboxes.cpp
     keys/key_reminders.cpp
     keys/key_scheduler.cpp
     keys/key_wakeups.cpp
-    keys/load_queue.cpp
     keys/request_queue.cpp
     keys/request_records.cpp
+    keys/row_reads.cpp
     keys/save_queue.cpp
     keys/size_limits.cpp
     keys/turns.cpp
@@ -48,19 +50,24 @@ target_sources(bulwark_consensus_core
     src/job_table_migration.cpp
     src/job_table_queries.cpp
     src/key_lock.cpp
-    src/key_table.cpp
-    src/key_table_extensions.cpp
-    src/key_table_migration.cpp
-    src/key_table_reminders.cpp
     src/lease_table.cpp
     src/merged_replies.cpp
     src/migration.cpp
     src/outbox_crashes.cpp
     src/outbox_sender.cpp
-    src/key_table_scan.cpp
     src/topic_receiver.cpp
     src/topic_sender.cpp
     src/transaction_arbiter.cpp
     src/workflow_groups.cpp
     src/workflow_instance.cpp
-    src/workflow_record.cpp)
+    src/workflow_record.cpp
+    table/earlier_rules.cpp
+    table/key_records.cpp
+    table/key_table.cpp
+    table/row_reader.cpp
+    table/row_writer.cpp
+    table/shard_grants.cpp
+    table/shard_pages.cpp
+    table/state_patch.cpp
+    table/table_queries.cpp)
+target_include_directories(bulwark_consensus_core PRIVATE ..)

@@ -7,13 +7,10 @@
 #include <stop_token>
 #include <utility>
 
+#include "attempt_reports.hpp"
 #include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/complaints.hpp"
-#include "bulwark/actors/core/random.hpp"
-#include "bulwark/actors/error_marks.hpp"
 #include "bulwark/actors/error_names.hpp"
-#include "bulwark/actors/request_meter.hpp"
-#include "bulwark/actors/tracing.hpp"
 #include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/core/crash_policy.hpp"
 #include "bulwark/consensus/replicated_error.hpp"
@@ -79,16 +76,6 @@ later<attempt_result> under_policy(const call_policy& policy, const later<attemp
   });
 }
 
-duration delay_before_retry(const job_options& options, const job_attempt& attempt,
-                            const attempt_result& result) {
-  random_stream random{attempt.token};
-  const duration wanted = std::chrono::milliseconds{result.retry_after_ms};
-  if (result.how == attempt_outcome::postponed)
-    return wanted + std::chrono::duration_cast<duration>(random.next01() * 250ms);
-  const auto delay = delay_after(attempt.number, options.delays, random.next01());
-  return std::max({delay, wanted, bulwark::detail::retry_delay_in(result.problem)});
-}
-
 exchange follow_up_of(exchange command) {
   ++command.runner.turn;
   command.reports = {};
@@ -105,7 +92,7 @@ class job_runner final : public lease_holder {
 
   caf::behavior make_behavior() override {
     begin();
-    return {[this](job_available) { fetch_soon(); }};
+    return {[this](job_available) { fetch_soon(); }, [this](direct_attempt& attempt) { accept(attempt); }};
   }
 
   void on_exit() override {
@@ -120,6 +107,7 @@ class job_runner final : public lease_holder {
   struct running_attempt {
     std::string job_id;
     request_tracing::span span;
+    std::function<void()> on_direct_failure;  ///< This is empty for a job of the table.
     std::stop_source stop{};
   };
   struct cancel_check {
@@ -180,6 +168,10 @@ class job_runner final : public lease_holder {
 
   void apply_outlook(const outlook& reply) {
     watch_holders(reply.busy);
+    // The reply does not name the kind. A pool with an idle worker gets its jobs from the next fetch anyway.
+    for (auto& pool : idle_pools_)
+      pool.direct.has_backlog = reply.has_work && (pool.direct.has_backlog || pool.workers.empty());
+    start_direct_attempts();
     has_suspects_ = has_suspects_ || reply.has_suspects;
     // The job table learns its size limit from an exchange.
     const bool must_configure = !std::exchange(is_version_2_, reply.is_version_2) && reply.is_version_2;
@@ -190,12 +182,15 @@ class job_runner final : public lease_holder {
   void on_tick() override {
     refresh_status();
     check_for_cancellations();
+    for (auto& pool : idle_pools_)
+      while (const auto overdue = pool.direct.take_overdue(takes_work() ? clock().now() : instant::max()))
+        overdue->on_failure();
     missing_workers_.tick(*this, node_context_.state);
     if (running_.empty() && reports_.empty() && !is_fetching_ && node_context_.is_draining())
       drain_hold_.reset();
     if (std::exchange(is_polling_, true)) return;
     request(node_context_.state, holder_lease, at_most{200ms},
-            look{cluster_time(home_system()).earliest_ms, wants()})
+            look{cluster_time(home_system()).earliest_ms, wants(direct_count_ > 0)})
         .then(
             [this](const outlook& reply, const at_most&) {
               is_polling_ = false;
@@ -204,20 +199,45 @@ class job_runner final : public lease_holder {
             [this](const caf::error&) { is_polling_ = false; });
   }
 
+  [[nodiscard]] bool takes_work() const { return !stop_reason_ && !node_context_.is_draining(); }
+
+  [[nodiscard]] worker_pool* pool_for(const std::string& kind) {
+    const auto found = std::ranges::find_if(idle_pools_, [&](const worker_pool& candidate) {
+      return candidate.kind == kind || std::ranges::count(candidate.former_kinds, kind) > 0;
+    });
+    return found == idle_pools_.end() ? nullptr : &*found;
+  }
+
+  void accept(direct_attempt& attempt) {
+    attempt.work.tries = 1;
+    attempt.work.due_ms = time_of_day_ms(home_system());
+    auto* const pool = pool_for(attempt.work.kind);
+    if (!pool || !takes_work() || !pool->direct.add(attempt, pool->options.workers, clock().now()))
+      return attempt.on_failure();
+    start_direct_attempts();
+  }
+
+  void start_direct_attempts() {
+    if (is_fetching_ || !takes_work()) return;  // A fetch has asked for a job for each idle worker.
+    for (auto& pool : idle_pools_)
+      while (auto next = pool.workers.empty() ? std::nullopt : pool.direct.take_next())
+        start_attempt(std::move(next->work), std::move(next->on_failure));
+  }
+
   /// Rotates the order of the kinds, because a reply may be full before the last kind is served.
-  [[nodiscard]] std::vector<want> wants() const {
+  [[nodiscard]] std::vector<want> wants(bool with_busy_pools = false) const {
     std::vector<want> wanted;
-    if (stop_reason_ || node_context_.is_draining()) return wanted;
+    if (!takes_work()) return wanted;
     for (std::size_t offset = 0; offset < idle_pools_.size(); ++offset) {
       const auto& pool = idle_pools_[(offset + identity_.turn) % idle_pools_.size()];
-      if (const auto count = available_workers(pool); count > 0)
+      if (const auto count = with_busy_pools ? pool.options.workers : available_workers(pool); count > 0)
         wanted.push_back({pool.kind, count, pool.options.tries, pool.options.running_max, pool.former_kinds});
     }
     return wanted;
   }
 
   void flush() override {
-    const bool must_renew = !running_.empty() && is_renewal_due();
+    const bool must_renew = running_.size() > direct_count_ && is_renewal_due();
     const bool may_leave = stop_reason_ && (running_.empty() || clock().now() >= stop_deadline_);
     if (!std::exchange(may_have_work_, false) && reports_.empty() && !must_renew && !may_leave) return;
     const auto time = cluster_time(home_system());
@@ -238,7 +258,8 @@ class job_runner final : public lease_holder {
     command.failures_max = failures_kept;
     command.may_isolate = has_suspects_ && suspect_token_ == 0 && begin_isolation();
     is_fetching_ = true;
-    exchange(std::move(command), size, &follow_up_of, [this](handout& reply) {
+    const auto asked = command.wants;
+    exchange(std::move(command), size, &follow_up_of, [this, asked](handout& reply) {
       is_fetching_ = false;
       if (reply.is_dismissed) {
         stop_attempts();
@@ -248,37 +269,17 @@ class job_runner final : public lease_holder {
       if (stop_reason_) return;  // The last exchange returns these jobs.
       has_suspects_ = reply.has_suspects;
       learn_schemas(reply.schemas);
+      for (const auto& wanted : asked)
+        pool_for(wanted.kind)->direct.has_backlog =
+            std::ranges::count(reply.jobs, wanted.kind, &job::kind) == wanted.count;
       for (auto& assigned : reply.jobs) start_attempt(std::move(assigned));
+      start_direct_attempts();
       if (suspect_token_ == 0) end_isolation();
     });
   }
 
-  request_tracing::span begin_span(const job& assigned) {
-    const auto submitter = request_tracing::parse_traceparent(assigned.trace);
-    const request_tracing::span attempt{submitter, request_tracing::span_kind::consumer};
-    const std::chrono::milliseconds delay{time_of_day_ms(home_system()) - assigned.due_ms};
-    if (submitter && delay > delay.zero())
-      request_tracing::record_phase(submitter, attempt.start() - delay, attempt.start(), "wait",
-                                    "for a free worker");
-    return attempt;
-  }
-
-  void end_span(const job_attempt& attempt, const worker_pool& pool, const attempt_result& result) const {
-    const auto& span = running_.at(attempt.token).span;
-    const auto length = span.elapsed();
-    request_tracing::request_meter::of("job", pool.kind)
-        .observe(length, result.how == attempt_outcome::failed_for_good,
-                 result.how == attempt_outcome::failed);
-    span.end(length, result.how != attempt_outcome::succeeded, [&] {
-      return request_tracing::span_text{(runs_workflows_ ? "workflow " : "job ") + pool.kind,
-                                        "attempt " + std::to_string(attempt.number), result.problem};
-    });
-  }
-
-  void start_attempt(job assigned) {
-    auto& pool = *std::ranges::find_if(idle_pools_, [&](const worker_pool& candidate) {
-      return candidate.kind == assigned.kind || std::ranges::count(candidate.former_kinds, assigned.kind) > 0;
-    });
+  void start_attempt(job assigned, std::function<void()> on_direct_failure = {}) {
+    auto& pool = *pool_for(assigned.kind);
     if (crash_policy::is_suspect(assigned.crashes)) {
       suspect_token_ = assigned.token;
       const auto text = "the job \"" + assigned.id + "\" of kind " + assigned.kind + " was running in " +
@@ -287,8 +288,16 @@ class job_runner final : public lease_holder {
     }
     const auto worker = take_worker(pool);
     const auto& running =
-        running_.emplace(assigned.token, running_attempt{assigned.id, begin_span(assigned)}).first->second;
-    cancel_checks_.push_back({clock().now() + cancel_check_period, assigned.token});
+        running_
+            .emplace(assigned.token,
+                     running_attempt{assigned.id, begin_span(assigned, time_of_day_ms(home_system())),
+                                     std::move(on_direct_failure)})
+            .first->second;
+    if (running.on_direct_failure) {
+      ++direct_count_;
+    } else {
+      cancel_checks_.push_back({clock().now() + cancel_check_period, assigned.token});
+    }
     const job_attempt attempt{std::move(assigned.id), assigned.tries, assigned.token,
                               running.stop.get_token()};
     const request_tracing::scope traced{running.span.context()};
@@ -318,24 +327,19 @@ class job_runner final : public lease_holder {
     });
   }
 
-  static void log_failure(const job_attempt& attempt, const worker_pool& pool, const attempt_result& result) {
-    if (result.how == attempt_outcome::postponed)
-      return complain("job " + pool.kind + " postponed", "the job \"" + attempt.id + "\" of kind " +
-                                                             pool.kind + " is postponed: " + result.problem);
-    const bool is_last =
-        result.how == attempt_outcome::failed_for_good || attempt.number >= pool.options.tries;
-    const std::string failure = is_last ? "failed its last attempt" : "failed and will be retried";
-    complain("job " + pool.kind + ' ' + failure, "the job \"" + attempt.id + "\" of kind " + pool.kind + ' ' +
-                                                     failure + " (attempt " + std::to_string(attempt.number) +
-                                                     " of " + std::to_string(pool.options.tries) +
-                                                     "): " + result.problem);
-  }
-
   void finish_attempt(const job_attempt& attempt, const worker_pool& pool, attempt_result result) {
     if (result.how == attempt_outcome::postponed && !is_upgrade_finalized())
       result.how = attempt_outcome::failed;
-    if (result.how != attempt_outcome::postponed) end_span(attempt, pool, result);
-    auto stop = running_.extract(attempt.token).mapped().stop;
+    auto ended = std::move(running_.extract(attempt.token).mapped());
+    if (result.how != attempt_outcome::postponed)
+      end_span(ended.span, runs_workflows_ ? "workflow " : "job ", attempt, pool, result);
+    if (ended.on_direct_failure) {
+      --direct_count_;
+      if (result.how != attempt_outcome::succeeded) ended.on_direct_failure();
+      if (pool.direct.has_backlog || stop_reason_) fetch_soon();
+      return start_direct_attempts();
+    }
+    auto& stop = ended.stop;
     if (attempt.token == suspect_token_) suspect_token_ = 0;
     flush_soon();
     // An attempt that obeyed the shutdown is returned with the last exchange, and does not count.
@@ -354,6 +358,7 @@ class job_runner final : public lease_holder {
   const job_storage_options storage_;
   std::vector<worker_pool> idle_pools_;               ///< Each pool contains only its idle workers.
   std::map<std::uint64_t, running_attempt> running_;  ///< The key is the attempt's token.
+  std::size_t direct_count_ = 0;                      ///< This many of them are direct.
   std::deque<cancel_check> cancel_checks_;            ///< The earliest check comes first.
   const bool runs_workflows_ = node_context_.runs_workflows;
   missing_worker_watch missing_workers_{kinds_with_workers(idle_pools_), runs_workflows_};

@@ -9,6 +9,7 @@
 #include "bulwark/consensus/attempt_messages.hpp"
 #include "bulwark/consensus/job_kind.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
+#include "direct_attempts.hpp"
 
 namespace bulwark::consensus::jobs {
 
@@ -30,6 +31,7 @@ struct worker_pool {
   job_options options;
   std::vector<caf::actor> workers;
   std::vector<std::string> former_kinds{};
+  direct_attempts direct{};
 };
 
 /// Spawns the runner, which fetches one job for each idle worker and reports the outcomes.
@@ -40,3 +42,4 @@ struct worker_pool {
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::job_available)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::attempt_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::jobs::direct_attempt)

@@ -3,8 +3,9 @@
 
 #include <vector>
 
+#include "bulwark/consensus/core/commit_offer.hpp"
 #include "bulwark/consensus/core/transaction_arbiter.hpp"
-#include "bulwark/consensus/key_control.hpp"
+#include "bulwark/consensus/replicated_keys.hpp"
 
 namespace bulwark::consensus::arbitration {
 
@@ -42,3 +43,27 @@ struct resolve {
 }  // namespace bulwark::consensus::arbitration
 
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::arbitration, 185, decision, open_attempt, propose, resolve)
+
+namespace bulwark::consensus {
+BULWARK_FIELDS(guard_value)
+}
+
+/// The host of a name answers these without its arbiter. They need the newest cluster version.
+namespace bulwark::consensus::one_phase {
+
+struct look_up_name {
+  using answer = commit_offer;
+};
+
+struct offer_name {
+  using answer = commit_offer;
+
+  std::uint64_t attempt = 0;
+  std::int64_t timeout_ms = 0;
+  packed decision{};
+  std::vector<keys::outgoing> outbox{};
+};
+
+}  // namespace bulwark::consensus::one_phase
+
+BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::one_phase, 93, commit_offer, look_up_name, offer_name)

@@ -23,6 +23,12 @@ namespace {
 
 constexpr duration inquiry_timeout = std::chrono::seconds{10};
 
+/// The core keeps this for each actor.
+struct running_actor {
+  caf::actor handle;
+  std::uint64_t last_turn_id = 0;
+};
+
 host_settings settings_of(const keyed_kind& kind, const service_actor& host) {
   // A deterministic_system has no seeded random source.
   const bool lacks_seed = has_virtual_time(host.home_system()) && !is_simulated();
@@ -38,7 +44,23 @@ host_settings settings_of(const keyed_kind& kind, const service_actor& host) {
           .size_option = kind.size_option,
           .needs_version_3 = kind.needs_version_3,
           .waits_for_outbox = kind.waits_for_outbox,
-          .first_number = lacks_seed ? host.id() << 32 : random_not_zero() / 2};
+          .first_number = lacks_seed ? host.id() << 32 : random_not_zero() / 2,
+          .is_preemptible = kind.options.takeover == key_takeover::at_once,
+          .name_retention = kind.name_retention};
+}
+
+/// An answer goes back to the key's actor, because only that may read its state.
+caf::actor make_requester(service_actor& host) {
+  return make_relay(host.home_system(), [address = host.address()](letter answer) {
+    if (!answer.id.is_response()) return;
+    const auto turn = answer.id.request_id().integer_value();
+    if (auto* catcher = answer_catcher::current;
+        catcher && catcher->turn == turn && catcher->host == address) {
+      if (!catcher->answer) catcher->answer = std::move(answer.content);
+    } else if (const auto alive = caf::actor_cast<caf::actor>(address)) {
+      caf::anon_send(alive, delegated_answer{turn, std::move(answer.content)});
+    }
+  });
 }
 
 handler_outcome outcome_of_answer(const caf::message& answer) {
@@ -69,6 +91,7 @@ key_activations::key_activations(service_actor& host, std::uint64_t holder_id, k
       node_{node},
       watchdog_{std::move(watchdog)},
       on_reroute_{std::move(on_reroute)},
+      requester_{make_requester(host)},
       core_{settings_of(kind_, host), *this, holder_id} {}
 
 host_core& key_activations::core() {
@@ -92,6 +115,7 @@ void key_activations::take(turn_report& report) {
   const auto* activation = core_.find(report.key);
   if (!activation || !activation->actor.turn()) return;
   auto& turn = static_cast<pending_request&>(*activation->actor.turn());
+  turn_actors_.erase(std::any_cast<const running_actor&>(activation->actor.handle()).last_turn_id);
   auto& result = report.result;
   result.outcome = outcome_of_answer(report.answer);
   turn.handler_answer = std::move(report.answer);
@@ -138,11 +162,30 @@ caf::error key_activations::note_schema_problem(const schema_error& problem) {
 
 void key_activations::take(const key_ended& ended) {
   const auto* activation = core_.find(ended.key);
-  const auto* actor = activation ? std::any_cast<caf::actor>(&activation->actor.handle()) : nullptr;
-  if (!actor || actor->id() != ended.actor) return;
+  const auto* actor = activation ? std::any_cast<running_actor>(&activation->actor.handle()) : nullptr;
+  if (!actor || actor->handle.id() != ended.actor) return;
   if (auto* turn = static_cast<pending_request*>(activation->actor.turn()))
     turn->handler_answer = caf::make_message(error_of_exit(*turn, ended.reason));
+  turn_actors_.erase(actor->last_turn_id);
   core().on_actor_exited(ended.key);
+}
+
+void key_activations::take(delegated_answer& late) {
+  if (const auto actor = turn_actors_.extract(late.turn))
+    caf::anon_send(actor.mapped(), turn_over{std::move(late.answer)});
+}
+
+void key_activations::read_rows_for_core(std::size_t remote_bytes_max) {
+  while (core_.needs_read(row_source::replica))
+    core().end_read(row_source::replica,
+                    replica_.read(core_.begin_read(row_source::replica, batch_bytes_max)));
+  if (!core_.needs_read(row_source::leader)) return;
+  ask(node_.state, holder_lease, core_.begin_read(row_source::leader, remote_bytes_max))
+      .start(&host_, [this](caf::expected<found_rows> reply) {
+        defer([this, found = reply ? std::move(*reply) : found_rows{}]() mutable {
+          core().end_read(row_source::leader, std::move(found));
+        });
+      });
 }
 
 std::size_t key_activations::fill(exchange& command, std::size_t bytes_max) {
@@ -193,31 +236,28 @@ bool key_activations::run_handler(key_request& request, std::any& actor, const k
   caf::message content;
   try {
     content = turn.content_for_handler(host_.home_system());
-    if (!actor.has_value()) actor = start_actor(turn.key, record, token);
+    if (!actor.has_value()) actor = running_actor{start_actor(turn.key, record, token)};
   } catch (const schema_error& problem) {
     turn.handler_answer = caf::make_message(note_schema_problem(problem));
     return false;
   }
-  const auto& receiver = std::any_cast<const caf::actor&>(actor);
-  // The reply goes back to the actor, because only the actor may read its state.
-  const auto reply_relay = make_relay(host_.home_system(), [receiver](letter answer) {
-    if (answer.id.is_response()) caf::anon_send(receiver, turn_over{std::move(answer.content)});
-  });
-  const auto id = caf::make_message_id(1);
+  auto& [receiver, turn_id] = std::any_cast<running_actor&>(actor);
+  const auto id = caf::make_message_id(turn_id = ++last_turn_id_);
+  turn_actors_.emplace(turn_id, receiver);
   request_context context{
       turn.deadline, host_.address(), turn.above,
       std::make_shared<const key_control::turn_id>(key_control::turn_id{kind_.name, turn.key, turn.number}),
       turn.timeline.trace};
   turn.timeline.enter("handle");
-  turn.registration = {reply_relay.address(), id, std::make_shared<request_context>(std::move(context))};
-  post_letter(receiver, {caf::actor_cast<caf::strong_actor_ptr>(reply_relay), id, std::move(content)});
+  turn.registration = {requester_.address(), id, std::make_shared<request_context>(std::move(context))};
+  post_letter(receiver, {caf::actor_cast<caf::strong_actor_ptr>(requester_), id, std::move(content)});
   return true;
 }
 
 caf::actor key_activations::start_actor(const std::string& key, const kept_key& record, std::uint64_t token) {
   auto state = versions_.for_actor(record);
-  auto actor =
-      kind_.spawn(host_.home_system(), {key, token, std::move(state), permit_, watchdog_, host_.address()});
+  auto actor = kind_.spawn(host_.home_system(), {key, token, std::move(state), permit_, watchdog_,
+                                                 host_.address(), requester_.address()});
   actor->attach_functor([host = host_.address(), key, id = actor.id()](const caf::error& reason) {
     if (const auto alive = caf::actor_cast<caf::actor>(host))
       caf::anon_send(alive, key_ended{key, id, reason});
@@ -225,7 +265,9 @@ caf::actor key_activations::start_actor(const std::string& key, const kept_key& 
   return actor;
 }
 
-void key_activations::kill_actor(const std::any& actor) { kill_now(std::any_cast<const caf::actor&>(actor)); }
+void key_activations::kill_actor(const std::any& actor) {
+  kill_now(std::any_cast<const running_actor&>(actor).handle);
+}
 
 void key_activations::transmit(const std::string& key, const std::vector<outgoing>& entries,
                                bool is_suspect) {

@@ -9,6 +9,7 @@
 #include "host_status.hpp"
 #include "pending_request.hpp"
 #include "state_versions.hpp"
+#include "table_replicas.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -23,6 +24,11 @@ class key_activations final : private host_effects {
   /// Returns the core for an event that happens now.
   [[nodiscard]] host_core& core();
   [[nodiscard]] const host_shards& shards() const { return core_.shards(); }
+  [[nodiscard]] std::vector<std::int64_t> take_near_reminders() { return core_.take_near_reminders(); }
+  [[nodiscard]] bool needs_exchange() const { return core_.needs_exchange(); }
+  [[nodiscard]] bool needs_read() const {
+    return core_.needs_read(row_source::replica) || core_.needs_read(row_source::leader);
+  }
   [[nodiscard]] const keyed_kind& kind() const { return kind_; }
   /// Returns an error if the request needs a feature that some node still lacks.
   [[nodiscard]] caf::error check_support(const pending_request& request) const;
@@ -31,6 +37,9 @@ class key_activations final : private host_effects {
   void admit(pending_ptr request);
   void take(turn_report& report);
   void take(const key_ended& ended);
+  void take(delegated_answer& late);
+  /// Does the reads that the core needs. Those from the node's own replica end at once.
+  void read_rows_for_core(std::size_t remote_bytes_max);
   std::size_t fill(exchange& command, std::size_t bytes_max);
   void settle(view& table, instant lease_end);
   void abandon();
@@ -73,6 +82,11 @@ class key_activations final : private host_effects {
   const permit_ptr permit_ = std::make_shared<run_permit>(0);  ///< Tells the actors' threads of the lease.
   state_versions versions_{kind_.default_state, kind_.options.accepts_new_default};
   host_status status_{kind_, host_.id()};
+  replica_reader replica_{state_name(kind_.name)};
+  const caf::actor requester_;  ///< This is the sender of all messages to handlers.
+  std::uint64_t last_turn_id_ = 0;
+  /// Has the actor of each turn in progress, for a delegated_answer.
+  std::unordered_map<std::uint64_t, caf::actor> turn_actors_;
   host_core core_;
 };
 

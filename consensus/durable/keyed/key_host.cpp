@@ -8,6 +8,7 @@
 #include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "group_writer.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -29,6 +30,8 @@ exchange follow_up_of(exchange command) {
   ++command.host.turn;
   command.saves = {};
   command.handled = {};
+  command.extension.records = {};
+  command.extension.requests = {};
   command.dead_reminders = {};
   command.given_up = {};
   return command;
@@ -39,7 +42,8 @@ exchange follow_up_of(exchange command) {
 key_host::key_host(caf::actor_config& config, node_context node, keyed_kind kind, host_finder host_on,
                    host_scope scope)
     : lease_holder{config, std::move(node)}, scope_{std::move(scope)}, admission_{kind.saves_per_request} {
-  if (kind.options.kills_process && !has_virtual_time(home_system()))
+  if (kind.options.kills_process && kind.options.takeover == key_takeover::after_lease &&
+      !has_virtual_time(home_system()))
     watchdog_ = std::make_shared<lease_watchdog>();
   activations_.emplace(*this, identity_.id, std::move(kind), node_context_, watchdog_,
                        [this](pending_ptr pending) { router_->wait_for_view(std::move(pending)); });
@@ -53,18 +57,27 @@ bool key_host::takes(caf::mailbox_element& element) {
 
 caf::behavior key_host::make_behavior() {
   begin();
-  return {[this](turn_report& report) {
-            activations_->take(report);
-            flush_soon();
+  return {[this](turn_report& report) { activations_->take(report); },
+          [this](batches_due) {
+            are_batches_due_ = false;
+            router_->send_batches();
           },
-          [this](const host_task& task) {
-            task.run();
-            flush_soon();
-          },
+          [](const host_task& task) { task.run(); },
+          [this](delegated_answer& late) { activations_->take(late); },
           [this](const key_ended& ended) {
             activations_->take(ended);
-            flush_soon();
+            flush_soon();  // Its shard may be vacant now.
           }};
+}
+
+caf::invoke_message_result key_host::consume(caf::mailbox_element& element) {
+  const auto result = lease_holder::consume(element);
+  if (!activations_ || getf(is_shutting_down_flag)) return result;
+  for (const auto due_ms : activations_->take_near_reminders()) set_reminder_timer(due_ms);
+  if (activations_->needs_read()) activations_->read_rows_for_core(exchange_bytes_max());
+  if (activations_->needs_exchange() && identity_.turn > 0 && !has_migrated_) flush_soon();
+  if (router_->has_batches() && !std::exchange(are_batches_due_, true)) send(this, batches_due{});
+  return result;
 }
 
 void key_host::on_exit() {
@@ -93,7 +106,8 @@ void key_host::on_tick() {
   activations_->core().tick(awake_max());
   if (shards().version() == 0 && scope_.partition_count() == 0 && now >= started_at_ + first_view_timeout)
     router_->refuse_unsupported_requests();
-  router_->expire_parked();
+  router_->expire_requests();
+  if (!hosts_to_preempt().empty()) is_exchange_due_ = true;
   if (drained_at_ && now >= *drained_at_) drain_hold_.reset();
 }
 
@@ -147,22 +161,23 @@ void key_host::flush() {
   const bool drains = stop_reason_ || hands_over;
   const bool has_news = activations_->core().needs_exchange() || !shards().ready_to_give_up().empty() ||
                         shards().is_ready_to_leave() || drains != drains_;
-  if (!has_news && !router_->is_view_due() && !is_exchange_due_ && !is_renewal_due()) return;
+  const bool is_renewal = !has_news && !router_->is_view_due() && !is_exchange_due_;
+  if (is_renewal && !is_renewal_due()) return;
   is_exchange_due_ = false;
   drains_ = drains;
   router_->on_exchange_sent();
-  keys::exchange command{.host = next_turn(), .drains = drains};
+  keys::exchange command{.host = next_turn(), .drains = drains, .extension = {.is_renewal = is_renewal}};
   const auto time = cluster_time(home_system());
   command.now_ms = time.earliest_ms;
   command.token_floor = tokens_per_ms * static_cast<std::uint64_t>(
                                             std::clamp<std::int64_t>(time.earliest_ms, 0, latest_time_ms));
   command.silent = lost_holders();
+  std::ranges::copy(hosts_to_preempt(), std::back_inserter(command.silent));
   command.may_isolate = has_isolation();
   command.keeps_receipts = scope_.partition_count() > 0 && scope_.hosts->directory().count_led_by(0) > 0;
+  command.retention_ms = time.width_ms();
   const auto size = activations_->fill(command, exchange_bytes_max());
-  command.retention_ms += time.width_ms();
-  admission_.on_saves_sent(command.saves.size(), size);
-  set_reminder_timers(command);
+  admission_.on_saves_sent(command.saves.size() + command.extension.records.size(), size);
   exchange(std::move(command), size, &follow_up_of, [this](view& reply) { apply_view(reply); });
 }
 
@@ -189,21 +204,16 @@ void key_host::rejoin() {
            });
 }
 
-/// The reply to an exchange names the reminders that are due. A new one that is due before the next lease
-/// renewal gets an exchange of its own.
-void key_host::set_reminder_timers(const keys::exchange& outgoing) {
-  for (const auto& [key, stored] : outgoing.saves) {
-    if (stored.alarms.empty()) continue;
-    const auto due_ms = stored.alarms.front().due_ms;
-    const auto delay_ms = due_ms - outgoing.now_ms;
-    if (delay_ms <= 0 || delay_ms > whole_ms(holder_renewal)) continue;
-    if (!reminder_timers_ms_.insert(due_ms).second) continue;
-    bulwark::detail::wait_then(this, std::chrono::milliseconds{delay_ms}, [this, due_ms] {
-      reminder_timers_ms_.erase(due_ms);
-      is_exchange_due_ = true;
-      flush_soon();
-    });
-  }
+/// Due reminders are found after each exchange. A new one that is due before the next lease renewal gets an
+/// exchange of its own.
+void key_host::set_reminder_timer(std::int64_t due_ms) {
+  const auto delay_ms = due_ms - cluster_time(home_system()).earliest_ms;
+  if (delay_ms > whole_ms(holder_renewal) || !reminder_timers_ms_.insert(due_ms).second) return;
+  bulwark::detail::wait_then(this, std::chrono::milliseconds{delay_ms}, [this, due_ms] {
+    reminder_timers_ms_.erase(due_ms);
+    is_exchange_due_ = true;
+    flush_soon();
+  });
 }
 
 void key_host::apply_view(view& reply) {
@@ -225,14 +235,26 @@ void key_host::apply_view(view& reply) {
   postpone_watchdog(last_sent_at_ + holder_lease);
   watch_holders(reply.hosts);
   if (!lost_holders().empty()) is_exchange_due_ = true;
-  follow_suspects(reply);
+  preemptible_hosts_ = reply.hosts;
+  std::erase_if(preemptible_hosts_, [&](const holder& other) {
+    return other.node == node_context_.node ||
+           std::ranges::count(reply.extension.preemptible_hosts, other.id) == 0;
+  });
+  if (reply.extension.revision > 0 && scope_.hosts && exchange_target_ == node_context_.state) {
+    exchange_target_ =
+        table_behind_writer(scope_.hosts->directory().writer,
+                            scope_.partition.value_or(partitions::root_index), activations_->kind().name);
+    is_exchange_due_ = true;  // Its reply brings the guard.
+  }
   const auto& core = activations_->core();
   const auto served = core.served_by(reply);
-  admission_.on_exchange(served, core.waiting_for_storage() - served, exchange_base_time(), clock().now());
+  admission_.on_exchange(served + core.served_before_view(), core.waiting_for_storage() - served,
+                         exchange_base_time(), clock().now());
   if (scope_.partition)
     scope_.hosts->note_size(*scope_.partition, reply.usage.key_bytes + reply.usage.request_bytes);
   const bool has_new_grants = reply.version != shards().version();
   activations_->settle(reply, last_sent_at_ + holder_lease);
+  follow_suspects(reply);
   router_->on_view(has_new_grants);
   const bool is_stopping = stop_reason_ || node_context_.is_draining();
   if (drains_ && is_stopping && reply.to_give_up.empty() && !drained_at_ && !scope_.partition) {
@@ -240,6 +262,17 @@ void key_host::apply_view(view& reply) {
         shards().grants(), [&](const grant& owner) { return owner.node != node_context_.node; });
     drained_at_ = clock().now() + (is_last ? duration::zero() : propagation_time);
   }
+}
+
+/// Only the leader of the table's group judges, so two nodes that cannot reach each other do not take turns.
+std::vector<holder> key_host::hosts_to_preempt() const {
+  std::vector<holder> lost;
+  if (!scope_.hosts) return lost;
+  for (const auto& other : preemptible_hosts_)
+    if (scope_.hosts->directory().has_leader_lost(scope_.partition.value_or(partitions::root_index),
+                                                  other.node))
+      lost.push_back(other);
+  return lost;
 }
 
 void key_host::follow_suspects(const view& reply) {

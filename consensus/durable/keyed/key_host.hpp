@@ -27,6 +27,7 @@ class key_host final : public lease_holder {
   const char* name() const override { return "bulwark.key_host"; }
   caf::behavior make_behavior() override;
   void on_exit() override;
+  caf::invoke_message_result consume(caf::mailbox_element& element) override;
 
   [[nodiscard]] shard_set served_shards();
 
@@ -48,9 +49,11 @@ class key_host final : public lease_holder {
   /// Returns whether the host has to start again under a new identity, and releases its shards for that.
   [[nodiscard]] bool prepares_rejoin();
   void rejoin();
-  void set_reminder_timers(const keys::exchange& outgoing);
+  void set_reminder_timer(std::int64_t due_ms);
   void apply_view(view& reply);
   void follow_suspects(const view& reply);
+  /// Returns the hosts that allow an immediate takeover, and whose nodes seem to have failed.
+  [[nodiscard]] std::vector<holder> hosts_to_preempt() const;
 
   const host_scope scope_;
   const instant started_at_ = clock().now();
@@ -62,6 +65,8 @@ class key_host final : public lease_holder {
   std::optional<key_router> router_;
 
   std::set<std::int64_t> reminder_timers_ms_;
+  std::vector<holder> preemptible_hosts_;
+  bool are_batches_due_ = false;
   bool is_exchange_due_ = false;
   bool drains_ = false;  ///< The last exchange announced that this host is draining.
   std::optional<instant> drained_at_;

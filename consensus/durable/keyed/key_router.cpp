@@ -56,6 +56,17 @@ bool key_router::takes(const caf::mailbox_element& element) {
     accept_request(std::make_unique<pending_request>(call.key, call.what));
     return true;
   }
+  if (element.mid.is_response()) return false;
+  if (content.match_elements<key_batches::answer_batch>()) {
+    forwarded_.take(content.get_as<key_batches::answer_batch>(0));
+    return true;
+  }
+  if (content.match_elements<key_batches::call_batch>()) {
+    for (auto& call :
+         received_.unpack({element.sender, element.mid}, content.get_as<key_batches::call_batch>(0)))
+      accept_request(std::move(call));
+    return true;
+  }
   if (!content.match_elements<key_call>()) return false;
   const auto& call = content.get_as<key_call>(0);
   auto pending =
@@ -78,7 +89,7 @@ void key_router::accept_request(pending_ptr pending) {
   while (waiting_.size() <= partition) waiting_.push_back(std::make_shared<bool>());
   // The requests that fill the host may be waiting for a transaction, so that must be able to end.
   if (is_overloaded(partition) && !pending->passes_lock()) return pending->fail(shed());
-  pending->above = errand_of(pending->envelope.sender, pending->envelope.id);
+  if (!pending->batch) pending->above = errand_of(pending->envelope.sender, pending->envelope.id);
   for (const auto* context = pending->above.get(); context && pending->caller.number == 0;
        context = context->above.get())
     if (context->keyed_turn)
@@ -91,6 +102,11 @@ void key_router::accept_request(pending_ptr pending) {
   const auto continues_work = activations_.kind().continues_work;
   pending->continues_work = continues_work && continues_work(pending->envelope.content);
   pending->is_new_work = is_new_work(*pending);
+  // The later steps of a transaction show whether its `acquire` was valid.
+  const auto allows_stale_reply = activations_.kind().allows_stale_reply;
+  pending->allows_stale_reply = pending->is_step(key_control::lock_step::acquire) ||
+                                pending->is_step(key_control::lock_step::committed) ||
+                                (allows_stale_reply && allows_stale_reply(pending->envelope.content));
   const auto arrival = now();
   admission_.observe_mailbox(host_, arrival);
   if (pending->is_new_work && !admission_.admits_from_mailbox(process_shedding().queue_time, arrival))
@@ -128,7 +144,6 @@ void key_router::route(pending_ptr pending) {
       return pending->fail(shed());
     if (scope_.partition) scope_.hosts->count_request(*scope_.partition);
     activations_.admit(std::move(pending));
-    if (core.needs_exchange()) flush_soon_();
   } else if (scope_.partition && scope_.hosts->is_handing_over(owner.node, *scope_.partition)) {
     // The previous leader keeps a shard until the handlers in it have finished.
     send_call(std::move(pending), owner.node, scope_.hosts->find(owner.node, *scope_.partition));
@@ -149,7 +164,7 @@ void key_router::route(pending_ptr pending) {
 
 /// A partition refuses a shard that it has not opened, so this needs no answer from the root.
 void key_router::route_to_partition(pending_ptr pending, std::uint32_t shard) {
-  const auto partition = shard % scope_.partition_count();
+  const auto partition = shard % scope_.hosts->directory().count();
   const auto leader = scope_.hosts->directory().leader_of(partition);
   const auto host = scope_.hosts->find(leader, partition);
   const bool is_reachable = host && !is_link_silent(node_, leader);
@@ -223,25 +238,29 @@ void key_router::send_call(pending_ptr pending, std::uint32_t node, const caf::a
   limit.on_sent();
   pending->timeline.enter("forward", is_relayed ? "relays to the key's node" : "has the key", node);
   relays_.on_sent(pending->key, is_relayed ? node : 0);
-  const auto call = ask(host, options_.patience + options_.turn_limit + holder_lease,
-                        key_call{pending->key, pending->envelope.content, pending->caller, is_relayed});
-  const asking context{&host_, pending->deadline, {}, pending->timeline.trace};
-  const auto position = forwarded_.insert(forwarded_.end(), std::move(pending));
-  call.start(context,
-             [this, position, node, is_relayed, &limit, sent_at = now()](caf::expected<key_answer> reply) {
-               limit.on_answer(reply && reply->content.match_elements<caf::error>() &&
-                                   is_shed(reply->content.get_as<caf::error>(0)),
-                               now());
-               auto returned = std::move(*position);
-               forwarded_.erase(position);
-               relays_.on_returned(returned->key);
-               if (is_relayed && !reply) relays_.distrust(node);
-               if (reply) return returned->answer(unwrap(std::move(*reply)));
-               if (outcome_of(reply.error()) != request_outcome::not_done)
-                 return returned->refuse(std::move(reply.error()));
-               pace_.on_returned(++returned->returns, now() - sent_at);
-               wait_for_view(std::move(returned));
-             });
+  pending->trip = {node, is_relayed, &limit, now()};
+  if (is_relayed || node == node_) return forwarded_.send_alone(std::move(pending), host);
+  const auto partition = count > 0 ? shard_of(pending->key) % count : 0;
+  forwarded_.send(std::move(pending), host, partition);
+}
+
+void key_router::on_returned(pending_ptr pending, caf::expected<key_answer> reply) {
+  const auto trip = pending->trip;
+  trip.limit->on_answer(
+      reply && reply->content.match_elements<caf::error>() && is_shed(reply->content.get_as<caf::error>(0)),
+      now());
+  relays_.on_returned(pending->key);
+  if (trip.is_relayed && !reply) relays_.distrust(trip.node);
+  if (reply) return pending->answer(unwrap(std::move(*reply)));
+  if (outcome_of(reply.error()) != request_outcome::not_done)
+    return pending->refuse(std::move(reply.error()));
+  pace_.on_returned(++pending->returns, now() - trip.began);
+  wait_for_view(std::move(pending));
+}
+
+void key_router::send_batches() {
+  forwarded_.flush();
+  received_.flush();
 }
 
 void key_router::wait_for_view(pending_ptr pending) {
@@ -288,16 +307,18 @@ void key_router::refuse_unsupported_requests() {
   });
 }
 
-void key_router::expire_parked() {
+void key_router::expire_requests() {
+  forwarded_.tick();
   parked_.remove_if([time = now()](const pending_ptr& pending) {
     if (time > pending->start_by) pending->refuse(caf::make_error(service_error::expired));
     return time > pending->start_by;
   });
 }
 
-void key_router::abandon() const {
+void key_router::abandon() {
   for (const auto& pending : parked_) pending->refuse(caf::make_error(service_error::not_handled));
-  for (const auto& pending : forwarded_) pending->refuse(caf::make_error(caf::sec::request_receiver_down));
+  forwarded_.abandon();
+  received_.flush();
 }
 
 }  // namespace bulwark::consensus::keys

@@ -6,10 +6,12 @@
 #include <set>
 
 #include "forward_limit.hpp"
+#include "forwarded_calls.hpp"
 #include "host_admission.hpp"
 #include "key_activations.hpp"
 #include "key_relays.hpp"
 #include "partition_hosts.hpp"
+#include "received_calls.hpp"
 #include "reroute_pace.hpp"
 
 namespace bulwark::consensus::keys {
@@ -32,11 +34,13 @@ class key_router {
   void on_exchange_sent();
   void on_view(bool has_new_grants);
 
-  void expire_parked();
+  [[nodiscard]] bool has_batches() const { return forwarded_.needs_flush() || received_.needs_flush(); }
+  void send_batches();
+  void expire_requests();
   /// The table of a new service does not answer before the other nodes have that service, too.
   void refuse_unsupported_requests();
   /// Fails all requests. This must be the last call.
-  void abandon() const;
+  void abandon();
 
  private:
   [[nodiscard]] instant now() const { return host_.clock().now(); }
@@ -52,6 +56,7 @@ class key_router {
   [[nodiscard]] std::uint32_t choose_relay(const pending_request& pending, key_relays::destination target,
                                            bool is_reachable);
   void send_call(pending_ptr pending, std::uint32_t node, const caf::actor& host, bool is_relayed = false);
+  void on_returned(pending_ptr pending, caf::expected<key_answer> reply);
   void reroute_parked();
 
   service_actor& host_;
@@ -65,7 +70,9 @@ class key_router {
 
   /// Each pending request holds a copy of its partition's pointer, so use_count() counts them.
   std::vector<std::shared_ptr<const void>> waiting_;
-  std::list<pending_ptr> forwarded_;
+  received_calls received_{host_};
+  forwarded_calls forwarded_{host_, options_.patience + options_.turn_limit + holder_lease,
+                             std::bind_front(&key_router::on_returned, this)};
   key_relays relays_;
   std::map<key_relays::destination, forward_limit> forward_limits_;
 

@@ -28,7 +28,13 @@ bool declare_key_messages() {
   detail::add_message_schema<consensus::once::named_call>();
   detail::add_message_schema<consensus::key_control::lock_request>();
   detail::add_message_schema<consensus::dead_letters::suspect_call>();
-  return detail::declare_block<consensus::migration::bulwark_messages>("bulwark's migrations") &&
+  detail::add_message_schema<consensus::one_phase::commit_offer>();
+  detail::add_message_schema<consensus::one_phase::offer_name>();
+  detail::add_message_schema<consensus::one_phase::look_up_name>();
+  return detail::declare_block<consensus::key_batches::bulwark_messages>("bulwark's batches") &&
+         detail::declare_block<consensus::key_rows::bulwark_messages>("bulwark's rows") &&
+         detail::declare_block<consensus::one_phase::bulwark_messages>("bulwark's commits") &&
+         detail::declare_block<consensus::migration::bulwark_messages>("bulwark's migrations") &&
          detail::declare_block<consensus::key_listing::bulwark_messages>("bulwark's key listings") &&
          detail::declare_block<consensus::key_scan::bulwark_messages>("bulwark's key scans") &&
          detail::declare_block<consensus::arbitration::bulwark_messages>("bulwark's transactions") &&
@@ -45,6 +51,17 @@ std::string stable_name_of(const std::string& name, const keyed_options& options
 }
 
 }  // namespace
+
+std::string key_beside(std::string_view neighbor, std::string_view name) {
+  constexpr std::string_view digits = "0123456789abcdefghijklmnopqrstuvwxyz";
+  const auto wanted = consensus::keys::shard_of(neighbor);
+  // One suffix in 64 fits, so a longer one is all but never needed.
+  for (auto number = digits.size();; ++number) {
+    auto key = std::string{name} + '~';
+    for (auto rest = number; rest > 0; rest /= digits.size()) key += digits[rest % digits.size()];
+    if (consensus::keys::shard_of(key) == wanted) return key;
+  }
+}
 
 std::string keyed_options::validate() const {
   const auto is_in_range = [](duration length) {
@@ -91,17 +108,37 @@ void keyed_actor_base::erase() {
   is_erased_ = true;
 }
 
+caf::invoke_message_result keyed_actor_base::consume(caf::mailbox_element& element) {
+  using consensus::keys::answer_catcher;
+  if (element.mid.is_request() && element.sender == start_.requester)
+    turn_ = element.mid.request_id().integer_value();
+  answer_catcher caught{start_.host, turn_};
+  const auto result = service_actor::consume(element);
+  if (!caught.answer) return result;
+  // What the handler has sent to its own actor still belongs to the turn, and so does an exit.
+  if (depth() > 0 || getf(is_shutting_down_flag)) {
+    caf::anon_send(caf::actor_cast<caf::actor>(this), consensus::keys::turn_over{*std::move(caught.answer)});
+  } else {
+    report_turn(*std::move(caught.answer));
+  }
+  return result;
+}
+
+void keyed_actor_base::report_turn(caf::message answer) {
+  turn_ = 0;
+  consensus::keys::turn_result result{.state = state_to_save(),
+                                      .alarms = std::exchange(alarms_, {}),
+                                      .is_erased = std::exchange(is_erased_, false),
+                                      .outbox = std::exchange(outbox_, {}),
+                                      .label_and_retention = std::exchange(label_and_retention_, {})};
+  if (const auto host = caf::actor_cast<caf::actor>(start_.host))
+    caf::anon_send(host, consensus::keys::turn_report{key(), std::move(answer), std::move(result)});
+}
+
 bool keyed_actor_base::takes(caf::mailbox_element& element) {
   const auto& content = std::as_const(element).content();
   if (content.match_elements<consensus::keys::turn_over>()) {
-    consensus::keys::turn_result result{.state = state_to_save(),
-                                        .alarms = std::exchange(alarms_, {}),
-                                        .is_erased = std::exchange(is_erased_, false),
-                                        .outbox = std::exchange(outbox_, {}),
-                                        .label_and_retention = std::exchange(label_and_retention_, {})};
-    const auto& answer = content.get_as<consensus::keys::turn_over>(0).answer;
-    if (const auto host = caf::actor_cast<caf::actor>(start_.host))
-      caf::anon_send(host, consensus::keys::turn_report{key(), answer, std::move(result)});
+    report_turn(content.get_as<consensus::keys::turn_over>(0).answer);
     return true;
   }
   return !is_exit(content) && !may_work();

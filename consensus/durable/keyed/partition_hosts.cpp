@@ -17,6 +17,9 @@ std::shared_ptr<partition_hosts> partition_hosts::make(const services& names, st
     if (count > 0 && message.content.match_elements<key_call>())
       host =
           hosts->find(hosts->directory().self(), shard_of(message.content.get_as<key_call>(0).key) % count);
+    if (count > 0 && message.content.match_elements<key_batches::call_batch>())
+      host = hosts->find(hosts->directory().self(),
+                         message.content.get_as<key_batches::call_batch>(0).shard % count);
     if (host) return post_letter(host, std::move(message));
     answer_letter(message, caf::make_message(caf::make_error(service_error::not_handled)));
   };

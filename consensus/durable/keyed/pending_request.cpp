@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "pending_request.hpp"
 
+#include "arbiter_messages.hpp"
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/keyed_actor.hpp"
+#include "received_calls.hpp"
 #include "stored_answers.hpp"
 #include "suspects.hpp"
 
@@ -17,8 +19,11 @@ request_kind kind_of(const pending_request& request) {
   using std::chrono::milliseconds;
   if (const auto* call = request.content_as<once::named_call>()) return idempotent_call{call->request};
   if (const auto* lock = request.content_as<key_control::lock_request>())
-    return lock_operation{lock->step, lock->attempt, milliseconds{lock->timeout_ms}, lock->calls,
-                          lock->only_if_free};
+    return lock_operation{lock->step,  lock->attempt,      milliseconds{lock->timeout_ms},
+                          lock->calls, lock->only_if_free, lock->revision};
+  if (request.content_as<one_phase::look_up_name>()) return name_lookup{};
+  if (const auto* offer = request.content_as<one_phase::offer_name>())
+    return name_offer{offer->attempt, milliseconds{offer->timeout_ms}, offer->decision, offer->outbox};
   if (const auto* message = request.content_as<key_control::delivery>())
     return outbox_message{message->sender, message->position};
   if (const auto* watch = request.content_as<key_control::when_finished>())
@@ -85,6 +90,8 @@ caf::message pending_request::message_for(const key_reply& reply, caf::actor_sys
     return caf::make_message(bulwark::detail::after_a_change(handler_answer.get_as<caf::error>(0)));
   }
   if (const auto* stored = std::get_if<packed>(&reply)) return replay_answer(system, *stored);
+  if (const auto* offer = std::get_if<std::shared_ptr<commit_offer>>(&reply))
+    return caf::make_message(std::move(**offer));
   if (const auto* flag = std::get_if<bool>(&reply)) return caf::make_message(*flag);
   if (const auto* total = std::get_if<std::uint64_t>(&reply)) return caf::make_message(*total);
   if (std::holds_alternative<empty_reply>(reply)) return {};
@@ -102,11 +109,13 @@ void pending_request::answer(caf::message reply) const {
   if (wrapped.content.match_elements<once::kept_answer>())
     if (const auto schema = schema_of(wrapped.content.get_as<once::kept_answer>(0).value))
       wrapped.schema = schema->schema();
+  if (batch) return batch->owner.answer(*batch, number_in_batch, wrapped, false);
   answer_letter(envelope, caf::make_message(std::move(wrapped)));
 }
 
 void pending_request::refuse(caf::error cause) const {
   timeline.finish();
+  if (batch) return batch->owner.answer(*batch, number_in_batch, {caf::make_message(std::move(cause))}, true);
   answer_letter(envelope, caf::make_message(std::move(cause)));
 }
 

@@ -11,6 +11,9 @@
 
 namespace bulwark::consensus::keys {
 
+class forward_limit;
+struct received_batch;
+
 [[nodiscard]] caf::error error_for(const host_error& error);
 
 /// Tracks a message for a key from its arrival at a host until it is answered. It translates between CAF's
@@ -43,8 +46,18 @@ struct pending_request final : key_request {
   request_timeline timeline;
 
   bool is_forwarded = false;
+  std::shared_ptr<received_batch> batch;  ///< If this is set, the answer goes there, and not to `envelope`.
+  std::uint64_t number_in_batch = 0;
   bool may_relay = false;     ///< See key_call::may_relay.
   std::uint32_t returns = 0;  ///< Other hosts have sent the request back this often.
+
+  /// Describes the way to another host, while the request is there.
+  struct {
+    std::uint32_t node = 0;
+    bool is_relayed = false;
+    forward_limit* limit = nullptr;
+    instant began{};
+  } trip;
 
   std::shared_ptr<const void> isolation;      ///< This is set if the request is a suspect.
   request_context_registration registration;  ///< Registers the handler's context during the turn.

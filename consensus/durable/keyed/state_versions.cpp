@@ -21,6 +21,7 @@ void state_versions::fill(exchange& command) const {
   };
   add_if_missing(default_state_);
   for (const auto& handled : command.handled) add_if_missing(handled.record.answer);
+  for (const auto& change : command.extension.requests) add_if_missing(change.record.answer);
   command.known_schemas = static_cast<std::uint32_t>(stored_schemas_.size());
   command.known_defaults = static_cast<std::uint32_t>(defaults_.size());
   if (own_default_ == 0) command.default_state = default_state_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/cluster_version.hpp"
-#include "bulwark/consensus/replicated_keys.hpp"
+#include "table_replicas.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -24,7 +24,11 @@ constexpr std::string_view version_5_layouts =
 
 replicated_state table_state(std::string name) {
   hold_back_layouts(consensus::detail::forms_of<replicated_table>(), version_5_layouts);
-  return replicate<replicated_table>(std::move(name));
+  auto state = replicate<replicated_table>(name);
+  state.machine = [name = std::move(name), make = std::move(state.machine)] {
+    return share_with_hosts(name, make());
+  };
+  return state;
 }
 
 }  // namespace bulwark::consensus::keys

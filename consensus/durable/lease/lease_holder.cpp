@@ -6,6 +6,7 @@
 
 #include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/complaints.hpp"
+#include "bulwark/actors/next_tick.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/holder_identity.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
@@ -87,11 +88,12 @@ void lease_holder::on_exit() {
   end_isolation();
   drain_hold_.reset();
   node_context_ = {};
+  exchange_target_ = nullptr;
 }
 
 bool lease_holder::takes(caf::mailbox_element& element) {
   if (element.content().match_elements<tick>()) {
-    delayed_send(this, tick_length, tick{});
+    scheduled_send(this, next_tick(system(), tick_length), tick{});
     on_tick();
   } else if (element.content().match_elements<flush_request>()) {
     is_flush_scheduled_ = false;

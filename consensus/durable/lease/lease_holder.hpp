@@ -48,7 +48,11 @@ class lease_holder : public system_actor {
   /// Schedules a call of flush(). If an exchange is in flight, the call follows its reply.
   void flush_soon();
   [[nodiscard]] holder next_turn();
-  [[nodiscard]] bool is_renewal_due() { return clock().now() >= last_sent_at_ + holder_renewal; }
+  /// All holders of a process renew at the same moments, so that their renewals can share a command.
+  [[nodiscard]] bool is_renewal_due() {
+    return clock().now().time_since_epoch() / holder_renewal >
+           last_sent_at_.time_since_epoch() / holder_renewal;
+  }
 
   /// Records the holders that a reply of the state has listed.
   void watch_holders(const std::vector<holder>& holders);
@@ -86,15 +90,16 @@ class lease_holder : public system_actor {
       flush_soon();
     };
     if (size < large_exchange_bytes)
-      return ask(node_context_.state, holder_lease, std::move(command))
+      return ask(exchange_target_, holder_lease, std::move(command))
           .retry(repeat_until_answered)
           .start(this, finish);
-    std::make_shared<large_exchange<Exchange>>(this, node_context_.state, std::move(command), make_follow_up,
+    std::make_shared<large_exchange<Exchange>>(this, exchange_target_, std::move(command), make_follow_up,
                                                finish)
         ->send();
   }
 
   node_context node_context_;
+  caf::actor exchange_target_ = node_context_.state;
   holder identity_;
   instant last_sent_at_{};  ///< The time at which the last exchange was first sent.
   std::shared_ptr<const void> drain_hold_;

@@ -24,7 +24,7 @@ bool add_schemas_of(bulwark::detail::message_block<First, Messages...> /*block*/
 [[maybe_unused]] const bool knows_table_schemas =
     add_schemas_of(keys::bulwark_messages{}) && add_schemas_of(key_listing::bulwark_messages{}) &&
     add_schemas_of(key_scan::bulwark_messages{}) && add_schemas_of(jobs::bulwark_messages{}) &&
-    add_schemas_of(migration::bulwark_messages{});
+    add_schemas_of(migration::bulwark_messages{}) && add_schemas_of(key_rows::bulwark_messages{});
 
 class query_router final : public service_actor {
  public:

@@ -24,12 +24,14 @@ std::shared_ptr<partition_directory> partition_directory::of(const services& nam
   return std::static_pointer_cast<partition_directory>(names.attachment(partition_endpoint));
 }
 
-void partition_directory::attach_to(const services& names) {
+void partition_directory::attach_to(const services& names, const std::shared_ptr<const member_board>& board) {
+  board_ = board;
   endpoints_ = endpoints_of(names);
   names.attachment(partition_endpoint, shared_from_this());
 }
 
 void partition_directory::close() {
+  bulwark::close(writer, caf::exit_reason::normal);
   for (std::uint32_t partition = 0; partition <= root_index; ++partition)
     for (const auto& [table, reference] : remove_local(partition))
       bulwark::close(reference, caf::exit_reason::normal);
@@ -73,6 +75,12 @@ void partition_directory::set_census(const placement::census& census) {
 
 std::uint32_t partition_directory::count_led_by(std::uint32_t node) const {
   return static_cast<std::uint32_t>(std::count(leaders_.begin(), leaders_.begin() + count_, node));
+}
+
+bool partition_directory::has_leader_lost(std::uint32_t partition, std::uint32_t node) const {
+  const auto board = board_.lock();
+  if (!board || !(partition == root_index ? board->leads() : leads(partition))) return false;
+  return board->verdict(node).value_or(peer_state::up) != peer_state::up || is_link_silent(self_, node);
 }
 
 placement::move_watch partition_directory::moves() const {

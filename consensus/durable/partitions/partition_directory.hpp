@@ -7,6 +7,7 @@
 
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/consensus/core/migration.hpp"
+#include "bulwark/consensus/member_board.hpp"
 #include "bulwark/supervision/node_endpoints.hpp"
 #include "partitions/partition_loads.hpp"
 #include "placement/census.hpp"
@@ -38,7 +39,7 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
   /// Returns null if the node does not support partitions.
   [[nodiscard]] static std::shared_ptr<partition_directory> of(const services& names);
   /// Must be called before any actor uses the directory.
-  void attach_to(const services& names);
+  void attach_to(const services& names, const std::shared_ptr<const member_board>& board);
   /// Releases all actors.
   void close();
 
@@ -67,6 +68,9 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
   /// Counts the partitions for keys that a node leads. With 0, it counts those without a leader.
   [[nodiscard]] std::uint32_t count_led_by(std::uint32_t node) const;
 
+  /// Returns whether this node leads the group, and no longer hears from that node.
+  [[nodiscard]] bool has_leader_lost(std::uint32_t partition, std::uint32_t node) const;
+
   std::atomic<bool> leads_root{};
   /// The node has started with replicas, which have not caught up yet.
   std::atomic<bool> is_recovering{};
@@ -80,6 +84,8 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
   void observe_moves(instant now);
 
   // -- the actors
+
+  caf::actor writer;  ///< This refers to the group_writer. It is set before any actor uses the directory.
 
   void add_local(std::uint32_t partition, local_actors actors);
   local_actors remove_local(std::uint32_t partition);
@@ -100,6 +106,7 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
 
   const std::uint32_t self_;
   std::shared_ptr<node_endpoints> endpoints_;
+  std::weak_ptr<const member_board> board_;
   std::atomic<std::uint32_t> count_{};
   std::array<std::atomic<std::uint32_t>, root_index> leaders_{};
 

@@ -56,7 +56,10 @@ struct attempt_loop : std::enable_shared_from_this<attempt_loop> {
           service_error::not_handled,
           std::string{"the transaction was aborted, because a node died while it ran one of its handlers"}));
     }
-    error = detail::graver_of(std::move(error), result.error());
+    // An attempt that the deadline has cut short says less about the cause than the one before it.
+    const bool is_cut_short = !detail::time_for_step(context, duration::max()) &&
+                              outcome_of(result.error()) == request_outcome::not_done;
+    if (!error || !is_cut_short) error = detail::graver_of(std::move(error), result.error());
     const auto delay = delays.next(random_stream{random_bits()}.next01());
     if (const auto remaining = detail::time_for_step(context, duration::max());
         !remaining || *remaining <= delay) {

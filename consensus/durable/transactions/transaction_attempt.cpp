@@ -27,7 +27,7 @@ namespace {
 
 constexpr std::size_t written_keys_max = 32;
 constexpr std::size_t read_keys_max = 1024;
-/// Up to this many keys are locked one by one, which wastes no message if they are contended.
+/// Up to this many keys are tried together only once. If they are contended, they are locked one by one.
 constexpr std::size_t lock_batch_min = 4;
 constexpr std::size_t decision_bytes_max = 128u << 10;
 constexpr std::size_t rejection_text_bytes_max = 4096;
@@ -73,27 +73,65 @@ transaction_attempt::transaction_attempt(std::shared_ptr<const transaction_plan>
 void transaction_attempt::start(const asking& context, bool is_retry, later<packed>::taker callback) {
   context_ = context;
   callback_ = std::move(callback);
+  is_retry_ = is_retry;
   step_began_ = context.self->clock().now();
   if (!permit_.emplace(is_retry, step_began_).is_granted())
     return finish(is_retry ? caf::make_error(service_error::overloaded)
                            : shed_request("the transaction service"));
-  if (!arbiter_) return acquire(participants_.begin());
-  ask(arbiter_, duration::max(), consensus::arbitration::open_attempt{id_.number})
-      .start(context_, [this, self = shared_from_this()](const caf::expected<decision>& known) {
-        if (!known) return abort(known.error());
-        if (known->is_made()) return accept(*known);
-        id_.token = known->token;
-        end_step(attempt_limit::step::open);
-        acquire(participants_.begin());
+  if (!arbiter_) return lock_keys();
+  choose_protocol();
+  if (writer_) return look_up_name();
+  open_at_arbiter([this] { lock_keys(); });
+}
+
+void transaction_attempt::choose_protocol() {
+  const auto directory = consensus::partitions::partition_directory::of(plan_->names);
+  if (!directory || !consensus::is_upgrade_finalized()) return;
+  // While shards move to the partitions, this may be wrong. The group then lacks the guards of the offers.
+  const auto group_of = [count = directory->count()](const std::string& key) {
+    return count == 0 ? consensus::partitions::root_index : consensus::keys::shard_of(key) % count;
+  };
+  group_ = group_of(id_.name);
+  if (std::ranges::all_of(participants_,
+                          [&](const auto& entry) { return group_of(entry.first.key) == group_; }))
+    writer_ = directory->writer;
+}
+
+void transaction_attempt::look_up_name() {
+  using consensus::keys::commit_offer, consensus::keys::offer_kind;
+  ask(arbiter_, duration::max(), consensus::one_phase::look_up_name{})
+      .start(context_, [this, self = shared_from_this()](const caf::expected<commit_offer>& found) {
+        if (!found) return abort(found.error());
+        if (found->kind == offer_kind::decided) return accept(unpack<decision>(found->change.what.state));
+        lock_keys();
       });
+}
+
+void transaction_attempt::open_at_arbiter(std::function<void()> proceed) {
+  ask(arbiter_, duration::max(), consensus::arbitration::open_attempt{id_.number})
+      .start(context_, [this, self = shared_from_this(),
+                        proceed = std::move(proceed)](const caf::expected<decision>& known) {
+        if (!known) return abort(known.error());
+        id_.token = known->token;
+        if (!known->is_made()) return proceed();
+        release_keys();
+        accept(*known);
+      });
+}
+
+void transaction_attempt::lock_keys() {
+  if (arbiter_) end_step(attempt_limit::step::open);
+  attempt_context_ = context_;
+  attempt_context_.deadline =
+      std::min(context_.deadline, context_.self->clock().now() + plan_->options.attempt_timeout);
+  if (participants_.size() > 1 && participants_.size() <= lock_batch_min && !is_retry_ &&
+      consensus::is_upgrade_finalized())
+    return acquire_free_keys(participants_.begin());
+  acquire(participants_.begin());
 }
 
 void transaction_attempt::acquire(participant_map::iterator next) {
   const auto timeout = plan_->options.attempt_timeout;
-  if (next == participants_.begin()) {
-    attempt_context_ = context_;
-    attempt_context_.deadline = std::min(context_.deadline, context_.self->clock().now() + timeout);
-  }
   if (next == participants_.end()) return run_body();
   next->second.may_be_locked = true;
   ask(next->second.handle, duration::max(),
@@ -119,14 +157,17 @@ void transaction_attempt::acquire_free_keys(participant_map::iterator first) {
   const auto on_answers = [this, self = shared_from_this(),
                            first](const caf::expected<std::vector<bool>>& grants) {
     if (!grants) return abort(grants.error());
+    if (first == participants_.begin()) end_step(attempt_limit::step::try_locks);
     const auto kept =
         static_cast<std::size_t>(std::find(grants->begin(), grants->end(), false) - grants->begin());
     const auto next = std::next(first, static_cast<std::ptrdiff_t>(kept));
     // To wait for a key while holding a later one could deadlock.
+    // This message may be late. Without the token, it cannot undo what the attempt prepares afterwards.
+    const lock_request give_back{lock_step::abort, {id_.name, 0, id_.number}};
     auto later_key = next;
     for (auto index = kept; index < grants->size(); ++index, ++later_key) {
       later_key->second.may_be_locked = false;
-      if ((*grants)[index]) caf::anon_send(later_key->second.handle, lock_request{lock_step::abort, id_});
+      if ((*grants)[index]) caf::anon_send(later_key->second.handle, give_back);
     }
     lock_batch_size_ = std::clamp(2 * kept, lock_batch_min, lock_batch_max);
     acquire(next);
@@ -224,7 +265,7 @@ void transaction_attempt::finish_body(caf::expected<packed> result) {
   // A workflow can wait until a deploy has reached the key's node.
   if (plan_->announce && (error == caf::sec::unexpected_message || error == caf::sec::unknown_type))
     return abort(error);
-  if (!error && arbiter_) return prepare(std::move(*result));
+  if (!error && arbiter_) return decide(result);
   // Each answer has proved that its key was still held, so all reads are from the moment of the last
   // `acquire`.
   release_keys();
@@ -235,20 +276,61 @@ void transaction_attempt::finish_body(caf::expected<packed> result) {
     const auto beginning = text.substr(0, rejection_text_bytes_max);
     result = is_internal_error(error) ? internal_error(beginning) : invalid_transaction(beginning);
   }
-  propose(result);
+  decide(result);
+}
+
+void transaction_attempt::decide(const caf::expected<packed>& outcome) {
+  proposal_ = {id_.token, id_.number, bool{outcome}, keys_hash_};
+  if (outcome) {
+    proposal_.outcome = with_schema(*outcome);
+  } else {
+    proposal_.outcome =
+        consensus::keys::pack_other_answer(context_.self->home_system(), caf::make_message(outcome.error()));
+    participants_.clear();
+    attempt_context_ = context_;
+  }
+  if (plan_->announce) outbox_.push_back(plan_->announce(outcome));
+  if (writer_) return try_one_phase();
+  prepare();
+}
+
+void transaction_attempt::try_one_phase() {
+  one_phase_plan commit{
+      writer_,
+      group_,
+      id_,
+      {},
+      arbiter_,
+      {id_.number, consensus::whole_ms(plan_->options.attempt_timeout), pack(proposal_), outbox_},
+      attempt_context_.deadline};
+  for (const auto& [address, entry] : participants_)
+    commit.keys.push_back({entry.handle, address.service, entry.calls});
+  for (auto& entry : commit.name.outbox) entry.trace = context_.trace.traceparent();
+  commit_in_one_phase(context_, std::move(commit),
+                      [this, self = shared_from_this()](const caf::expected<one_phase_result>& result) {
+                        if (!result) return finish(result.error());
+                        end_step(attempt_limit::step::propose);
+                        if (result->decided) return accept(*result->decided);
+                        has_offers_ = true;
+                        std::erase_if(participants_, [&](const auto& entry) {
+                          return std::ranges::count(result->released, entry.second.handle) > 0;
+                        });
+                        open_at_arbiter([this] { prepare(); });
+                      });
 }
 
 // -- two-phase commit
 
-void transaction_attempt::prepare(packed answer) {
+void transaction_attempt::prepare() {
+  if (participants_.empty()) return propose();
   std::vector<later<bool>> requests;
   for (const auto& [address, entry] : participants_)
     requests.push_back(
         ask<bool>(entry.handle, duration::max(),
                   lock_request{.step = lock_step::prepare, .attempt = id_, .calls = entry.calls})
             .reads_only());
-  const auto on_prepared = [this, self = shared_from_this(),
-                            answer = std::move(answer)](const caf::expected<std::vector<bool>>& changes) {
+  const auto on_prepared = [this,
+                            self = shared_from_this()](const caf::expected<std::vector<bool>>& changes) {
     if (!changes) return abort(changes.error());
     end_step(attempt_limit::step::prepare);
     std::size_t index = 0;
@@ -257,21 +339,14 @@ void transaction_attempt::prepare(packed answer) {
         outbox_.insert(
             outbox_.begin(),
             {.kind = outgoing_kind::commit, .service = address.service, .key = address.key, .attempt = id_});
-    propose(answer);
+    propose();
   };
   when_all(std::move(requests)).start(attempt_context_, on_prepared);
 }
 
-void transaction_attempt::propose(const caf::expected<packed>& outcome) {
-  decision proposal{id_.token, id_.number, bool{outcome}, keys_hash_};
-  if (outcome) {
-    proposal.outcome = with_schema(*outcome);
-  } else {
-    proposal.outcome =
-        consensus::keys::pack_other_answer(context_.self->home_system(), caf::make_message(outcome.error()));
-  }
-  if (plan_->announce) outbox_.push_back(plan_->announce(outcome));
-  consensus::arbitration::propose request{std::move(proposal)};
+void transaction_attempt::propose() {
+  proposal_.token = id_.token;
+  consensus::arbitration::propose request{std::move(proposal_)};
   for (auto& entry : outbox_) request.outbox.push_back({std::move(entry)});
   ask(arbiter_, duration::max(), std::move(request))
       .start(context_, [this, self = shared_from_this()](const caf::expected<decision>& decided) {
@@ -304,7 +379,7 @@ void transaction_attempt::abort(const caf::error& cause) {
 void transaction_attempt::release_keys() {
   for (auto& [address, entry] : participants_)
     if (std::exchange(entry.may_be_locked, false))
-      caf::anon_send(entry.handle, lock_request{lock_step::abort, id_});
+      caf::anon_send(entry.handle, lock_request{has_offers_ ? lock_step::withdraw : lock_step::abort, id_});
 }
 
 void transaction_attempt::finish(caf::expected<packed> result) {

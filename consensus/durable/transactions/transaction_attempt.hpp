@@ -6,7 +6,7 @@
 
 #include "attempt_permit.hpp"
 #include "bulwark/consensus/transaction.hpp"
-#include "keyed/arbiter_messages.hpp"
+#include "one_phase_commit.hpp"
 
 namespace bulwark::detail {
 
@@ -16,8 +16,8 @@ inline constexpr duration name_retention_min = std::chrono::seconds{20};
 /// Returns an empty string if the timeout is valid.
 [[nodiscard]] std::string check_attempt_timeout(const transaction_options& options);
 
-/// Runs one attempt of a transaction in the caller's actor: open, acquire, run the body, prepare, decide. The
-/// arbiter then tells the keys to commit. The attempt may stop at any point without blocking anyone for long.
+/// Runs one attempt of a transaction in the caller's actor: check the name, acquire, run the body, and commit
+/// in one phase or in two. The attempt may stop at any point without blocking anyone for long.
 class transaction_attempt : public std::enable_shared_from_this<transaction_attempt> {
  public:
   /// Throws std::logic_error if the application is set up wrongly, and otherwise std::invalid_argument.
@@ -48,6 +48,12 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
   /// All transactions acquire their keys in the order of this map, so they cannot deadlock.
   using participant_map = std::map<key_address, participant>;
 
+  /// Sets `writer_` and `group_` if the keys and the name are in one group.
+  void choose_protocol();
+  void look_up_name();
+  /// Calls `proceed` unless the name is decided.
+  void open_at_arbiter(std::function<void()> proceed);
+  void lock_keys();
   void acquire(participant_map::iterator next);
   /// Asks the next keys at once, without waiting for any of them, and keeps those before the first busy one.
   void acquire_free_keys(participant_map::iterator first);
@@ -56,8 +62,10 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
   void run_body();
   void finish_body(caf::expected<packed> result);
   [[nodiscard]] caf::error check_result(const packed& answer) const;
-  void prepare(packed answer);
-  void propose(const caf::expected<packed>& outcome);
+  void decide(const caf::expected<packed>& outcome);
+  void try_one_phase();
+  void prepare();
+  void propose();
   void accept(const decision& decided);
   /// Ends an attempt that has certainly not committed.
   void abort(const caf::error& cause);
@@ -69,6 +77,9 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
   participant_map participants_;
   std::uint64_t keys_hash_ = 0;
   caf::actor arbiter_;
+  caf::actor writer_;
+  std::uint32_t group_ = 0;
+  decision proposal_;
   consensus::keys::attempt_id id_;
   asking context_;          ///< This has the deadline of the whole transaction.
   asking attempt_context_;  ///< This has the deadline of the attempt.
@@ -79,6 +90,8 @@ class transaction_attempt : public std::enable_shared_from_this<transaction_atte
   std::size_t calls_in_flight_ = 0;
   caf::error first_error_;
   std::size_t lock_batch_size_ = lock_batch_max;
+  bool is_retry_ = false;
+  bool has_offers_ = false;
   bool is_in_body_ = false;
   bool has_lost_node_ = false;
 };

@@ -42,14 +42,19 @@ application_part transaction_service(const transaction_storage_options& options)
     throw std::invalid_argument{"the retention of transactions is too short; expected at least 20 seconds"};
   // An arbiter forgets its open attempts when it stops. Its handlers are short and are fenced by their
   // tokens.
-  const keyed_options settings{
-      .idle = bulwark::detail::attempt_timeout_max, .kills_process = false, .bytes_max = options.bytes_max};
+  const keyed_options settings{.idle = bulwark::detail::attempt_timeout_max,
+                               .bytes_max = options.bytes_max,
+                               .takeover = key_takeover::at_once};
   auto kind = keyed_kind_of(arbitration::arbiter_service, settings, arbitrate, options.retention);
   kind.size_option = "transaction_storage_options::bytes_max";
   kind.needs_version_3 = true;
   kind.continues_work = [](const caf::message& content) {
-    return !content.match_elements<arbitration::open_attempt>();
+    return !content.match_elements<arbitration::open_attempt>() &&
+           !content.match_elements<one_phase::look_up_name>();
   };
+  // A decision is final, and a host that has been replaced cannot make one.
+  kind.allows_stale_reply = [](const caf::message&) { return true; };
+  kind.name_retention = options.retention;
   return keyed_part(arbitration::arbiter_service, [kind](const services&) { return kind; });
 }
 

@@ -69,6 +69,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   void begin() {
     exchange(claim_, [this] {
       slice_end_ = now() + time_slice;
+      if (claim_.is_direct()) permit_end_ = {};  // That request has only read, so it has confirmed nothing.
       if (!record_.is_taken_over) return advance();
       bulwark::detail::wait_then(context_.self, takeover_delay,
                                  [self = shared_from_this()] { self->save(); });
@@ -80,13 +81,14 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
 
   /// Calls `proceed` if this run still has the workflow afterwards.
   template <class Request, class Proceed>
-  void exchange(const Request& request, Proceed proceed) {
+  void exchange(const Request& request, Proceed proceed, bool is_heartbeat = false) {
     is_saving_ = true;
     ask(instance_, save_timeout, request)
         .retry({.tries = 100, .is_repeatable = true})
-        .within(save_timeout)
-        .start(context_, [this, self = shared_from_this(), proceed,
+        .within(is_heartbeat ? start_permit : save_timeout)
+        .start(context_, [this, self = shared_from_this(), proceed, is_heartbeat,
                           sent = now()](caf::expected<workflow_record> record) {
+          if (!record && is_heartbeat) return skip_heartbeat();
           is_saving_ = false;
           if (!record) return finish(std::move(record.error()));
           if (record->token != claim_.token) return finish(packed{});
@@ -97,12 +99,30 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
         });
   }
 
+  /// Running operations outlast an outage of the key, and do not wait for a node that has frozen.
+  void skip_heartbeat() {
+    ++record_.sequence;  // The heartbeat may have been saved.
+    bulwark::detail::wait_then(context_.self, std::chrono::milliseconds{250}, [self = shared_from_this()] {
+      self->is_saving_ = false;
+      if (const auto wanted = bulwark::detail::time_for_step(self->context_, save_timeout); !wanted)
+        return self->finish(wanted.error());
+      self->advance();
+    });
+  }
+
+  [[nodiscard]] bool has_changes() const {
+    return !unsaved_.results.empty() || !unsaved_.entries.empty() || !unsaved_.refills.empty() ||
+           unsaved_.action != run_action::proceed;
+  }
+
   void save() {
+    const bool is_heartbeat = claim_.is_direct() && !operations_.empty() && !has_changes();
     unsaved_.token = claim_.token;
     unsaved_.sequence = record_.sequence + 1;
     if (unsaved_.action >= run_action::pause_compensation)
       complain("paused " + record_.kind, "the workflow \"" + claim_.id + "\" is paused: " + unsaved_.problem);
-    exchange(std::exchange(unsaved_, {}), [this] { advance(); });
+    exchange(
+        std::exchange(unsaved_, {}), [this] { advance(); }, is_heartbeat);
   }
 
   /// The function sees a result before it is saved, but the next operation waits for that.
@@ -119,9 +139,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
                               now() >= slice_end_ + (operations_.empty() ? duration::zero() : run_time_max);
     if (must_release && operations_.empty() && unsaved_.action == run_action::proceed)
       unsaved_.action = run_action::release;
-    if (!unsaved_.results.empty() || !unsaved_.entries.empty() || !unsaved_.refills.empty() ||
-        unsaved_.action != run_action::proceed)
-      return save();
+    if (has_changes()) return save();
     if (record_.is_cancelling())
       for (auto& [number, running] : operations_) running.control->request_stop();
     if (must_release) return watch_workflow();
@@ -152,7 +170,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
       if (!self || !callback_) return;
       is_watching_ = false;
       if (is_saving_) return;
-      if (needs_news()) return save();
+      if (claim_.is_direct() || needs_news()) return save();
       watch_workflow();
     });
   }

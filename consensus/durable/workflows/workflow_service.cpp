@@ -2,6 +2,7 @@
 // Stores each workflow in a keyed actor, and executes it in jobs.
 #include <limits>
 
+#include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/cluster_version.hpp"
@@ -12,6 +13,7 @@
 #include "bulwark/consensus/unreplicated.hpp"
 #include "bulwark/consensus/workflow_client.hpp"
 #include "bulwark/consensus/workflow_kind.hpp"
+#include "jobs/job_runner.hpp"
 #include "keyed/arbiter_messages.hpp"
 #include "log/random_not_zero.hpp"
 #include "operation_checks.hpp"
@@ -29,6 +31,11 @@ using instance_actor = keyed_actor<workflow_record>;
 /// This holds a full journal, the input, the result, the signals and the messages that start children.
 constexpr std::size_t instance_bytes_max = 768u << 10;
 constexpr const char* wake_reminder = "wake";
+/// A direct run saves at least once a second. After its first reminder it gets time for another save, because
+/// the key may have been unavailable until then, or the time of day may have jumped.
+constexpr const char *overdue_reminder = "overdue", *lost_reminder = "lost";
+constexpr duration heartbeat_timeout = std::chrono::milliseconds{2500},
+                   heartbeat_grace = std::chrono::milliseconds{1500};
 /// The workflow handles no other message while it checks its job.
 constexpr duration run_check_timeout = std::chrono::seconds{1};
 
@@ -51,33 +58,39 @@ bool declare_with_schemas() {
     declare_with_schemas<send_signal, workflow_record, start_workflow, control_workflow, entry_result,
                          claim_run, update_run>();
 
+/// All workflows of a node share this.
+struct instance_context {
+  duration retention;
+  services names;
+  caf::actor runner = names.local(runner_name_of(run_queue));
+};
+
 /// Applies the decisions of a workflow_instance to its key.
 class instance_keeper {
  public:
-  instance_keeper(instance_actor* self, duration retention) : self_{self}, retention_{retention} {}
+  instance_keeper(instance_actor* self, const instance_context& context) : self_{self}, context_{&context} {}
 
   void change(const std::function<void(workflow_instance&)>& decide) const {
     auto& record = self_->kept();
     workflow_instance instance{self_->key(), record, time_of_day_ms(self_->home_system()),
                                is_upgrade_finalized()};
+    const std::pair run_before{record.token, record.sequence};
     decide(instance);
-    const auto effects = instance.settle();
+    const auto effects = instance.settle(is_upgrade_finalized() ? next_direct_token() : 0);
     const request_tracing::scope traced{request_tracing::parse_traceparent(record.trace)};
-    if (effects.run)
-      self_->add_to_outbox({keys::outgoing_kind::job, run_queue,
-                            unique_name(self_->key(), record.nonce, record.run), record.kind,
-                            with_schema(pack(*effects.run))});
+    if (effects.run) begin_run(*effects.run, effects.run_crashes);
+    if (run_before != std::pair{record.token, record.sequence}) expect_heartbeat();
     for (const auto& [receiver, message] : effects.messages) {
       const auto content = std::visit([](const auto& value) { return caf::make_message(value); }, message);
       self_->add_to_outbox(message_to_workflow(self_->home_system(), receiver, content));
     }
     if (record.state == workflow_state::none) {
       // Signals that wait for a start expire like a finished workflow.
-      if (!record.signals.empty()) self_->set_label({}, retention_);
+      if (!record.signals.empty()) self_->set_label({}, context_->retention);
       return;
     }
     self_->set_alarm({wake_reminder, effects.wake_ms});
-    self_->set_label(to_string(record.state), record.is_finished() ? retention_ : duration::zero());
+    self_->set_label(to_string(record.state), record.is_finished() ? context_->retention : duration::zero());
   }
 
   [[nodiscard]] caf::error check_exists() const {
@@ -135,16 +148,21 @@ class instance_keeper {
     return has_changed;
   }
 
-  /// A rescue backup may have a running workflow, but not its job.
-  later<done> wake(const job_queue& runs) const {
+  later<done> wake(const reminder& due) const {
+    if (due.name == overdue_reminder) self_->remind(lost_reminder, heartbeat_grace);
+    if (due.name == lost_reminder) change([](workflow_instance& instance) { instance.hand_over(true); });
+    if (due.name != wake_reminder) return done{};
     const auto& record = self_->kept();
     const auto settle = [*this](bool is_run_lost) {
       change([is_run_lost](workflow_instance& instance) {
         if (is_run_lost) instance.replace_lost_run();
       });
     };
-    if (record.state != workflow_state::running) return later<bool>{false}.then(settle);
-    return runs.find(unique_name(self_->key(), record.nonce, record.run))
+    if (record.state != workflow_state::running || record.has_direct_run())
+      return later<bool>{false}.then(settle);
+    // A rescue backup may have a running workflow, but not its job.
+    return job_queue{context_->names.own_state(run_queue)}
+        .find(unique_name(self_->key(), record.nonce, record.run))
         .within(run_check_timeout)
         .then([](const jobs::job&) { return false; })
         .otherwise([](const caf::error& cause) { return cause == job_error::no_such_job; })
@@ -152,6 +170,42 @@ class instance_keeper {
   }
 
  private:
+  void expect_heartbeat() const {
+    self_->forget_reminder(lost_reminder);
+    if (self_->kept().has_direct_run()) return self_->remind(overdue_reminder, heartbeat_timeout);
+    self_->forget_reminder(overdue_reminder);
+  }
+
+  /// It also differs from the token of a run whose start was not saved.
+  [[nodiscard]] std::uint64_t next_direct_token() const {
+    auto mixed = self_->kept().nonce;
+    for (const std::uint64_t part : {self_->kept().run, self_->token(), self_->id()})
+      mixed = random_stream::at(mixed + part);
+    return mixed | direct_token_bit;
+  }
+
+  /// A direct run first asks this key, and so gets nothing to do unless the current change is saved.
+  void begin_run(const claim_run& run, std::uint8_t crashes) const {
+    const auto& record = self_->kept();
+    auto id = unique_name(run.id, run.nonce, run.run);
+    if (!run.is_direct())
+      return self_->add_to_outbox({.kind = keys::outgoing_kind::job,
+                                   .service = run_queue,
+                                   .key = std::move(id),
+                                   .type = record.kind,
+                                   .value = with_schema(pack(run)),
+                                   .crashes = crashes});
+    jobs::direct_attempt attempt{{.id = std::move(id), .kind = record.kind}, [names = context_->names, run] {
+                                   caf::anon_send(
+                                       names.keyed(instance_service)[run.id],
+                                       update_run{.token = run.token, .action = run_action::hand_over});
+                                 }};
+    attempt.work.input = pack(run);
+    attempt.work.token = run.token;
+    attempt.work.trace = record.trace;
+    caf::anon_send(context_->runner, std::move(attempt));
+  }
+
   bool start(workflow_instance& instance, const start_workflow& request) const {
     if (!instance.start(request, random_not_zero())) return false;
     self_->kept().trace = request_tracing::current().traceparent();
@@ -171,11 +225,11 @@ class instance_keeper {
   }
 
   instance_actor* self_;
-  duration retention_;
+  const instance_context* context_;
 };
 
-caf::behavior keep_instance(instance_actor* self, duration retention, const services& names) {
-  const instance_keeper keeper{self, retention};
+caf::behavior keep_instance(instance_actor* self, const instance_context& context) {
+  const instance_keeper keeper{self, context};
   return handlers(
       self, [=](const start_workflow& request) { return keeper.start(request); },
       [=](const send_signal& request) { return keeper.signal(request); },
@@ -195,7 +249,7 @@ caf::behavior keep_instance(instance_actor* self, duration retention, const serv
         if (auto error = keeper.check_exists()) return error;
         return self->kept();
       },
-      [=](const reminder&) { return keeper.wake(job_queue{names.own_state(run_queue)}); });
+      [=](const reminder& due) { return keeper.wake(due); });
 }
 
 child workers_child(const services& names, const std::vector<workflow_kind>& kinds) {
@@ -242,11 +296,15 @@ application_part workflow_service(const std::vector<workflow_kind>& kinds,
   // These actors run no code of the application, so they have no effects that could outlast a lease.
   const keyed_options settings{
       .idle = std::chrono::seconds{2},
-      .kills_process = false,
       .bytes_max = options.bytes_max,
-      .request_retention = std::min<duration>(options.retention, std::chrono::hours{24})};
+      .request_retention = std::min<duration>(options.retention, std::chrono::hours{24}),
+      .takeover = key_takeover::at_once};
   const auto make_kind = [settings, retention = options.retention](const services& names) {
-    auto instances = keyed_kind_of(instance_service, settings, keep_instance, retention, names);
+    auto instances =
+        keyed_kind_of(instance_service, settings, keep_instance, instance_context{retention, names});
+    instances.allows_stale_reply = [](const caf::message& content) {
+      return content.match_elements<claim_run>() && content.get_as<claim_run>(0).is_direct();
+    };
     instances.continues_work = [](const caf::message& content) {
       return content.match_elements<claim_run>() || content.match_elements<update_run>();
     };

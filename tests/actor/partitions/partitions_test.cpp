@@ -30,11 +30,11 @@ std::vector<std::string> scan_all(const test_node& node) {
   return keys;
 }
 
-TEST(partitions, a_cluster_without_them_runs_only_an_idle_manager) {
+TEST(partitions, a_cluster_without_them_runs_only_an_idle_manager_and_the_writer) {
   test_cluster cluster{3, partitioned_bank()};
   auto tree = cluster.node(1).tree();
   std::erase_if(tree, [](const std::string& line) { return !line.starts_with("partitions/"); });
-  EXPECT_THAT(tree, testing::ElementsAre("partitions/manager up"));
+  EXPECT_THAT(tree, testing::ElementsAre("partitions/manager up", "partitions/writer up"));
 }
 
 TEST(partitions, need_valid_numbers_and_all_nodes) {

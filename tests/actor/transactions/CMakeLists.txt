@@ -7,8 +7,8 @@ bulwark_test(transactions_test LABELS fast TIMEOUT 1800
   PCH <caf/all.hpp>)
 
 bulwark_test(guarantees_test LABELS fast TIMEOUT 1800
-  SLOW_CASES */1 */crashing_handlers.* *_limits.* *_faults* *thousands*
+  SLOW_CASES */1 */crashing_handlers.* *_limits.* *_faults* *thousands* *a_long_step*
   DEPENDS bulwark::test_cluster bulwark_platform_internals
-  SOURCES crashing_handlers_test.cpp keyed_guarantees_test.cpp limits_test.cpp unfinalized_test.cpp workflow_control_test.cpp
+  SOURCES crashing_handlers_test.cpp fast_paths_test.cpp keyed_guarantees_test.cpp limits_test.cpp unfinalized_test.cpp workflow_control_test.cpp
     workflow_resumption_test.cpp workflow_waiting_test.cpp
   PCH <caf/all.hpp>)

@@ -80,6 +80,12 @@ inline std::string warnings_of(const test_node& node) {
   return texts;
 }
 
+inline application with_immediate_takeover() {
+  auto app = bank_application();
+  app.parts.front() = keyed_service("account", banking, {.takeover = key_takeover::at_once});
+  return app;
+}
+
 using order_function = std::function<int(workflow&, const order&)>;
 
 inline application workflow_application(const order_function& function,

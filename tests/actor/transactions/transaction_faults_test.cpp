@@ -30,13 +30,15 @@ void expect_truthful_answer(const call_result<int>& call, int number, const std:
 }
 
 /// The parameter is the victim: the caller, the source, the target or the arbiter. Each has its own node.
+/// 5 to 8 stand for the same victims of a commit in one phase.
 struct transaction_kills : testing::TestWithParam<std::uint32_t> {};
 
 TEST_P(transaction_kills, after_each_turn) {
   bool was_in_progress = true;
   for (std::size_t turns = 0; was_in_progress && !HasFailure(); turns += sized(29u, 1u)) {
     SCOPED_TRACE("killed after " + std::to_string(turns) + " turns");
-    test_cluster cluster{4, bank_application()};
+    // Before the finalization, the transaction commits in two phases.
+    test_cluster cluster{4, bank_application(), {.starts_unfinalized = GetParam() <= 4}};
     std::string source = "A", target = "A";
     int number = 1;
     while (cluster.host_of("account", source) != 2) ++source[0];
@@ -51,7 +53,7 @@ TEST_P(transaction_kills, after_each_turn) {
       if (call->pending()) answered_at = cluster.elapsed();
     }
     was_in_progress = cluster.elapsed() - answered_at < 10ms;
-    cluster.kill(GetParam());
+    cluster.kill((GetParam() - 1) % 4 + 1);
     cluster.wait_for_calls();
     expect_truthful_answer(*call, number, expect_consistent_books(cluster, source + target));
     EXPECT_EQ(cluster.await_with_retries(
@@ -60,7 +62,7 @@ TEST_P(transaction_kills, after_each_turn) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(node, transaction_kills, testing::Range(1u, 5u));
+INSTANTIATE_TEST_SUITE_P(node, transaction_kills, testing::Range(1u, 9u));
 
 std::string random_letters(std::size_t count) {
   std::string letters = "abcd";
@@ -133,6 +135,62 @@ TEST_P(transaction_faults, list_appends_are_strictly_serializable) {
     EXPECT_TRUE(calls.is_linearizable());
     expect_no_locks_or_messages(cluster);
   });
+}
+
+/// Works like append_and_read(). All keys share a partition, and a large result forces two phases.
+later<std::vector<int>> append_in_one_group(const services& names, int value,
+                                            const list_lengths::request& operation, bool in_two_phases) {
+  std::vector<caf::actor> keys;
+  for (const char letter : operation.first) keys.push_back(account_of(names, key_beside("a", {&letter, 1})));
+  if (keys.size() == 1)
+    return when_all(std::vector{ask(keys[0], 10s, append{operation.second > 0 ? value : 0})});
+  const auto with_length = [](std::size_t length) {
+    return [length](std::vector<int> seen) {
+      seen.resize(length);
+      return seen;
+    };
+  };
+  const auto body = [=](const transaction& current) {
+    std::vector<later<int>> calls;
+    calls.reserve(keys.size());
+    for (const auto& key : keys)
+      calls.push_back(current.ask(key, append{calls.size() < operation.second ? value : 0}));
+    return when_all(calls).then(with_length(in_two_phases ? 9000 : keys.size()));
+  };
+  return transact(names, key_beside("a", std::to_string(value)), keys, body).then(with_length(keys.size()));
+}
+
+void expect_serializable_with_both_protocols(const application& app, std::uint32_t partitions) {
+  explore({.seeds = sized(2u, 30u)}, [&] {
+    skewed_cluster cluster{app, {.partitions = partitions}};
+    history<list_lengths> calls;
+    const auto start = [&](int value, const list_lengths::request& operation) {
+      const auto node = cluster.any_live_node();
+      const bool in_two_phases = random_source{}() % 3 == 0;
+      auto future = append_in_one_group(node.services(), value, operation, in_two_phases);
+      // The other protocol races for the same name, which must still take effect once.
+      if (operation.first.size() > 1 && value % 3 == 0)
+        future = when_first(future, append_in_one_group(node.services(), value, operation, !in_two_phases));
+      calls.record(operation, node.start(future));
+    };
+    cluster.under_faults(
+        [&] {
+          for (int value = 1; value <= 40; ++value) {
+            start(value, {random_letters(1 + random_source{}() % 3), random_source{}() % 3});
+            cluster.wait_for_calls(2);
+          }
+        },
+        short_or_long_faults());
+    start(0, {"abcd", 0});
+    cluster.wait_for_calls();
+    EXPECT_TRUE(calls.is_linearizable());
+    expect_no_locks_or_messages(cluster);
+  });
+}
+
+TEST_P(transaction_faults, both_commit_protocols_and_plain_messages_are_strictly_serializable) {
+  expect_serializable_with_both_protocols(bank_application(), GetParam());
+  expect_serializable_with_both_protocols(with_immediate_takeover(), GetParam());
 }
 
 TEST_P(transaction_faults, an_outbox_delivers_once_and_in_order) {

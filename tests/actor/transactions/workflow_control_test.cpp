@@ -219,10 +219,14 @@ TEST_P(workflow_control, a_workflow_whose_job_was_lost_gets_another) {
     return 1;
   };
   start();
+  // A run gets a job when it is taken over.
+  cluster.advance(100ms);
+  cluster.crash('n' + std::to_string(cluster.host_of("bulwark.workflows", "w")) + "/app/workflows");
+  cluster.advance(8s);
   const auto running = status();
   const auto job = consensus::workflows::unique_name("w", running.nonce, running.run);
   hangs = false;
-  cluster.advance(62s);
+  cluster.advance(54s);
   EXPECT_EQ(status({}).run, running.run) << "a healthy run is left alone";
   const job_queue runs{node.services().own_state("bulwark.workflow-runs")};
   ASSERT_EQ(node.await(runs.steer(consensus::jobs::order::cancel, job)), 1U);

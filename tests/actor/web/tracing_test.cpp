@@ -77,9 +77,9 @@ TEST(traces, they_pass_through_workflows_transactions_keys_jobs_routers_and_outg
   EXPECT_THAT(outgoing, ElementsAre(trace_id, trace_id));
   const auto paths = paths_of(spans_of(cluster, trace_id));
   EXPECT_THAT(paths, testing::Each(testing::StartsWith("/PUT /flows/{key}")));
-  for (const auto* ending :
-       {"workflow note/call/transaction/ask page/wait", "ask page/handle", "ask page/save",
-        "step search/ask search/handle", "job note/POST https://partner.invalid"})
+  for (const auto* ending : {"workflow note/call/transaction/ask page/wait", "ask page/handle",
+                             "transaction/save", "ask bulwark.workflows/save",
+                             "step search/ask search/handle", "job note/POST https://partner.invalid"})
     EXPECT_THAT(paths, Contains(testing::EndsWith(ending)));
   EXPECT_THAT(
       cluster.node(1).await(jobs.find("job")).failures,

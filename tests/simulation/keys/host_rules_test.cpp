@@ -10,21 +10,20 @@ namespace {
 using host_rules = scripted_host;
 using dead_letters::outbox_action, dead_letters::steer_outbox, key_control::lock_step, testing::HasSubstr;
 
-packed bytes(std::size_t size) { return {"", std::string(size, 'x')}; }
-lock_operation step_of(std::uint64_t attempt, lock_step step) { return {step, {"name", 1, attempt}, 2s, 1}; }
 lock_operation try_lock() { return {lock_step::acquire, {"name", 1, 9}, 2s, 0, true}; }
 outgoing entry_for(std::string key, outgoing_kind kind = outgoing_kind::message) {
   return {.kind = kind, .key = std::move(key)};
 }
 
 TEST_F(host_rules, a_read_during_a_save_waits_for_that_save_and_causes_no_other) {
+  is_finalized = false;
   start();
   call("a");
   send("a");
-  finish("a", {.state = bytes(1)});
+  finish("a", {.state = state_of_size(1)});
   const auto in_flight = begin_exchange();
   send("a");
-  finish("a", {.state = bytes(1)});
+  finish("a", {.state = state_of_size(1)});
   EXPECT_EQ(effects(), "run a; run a");
   EXPECT_FALSE(core().needs_exchange());
   send("b");
@@ -48,10 +47,11 @@ TEST_F(host_rules, without_the_lease_no_turn_begins_and_no_reply_leaves) {
 }
 
 TEST_F(host_rules, an_exchange_keeps_to_its_size) {
+  is_finalized = false;
   start();
   for (const auto* key : {"a", "b", "c"}) send(key);
   sync();
-  for (const auto* key : {"a", "b", "c"}) finish(key, {.state = bytes(99)});
+  for (const auto* key : {"a", "b", "c"}) finish(key, {.state = state_of_size(99)});
   const auto saving = begin_exchange(200);
   EXPECT_EQ(saving.saves.size(), 2u);
   end_exchange(saving);
@@ -172,7 +172,7 @@ TEST_F(host_rules, a_hold_ends_with_its_time_or_its_shard_and_a_prepared_key_kee
   start();
   for (const auto* key : {"a", "b", "c"}) {
     call(key, {}, step_of(1, lock_step::acquire));
-    call(key, {.state = bytes(1)}, step_of(1, lock_step::call));
+    call(key, {.state = state_of_size(1)}, step_of(1, lock_step::call));
   }
   EXPECT_EQ(call("a", {}, step_of(1, lock_step::prepare)), "a: true");
   send("b", step_of(1, lock_step::call));
@@ -188,18 +188,18 @@ TEST_F(host_rules, a_key_grows_only_within_its_limits) {
   settings.key_bytes_max = 1000;
   settings.bytes_max = 3000;
   start();
-  EXPECT_THAT(call("a", {.state = bytes(1001)}),
+  EXPECT_THAT(call("a", {.state = state_of_size(1001)}),
               HasSubstr("it takes 1001 bytes; expected at most 1000; kill a"));
-  EXPECT_EQ(call("a", {.state = bytes(1000)}), "a: changed");
+  EXPECT_EQ(call("a", {.state = state_of_size(1000)}), "a: changed");
   call("flow", {.label_and_retention = {{"running", 0}}});
   lack_of_memory = "no memory";
-  EXPECT_THAT(call("b", {.state = bytes(1)}), HasSubstr("no memory"));
-  EXPECT_EQ(call("b", {.state = bytes(2000)}, outbox_message{}), "b: done");
-  EXPECT_THAT(call("c", {.state = bytes(1)}), HasSubstr("is full; delete keys"));
-  EXPECT_EQ(call("b", {.state = bytes(2000)}), "b: same");
-  EXPECT_EQ(call("flow", {.state = bytes(1)}), "flow: changed");
-  EXPECT_EQ(call("c", {.state = bytes(3000)}, outbox_message{}), "c: done");
-  EXPECT_THAT(call("d", {.state = bytes(1)}, outbox_message{}), HasSubstr("is full"));
+  EXPECT_THAT(call("b", {.state = state_of_size(1)}), HasSubstr("no memory"));
+  EXPECT_EQ(call("b", {.state = state_of_size(2000)}, outbox_message{}), "b: done");
+  EXPECT_THAT(call("c", {.state = state_of_size(1)}), HasSubstr("is full; delete keys"));
+  EXPECT_EQ(call("b", {.state = state_of_size(2000)}), "b: same");
+  EXPECT_EQ(call("flow", {.state = state_of_size(1)}), "flow: changed");
+  EXPECT_EQ(call("c", {.state = state_of_size(3000)}, outbox_message{}), "c: done");
+  EXPECT_THAT(call("d", {.state = state_of_size(1)}, outbox_message{}), HasSubstr("is full"));
 }
 
 TEST_F(host_rules, a_transaction_keeps_the_limits_too) {
@@ -207,13 +207,15 @@ TEST_F(host_rules, a_transaction_keeps_the_limits_too) {
   start();
   call("a", {.outbox = {entry_for("b")}});
   call("a", {}, step_of(1, lock_step::acquire));
-  EXPECT_THAT(call("a", {.state = bytes(900)}, step_of(1, lock_step::call)),
+  EXPECT_THAT(call("a", {.state = state_of_size(900)}, step_of(1, lock_step::call)),
               HasSubstr("with its undelivered outbox"));
   call("a", {}, lock_operation{lock_step::acquire, {}, 1s});
   EXPECT_EQ(call("a", {}, lock_operation{lock_step::call, {}}), "a: same");
-  EXPECT_THAT(call("a", {.state = bytes(1)}, lock_operation{lock_step::call, {}}), HasSubstr("read-only"));
+  EXPECT_THAT(call("a", {.state = state_of_size(1)}, lock_operation{lock_step::call, {}}),
+              HasSubstr("read-only"));
   core().on_transmitted("a", transmitted.at(0), attempt_failure::handled);
-  EXPECT_EQ(call("a", {.state = bytes(700)}), "a: changed") << "a failing receiver does not use up the key";
+  EXPECT_EQ(call("a", {.state = state_of_size(700)}), "a: changed")
+      << "a failing receiver does not use up the key";
 }
 
 TEST_F(host_rules, an_idempotent_call_stores_a_value_or_the_error_of_a_change) {
@@ -221,12 +223,12 @@ TEST_F(host_rules, an_idempotent_call_stores_a_value_or_the_error_of_a_change) {
   for (const std::size_t size : {0, 256})
     EXPECT_THAT(call("a", {}, idempotent_call{std::string(size, 'x'), 1}), HasSubstr("1 to 255"));
   const idempotent_call order{std::string(255, 'x'), 1};
-  EXPECT_THAT(call("a", {.reply = bytes(kept_bytes_max + 1)}, order),
+  EXPECT_THAT(call("a", {.reply = state_of_size(kept_bytes_max + 1)}, order),
               HasSubstr("the reply to an idempotent"));
   turn_result error{
-      .outcome = handler_outcome::failed, .reply = bytes(kept_bytes_max), .is_reply_a_value = false};
+      .outcome = handler_outcome::failed, .reply = state_of_size(kept_bytes_max), .is_reply_a_value = false};
   EXPECT_EQ(call("a", error, order), "a: same");
-  error.state = bytes(1);
+  error.state = state_of_size(1);
   EXPECT_EQ(call("a", error, order), "a: changed");
   EXPECT_EQ(call("a", error, order), "a: stored");
   EXPECT_EQ(call("a", {}, idempotent_call{order.name, 3}), "a: other type");
@@ -242,6 +244,7 @@ TEST_F(host_rules, full_request_records_refuse_only_what_needs_another) {
 }
 
 TEST_F(host_rules, a_table_of_version_1_keeps_16_replies_for_a_day_and_has_no_outboxes) {
+  is_finalized = false;
   adjust_view = [](view& answer) {
     answer.is_version_2 = answer.is_version_3 = false;
     answer.requests.clear();
@@ -249,7 +252,7 @@ TEST_F(host_rules, a_table_of_version_1_keeps_16_replies_for_a_day_and_has_no_ou
   start();
   for (char name = 'a'; name <= 'z'; ++name) call("a", {}, idempotent_call{{name}, 1});
   EXPECT_EQ(saved("a").answers.size(), 16u);
-  EXPECT_EQ(call("a", {.state = bytes(1)}, idempotent_call{"z", 1}), "a: stored");
+  EXPECT_EQ(call("a", {.state = state_of_size(1)}, idempotent_call{"z", 1}), "a: stored");
   EXPECT_THAT(call("a", {.outbox = {entry_for("b")}}), HasSubstr("are off"));
   EXPECT_THAT(call("a", {}, try_lock()), HasSubstr("are off"));
   EXPECT_THAT(call("a", {}, outbox_message{}), HasSubstr("are off"));
@@ -274,7 +277,7 @@ TEST_F(host_rules, a_failing_reminder_backs_off_until_it_is_replaced) {
   EXPECT_LE(delay_after_failure(), 6s);
   EXPECT_EQ(call("a", {.is_erased = true}), "a: changed");
   EXPECT_EQ(saved("a"), kept_key{});
-  call("a", {.state = bytes(1), .alarms = {{"r", time_of_day_ms() + 1}}});
+  call("a", {.state = state_of_size(1), .alarms = {{"r", time_of_day_ms() + 1}}});
   EXPECT_EQ(call("a", {}, key_scan::erase_key{}), "kill a; a: true");
   EXPECT_EQ(saved("a"), kept_key{});
 }
@@ -284,7 +287,7 @@ TEST_F(host_rules, a_reminder_that_crashes_other_nodes_is_isolated_and_then_dead
   call("a", {.alarms = {{"r", 1, crash_policy::dead_letter_after - 1}}});
   adjust_view = [](view& answer) { answer.due = {"a"}; };
   EXPECT_EQ(pass(1s), "");
-  adjust_view = [](view& answer) { answer.isolated_key = "a"; };
+  may_isolate = true;
   EXPECT_EQ(pass(1s), "suspect; remind r");
   finish("a", {.outcome = handler_outcome::node_lost});
   adjust_view = {};
@@ -295,6 +298,7 @@ TEST_F(host_rules, a_reminder_that_crashes_other_nodes_is_isolated_and_then_dead
 }
 
 TEST_F(host_rules, a_reminder_waits_for_the_save_of_the_last_one_and_by_option_for_the_outbox) {
+  is_finalized = false;
   settings.waits_for_outbox = true;
   start();
   EXPECT_EQ(call("a", {.alarms = {{"r", 1}, {"s", 2}}, .outbox = {entry_for("b")}}),
@@ -363,6 +367,7 @@ TEST_F(host_rules, an_attempt_after_a_crash_is_counted_before_it_begins_and_not_
 }
 
 TEST_F(host_rules, a_traced_request_learns_what_it_waits_for) {
+  is_finalized = false;
   start();
   const auto reason = [&](const std::string& key, request_kind kind = {}) {
     effects();

@@ -21,7 +21,7 @@ void key_clients::start_operation() {
 }
 
 handler_script key_clients::new_write(const std::string& key) {
-  handler_script script{std::to_string(++last_number_)};
+  handler_script script{"mark-" + std::to_string(++last_number_)};
   if (world_.chance(60)) return script;
   const auto receiver = world_.chance(20) ? key : any_key();
   script.reminds = receiver == key;
@@ -47,6 +47,8 @@ void key_clients::take_step(const running_attempt& attempt) {
   const auto step = static_cast<lock_step>(attempt.steps_done / attempt.keys.size());
   const auto index = attempt.steps_done % attempt.keys.size();
   if (step == lock_step::commit || world_.fault(2)) return finish(attempt, step == lock_step::commit);
+  if (step == lock_step::prepare && index == 0 && attempt.offers.empty() && world_.chance(60))
+    return collect_offers(attempt, 0);
   const lock_operation operation{step, attempt.id, 500ms, 1, step == lock_step::acquire && world_.chance(20)};
   world_.send(attempt.keys[index].key, operation, attempt.keys[index].script,
               [=, this](const key_reply& answer, const key_log* shown) {
@@ -62,6 +64,45 @@ void key_clients::take_step(const running_attempt& attempt) {
                 ++next.steps_done;
                 take_step(next);
               });
+}
+
+void key_clients::collect_offers(const running_attempt& attempt, std::size_t index) {
+  if (index == attempt.keys.size() && world_.chance(10)) return take_step(attempt);
+  if (index == attempt.keys.size())
+    return world_.after(world_.up_to(world_.fault(25) ? 5s : 10ms), [=, this] { commit(attempt); });
+  world_.send(attempt.keys[index].key, lock_operation{key_control::lock_step::offer, attempt.id, {}, 1}, {},
+              [=, this](const key_reply& answer, const key_log*) {
+                const auto* offer = std::get_if<std::shared_ptr<commit_offer>>(&answer);
+                if (!offer) return finish(attempt, false);
+                if ((*offer)->kind == offer_kind::declined) return take_step(attempt);
+                auto next = attempt;
+                if ((*offer)->kind == offer_kind::offered) next.offers.push_back(**offer);
+                // This stands for a late one, from before the attempt took the key.
+                if (world_.fault(20))
+                  world_.send(
+                      attempt.keys[index].key,
+                      lock_operation{key_control::lock_step::abort, {attempt.id.name, 0, attempt.id.number}},
+                      {});
+                collect_offers(next, index + 1);
+              });
+}
+
+void key_clients::commit(const running_attempt& attempt) {
+  using key_control::lock_step;
+  const auto revision = world_.commit(attempt.offers);
+  ++world_.seen[revision > 0 ? "committed at once" : "fenced"];
+  lock_operation notice{.step = revision > 0 ? lock_step::committed : lock_step::withdraw,
+                        .attempt = attempt.id,
+                        .revision = revision};
+  if (world_.fault(10)) notice = {lock_step::committed, attempt.id};
+  for (const auto& [key, script, shown] : attempt.keys) {
+    if (revision > 0) {
+      world_.model.expect_prefix(key, shown);
+    } else {
+      world_.model.expect_never(script.appends);
+    }
+    if (!world_.fault(15)) world_.send(key, notice, {});
+  }
 }
 
 void key_clients::finish(const running_attempt& attempt, bool is_prepared) {

@@ -23,6 +23,7 @@ class key_clients {
     attempt_id id;
     std::vector<participant> keys;
     std::size_t steps_done = 0;
+    std::vector<commit_offer> offers{};
   };
 
   [[nodiscard]] const std::string& any_key() { return keys_[world_.random.below(keys_.size())]; }
@@ -30,6 +31,9 @@ class key_clients {
   void call_until_answered(const std::string& key, const handler_script& script);
   /// Locks all keys, calls them, and prepares them.
   void take_step(const running_attempt& attempt);
+  /// Collects the offers of the keys from `index` on, and commits them in one phase.
+  void collect_offers(const running_attempt& attempt, std::size_t index);
+  void commit(const running_attempt& attempt);
   void finish(const running_attempt& attempt, bool is_prepared);
 
   key_world& world_;

@@ -26,7 +26,20 @@ void key_model::check_reply(const std::string& key, const key_log& at_arrival, c
   require(log_of(key).starts_with(shown), "a reply shows only what is saved");
 }
 
+void key_model::check_index() const {
+  key_table restored;
+  restored.kept = table_.kept;
+  require(restored.index() == table_.index(), "the index rows and counters match the records");
+  for (const auto* rows : {&table_.kept.requests, &table_.kept.receipts}) {
+    std::uint64_t total = 0;
+    for (const auto& [id, record] : rows->entries)
+      total += expiring_table<request_record>::weight(id, record);
+    require(total == rows->bytes, "the size of the request records is counted");
+  }
+}
+
 void key_model::check_end() const {
+  check_index();
   struct place {
     std::string key;
     std::size_t position;

@@ -35,6 +35,7 @@ class key_model {
   /// keep their order.
   void expect_echo(const std::string& mark, const std::string& receiver) { echoes_[mark] = receiver; }
   void check_end() const;
+  void check_index() const;
 
  private:
   const key_table& table_;

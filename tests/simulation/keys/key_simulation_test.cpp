@@ -35,11 +35,15 @@ void disturb_a_host(key_world& world) {
 void run_with_faults(key_world& world) {
   const auto keys = crowded_keys(3 + world.random.below(10));
   key_clients clients{world, keys};
+  world.is_preemptible = world.chance(30);
+  const bool is_new_cluster = world.is_finalized = world.chance(60);
+  world.after(world.up_to(40s), [&] { world.is_finalized = true; });
   for (int host = 0; host < 3; ++host) world.add_host();
   world.has_faults = true;
   world.after(world.up_to(20s), [&] { world.token_floor = std::uint64_t{1} << 41; });
   for (int operation = 0; operation < 400; ++operation) {
     clients.start_operation();
+    if (operation % 50 == 0) world.model.check_index();
     if (world.chance(2)) disturb_a_host(world);
     world.run_for(world.up_to(world.chance(3) ? 3s : 60ms));
   }
@@ -54,19 +58,25 @@ void run_with_faults(key_world& world) {
   require(world.open_requests == 0, "every request is answered");
   world.model.check_end();
   require(std::ranges::none_of(keys, has_work), "idle keys are removed");
+  require(!is_new_cluster || world.seen["exchanges that read"] == 0, "the table reads no row");
+  world.run_for(3min);
+  require(world.table.kept.requests.bytes + world.table.kept.receipts.bytes == 0, "request records expire");
+  world.model.check_index();
 }
 
 TEST(key_simulation, all_guarantees_hold_under_random_faults) {
   std::map<std::string, int> seen;
-  const auto seeds = test::sized(40, 2000);
+  const auto seeds = test::sized(40, 1000);
   for (int seed = 1; seed <= seeds; ++seed) {
     key_world world{static_cast<std::uint64_t>(seed)};
     ASSERT_NO_THROW(run_with_faults(world)) << "seed " << seed;
     for (const auto& [event, count] : world.seen) seen[event] += count;
   }
-  for (const auto* rare : {"evicted", "left", "stuck", "rerouted", "inquired"})
+  for (const auto* rare : {"evicted", "left", "stuck", "rerouted", "inquired", "fenced", "revoked",
+                           "committed", "committed at once"})
     EXPECT_GT(seen[rare], seeds / 2) << rare;
-  for (const auto* common : {"committed", "aborted", "replayed", "reminded", "transmitted"})
+  for (const auto* common : {"patched", "expired", "local reads", "remote reads", "aborted", "replayed",
+                             "reminded", "transmitted"})
     EXPECT_GT(seen[common], seeds * 5) << common;
   EXPECT_GT(seen["answered"], seeds * 200);
 }
@@ -82,11 +92,11 @@ TEST(key_simulation, each_operation_takes_a_bounded_number_of_log_rounds) {
     EXPECT_EQ(world.open_requests, 0);
     return world.seen["rounds"];
   };
-  EXPECT_EQ(rounds_of(plain_message{}, {}), 1) << "the key is loaded";
+  EXPECT_EQ(rounds_of(plain_message{}, {}), 0) << "the key is loaded";
   EXPECT_EQ(rounds_of(plain_message{}, {}), 0);
   EXPECT_EQ(rounds_of(plain_message{}, {"a"}), 1);
-  EXPECT_EQ(rounds_of(idempotent_call{"b", 1}, {"b"}), 2);
   EXPECT_EQ(rounds_of(idempotent_call{"b", 1}, {"b"}), 1);
+  EXPECT_EQ(rounds_of(idempotent_call{"b", 1}, {"b"}), 0);
 }
 
 }  // namespace

@@ -3,6 +3,9 @@
 
 namespace bulwark::consensus::keys::simulation {
 
+// Joint commands without parts need no machine.
+key_world::key_world(std::uint64_t seed) : random{seed}, guards_{nullptr, {}} {}
+
 void key_world::run_for(duration length) {
   const auto end = now + length;
   while (!events_.empty() && events_.begin()->first <= end) {
@@ -13,11 +16,44 @@ void key_world::run_for(duration length) {
   now = end;
 }
 
-view key_world::apply(const exchange& command) {
+template <class Command>
+auto key_world::replicate(const Command& command) {
+  const auto lag = has_faults ? up_to(chance(2) ? 3s : 30ms) : 0s;
+  replica_busy_until_ = std::max(replica_busy_until_, now + lag);
+  after(replica_busy_until_ - now, [this, command] { replica.apply(command); });
   auto reply = table.apply(command);
   for (const auto& saved : command.saves) model.check_growth(saved.key);
-  seen["saves"] += static_cast<int>(command.saves.size());
-  if (!command.saves.empty() || !command.loads.empty() || !command.lookups.empty()) ++seen["rounds"];
+  return reply;
+}
+
+std::uint64_t key_world::commit(const std::vector<commit_offer>& offers) {
+  joint_command joint;
+  commit_saves command;
+  for (const auto& offer : offers) {
+    joint.required.push_back(offer.guard);
+    command.saves.push_back(offer.change);
+  }
+  return read_joint_reply(guards_.apply(joint_payload(joint)))->is_applied ? replicate(command) : 0;
+}
+
+view key_world::apply(exchange command) {
+  command.extension.knows_rows = is_finalized;
+  auto reply = replicate(command);
+  joint_command joint;
+  add_guards(command, joint);
+  const auto guards = read_joint_reply(guards_.apply(joint_payload(joint)))->guards;
+  if (reply.extension.revision > 0 && !guards.empty()) reply.extension.guard = guards.front();
+  if (command.extension.renews_guard) ++seen["revoked"];
+  for (const auto& change : command.extension.records) {
+    model.check_growth(change.key);
+    if (!change.patch.empty()) ++seen["patched"];
+  }
+  for (const auto& change : command.extension.requests)
+    if (change.record == request_record{}) ++seen["expired"];
+  const bool reads =
+      command.saves.size() + command.handled.size() + command.loads.size() + command.lookups.size() > 0;
+  if (reads) ++seen["exchanges that read"];
+  if (reads || !command.extension.records.empty()) ++seen["rounds"];
   if (reply.is_dismissed) ++seen["evicted"];
   if (command.leaves) ++seen["left"];
   if (reply.loaded.size() > 1 && fault(30)) reply.loaded.resize(1);

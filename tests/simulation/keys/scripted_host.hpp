@@ -11,6 +11,11 @@ namespace bulwark::consensus::keys::simulation {
 
 using namespace std::chrono_literals;
 
+inline packed state_of_size(std::size_t size) { return {"", std::string(size, 'x')}; }
+inline lock_operation step_of(std::uint64_t attempt, key_control::lock_step step) {
+  return {step, {"name", 1, attempt}, 2s, 1};
+}
+
 /// Drives one host_core event by event, against a real table, and records its effects as lines of text.
 class scripted_host : public testing::Test, private host_effects {
  protected:
@@ -31,6 +36,13 @@ class scripted_host : public testing::Test, private host_effects {
     if (adjust) adjust(*request);
     if (!core().accepts(*request)) return reroute(std::move(request));
     core().admit(std::move(request));
+    read();
+  }
+  void read() {
+    while (!delays_reads && core().needs_read(row_source::replica))
+      core().end_read(row_source::replica,
+                      (lagging_replica ? *lagging_replica : table)
+                          .answer(core().begin_read(row_source::replica, batch_bytes_max)));
   }
   void finish(const std::string& key, turn_result result = {}) {
     core().on_turn_finished(key, std::move(result));
@@ -49,14 +61,18 @@ class scripted_host : public testing::Test, private host_effects {
   }
 
   exchange begin_exchange(std::size_t bytes_max = batch_bytes_max) {
-    exchange command{.host = {1, 1, ++exchanges_}, .now_ms = time_of_day_ms()};
+    exchange command{.host = {1, 1, ++exchanges_}, .now_ms = time_of_day_ms(), .may_isolate = may_isolate};
     core().fill(command, bytes_max);
+    command.extension.knows_rows = is_finalized;
     return command;
   }
   void end_exchange(const exchange& command) {
     auto answer = table.apply(command);
+    if (command.extension.renews_guard) ++guard;
+    answer.extension.guard = guard;
     if (adjust_view) adjust_view(answer);
     core().settle(answer, now + holder_lease, {});
+    read();
   }
   /// Lets killed actors exit, and makes exchanges until none is needed.
   void sync() {
@@ -85,6 +101,10 @@ class scripted_host : public testing::Test, private host_effects {
   host_settings settings{"shop", 1h, 10s, 1h, 1h, 100, 1u << 30, 1u << 30};
   instant now{1h};
   key_table table;
+  std::optional<key_table> lagging_replica;
+  bool is_finalized = true, delays_reads = false, may_isolate = false;
+  std::uint64_t guard = 1;
+  commit_offer last_offer;
   std::function<void(view&)> adjust_view;
   std::string_view lack_of_memory;
   std::vector<std::string> killed;
@@ -101,6 +121,9 @@ class scripted_host : public testing::Test, private host_effects {
              (error->text.empty() ? "" : ", " + error->text);
     if (const auto* handled = std::get_if<handler_reply>(&answer))
       return handled->has_changed_key ? "changed" : "same";
+    if (const auto* offer = std::get_if<std::shared_ptr<commit_offer>>(&answer))
+      return std::array{"unchanged", "offered", "declined", "decided"}.at(
+          static_cast<std::size_t>((*offer)->kind));
     if (const auto* flag = std::get_if<bool>(&answer)) return *flag ? "true" : "false";
     if (const auto* number = std::get_if<std::uint64_t>(&answer)) return std::to_string(*number);
     return std::holds_alternative<packed>(answer) ? "stored" : "done";
@@ -110,6 +133,7 @@ class scripted_host : public testing::Test, private host_effects {
   std::string_view memory_problem() const override { return lack_of_memory; }
   key_request_ptr make_request() override { return std::make_unique<key_request>(); }
   void reply(const key_request& request, const key_reply& answer) override {
+    if (const auto* offer = std::get_if<std::shared_ptr<commit_offer>>(&answer)) last_offer = **offer;
     if (!request.as<key_control::deadlock_probe>() && !request.as<due_reminder>())
       note(request.key + ": " + text_of(answer));
   }

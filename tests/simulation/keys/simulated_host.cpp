@@ -11,14 +11,15 @@ simulated_host::simulated_host(key_world& world, std::uint64_t id)
     : world_{world},
       identity_{id, static_cast<std::uint32_t>(id)},
       core_{{.service = "logs",
-             .idle = 2s,
+             .idle = world.chance(50) ? 2s : 10ms,
              .turn_limit = 1s,
-             .request_retention = 24h,
-             .receipt_retention = 24h,
+             .request_retention = 2min,
+             .receipt_retention = 2min,
              .waiting_for_key_max = 24,
              .bytes_max = 1u << 30,
              .request_bytes_max = 1u << 30,
-             .first_number = (1 + world.random.below(1000)) << 32},
+             .first_number = (1 + world.random.below(1000)) << 32,
+             .is_preemptible = world.is_preemptible},
             *this,
             id} {
   post({}, [this] { tick(); });
@@ -71,7 +72,20 @@ duration simulated_host::link_delay() {
          world_.up_to(world_.fault(3) ? 400ms : 10ms);
 }
 
+void simulated_host::read(row_source source) {
+  if (!is_alive_ || !core_.needs_read(source)) return;
+  const auto query = core_.begin_read(source, world_.fault(30) ? 1 : batch_bytes_max);
+  const bool is_local = source == row_source::replica;
+  if (!query.keys.empty() || !query.requests.empty())
+    ++world_.seen[is_local ? "local reads" : "remote reads"];
+  const auto found =
+      world_.fault(3) ? found_rows{} : (is_local ? world_.replica : world_.table).answer(query);
+  post(is_local ? world_.up_to(1ms) : link_delay(), [this, source, found] { core_.end_read(source, found); });
+}
+
 void simulated_host::flush() {
+  read(row_source::replica);
+  read(row_source::leader);
   if (!is_alive_ || is_exchanging_) return;
   if (!core_.needs_exchange() && core_.shards().ready_to_give_up().empty() &&
       world_.now < sent_at_ + holder_renewal)
@@ -85,6 +99,7 @@ void simulated_host::flush() {
                    .drains = is_leaving_,
                    .may_isolate = true,
                    .token_floor = world_.token_floor};
+  for (const auto& other : std::exchange(preempted_, {})) command.silent.push_back(other);
   core_.fill(command, world_.chance(30) ? 1 : batch_bytes_max);
   world_.after(link_delay(), [this, command] {
     auto table = world_.apply(command);
@@ -97,11 +112,16 @@ void simulated_host::on_view(view table) {
   is_exchanging_ = false;
   if (table.is_dismissed) return crash();
   others_.saw(table.hosts, world_.now);
+  for (const auto& other : table.hosts)
+    if (other.id != identity_.id && std::ranges::count(table.extension.preemptible_hosts, other.id) > 0 &&
+        world_.fault(1))
+      preempted_.push_back(other);
   core_.settle(table, sent_at_ + holder_lease, {});
 }
 
 void simulated_host::require_ownership(const std::string& key) const {
-  require(world_.owner_of(key).host == identity_.id, "only the owner acts for a key");
+  require(world_.is_preemptible || world_.owner_of(key).host == identity_.id,
+          "only the owner acts for a key");
 }
 
 std::int64_t simulated_host::time_of_day_ms() const { return world_.now.time_since_epoch() / 1ms; }
@@ -128,10 +148,13 @@ bool simulated_host::run_handler(key_request& request, std::any& handle, const k
                                  std::uint64_t token) {
   auto& turn = static_cast<simulated_request&>(request);
   require_ownership(turn.key);
-  require(token > 0 && token <= world_.owner_of(turn.key).token, "a key has a token of its shard");
+  require(token > 0 && token <= world_.table.kept.version, "a key has a token of its shard");
   require(world_.now <= turn.start_by, "an expired request does not run");
   if (const auto* due = turn.as<due_reminder>()) {
     require(record.alarms.at(0).due_ms <= time_of_day_ms(), "a reminder is not early");
+    require(world_.owner_of(turn.key).host != identity_.id || !core_.context().table.has_rows() ||
+                world_.model.record_of(turn.key).is_reminding,
+            "a reminder is announced");
     turn.script = {echo(due->name)};
     ++world_.seen["reminded"];
   }
@@ -175,8 +198,9 @@ void simulated_host::transmit(const std::string& key, const std::vector<outgoing
                               bool /*is_suspect*/) {
   require_ownership(key);
   const auto& entry = entries.at(0);
-  require(std::ranges::count(world_.model.record_of(key).extension().outbox, entry.position,
-                             &outgoing::position) == 1,
+  require(world_.owner_of(key).host != identity_.id ||
+              std::ranges::count(world_.model.record_of(key).extension().outbox, entry.position,
+                                 &outgoing::position) == 1,
           "a message is saved before it is sent");
   ++world_.seen["transmitted"];
   world_.send(entry.key, outbox_message{key, entry.position}, {entry.value.bytes},

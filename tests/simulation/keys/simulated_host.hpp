@@ -54,6 +54,7 @@ class simulated_host final : private host_effects {
   /// Runs an event in the host, once that is not frozen.
   void post(duration delay, const std::function<void()>& event);
   void tick();
+  void read(row_source source);
   void flush();
   void on_view(view table);
   [[nodiscard]] duration link_delay();
@@ -81,6 +82,7 @@ class simulated_host final : private host_effects {
   holder identity_;
   host_core core_;
   silence_watch others_;
+  std::vector<holder> preempted_;
   std::set<std::string> keys_with_actors_;
   instant sent_at_{}, frozen_until_{}, cut_off_until_{};
   bool is_exchanging_ = false, is_leaving_ = false, is_alive_ = true;

@@ -250,7 +250,7 @@ caf::behavior keep_schedule(schedule_actor* self, const services& names,
 application_part schedules(const std::vector<schedule>& declared) {
   using namespace scheduling;
   const auto make_kind = [declared](const services& names) {
-    auto kind = keyed_kind_of(schedule_service, {.kills_process = false}, keep_schedule, names,
+    auto kind = keyed_kind_of(schedule_service, {.takeover = key_takeover::at_once}, keep_schedule, names,
                               parse_schedules(names, declared));
     kind.needs_version_3 = true;
     kind.waits_for_outbox = true;  // Otherwise a run that is not yet submitted would look finished.

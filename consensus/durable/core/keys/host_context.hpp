@@ -19,6 +19,8 @@ struct host_settings {
   bool waits_for_outbox = false;
   /// Requests and outbox entries are numbered from here. The ranges of two hosts should not overlap.
   std::uint64_t first_number = 0;
+  bool is_preemptible = false;  ///< See key_takeover::at_once.
+  duration name_retention{};
 };
 
 /// Describes the node at the start of an event.
@@ -35,6 +37,15 @@ struct table_facts {
   std::uint64_t key_bytes = 0;
   std::string isolated_key{};
   packed erased_state{};  ///< An erased key stores this state. It is usually empty.
+
+  // Version 7
+  [[nodiscard]] bool has_rows() const { return revision > 0; }
+  std::uint64_t revision = 0;
+  guard_value guard{};
+  bool are_resets_full = false;
+  table_clocks clocks{};
+  std::int64_t sent_ms = 0;  ///< These two are exchange::now_ms and exchange::retention_ms of that view.
+  std::int64_t request_retention_ms = 0;
 };
 
 /// Has the inputs that all parts of a host_core read. Only the host_core itself changes them.
@@ -42,6 +53,13 @@ struct host_context {
   [[nodiscard]] instant now() const { return moment.now; }
   [[nodiscard]] bool has_lease() const { return moment.now < lease_end; }
 
+  /// Returns upper bounds of the table's clocks, from which new rows count their retention.
+  [[nodiscard]] table_clocks latest_clocks() const {
+    const auto passed_ms =
+        std::chrono::ceil<std::chrono::milliseconds>(now() - (lease_end - holder_lease)).count();
+    return {std::max(table.sent_ms, table.clocks.requests_ms) + passed_ms,
+            table.clocks.receipts_ms + passed_ms, table.clocks.keys_ms + passed_ms};
+  }
   /// Returns false if the request needs a feature that some node still lacks.
   [[nodiscard]] bool supports(const key_request& request) const {
     return table.is_version_3 ||

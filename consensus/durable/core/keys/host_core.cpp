@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "bulwark/actors/core/invariant.hpp"
+#include "core/table/key_records.hpp"
 #include "deadlocks.hpp"
 #include "turns.hpp"
 
@@ -36,8 +37,8 @@ void host_core::on_turn_finished(const std::string& key, turn_result result) {
 void host_core::on_actor_exited(const std::string& key) {
   auto* const activation = parts_.shards.find(key);
   BULWARK_INVARIANT(activation != nullptr);
-  if (const auto turn = parts_.actors.on_exited(*activation))
-    fail_request(parts_, *activation, *turn, handler_reply{});
+  if (auto turn = parts_.actors.on_exited(*activation))
+    fail_request(parts_, *activation, std::move(turn), handler_reply{});
   scheduler_.advance(*activation);
 }
 
@@ -58,13 +59,8 @@ void host_core::tick(std::size_t awake_max) {
 std::uint32_t host_core::on_transmitted(const std::string& key, const outgoing& entry,
                                         std::optional<attempt_failure> failure) {
   auto* const activation = parts_.shards.find(key);
-  if (!activation || !activation->record.is_loaded()) return 0;
-  std::uint32_t failures = 0;
-  if (failure) {
-    failures = parts_.outboxes.on_failed(*activation, entry, *failure);
-  } else {
-    parts_.outboxes.on_confirmed(*activation, entry);
-  }
+  if (!activation) return 0;
+  const auto failures = parts_.outboxes.on_transmitted(*activation, entry, failure);
   scheduler_.advance(*activation);
   return failures;
 }
@@ -73,19 +69,51 @@ void host_core::on_unfinished_key(const std::string& key) {
   if (parts_.shards.serves(shard_of(key))) scheduler_.advance(scheduler_.activate(key));
 }
 
+read_rows host_core::begin_read(row_source source, std::size_t bytes_max) {
+  auto query = parts_.reads.begin_read(source, bytes_max);
+  query.host = parts_.shards.host();
+  return query;
+}
+
+void host_core::end_read(row_source source, found_rows found) { go_on(parts_.reads.end_read(source, found)); }
+
+void host_core::go_on(row_reads::progress made) {
+  for (auto* activation : made.loaded) parts_.reminders.on_loaded(*activation);
+  advance_all(made.loaded);
+  for (const auto& lookup : made.looked_up)
+    if (auto* activation = parts_.shards.find(lookup->key)) scheduler_.advance(*activation);
+  if (!made.timers) return;
+  for (auto& old : made.timers->expired_requests)
+    if (parts_.shards.serves(shard_of_record(old.id))) parts_.records.erase(std::move(old));
+  for (const auto& key : made.timers->expired_keys) on_timer(key, due_expiry{});
+  for (const auto& key : made.timers->reminders) on_timer(key, due_reminder{});
+  parts_.reminders.note_suspects(std::move(made.timers->suspects));
+}
+
 bool host_core::needs_exchange() const {
-  return parts_.saves.needs_exchange() || parts_.loads.length() > 0 || parts_.records.needs_exchange();
+  return parts_.saves.needs_exchange() || parts_.reads.needs_exchange() || parts_.offers.needs_exchange() ||
+         parts_.records.needs_exchange();
 }
 
 std::size_t host_core::fill(exchange& command, std::size_t bytes_max) {
   parts_.shards.fill(command);
-  parts_.loads.fill(command, bytes_max);
+  parts_.reads.fill(command, bytes_max);
   parts_.records.fill(command);
+  parts_.offers.fill(command);
+  command.extension.knows_rows = true;
+  command.extension.is_preemptible = context_.settings.is_preemptible;
+  sent_ms_ = command.now_ms;
+  request_retention_ms_ = command.retention_ms;
+  may_isolate_ = command.may_isolate;
   return parts_.saves.fill(command, bytes_max);
 }
 
 void host_core::settle(view& reply, instant lease_end, packed erased_state) {
   const auto& settings = context_.settings;
+  if (reply.extension.revision > 0) parts_.reminders.choose_suspect(reply, may_isolate_);
+  // Others have written the rows of a new shard, and so has a table before version 7.
+  if (reply.version != parts_.shards.version() || !context_.table.has_rows())
+    parts_.revisions.raise_floor(reply.extension.revision);
   context_.lease_end = lease_end;
   context_.table = {
       .is_version_2 = reply.is_version_2,
@@ -95,20 +123,26 @@ void host_core::settle(view& reply, instant lease_end, packed erased_state) {
       .are_requests_full = reply.usage.request_bytes >= settings.request_bytes_max,
       .key_bytes = reply.usage.key_bytes,
       .isolated_key = reply.isolated_key,
-      .erased_state = std::move(erased_state)};
+      .erased_state = std::move(erased_state),
+      .revision = reply.extension.revision,
+      .guard = {parts_.shards.host(), reply.extension.guard},
+      .are_resets_full = reply.extension.are_resets_full,
+      .clocks = reply.extension.clocks,
+      .sent_ms = sent_ms_,
+      .request_retention_ms = request_retention_ms_};
   parts_.shards.settle(reply);
+  parts_.records.settle();
+  parts_.offers.settle(reply);
   advance_all(parts_.saves.settle());
-  advance_all(parts_.loads.settle(reply));
-  for (const auto& key : parts_.records.settle(reply))
-    if (auto* activation = parts_.shards.find(key)) scheduler_.advance(*activation);
+  go_on(parts_.reads.settle(reply));
   scheduler_.on_lease_renewed();
   for (const auto shard : reply.to_give_up) release(shard);
   // An unfinished key stays active on its host, so the table is searched only when a shard arrives.
   if (const auto shards =
           reply.is_version_3 ? parts_.shards.take_newly_served() & reply.unfinished_shards : 0)
     context_.effects.find_unfinished_keys(shards);
-  for (const auto& key : reply.due) on_reminder_due(key);
-  if (!reply.isolated_key.empty()) on_reminder_due(reply.isolated_key);
+  for (const auto& key : reply.due) on_timer(key, due_reminder{});
+  if (!reply.isolated_key.empty()) on_timer(reply.isolated_key, due_reminder{});
 }
 
 void host_core::release(std::uint32_t shard) {
@@ -141,11 +175,11 @@ void host_core::advance_all(const std::vector<key_activation*>& keys) {
   for (auto* activation : keys) scheduler_.advance(*activation);
 }
 
-void host_core::on_reminder_due(const std::string& key) {
+void host_core::on_timer(const std::string& key, request_kind kind) {
   if (!parts_.shards.serves(shard_of(key))) return;
   auto request = context_.effects.make_request();
   request->key = key;
-  request->kind = due_reminder{};
+  request->kind = std::move(kind);
   scheduler_.enqueue(std::move(request));
 }
 

@@ -47,20 +47,30 @@ class host_core {
   void on_unfinished_key(const std::string& key);
   void on_search_failed() { parts_.shards.count_all_as_newly_served(); }
 
+  // -- reads; see row_reads
+
+  [[nodiscard]] bool needs_read(row_source source) const { return parts_.reads.needs_read(source); }
+  [[nodiscard]] read_rows begin_read(row_source source, std::size_t bytes_max);
+  void end_read(row_source source, found_rows found);
+
   // -- exchanges with the table, of which one is in flight at a time
 
   /// Returns whether keys wait for an exchange. Shards that are being released may need one, too.
   [[nodiscard]] bool needs_exchange() const;
+  /// Returns the due times of newly saved reminders that the next renewal might find too late.
+  [[nodiscard]] std::vector<std::int64_t> take_near_reminders() { return parts_.saves.take_near_reminders(); }
   /// Counts the requests that wait for a load or a save, and those of them that this view lets go on.
   [[nodiscard]] std::size_t waiting_for_storage() const {
-    return parts_.loads.length() + parts_.saves.held_replies();
+    return parts_.reads.slow_loads() + parts_.saves.held_replies();
   }
   [[nodiscard]] std::size_t served_by(const view& reply) const {
     return reply.loaded.size() + parts_.saves.replies_in_flight();
   }
+  [[nodiscard]] std::size_t served_before_view() const { return parts_.reads.recent_slow_loads(); }
   /// Adds saves and loads of about `bytes_max`, and returns the size of the saves.
   std::size_t fill(exchange& command, std::size_t bytes_max);
-  /// Takes the reply to that exchange. See table_facts for `erased_state`. @pre !reply.is_dismissed
+  /// Takes the reply to that exchange, and completes its suspects. See table_facts for `erased_state`.
+  /// @pre !reply.is_dismissed
   void settle(view& reply, instant lease_end, packed erased_state);
 
   // -- giving up shards
@@ -76,11 +86,15 @@ class host_core {
 
  private:
   void advance_all(const std::vector<key_activation*>& keys);
-  void on_reminder_due(const std::string& key);
+  void go_on(row_reads::progress made);
+  void on_timer(const std::string& key, request_kind kind);
 
   host_context context_;
   host_parts parts_{context_};
   key_scheduler scheduler_{parts_};
+  // These are from the exchange in flight.
+  std::int64_t sent_ms_ = 0, request_retention_ms_ = 0;
+  bool may_isolate_ = false;
 };
 
 }  // namespace bulwark::consensus::keys

@@ -19,9 +19,9 @@ class host_effects {
   /// While this returns a text, only work in progress may enlarge a key.
   [[nodiscard]] virtual std::string_view memory_problem() const = 0;
 
-  /// Returns a request without a sender, for a reminder.
+  /// Returns a request without a sender, for a timer.
   [[nodiscard]] virtual key_request_ptr make_request() = 0;
-  /// Every request other than a reminder ends with exactly one of these two calls.
+  /// Every request other than a timer ends with exactly one of these two calls.
   virtual void reply(const key_request& request, const key_reply& answer) = 0;
   virtual void reroute(key_request_ptr request) = 0;
 

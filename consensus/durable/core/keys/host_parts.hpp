@@ -2,7 +2,6 @@
 #pragma once
 
 #include "host_shards.hpp"
-#include "load_queue.hpp"
 #include "request_records.hpp"
 
 namespace bulwark::consensus::keys {
@@ -11,14 +10,16 @@ namespace bulwark::consensus::keys {
 struct host_parts {
   const host_context& context;
   host_shards shards{};
-  load_queue loads{};
+  row_revisions revisions{};
+  row_reads reads{context, revisions};
   key_wakeups wakeups{};
-  save_queue saves{context};
+  save_queue saves{context, revisions};
   key_actors actors{context};
-  request_records records{context, saves};
+  request_records records{context, saves, reads, revisions};
   key_reminders reminders{context, saves};
   key_outboxes outboxes{context, saves, wakeups};
   key_locks locks{context, saves, actors, wakeups};
+  key_offers offers{context, saves, actors, locks, wakeups, reads};
 };
 
 }  // namespace bulwark::consensus::keys

@@ -20,6 +20,7 @@ class host_shards {
   /// Forgets all grants. The host now has this ID in the table. @pre No key is active.
   void reset(std::uint64_t host);
 
+  [[nodiscard]] std::uint64_t host() const { return host_; }
   [[nodiscard]] const std::vector<grant>& grants() const { return grants_; }
   /// Returns the version of the grants, or 0 before the first view.
   [[nodiscard]] std::uint64_t version() const { return version_; }

@@ -3,6 +3,7 @@
 
 #include "key_actors.hpp"
 #include "key_locks.hpp"
+#include "key_offers.hpp"
 #include "key_outboxes.hpp"
 #include "key_reminders.hpp"
 #include "key_wakeups.hpp"
@@ -24,6 +25,7 @@ struct key_activation {
   request_queue queue;
   actor_slot actor;
   lock_slot lock;
+  offer_slot offer;
   outbox_slot outbox;
   reminder_slot reminder;
   wakeup_slot wakeup;

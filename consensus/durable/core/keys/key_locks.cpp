@@ -10,7 +10,7 @@ namespace bulwark::consensus::keys {
 bool key_locks::is_locked(const key_activation& activation) {
   static const key_lock unused;
   const auto& state = activation.lock.state_;
-  return (state ? state->lock : unused).blocks(activation.stored());
+  return activation.offer.is_open() || (state ? state->lock : unused).blocks(activation.stored());
 }
 
 const kept_key& key_locks::visible_record(const key_activation& activation) {
@@ -19,6 +19,11 @@ const kept_key& key_locks::visible_record(const key_activation& activation) {
 
 host_error key_locks::lost_hold_error() {
   return {host_error::code::not_handled, "the attempt timed out, or one of its keys moved"};
+}
+
+const key_lock* key_locks::hold_of(const key_activation& activation, const attempt_id& attempt) {
+  const auto& state = activation.lock.state_;
+  return state && state->lock.is_held_by(attempt) ? &state->lock : nullptr;
 }
 
 std::optional<key_reply> key_locks::run(key_activation& activation, const key_request& request) {
@@ -63,6 +68,8 @@ void key_locks::end_hold(key_activation& activation) {
   state_of(activation).lock.release();
   roll_back_actor(activation);
 }
+
+void key_locks::end_committed_hold(key_activation& activation) { activation.lock.state_.reset(); }
 
 void key_locks::attend(key_activation& activation) {
   constexpr duration inquiry_interval = std::chrono::seconds{1};

@@ -38,6 +38,8 @@ class key_locks {
   /// Returns the record from which the key's next turn starts.
   [[nodiscard]] static const kept_key& visible_record(const key_activation& activation);
   [[nodiscard]] static host_error lost_hold_error();
+  /// Returns null unless the attempt holds the key.
+  [[nodiscard]] static const key_lock* hold_of(const key_activation& activation, const attempt_id& attempt);
 
   /// Returns nothing for a call that the key's handler must answer.
   [[nodiscard]] std::optional<key_reply> run(key_activation& activation, const key_request& request);
@@ -47,6 +49,8 @@ class key_locks {
   [[nodiscard]] bool has_hold_expired(const key_activation& activation) const;
   /// Discards the holder's changes. @pre The actor is not busy.
   void end_hold(key_activation& activation);
+  /// The actor keeps its changes, which are saved.
+  static void end_committed_hold(key_activation& activation);
   /// Asks the arbiter if that is due, and schedules the key's next wakeup.
   void attend(key_activation& activation);
 

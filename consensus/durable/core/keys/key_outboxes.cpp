@@ -48,6 +48,9 @@ bool is_internal_entry(const std::string& sender_service, const outgoing& entry)
 
 void key_outboxes::attend(key_activation& activation, bool is_moving) {
   constexpr duration lease_check_period = std::chrono::milliseconds{250};
+  if (const auto& state = activation.outbox.state_)
+    for (const auto& [entry, failure] : std::exchange(state->ended, {}))
+      on_transmitted(activation, entry, failure);
   if (outbox_of(activation).empty()) return;
   // Another host may have sent the outbox so long ago that the receivers have forgotten its messages.
   if (!context_.has_lease()) return wakeups_.wake_by(activation, context_.now() + lease_check_period);
@@ -60,7 +63,8 @@ void key_outboxes::attend(key_activation& activation, bool is_moving) {
 }
 
 void key_outboxes::attempt(key_activation& activation, outgoing entry) {
-  auto& [sender, crashes] = state_of(activation);
+  auto& sender = state_of(activation).sender;
+  auto& crashes = state_of(activation).crashes;
   outbox_crashes::verdict verdict{.may_send = true};
   if (context_.table.is_version_6) {
     verdict = crashes.before_attempt(entry, {context_.now(), context_.effects.time_of_day_ms(),
@@ -89,6 +93,17 @@ void key_outboxes::store_crashes(key_activation& activation, const outgoing& ent
   auto stored = activation.stored();
   *std::ranges::find(stored.extensions.front().outbox, entry.position, &outgoing::position) = entry;
   saves_.change(activation, std::move(stored));
+}
+
+std::uint32_t key_outboxes::on_transmitted(key_activation& activation, const outgoing& entry,
+                                           std::optional<attempt_failure> failure) {
+  if (activation.offer.is_open() || !activation.record.is_loaded()) {
+    state_of(activation).ended.emplace_back(entry, failure);
+    return 0;
+  }
+  if (failure) return on_failed(activation, entry, *failure);
+  on_confirmed(activation, entry);
+  return 0;
 }
 
 void key_outboxes::on_confirmed(key_activation& activation, const outgoing& entry) {

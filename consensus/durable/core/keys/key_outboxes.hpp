@@ -15,6 +15,8 @@ class outbox_slot {
   struct state {
     outbox_sender sender;
     outbox_crashes crashes;
+    /// These attempts have ended while the key could not be changed.
+    std::vector<std::pair<outgoing, std::optional<attempt_failure>>> ended;
   };
   std::unique_ptr<state> state_;  ///< Most keys never need it.
 };
@@ -32,10 +34,10 @@ class key_outboxes {
   /// host.
   void attend(key_activation& activation, bool is_moving);
 
-  /// These take the last entry of a transmission, and ignore one that has left the outbox.
-  void on_confirmed(key_activation& activation, const outgoing& entry);
-  /// Returns how often the receiver has failed in a row.
-  std::uint32_t on_failed(key_activation& activation, const outgoing& entry, attempt_failure failure);
+  /// Takes the last entry of a transmission, and ignores one that has left the outbox. Returns how often the
+  /// receiver has failed in a row.
+  std::uint32_t on_transmitted(key_activation& activation, const outgoing& entry,
+                               std::optional<attempt_failure> failure);
 
   /// Returns the number of entries that the operator's command has changed.
   std::uint64_t steer(key_activation& activation, const dead_letters::steer_outbox& command);
@@ -47,6 +49,8 @@ class key_outboxes {
  private:
   static outbox_slot::state& state_of(key_activation& activation);
   void attempt(key_activation& activation, outgoing entry);
+  void on_confirmed(key_activation& activation, const outgoing& entry);
+  std::uint32_t on_failed(key_activation& activation, const outgoing& entry, attempt_failure failure);
   void withdraw_attempts(key_activation& activation);
   /// Saves what outbox_crashes has changed in this copy of an entry.
   void store_crashes(key_activation& activation, const outgoing& entry);

@@ -20,11 +20,60 @@ void erase_alarms(kept_key& stored) {
   std::erase_if(stored.alarms, [](const alarm& pending) { return !pending.name.empty(); });
 }
 
+void key_reminders::on_loaded(key_activation& activation) {
+  if (!activation.stored().is_reminding) return;
+  auto stored = activation.stored();
+  stored.is_reminding = false;
+  ++stored.alarms.at(0).crashes;
+  auto reminder = stored.alarms.front();
+  const auto now_ms = context_.effects.time_of_day_ms();
+  if (reminder.crashes >= crash_policy::dead_letter_after) {
+    saves_.add(activation, dead_reminder{activation.key(), reminder.name, now_ms});
+    set_alarm(stored, {reminder.name, 0});
+  } else if (crash_policy::is_suspect(reminder.crashes)) {
+    reminder.due_ms = now_ms + crash_policy::delay_ms(reminder.crashes);
+    set_alarm(stored, reminder);
+  }
+  saves_.change(activation, std::move(stored));
+}
+
+bool key_reminders::may_run(const key_activation& activation) const {
+  const auto& alarms = activation.stored().alarms;
+  if (alarms.empty() || alarms.front().due_ms > context_.effects.time_of_day_ms()) return false;
+  return !context_.table.is_version_2 || !crash_policy::is_suspect(alarms.front().crashes) ||
+         activation.key() == context_.table.isolated_key;
+}
+
+bool key_reminders::announce(key_activation& activation) {
+  if (!context_.table.has_rows() || !may_run(activation)) return true;
+  if (!activation.stored().is_reminding) {
+    auto stored = activation.stored();
+    stored.is_reminding = true;
+    saves_.change(activation, std::move(stored));
+    save_outcome(activation);
+  }
+  return activation.reminder.outcome_serial_ <= activation.record.saved_through().serial;
+}
+
+void key_reminders::withdraw(key_activation& activation) {
+  if (!activation.stored().is_reminding || activation.actor.turn() || activation.queue.has_reminder()) return;
+  auto stored = activation.stored();
+  stored.is_reminding = false;
+  saves_.change(activation, std::move(stored));
+}
+
+void key_reminders::choose_suspect(view& reply, bool may_isolate) const {
+  reply.has_suspects = !suspects_.empty();
+  if (!may_isolate || suspects_.empty()) return;
+  const auto& current = context_.table.isolated_key;
+  reply.isolated_key = std::ranges::count(suspects_, current) > 0 ? current : suspects_.front();
+}
+
 std::optional<std::string> key_reminders::begin(key_activation& activation) {
   if (activation.reminder.outcome_serial_ > activation.record.saved_through().serial) return std::nullopt;
-  const auto& alarms = activation.stored().alarms;
-  if (alarms.empty() || alarms.front().due_ms > context_.effects.time_of_day_ms()) return std::nullopt;
-  const auto& due = alarms.front();
+  if (!may_run(activation) || (context_.table.has_rows() && !activation.stored().is_reminding))
+    return std::nullopt;
+  const auto& due = activation.stored().alarms.front();
   if (due.name.empty()) {  // The replies that version 1 stores in the key have expired.
     auto stored = activation.stored();
     stored.answers.clear();
@@ -33,7 +82,6 @@ std::optional<std::string> key_reminders::begin(key_activation& activation) {
     return std::nullopt;
   }
   if (context_.table.is_version_2 && crash_policy::is_suspect(due.crashes)) {
-    if (activation.key() != context_.table.isolated_key) return std::nullopt;
     context_.effects.log_suspect("the reminder \"" + due.name + "\" of the key \"" + activation.key() +
                                  "\" of the keyed service " + context_.settings.service + " was running in " +
                                  std::to_string(due.crashes) +
@@ -56,6 +104,7 @@ duration key_reminders::on_failed(key_activation& activation, bool is_node_lost)
   constexpr backoff_options reminder_backoff{.initial = std::chrono::seconds{5},
                                              .max = std::chrono::minutes{10}};
   auto stored = activation.stored();
+  stored.is_reminding = false;
   auto reminder = stored.alarms.front();
   auto& delays =
       delays_[activation.shard][activation.key()].try_emplace(reminder.name, reminder_backoff).first->second;

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/consensus/core/commit_offer.hpp"
 #include "bulwark/consensus/core/key_control_messages.hpp"
 #include "bulwark/consensus/core/key_messages.hpp"
 #include "bulwark/consensus/core/key_scan_messages.hpp"
@@ -44,11 +45,27 @@ struct lock_operation {
   duration hold_time{};
   std::uint32_t calls = 0;
   bool only_if_free = false;
+  std::uint64_t revision = 0;
 };
 
-using request_kind = std::variant<plain_message, idempotent_call, outbox_message, due_reminder, finish_watch,
-                                  lock_operation, key_control::deadlock_probe, key_control::revive_reminder,
-                                  key_scan::erase_key, dead_letters::steer_outbox>;
+/// Asks the key of a transaction's name for its decision, without starting its arbiter.
+struct name_lookup {};
+
+/// Asks that key for an offer to store this decision.
+struct name_offer {
+  std::uint64_t attempt = 0;
+  duration hold_time{};
+  packed decision{};
+  std::vector<outgoing> outbox{};
+};
+
+/// Deletes the key if its retention has ended. Like a reminder, it has no sender.
+struct due_expiry {};
+
+using request_kind =
+    std::variant<plain_message, idempotent_call, outbox_message, due_reminder, finish_watch, lock_operation,
+                 key_control::deadlock_probe, key_control::revive_reminder, key_scan::erase_key,
+                 dead_letters::steer_outbox, name_lookup, name_offer, due_expiry>;
 
 /// An error that comes from the host, and not from a handler.
 struct host_error {
@@ -76,13 +93,16 @@ struct handler_reply {
 };
 
 /// A `packed` is the stored reply to an idempotent call.
-using key_reply = std::variant<empty_reply, handler_reply, packed, bool, std::uint64_t, host_error>;
+using key_reply = std::variant<empty_reply, handler_reply, packed, bool, std::uint64_t, host_error,
+                               std::shared_ptr<commit_offer>>;
 
 /// All copies of a request that are at the host share this; see request_records.
 struct record_lookup {
   std::string key;
   std::string id;
   std::optional<request_record> record{};  ///< It holds nothing until the table has replied.
+  /// The next write replaces this row. It is unknown before version 7 of the table.
+  std::optional<request_summary> row{};
 };
 
 /// Has what the core must know about a message for a key. A derived class adds the message and its sender.
@@ -101,6 +121,13 @@ struct key_request {
   [[nodiscard]] bool passes_lock() const {
     return as<lock_operation>() && as<lock_operation>()->step != key_control::lock_step::acquire;
   }
+  [[nodiscard]] bool is_step(key_control::lock_step step) const {
+    return as<lock_operation>() && as<lock_operation>()->step == step;
+  }
+  [[nodiscard]] bool makes_offer() const {
+    return as<name_offer>() || is_step(key_control::lock_step::offer);
+  }
+  [[nodiscard]] bool is_timer() const { return as<due_reminder>() || as<due_expiry>(); }
   /// Returns whether this is an `acquire` that must not wait.
   [[nodiscard]] bool needs_free_key() const {
     return as<lock_operation>() && as<lock_operation>()->only_if_free;
@@ -115,9 +142,11 @@ struct key_request {
   bool is_new_work = false;                   ///< An overloaded host or key may refuse the request.
   bool continues_work = false;                ///< See keyed_kind::continues_work.
   bool is_traced = false;
+  bool allows_stale_reply = false;  ///< See keyed_kind::allows_stale_reply.
 
   // The core sets these.
-  std::uint64_t number = 0;  ///< Identifies the request and its turn.
+  std::uint64_t number = 0;         ///< Identifies the request and its turn.
+  std::uint64_t next_exchange = 0;  ///< The number of the first exchange after its arrival.
   instant next_probe{};
   std::shared_ptr<record_lookup> lookup;
 };

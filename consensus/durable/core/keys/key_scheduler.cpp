@@ -16,6 +16,11 @@ bool key_scheduler::accepts(const key_request& request) const {
   if (!host_.shards.owns(shard)) return false;
   const auto since = host_.shards.releasing_since(shard);
   if (!since || request.as<key_control::deadlock_probe>()) return true;
+  if (request.is_step(key_control::lock_step::committed) ||
+      request.is_step(key_control::lock_step::withdraw)) {
+    const auto* activation = host_.shards.find(request.key);
+    if (activation && activation->offer.is_open()) return true;
+  }
   if (request.caller.number == 0) return false;
   const auto halfway = *since + (host_.context.now() - *since) / 2;
   for (const auto* activation : host_.actors.in_phase(actor_phase::busy)) {
@@ -28,7 +33,7 @@ bool key_scheduler::accepts(const key_request& request) const {
 key_activation& key_scheduler::activate(const std::string& key) {
   const auto activated = host_.shards.activate(key);
   auto& activation = activated.first;
-  if (activated.second) host_.loads.add(activation);
+  if (activated.second) host_.reads.add(activation);
   host_.saves.set_token(activation, host_.shards.grants()[activation.shard].token);
   return activation;
 }
@@ -41,6 +46,7 @@ void key_scheduler::enqueue(key_request_ptr request) {
   auto* const queued = activation.queue.offer(std::move(request), host_.context);
   if (!queued) return;
   queued->number = ++last_request_number_;
+  queued->next_exchange = host_.saves.next_exchange();
   host_.records.look_up(*queued);
   if (const auto* reason = queued->is_traced ? reason_to_wait(activation, *queued) : nullptr)
     effects.trace(*queued, "wait", reason);
@@ -70,7 +76,8 @@ void key_scheduler::advance(key_activation& activation) {
   if (!run_waiting(activation)) return;
   if (is_moving) host_.actors.stop(activation);
   if (activation.actor.phase() != actor_phase::none || !activation.record.is_saved()) return;
-  if (activation.queue.has_requests_or_watchers() || activation.lock.is_held()) return;
+  if (activation.queue.has_requests_or_watchers() || activation.lock.is_held() || activation.offer.is_open())
+    return;
   // The next host of the shard resumes its unfinished keys.
   if (activation.stored().extension().is_unfinished() && !is_moving) return;
   host_.wakeups.cancel(activation);
@@ -87,11 +94,13 @@ void key_scheduler::reroute_waiting(key_activation& activation) {
   for (auto& request :
        activation.queue.take_if([this](const key_request& queued) { return !accepts(queued); })) {
     request->lookup.reset();
-    if (!request->as<due_reminder>()) host_.context.effects.reroute(std::move(request));
+    if (!request->is_timer()) host_.context.effects.reroute(std::move(request));
   }
 }
 
 void key_scheduler::attend(key_activation& activation, bool is_moving) {
+  if (activation.offer.is_open()) return host_.offers.attend(activation, is_moving);
+  host_.reminders.withdraw(activation);
   const bool has_expired = host_.locks.has_hold_expired(activation);
   if (activation.actor.turn()) {
     if (has_expired) abort_turn(host_, activation, key_locks::lost_hold_error());
@@ -121,10 +130,14 @@ bool key_scheduler::run_waiting(key_activation& activation) {
     } else if (!context.has_lease()) {
       awaiting_lease_.insert(activation.key());
       return false;
-    } else if ((first.lookup && !first.lookup->record) || activation.record.is_next_save_full()) {
+    } else if ((first.lookup && !first.lookup->record) || activation.record.is_next_save_full() ||
+               (first.makes_offer() && !activation.record.is_saved()) ||
+               (first.as<due_reminder>() && !host_.reminders.announce(activation))) {
       return false;
     } else if (auto request = queue.take_first(context)) {
+      const bool had_offer = activation.offer.is_open();
       begin_turn(host_, activation, std::move(request));
+      if (had_offer) attend(activation, host_.shards.releasing_since(activation.shard).has_value());
     }
   }
   return false;

@@ -10,8 +10,9 @@ namespace {
 
 /// An `abort` overtakes the `acquire` of its attempt, which would then lock the key for nobody.
 bool is_cancelled_by(const lock_operation& later, const key_request& queued) {
+  if (const auto* offer = queued.as<name_offer>()) return offer->attempt == later.attempt.number;
   const auto* earlier = queued.as<lock_operation>();
-  return earlier && !queued.passes_lock() && earlier->attempt == later.attempt;
+  return earlier && !queued.passes_lock() && earlier->attempt.number == later.attempt.number;
 }
 
 }  // namespace
@@ -20,9 +21,11 @@ key_request* request_queue::offer(key_request_ptr request, const host_context& c
   auto position = waiting_.end();
   if (request->as<due_reminder>()) {
     if (std::exchange(has_reminder_, true)) return nullptr;
+  } else if (request->as<due_expiry>()) {
+    if (!waiting_.empty()) return nullptr;  // The next search finds the key again.
   } else if (request->passes_lock()) {
     if (const auto& operation = *request->as<lock_operation>();
-        operation.step == key_control::lock_step::abort)
+        operation.step == key_control::lock_step::abort || operation.step == key_control::lock_step::withdraw)
       for (const auto& cancelled :
            take_if([&](const key_request& queued) { return is_cancelled_by(operation, queued); }))
         context.effects.reply(*cancelled, host_error{host_error::code::expired});

@@ -38,6 +38,7 @@ class request_queue {
   instant end_watches(instant time);
 
   [[nodiscard]] const requests& waiting() const { return waiting_; }
+  [[nodiscard]] bool has_reminder() const { return has_reminder_; }
   [[nodiscard]] bool has_requests_or_watchers() const { return !waiting_.empty() || !watchers_.empty(); }
 
  private:

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/table/key_records.hpp"
 #include "key_activation.hpp"
 
 namespace bulwark::consensus::keys {
@@ -16,11 +17,17 @@ void request_records::look_up(key_request& request) {
 
 std::shared_ptr<record_lookup> request_records::open(const std::string& key, std::string id) {
   if (const auto found = index_->find(id); found != index_->end()) return found->second.lock();
+  auto opened = add_to_index({key, std::move(id)});
+  reads_.add(opened);
+  return opened;
+}
+
+std::shared_ptr<record_lookup> request_records::add_to_index(record_lookup added) {
   const auto close = [index = index_](const record_lookup* released) {
     index->erase(released->id);
     delete released;
   };
-  const auto& opened = unanswered_.emplace_back(new record_lookup{key, std::move(id)}, close);
+  std::shared_ptr<record_lookup> opened{new record_lookup{std::move(added)}, close};
   index_->emplace(opened->id, opened);
   return opened;
 }
@@ -49,15 +56,31 @@ std::optional<key_reply> request_records::refuse_if_full(const char* subject) co
 
 void request_records::record_reply(key_activation& activation, const key_request& call, const packed& reply) {
   const auto& [name, message_type] = std::get<idempotent_call>(call.kind);
-  call.lookup->record = {message_type, reply};
-  saves_.add(activation, handled_request{call.key, name, *call.lookup->record});
+  store(activation, *call.lookup, {call.key, name, {message_type, reply}},
+        context_.latest_clocks().requests_ms + context_.table.request_retention_ms);
 }
 
 void request_records::record_receipt(key_activation& activation, const key_request& delivery) {
   if (!delivery.lookup) return;
   const auto& [sender, position] = std::get<outbox_message>(delivery.kind);
-  delivery.lookup->record->delivered = position;
-  saves_.add(activation, handled_request{delivery.key, sender, *delivery.lookup->record, true});
+  const auto retention = std::chrono::ceil<std::chrono::milliseconds>(context_.settings.receipt_retention);
+  store(activation, *delivery.lookup, {delivery.key, sender, {.delivered = position}, true},
+        context_.latest_clocks().receipts_ms + retention.count());
+}
+
+void request_records::store(key_activation& activation, record_lookup& lookup, handled_request handled,
+                            std::int64_t expires_ms) {
+  lookup.record = handled.record;
+  if (!lookup.row) return saves_.add(activation, std::move(handled));
+  handled.record.expires_ms = expires_ms;
+  const auto replaced = std::exchange(*lookup.row, summary_of(lookup.id, handled.record));
+  saves_.add(activation, request_change{lookup.id, replaced, std::move(handled.record)});
+}
+
+void request_records::erase(request_change old) {
+  if (index_->contains(old.id)) return;
+  erasing_.push_back(add_to_index({{}, old.id, request_record{}, request_summary{}}));
+  expired_.push_back(std::move(old));
 }
 
 void request_records::add_reply_for_version_1(kept_key& stored, const idempotent_call& call,
@@ -74,23 +97,17 @@ void request_records::add_reply_for_version_1(kept_key& stored, const idempotent
 
 void request_records::fill(exchange& command) {
   using std::chrono::ceil, std::chrono::milliseconds;
-  constexpr std::size_t lookups_max = 4096;
-  command.retention_ms = ceil<milliseconds>(context_.settings.request_retention).count();
+  command.retention_ms += ceil<milliseconds>(context_.settings.request_retention).count();
   command.receipt_retention_ms = ceil<milliseconds>(context_.settings.receipt_retention).count();
   command.needs_room = context_.table.are_requests_full;
-  in_flight_ = std::min(unanswered_.size(), lookups_max);
-  for (std::size_t index = 0; index < in_flight_; ++index) command.lookups.push_back(unanswered_[index]->id);
+  // These come before the saves, which may write the same rows again.
+  command.extension.requests = std::exchange(expired_, {});
+  in_flight_ = std::exchange(erasing_, {});
 }
 
-std::vector<std::string> request_records::settle(view& reply) {
-  if (!reply.is_version_2) reply.requests.resize(in_flight_);  // Such a table has no records.
-  std::vector<std::string> keys;
-  for (auto& record : reply.requests) {
-    unanswered_.front()->record = std::move(record);
-    keys.push_back(unanswered_.front()->key);
-    unanswered_.pop_front();
-  }
-  return keys;
+void request_records::settle() {
+  for (const auto& erased : std::exchange(in_flight_, {}))
+    revisions_.note_write(erased->id, context_.table.revision);
 }
 
 }  // namespace bulwark::consensus::keys

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <deque>
 #include <memory>
 #include <optional>
 #include <unordered_map>
 #include <vector>
 
+#include "row_reads.hpp"
 #include "save_queue.hpp"
 
 namespace bulwark::consensus::keys {
@@ -18,7 +18,8 @@ namespace bulwark::consensus::keys {
 ///            saved. So a repetition either finds the outcome there, or is looked up after the table has it.
 class request_records {
  public:
-  request_records(const host_context& context, save_queue& saves) : context_{context}, saves_{saves} {}
+  request_records(const host_context& context, save_queue& saves, row_reads& reads, row_revisions& revisions)
+      : context_{context}, saves_{saves}, reads_{reads}, revisions_{revisions} {}
 
   /// Sets `request.lookup` if the request needs one. That must be reset if the request leaves the host.
   void look_up(key_request& request);
@@ -31,23 +32,32 @@ class request_records {
   /// Version 1 of the table has no request records, so it stores the last replies in the key.
   void add_reply_for_version_1(kept_key& stored, const idempotent_call& call, const packed& reply) const;
 
-  [[nodiscard]] bool needs_exchange() const { return !unanswered_.empty(); }
+  /// Erases the row unless a request is using it. @pre The host serves its shard, and the summary is current.
+  void erase(request_change old);
+
+  [[nodiscard]] bool needs_exchange() const { return !expired_.empty(); }
+  /// Adds the retention to the margin in `command.retention_ms`.
   void fill(exchange& command);
-  /// Returns the keys whose requests can now go on.
-  [[nodiscard]] std::vector<std::string> settle(view& reply);
+  void settle();
 
  private:
   using lookup_index = std::unordered_map<std::string_view, std::weak_ptr<record_lookup>>;
 
   [[nodiscard]] std::shared_ptr<record_lookup> open(const std::string& key, std::string id);
+  [[nodiscard]] std::shared_ptr<record_lookup> add_to_index(record_lookup added);
+  void store(key_activation& activation, record_lookup& lookup, handled_request handled,
+             std::int64_t expires_ms);
   [[nodiscard]] std::optional<key_reply> refuse_if_full(const char* subject) const;
 
   const host_context& context_;
   save_queue& saves_;
+  row_reads& reads_;
+  row_revisions& revisions_;
   /// Lookups remove themselves from the index, and may outlive this object.
   const std::shared_ptr<lookup_index> index_ = std::make_shared<lookup_index>();
-  std::deque<std::shared_ptr<record_lookup>> unanswered_;
-  std::size_t in_flight_ = 0;
+  std::vector<request_change> expired_;
+  /// These stand in for the rows of `expired_` and of the exchange in flight.
+  std::vector<std::shared_ptr<record_lookup>> erasing_, in_flight_;
 };
 
 }  // namespace bulwark::consensus::keys

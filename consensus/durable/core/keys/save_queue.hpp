@@ -6,12 +6,20 @@
 #include <vector>
 
 #include "host_context.hpp"
+#include "row_revisions.hpp"
 
 namespace bulwark::consensus::keys {
 
 struct held_reply {
   key_request_ptr request;
   key_reply answer;
+  std::uint64_t needed_exchange = 0;  ///< The reply also waits for the exchange with this number.
+};
+
+/// A record that somebody else may save; see key_offers.
+struct offered_record {
+  kept_key stored;
+  record_summary row{};
 };
 
 /// Holds a key's record, and knows how much of it the table has.
@@ -19,6 +27,7 @@ class key_record {
  public:
   [[nodiscard]] bool is_loaded() const { return stored_.has_value(); }
   [[nodiscard]] const kept_key& stored() const { return *stored_; }
+  [[nodiscard]] bool knows_row() const { return row_.has_value(); }
   [[nodiscard]] bool is_saved() const { return !is_queued_ && !is_in_flight_; }
   [[nodiscard]] std::uint64_t token() const { return saved_.token; }
   /// The table has every change that was made together with a serial number up to this one.
@@ -26,19 +35,26 @@ class key_record {
   /// A key and its stored replies are saved in one exchange, so the key must pause while they are large.
   [[nodiscard]] bool is_next_save_full() const { return handled_bytes_ >= 1u << 20; }
 
-  /// @pre !is_loaded()
-  void load(kept_key stored) { stored_ = std::move(stored); }
+  [[nodiscard]] bool has_expired(std::int64_t uptime_ms) const {
+    return is_saved() && row_ && row_->expires_ms != 0 && row_->expires_ms <= uptime_ms;
+  }
+  /// The table must have this record. Its `row` is unknown before version 7.
+  void load(kept_key stored, std::optional<record_summary> row);
 
  private:
   friend class save_queue;
 
-  std::optional<kept_key> stored_;
+  std::optional<kept_key> stored_;  ///< Its expiry time is kept in `row_` instead.
+  // These two describe what the next save replaces.
+  std::optional<record_summary> row_;
+  std::optional<std::string> replaced_state_;  ///< This is empty while the state is the same.
   outbox_position saved_;
   bool is_queued_ = false;
   bool is_in_flight_ = false;
   // These go with the next save.
   std::vector<held_reply> replies_;
   std::vector<handled_request> handled_;
+  std::vector<request_change> request_changes_;
   std::size_t handled_bytes_ = 0;
   std::vector<dead_reminder> dead_reminders_;
 };
@@ -50,7 +66,8 @@ class key_record {
 ///             (2) A key's record is saved in the same exchange as its request records and dead reminders.
 class save_queue {
  public:
-  explicit save_queue(const host_context& context) : context_{context} {}
+  save_queue(const host_context& context, row_revisions& revisions)
+      : context_{context}, revisions_{revisions} {}
 
   /// Tells the key its fencing token, which the table may raise without a move.
   void set_token(key_activation& activation, std::uint64_t token) const;
@@ -61,12 +78,23 @@ class save_queue {
   /// is saved. Returns false, and saves nothing, if the record is the same.
   bool change(key_activation& activation, kept_key stored);
   void add(key_activation& activation, handled_request handled);
+  void add(key_activation& activation, request_change change);
   void add(key_activation& activation, dead_reminder reminder);
   /// Saves the key even if it is unchanged.
   void enqueue(key_activation& activation);
   void reply_when_saved(key_activation& activation, key_request_ptr request, key_reply answer);
+  [[nodiscard]] std::uint64_t next_exchange() const { return exchanges_sent_ + 1; }
 
-  [[nodiscard]] bool needs_exchange() const { return !queued_.empty(); }
+  // These three serve key_offers. @pre The key is saved, and knows its row.
+  /// Completes the record, and returns the save that would store it.
+  [[nodiscard]] record_change save_for(const key_activation& activation, offered_record& after);
+  /// That save was applied in this revision.
+  void adopt(key_activation& activation, offered_record after, std::uint64_t revision);
+  /// That save may have been applied before this revision.
+  void unload(key_activation& activation, std::uint64_t revision);
+
+  [[nodiscard]] bool needs_exchange() const { return !queued_.empty() || !unconfirmed_.empty(); }
+  [[nodiscard]] std::vector<std::int64_t> take_near_reminders() { return std::exchange(near_reminders_, {}); }
   [[nodiscard]] std::size_t held_replies() const { return held_replies_; }
   [[nodiscard]] std::size_t replies_in_flight() const { return replies_in_flight_.size(); }
 
@@ -77,10 +105,23 @@ class save_queue {
   void abandon(const host_error& cause) const;
 
  private:
+  void number_outbox(const key_activation& activation, kept_key& stored);
+  /// Sets `row` to the summary of the result.
+  [[nodiscard]] record_change make_save(const key_activation& activation, kept_key stored,
+                                        record_summary& row) const;
+  void note_write(const key_activation& activation, std::uint64_t revision);
+  /// Returns the size of the save.
+  std::size_t add_save(key_activation& activation, exchange& command) const;
+  void release(held_reply held);
+
   const host_context& context_;
+  row_revisions& revisions_;
   std::deque<key_activation*> queued_;
   std::vector<key_activation*> in_flight_;
   std::vector<held_reply> replies_in_flight_;
+  std::vector<held_reply> unconfirmed_;  ///< These wait only for the next exchange.
+  std::vector<std::int64_t> near_reminders_;
+  std::uint64_t exchanges_sent_ = 0, exchanges_answered_ = 0;
   std::size_t held_replies_ = 0;  ///< This includes the replies in flight.
   std::uint64_t last_serial_ = context_.settings.first_number;
   std::uint64_t serial_in_flight_ = 0;

@@ -27,6 +27,7 @@ bool erase_key(host_parts& host, key_activation& activation) {
 std::optional<key_reply> serve_without_handler(host_parts& host, key_activation& activation,
                                                const key_request& request) {
   if (request.lookup) return host.records.known_reply(activation, request);
+  if (auto answer = host.offers.run(activation, request)) return answer;
   if (request.as<lock_operation>()) return host.locks.run(activation, request);
   if (request.as<key_scan::erase_key>()) return key_reply{erase_key(host, activation)};
   if (const auto* command = request.as<dead_letters::steer_outbox>())
@@ -99,9 +100,15 @@ bool is_finished(const kept_key& stored) {
 
 void begin_turn(host_parts& host, key_activation& activation, key_request_ptr request) {
   const auto& context = host.context;
+  if (request->as<due_expiry>()) {
+    if (!activation.record.has_expired(context.table.clocks.keys_ms)) return;
+    host.actors.stop(activation);
+    host.saves.change(activation, {});
+    return;
+  }
   if (request->as<due_reminder>()) {
     auto name = host.reminders.begin(activation);
-    if (!name) return;
+    if (!name) return host.reminders.withdraw(activation);
     request->kind = due_reminder{*std::move(name)};
   } else if (!context.supports(*request)) {
     return context.effects.reply(*request, context.unsupported_error());
@@ -114,9 +121,9 @@ void begin_turn(host_parts& host, key_activation& activation, key_request_ptr re
     host.wakeups.wake_by(activation, *watch->until);
     return activation.queue.add_watcher(std::move(request));
   }
-  if (const auto unreadable =
+  if (auto unreadable =
           host.actors.begin_turn(activation, std::move(request), key_locks::visible_record(activation)))
-    fail_request(host, activation, *unreadable, handler_reply{});
+    fail_request(host, activation, std::move(unreadable), handler_reply{});
 }
 
 void finish_turn(host_parts& host, key_activation& activation, turn_result result) {
@@ -131,21 +138,24 @@ void finish_turn(host_parts& host, key_activation& activation, turn_result resul
 }
 
 void abort_turn(host_parts& host, key_activation& activation, const key_reply& cause, bool is_node_lost) {
-  fail_request(host, activation, *host.actors.end_turn(activation), cause, is_node_lost);
+  fail_request(host, activation, host.actors.end_turn(activation), cause, is_node_lost);
   host.actors.stop(activation);
 }
 
-void fail_request(host_parts& host, key_activation& activation, const key_request& request,
+void fail_request(host_parts& host, key_activation& activation, key_request_ptr request,
                   const key_reply& cause, bool is_node_lost) {
   auto& effects = host.context.effects;
-  if (request.as<due_reminder>())
-    return effects.log_failure(request, cause, host.reminders.on_failed(activation, is_node_lost));
-  if (request.passes_lock()) {
+  if (request->as<due_reminder>())
+    return effects.log_failure(*request, cause, host.reminders.on_failed(activation, is_node_lost));
+  if (request->passes_lock()) {
     host.locks.end_hold(activation);
-  } else {
-    effects.log_failure(request, cause, {});
+    // The error may become the transaction's outcome, so it must not rest on a stale or unsaved state.
+    return host.saves.reply_when_saved(activation, std::move(request), cause);
   }
-  effects.reply(request, cause);
+  effects.log_failure(*request, cause, {});
+  if (host.context.settings.is_preemptible)
+    return host.saves.reply_when_saved(activation, std::move(request), cause);
+  effects.reply(*request, cause);
 }
 
 }  // namespace bulwark::consensus::keys

@@ -15,7 +15,7 @@ void finish_turn(host_parts& host, key_activation& activation, turn_result resul
 void abort_turn(host_parts& host, key_activation& activation, const key_reply& cause,
                 bool is_node_lost = false);
 /// Ends a request that has no actor any more. A reminder is retried, and a transaction loses its hold.
-void fail_request(host_parts& host, key_activation& activation, const key_request& request,
+void fail_request(host_parts& host, key_activation& activation, key_request_ptr request,
                   const key_reply& cause, bool is_node_lost = false);
 
 /// Returns whether a finish_watch has nothing to wait for.

@@ -134,6 +134,7 @@ submitted job_table::apply(const submit& command) {
               .first_ms = command.due_ms,
               .trace = command.trace};
   if (!make_room(weight_of(command.id, created), command.now_ms)) return {admission::full};
+  if (command.update == job_update::after_crash) created.crashes = 1;
   created.number = ++kept.numbers;
   kept.kinds.try_emplace(command.kind);
   kept.jobs.before_change(command.id);

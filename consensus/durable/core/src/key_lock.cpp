@@ -18,7 +18,9 @@ bool key_lock::blocks(const kept_key& stored) const {
 
 bool key_lock::is_held_by(const attempt_id& attempt) const {
   // A hold that has ended is never granted again, so the attempt has had the key without interruption.
-  return hold_ && hold_->attempt == attempt;
+  if (!hold_ || hold_->attempt.number != attempt.number || hold_->attempt.name != attempt.name) return false;
+  // An attempt may lock its keys before it has a token. An `abort` without one ends only a hold.
+  return hold_->attempt.token == 0 || attempt.token == 0 || hold_->attempt.token == attempt.token;
 }
 
 void key_lock::acquire(const attempt_id& attempt, instant deadline, const kept_key& stored) {
@@ -30,6 +32,16 @@ void key_lock::record_call(kept_key after) {
   if (after != hold_->working_copy) hold_->has_changed = true;
   hold_->working_copy = std::move(after);
   ++hold_->calls;
+}
+
+kept_key key_lock::after_commit(const kept_key& stored) const {
+  const auto& changed = hold_->working_copy;
+  kept_key after{changed.state, changed.alarms, stored.answers, changed.default_version, stored.extensions};
+  if (const auto& added = changed.extension().outbox; !added.empty())
+    after.change_extension([&](key_extension& extension) {
+      extension.outbox.insert(extension.outbox.end(), added.begin(), added.end());
+    });
+  return after;
 }
 
 bool key_lock::prepare(const attempt_id& attempt, std::uint32_t calls, kept_key& stored) {

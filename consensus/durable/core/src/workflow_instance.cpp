@@ -2,32 +2,19 @@
 #include "bulwark/consensus/core/workflow_instance.hpp"
 
 #include <algorithm>
-#include <bit>
 
 #include "bulwark/actors/core/random.hpp"
 #include "bulwark/actors/core/saturated_time.hpp"
 #include "bulwark/consensus/core/workflow_groups.hpp"
+#include "workflow_delays.hpp"
 
 namespace bulwark::consensus::workflows {
 
 namespace {
 
-constexpr std::int64_t first_mismatch_delay_ms = 5000;
-constexpr std::uint32_t mismatch_doublings_max = 6;
 /// Above this size, the entries of finished compensations are dropped. Only operators would read them.
 constexpr std::size_t compensation_history_bytes_max = 64u << 10;
 constexpr const char* cancellation_text = "the workflow was cancelled";
-
-/// A running workflow checks its job at the ages of 1, 2, 4 and more minutes, and later about once an hour.
-/// The time does not change with each message, so a message without an effect needs no save.
-std::int64_t next_run_check_ms(std::int64_t started_ms, std::int64_t now_ms) {
-  constexpr std::int64_t minute_ms = 60'000;
-  constexpr std::uint64_t interval_max = 64;
-  const auto minutes = static_cast<std::uint64_t>(std::max<std::int64_t>(now_ms - started_ms, 0) / minute_ms);
-  const auto due =
-      minutes < interval_max ? std::bit_ceil(minutes + 1) : (minutes / interval_max + 1) * interval_max;
-  return started_ms + static_cast<std::int64_t>(due) * minute_ms;
-}
 
 }  // namespace
 
@@ -50,20 +37,23 @@ void workflow_instance::claim(const claim_run& request) {
   if (record_.state != workflow_state::running || request.nonce != record_.nonce ||
       request.run != record_.run)
     return;
-  if (request.token <= record_.token) return;
-  if (record_.token != 0) {
-    record_.is_taken_over = true;
-    // A call may crash the worker's node and other nodes in turn. Its job alone is dead-lettered for the
-    // former.
-    for (auto& entry : last_group(record_))
-      if (is_finalized_ && entry.is_runnable() && entry.crashes + 1 < crash_policy::dead_letter_after)
-        ++entry.crashes;
-  }
+  if (request.is_direct() || request.token <= record_.token) return;
+  if (record_.token != 0) note_takeover();
   record_.token = request.token;
   record_.sequence = 0;
 }
 
+void workflow_instance::note_takeover() {
+  record_.is_taken_over = true;
+  // A call may crash the worker's node and other nodes in turn. Its job alone is dead-lettered for the
+  // former.
+  for (auto& entry : last_group(record_))
+    if (is_finalized_ && entry.is_runnable() && entry.crashes + 1 < crash_policy::dead_letter_after)
+      ++entry.crashes;
+}
+
 void workflow_instance::update(const update_run& request) {
+  if (request.token == record_.token && request.action == run_action::hand_over) return hand_over(false);
   if (request.token != record_.token || request.sequence <= record_.sequence) return;
   record_.sequence = request.sequence;
   record_.is_taken_over = false;
@@ -72,6 +62,15 @@ void workflow_instance::update(const update_run& request) {
   for (const auto& next : request.refills) refill(next);
   for (const auto& entry : request.entries) append(entry, request.entries.size());
   act(request);
+}
+
+void workflow_instance::hand_over(bool is_node_lost) {
+  if (!record_.has_direct_run()) return;
+  // A run that has never saved has begun no operation, so the job need not wait for it.
+  if (record_.sequence > 0) note_takeover();
+  record_.token = 0;
+  effects_.run_crashes = is_node_lost ? 1 : 0;
+  effects_.run = claim_run{id_, record_.nonce, record_.run};
 }
 
 void workflow_instance::append(const new_entry& request, std::size_t branches) {
@@ -110,7 +109,8 @@ void workflow_instance::begin(journal_entry& entry) {
 
 void workflow_instance::act(const update_run& request) {
   switch (request.action) {
-    case run_action::proceed: return;
+    case run_action::proceed:
+    case run_action::hand_over: return;
     case run_action::release: return release(workflow_state::waiting);
     case run_action::complete:
       if (record_.is_cancelled) return fail(request);
@@ -126,8 +126,7 @@ void workflow_instance::act(const update_run& request) {
     case run_action::pause_compensation: return pause("a compensation has failed: " + request.problem);
     case run_action::pause_on_mismatch:
       // Another node, or this one after the next deploy, may have the right code.
-      record_.resume_ms =
-          now_ms_ + (first_mismatch_delay_ms << std::min(record_.mismatches++, mismatch_doublings_max));
+      record_.resume_ms = now_ms_ + mismatch_delay_ms(record_.mismatches++);
       return pause(request.problem);
   }
 }
@@ -345,7 +344,7 @@ void workflow_instance::settle_entry(journal_entry& entry) {
   entry.due_ms = 0;
 }
 
-void workflow_instance::settle_state() {
+void workflow_instance::settle_state(std::uint64_t direct_token) {
   const auto& journal = record_.journal;
   const bool has_work = std::ranges::none_of(journal, &journal_entry::is_pending) ||
                         std::ranges::any_of(journal, &journal_entry::is_runnable) || needs_refill(record_);
@@ -354,6 +353,11 @@ void workflow_instance::settle_state() {
   if (has_work) {
     record_.state = workflow_state::running;
     effects_.run = claim_run{id_, record_.nonce, ++record_.run};
+    // After a mismatch, only another node may have the right code.
+    if (direct_token == 0 || record_.mismatches > 0 || record_.is_taken_over) return;
+    record_.token = effects_.run->token = direct_token;
+    record_.sequence = 0;
+
   } else if (const auto dead = std::ranges::find_if(journal, &journal_entry::is_dead_letter);
              dead != journal.end()) {
     pause(std::string{"the "} + to_string(dead->kind) + " \"" + dead->name + "\" has crashed a node " +
@@ -367,7 +371,7 @@ void workflow_instance::note_end_times() {
       entry.ended_ms = std::max(now_ms_, entry.started_ms);
 }
 
-instance_effects workflow_instance::settle() {
+instance_effects workflow_instance::settle(std::uint64_t direct_token) {
   note_end_times();
   if (record_.state == workflow_state::none || record_.is_finished()) return std::move(effects_);
   if (record_.resume_ms != 0 && record_.resume_ms <= now_ms_) record_.state = workflow_state::waiting;
@@ -385,8 +389,9 @@ instance_effects workflow_instance::settle() {
     wake_by(entry.due_ms);
   }
   note_end_times();
-  settle_state();
-  if (record_.state == workflow_state::running) wake_by(next_run_check_ms(record_.started_ms, now_ms_));
+  settle_state(direct_token);
+  if (record_.state == workflow_state::running && !record_.has_direct_run())
+    wake_by(next_run_check_ms(record_.started_ms, now_ms_));
   return std::move(effects_);
 }
 

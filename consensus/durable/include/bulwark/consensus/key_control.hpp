@@ -32,6 +32,8 @@ struct lock_request {
   caf::message content{};       ///< For `call`.
   /// For `acquire`: the key must not make it wait, and answers whether it has granted the lock.
   bool only_if_free = false;
+  /// For `committed`: the revision of the table that has the change, or 0 if the outcome is unknown.
+  std::uint64_t revision = 0;
 };
 
 /// Carries a message from an outbox. The host passes it to the key's handler unless it has a receipt for it.

@@ -34,6 +34,7 @@ struct key_start {
   permit_ptr permit;
   std::shared_ptr<consensus::lease_watchdog> watchdog;  ///< The watchdog may be null.
   caf::actor_addr host;
+  caf::actor_addr requester{};  ///< The requests of the host come from this address.
 };
 
 /// The part of keyed_actor that does not depend on the type of the state.
@@ -87,6 +88,7 @@ class keyed_actor_base : public service_actor {
 
   const char* name() const override { return "bulwark.keyed"; }
 
+  caf::invoke_message_result consume(caf::mailbox_element& element) override;
   using service_actor::resume;
   caf::resumable::resume_result resume(actor_host host, std::size_t throughput) override;
 
@@ -103,7 +105,10 @@ class keyed_actor_base : public service_actor {
   virtual void reset_state() {}
 
  private:
+  void report_turn(caf::message answer);
+
   key_start start_;
+  std::uint64_t turn_ = 0;  ///< The ID of the host's last request.
   /// The reminders that were changed since the last reply. A due time of 0 cancels a reminder.
   std::vector<consensus::keys::alarm> alarms_;
   std::vector<consensus::keys::outgoing> outbox_;

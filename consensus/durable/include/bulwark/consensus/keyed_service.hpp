@@ -17,6 +17,19 @@
 
 namespace bulwark {
 
+/// Says when another node may run the keys of a node that seems to have failed.
+enum class key_takeover : std::uint8_t {
+  after_lease,  ///< The keys wait for 3.5 s, so that a key never runs on two nodes.
+  /// They move as soon as the failure is noticed. A handler may then run on both nodes for a moment, although
+  /// only one of them saves and replies. Each read waits for a round of the log.
+  at_once,
+};
+
+/// Returns `name` with a short suffix that puts it into the same partition as `neighbor`, in any
+/// service. A transaction commits faster if its keys and its name are in one partition. The result never
+/// changes.
+[[nodiscard]] std::string key_beside(std::string_view neighbor, std::string_view name);
+
 /// Configures the timeouts, limits and names of a keyed service.
 struct keyed_options {
   /// An actor is stopped after it has received no message for this long.
@@ -48,6 +61,8 @@ struct keyed_options {
   /// How long a key remembers the last message from an outbox. Time during which the service is down does not
   /// count.
   duration receipt_retention = std::chrono::hours{1};
+  /// With `at_once`, `kills_process` does not apply.
+  key_takeover takeover = key_takeover::after_lease;
 
   /// Returns an empty string if the options are valid, and otherwise describes the problem.
   [[nodiscard]] std::string validate() const;
@@ -69,6 +84,9 @@ struct keyed_kind {
   bool (*continues_work)(const caf::message&) = nullptr;
   /// A new request causes about this many saves in a row, so it may wait only for a share of the queue time.
   std::uint32_t saves_per_request = 1;
+  /// Returns whether the sender of a message can cope with the reply of a host that has just been replaced.
+  bool (*allows_stale_reply)(const caf::message&) = nullptr;
+  duration name_retention{};  ///< The service of the transactions keeps their names for this long.
 };
 
 /// Finds the host of the same service on another node.

@@ -34,6 +34,14 @@ BULWARK_FIELDS(given_answer)
 BULWARK_FIELDS(prepared_change)
 BULWARK_FIELDS(key_extension)
 BULWARK_FIELDS(kept_key)
+BULWARK_FIELDS(record_summary)
+BULWARK_FIELDS(request_summary)
+BULWARK_FIELDS(request_change)
+BULWARK_FIELDS(record_change)
+BULWARK_FIELDS(table_clocks)
+BULWARK_FIELDS(due_timers)
+BULWARK_FIELDS(view_extension)
+BULWARK_FIELDS(exchange_extension)
 BULWARK_FIELDS(save)
 BULWARK_FIELDS(grant)
 BULWARK_FIELDS(host_share)
@@ -49,9 +57,9 @@ BULWARK_FIELDS(records)
 
 /// Adapts key_table for use as a replicated state.
 struct replicated_table : key_table {
-  using commands = message_list<exchange, delete_dead_reminder, migration::step, shard_page>;
+  using commands = message_list<exchange, delete_dead_reminder, migration::step, shard_page, commit_saves>;
   using queries = message_list<count, list_dead_reminders, key_listing::list_keys, key_scan::scan_query,
-                               migration::read_progress, migration::read_page>;
+                               migration::read_progress, migration::read_page, read_rows>;
   static constexpr std::string_view baseline_forms =
       "((((848)88[(s((ss)[(s8)][(s(ss))]))][s][4][(848)]11)(18[(848)][((ss)[(s8)][(s(ss))])][s][4][(84"
       "8)]1))(()([(448)]8))(([((848)[<s((ss)[(s8)][(s(ss))])>])]([<8(848)>])[8]8)))";
@@ -88,3 +96,5 @@ struct key_call {
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::keys, 160, exchange, view, count, shares, key_call,
                               key_answer, list_dead_reminders, dead_reminder_page, delete_dead_reminder,
                               shard_page)
+
+BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::key_rows, 90, read_rows, found_rows, commit_saves)

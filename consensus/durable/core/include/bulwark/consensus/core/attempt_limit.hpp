@@ -21,7 +21,7 @@ namespace bulwark::consensus {
 /// Owner: It is not thread-safe.
 class attempt_limit {
  public:
-  enum class step : std::uint8_t { open, prepare, propose };
+  enum class step : std::uint8_t { open, prepare, propose, try_locks };
   static constexpr std::size_t attempts_always_admitted = 32;
 
   /// Counts the attempt if it is admitted. A retry has priority, because its transaction was accepted
@@ -44,7 +44,7 @@ class attempt_limit {
 
   void adjust(duration queue_time, instant now);
 
-  std::array<step_times, 3> steps_{};
+  std::array<step_times, 4> steps_{};
   std::size_t running_ = 0;
   std::size_t limit_ = unlimited;
   bool is_slow_ = false;

@@ -82,6 +82,9 @@ enum class job_update : std::uint8_t {
   keep_anchor,           ///< It replaces the message, the priority and the period.
   anchor_if_new_period,  ///< It also replaces the anchor, if the period changes.
   move_anchor,
+  /// The job is not recurring, and its work has been through one crash. This needs the newest cluster
+  /// version.
+  after_crash,
 };
 
 struct submit {

@@ -29,7 +29,17 @@ struct revive_reminder {
   std::string name{};
 };
 
-enum class lock_step : std::uint8_t { acquire, call, prepare, commit, abort };
+enum class lock_step : std::uint8_t {
+  acquire,
+  call,
+  prepare,
+  commit,
+  abort,
+  // These commit in one phase. They need the newest cluster version.
+  offer,
+  committed,  ///< The offer was applied, or may be.
+  withdraw,   ///< This is an `abort` whose sender knows that no offer of the attempt will ever be applied.
+};
 
 }  // namespace bulwark::consensus::key_control
 

@@ -31,6 +31,10 @@ class key_lock {
   /// Records the result of one of the holder's calls. @pre is_held()
   void record_call(kept_key after);
 
+  /// These three describe the holder's calls. @pre is_held()
+  [[nodiscard]] std::uint32_t calls() const { return hold_->calls; }
+  [[nodiscard]] bool has_changed() const { return hold_->has_changed; }
+  [[nodiscard]] kept_key after_commit(const kept_key& stored) const;
   /// Returns false unless the attempt has held the key throughout this many calls.
   [[nodiscard]] bool prepare(const attempt_id& attempt, std::uint32_t calls, kept_key& stored);
   /// These ignore an attempt that no longer has the key, so they may be repeated.

@@ -45,6 +45,8 @@ struct kept_key {
   /// `records::defaults`.
   std::uint32_t default_version = 0;
   std::vector<key_extension> extensions{};  ///< There is at most one, and it is never empty.
+  /// The first reminder may be running, so the key's next host counts a crash. It was added in version 7.
+  bool is_reminding = false;
 
   [[nodiscard]] const key_extension& extension() const;
   template <class Change>
@@ -58,9 +60,37 @@ struct kept_key {
   friend bool operator==(const kept_key&, const kept_key&) = default;
 };
 
+enum class timer_kind : std::uint8_t { none, reminder, suspect };
+
+/// Says which index rows a key's record has, and what it adds to the table's counters.
+struct record_summary {
+  std::uint32_t bytes = 0;  ///< This includes the overhead. It is 0 if the key has no record.
+  bool is_reset = false;    ///< The key is in default_history::reset_keys instead.
+  timer_kind timer = timer_kind::none;
+  std::int64_t due_ms = 0;
+  std::int64_t expires_ms = 0;
+  std::string label{};
+  std::uint32_t prepared = 0;
+  std::uint32_t messages = 0;
+  std::uint32_t dead_messages = 0;
+
+  friend bool operator==(const record_summary&, const record_summary&) = default;
+};
+
 struct save {
   std::string key{};
   kept_key what{};
+};
+
+/// A save that the table can apply without reading the key's record. It came with version 7.
+struct record_change {
+  [[nodiscard]] std::size_t size() const noexcept { return key.size() + what.size() + patch.size(); }
+
+  std::string key{};
+  kept_key what{};
+  record_summary replaces{};
+  /// If this is not empty, it changes the bytes of the stored state, and `what` has none.
+  std::string patch{};
 };
 
 /// Names the host that may run the keys of a shard.
@@ -89,6 +119,21 @@ struct request_record {
   friend bool operator==(const request_record&, const request_record&) = default;
 };
 
+/// Describes a stored request_record.
+struct request_summary {
+  std::uint32_t bytes = 0;  ///< This includes the overhead. It is 0 if there is no record.
+  std::int64_t expires_ms = 0;
+
+  friend bool operator==(const request_summary&, const request_summary&) = default;
+};
+
+/// Does the same for a request or a receipt.
+struct request_change {
+  std::string id{};  ///< A scoped_name() or a receipt_name().
+  request_summary replaces{};
+  request_record record{};  ///< An empty record erases the row.
+};
+
 struct handled_request {
   std::string key{};
   std::string request{};
@@ -113,6 +158,24 @@ struct table_usage {
   std::uint64_t prepared_keys = 0;
   std::uint64_t outbox_messages = 0;
   std::uint64_t dead_messages = 0;  ///< It was added in version 6.
+};
+
+/// Each kind of row expires by its own clock.
+struct table_clocks {
+  std::int64_t requests_ms = 0;  ///< The lower median of the hosts' times of day.
+  std::int64_t receipts_ms = 0;
+  std::int64_t keys_ms = 0;  ///< See records::uptime_ms.
+};
+
+/// Has what version 7 has added to a view.
+struct view_extension {
+  /// See records::revision. If it is above 0, the host reads its rows and finds its due reminders by itself.
+  std::uint64_t revision = 0;
+  table_clocks clocks{};
+  bool are_resets_full = false;                    ///< default_history::reset_keys has no room for more.
+  std::vector<std::uint64_t> preemptible_hosts{};  ///< See exchange_extension::is_preemptible.
+  /// The value of the host's guard, or 0. It comes from the joint command that has carried the exchange.
+  std::uint64_t guard = 0;
 };
 
 /// The reply to a host's exchange.
@@ -149,6 +212,21 @@ struct view {
 
   // Version 6
   bool is_version_6 = false;
+
+  // Version 7
+  view_extension extension{};
+};
+
+/// Has what version 7 has added to an exchange.
+struct exchange_extension {
+  bool knows_rows = false;  ///< The first such exchange switches the table to version 7.
+  /// These two replace exchange::saves and exchange::handled for the rows that the host has read by itself.
+  std::vector<record_change> records{};
+  std::vector<request_change> requests{};
+  std::uint32_t untracked_default = 0;  ///< A key has returned to this default without a note.
+  bool is_preemptible = false;  ///< The host's replies stay correct if it is evicted during its lease.
+  bool is_renewal = false;  ///< Nothing waits for the reply, so it may wait for the renewals of other hosts.
+  bool renews_guard = false;  ///< Commits that rely on the host's earlier offers must fail from now on.
 };
 
 /// Renews a host's lease, saves and loads keys and releases shards, all in one command.
@@ -187,6 +265,9 @@ struct exchange {
   /// the table is dropped, or restored from an older backup than the tables that have seen its tokens.
   std::uint64_t token_floor = 0;
   std::vector<dead_reminder> dead_reminders{};  ///< These have crashed other nodes than their own.
+
+  // Version 7
+  exchange_extension extension{};
 };
 
 inline constexpr std::size_t dead_reminders_per_page = 1000;
@@ -230,6 +311,7 @@ struct shard {
 struct host_record {
   std::int64_t now_ms = 0;  ///< The time of its last exchange.
   std::string isolated_key{};
+  bool is_preemptible = false;  ///< It was added in version 7.
 };
 
 /// Keeps keys whose state has returned to its default from changing when a later release has another default.
@@ -274,6 +356,11 @@ struct records {
   // Version 5
   migration::progress migration_progress{};
   std::int64_t receipt_pause_ms = 0;  ///< This much of the uptime does not count for receipts.
+
+  // Version 7
+  /// Counts the exchanges and commits since the switch to version 7. From then on, only they change the rows
+  /// of a shard that has a host.
+  std::uint64_t revision = 0;
 };
 
 /// Carries records of one shard to another table. Expiry times that refer to a table's own clocks are

@@ -13,16 +13,17 @@ namespace bulwark::consensus::workflows {
 struct instance_effects {
   using message = std::variant<start_workflow, control_workflow, entry_result>;
 
-  std::optional<claim_run> run{};                           ///< A job to submit.
+  std::optional<claim_run> run{};  ///< A job to submit, or a direct run to offer to this node.
   std::vector<std::pair<std::string, message>> messages{};  ///< These go to other workflows, by their IDs.
   std::int64_t wake_ms = 0;                                 ///< When to call settle() again, or 0.
+  std::uint8_t run_crashes = 0;  ///< The job begins with this count; see crash_policy.hpp.
 };
 
 /// Decides how one message changes a workflow. Call at most one of the other functions, and then settle().
 ///
-/// A workflow is `running` exactly while a job exists for it. Only the latest attempt of that job may extend
-/// the journal. As soon as all pending entries wait for a time, a signal or a child, the attempt loses the
-/// workflow.
+/// A workflow is `running` exactly while a job or a direct run exists for it. Only the latest attempt may
+/// extend the journal. As soon as all pending entries wait for a time, a signal or a child, the attempt loses
+/// the workflow.
 class workflow_instance {
  public:
   /// Unless the upgrade `is_finalized`, earlier releases can still change the record afterwards.
@@ -43,7 +44,11 @@ class workflow_instance {
   /// The job of a running workflow does not exist, as after the restore of an inconsistent backup.
   void replace_lost_run();
 
-  [[nodiscard]] instance_effects settle();
+  /// Replaces a direct run by a job.
+  void hand_over(bool is_node_lost);
+
+  /// If a run must begin and `direct_token` is not 0, it becomes a direct run with that token.
+  [[nodiscard]] instance_effects settle(std::uint64_t direct_token = 0);
 
  private:
   void append(const new_entry& request, std::size_t branches);
@@ -63,7 +68,8 @@ class workflow_instance {
   void repeat_failed_entries();
   void release(workflow_state state);
   void settle_entry(journal_entry& entry);
-  void settle_state();
+  void settle_state(std::uint64_t direct_token);
+  void note_takeover();
   void note_end_times();
 
   const std::string& id_;

@@ -90,6 +90,10 @@ struct send_signal {
   packed start_input{};
 };
 
+/// A direct run has no job, and executes on the node of its workflow's key. Its token has this bit, which no
+/// token of a job has. Such runs need the newest cluster version.
+inline constexpr std::uint64_t direct_token_bit = std::uint64_t{1} << 63;
+
 struct workflow_record {
   std::string kind{};
   workflow_state state = workflow_state::none;
@@ -120,6 +124,7 @@ struct workflow_record {
   bool is_problem_internal = false;  ///< It came with version 3; see has_internal_problem().
 
   [[nodiscard]] bool is_finished() const { return state >= workflow_state::completed; }
+  [[nodiscard]] bool has_direct_run() const { return (token & direct_token_bit) != 0; }
   [[nodiscard]] bool is_compensating() const { return !compensations.empty(); }
   [[nodiscard]] bool is_cancelling() const { return is_cancelled && !is_compensating(); }
   [[nodiscard]] std::size_t journal_bytes() const;
@@ -169,6 +174,8 @@ struct claim_run {
   std::uint64_t nonce = 0;
   std::uint64_t run = 0;
   std::uint64_t token = 0;
+
+  [[nodiscard]] bool is_direct() const { return (token & direct_token_bit) != 0; }
 };
 
 struct new_entry {
@@ -199,6 +206,7 @@ enum class run_action : std::uint8_t {
   finish_compensation,
   pause_compensation,
   pause_on_mismatch,
+  hand_over,  ///< A direct run has failed or has found no worker, so a job continues.
 };
 
 /// Saves the results of a run's last operations together with its next ones.

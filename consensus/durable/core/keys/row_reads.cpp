@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "row_reads.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "core/table/key_records.hpp"
+#include "key_activation.hpp"
+
+namespace bulwark::consensus::keys {
+
+bool row_reads::needs_read(row_source source) const {
+  if (!context_.table.has_rows() || (source == row_source::leader && has_leader_failed_)) return false;
+  const auto& waiting = source == row_source::replica ? from_replica_ : from_leader_;
+  return !waiting.is_reading && (waiting.has_rows() || waiting.wants_timers);
+}
+
+read_rows row_reads::query_for(const lane& waiting, std::size_t bytes_max) const {
+  constexpr std::size_t rows_max = 4096;
+  read_rows query{.bytes_max = bytes_max};
+  const auto loads = std::min({waiting.keys.size(), rows_max, 1 + bytes_max / (record_bytes_ + 1)});
+  for (std::size_t index = 0; index < loads; ++index) query.keys.push_back(waiting.keys[index]->key());
+  for (std::size_t index = 0; index < std::min(waiting.lookups.size(), rows_max); ++index)
+    query.requests.push_back(waiting.lookups[index]->id);
+  return query;
+}
+
+read_rows row_reads::begin_read(row_source source, std::size_t bytes_max) {
+  auto& waiting = source == row_source::replica ? from_replica_ : from_leader_;
+  waiting.is_reading = true;
+  waiting.is_reading_timers = std::exchange(waiting.wants_timers, false);
+  auto query = query_for(waiting, bytes_max);
+  query.finds_reminders = waiting.is_reading_timers;
+  query.finds_expired = waiting.is_reading_expired = waiting.is_reading_timers && wants_expired_;
+  query.now_ms = context_.table.sent_ms;
+  return query;
+}
+
+row_reads::progress row_reads::end_read(row_source source, found_rows& found) {
+  auto& waiting = source == row_source::replica ? from_replica_ : from_leader_;
+  waiting.is_reading = false;
+  if (found.revision == 0) on_failed(waiting);
+  progress made;
+  for (auto& stored : found.records) {
+    auto* const activation = waiting.keys.front();
+    waiting.keys.pop_front();
+    if (found.revision < revisions_.needed_for(activation->key())) {
+      from_leader_.keys.push_back(activation);
+      continue;
+    }
+    auto row = summary_of(activation->key(), stored);
+    made.loaded.emplace_back(activation)->record.load(std::move(stored), std::move(row));
+  }
+  for (auto& record : found.requests) {
+    auto lookup = std::move(waiting.lookups.front());
+    waiting.lookups.pop_front();
+    if (found.revision < revisions_.needed_for(lookup->id)) {
+      from_leader_.lookups.push_back(std::move(lookup));
+      continue;
+    }
+    const auto& clocks = context_.table.clocks;
+    const auto now_ms = is_receipt_name(lookup->id) ? clocks.receipts_ms
+                                                    : std::min(context_.table.sent_ms, clocks.requests_ms);
+    lookup->row = summary_of(lookup->id, record);
+    lookup->record = record.expires_ms > now_ms ? std::move(record) : request_record{};
+    made.looked_up.push_back(std::move(lookup));
+  }
+  if (source == row_source::leader) recent_slow_loads_ += made.loaded.size();
+  if (!waiting.is_reading_timers) return made;
+  // The leader's reply counts even if newer saves have overtaken it, because their views begin searches, too.
+  if (found.revision < (source == row_source::replica ? revisions_.needed_for_timers() : 1)) {
+    from_leader_.wants_timers = true;
+    return made;
+  }
+  std::erase_if(found.timers.expired_requests,
+                [&](const request_change& old) { return found.revision < revisions_.needed_for(old.id); });
+  if (waiting.is_reading_expired) wants_expired_ = found.timers.has_more_expired;
+  made.timers = std::move(found.timers);
+  return made;
+}
+
+void row_reads::on_failed(lane& waiting) {
+  if (&waiting == &from_leader_) {
+    has_leader_failed_ = true;
+    return;
+  }
+  std::ranges::move(waiting.keys, std::back_inserter(from_leader_.keys));
+  std::ranges::move(waiting.lookups, std::back_inserter(from_leader_.lookups));
+  waiting.keys.clear();
+  waiting.lookups.clear();
+}
+
+void row_reads::fill(exchange& command, std::size_t bytes_max) {
+  if (!needs_exchange()) return;
+  auto query = query_for(from_replica_, bytes_max);
+  command.loads = std::move(query.keys);
+  command.lookups = std::move(query.requests);
+  lookups_in_exchange_ = command.lookups.size();
+}
+
+row_reads::progress row_reads::settle(view& reply) {
+  has_leader_failed_ = false;
+  recent_slow_loads_ = 0;
+  from_replica_.wants_timers = context_.table.has_rows();
+  // A search after every view would find a few expired rows each time, and so cause the next exchange.
+  if (context_.now() >= next_period_) {
+    next_period_ = context_.now() + holder_renewal * 4 / 5;
+    wants_expired_ = true;
+    revisions_.note_timer(std::exchange(revision_of_last_period_, reply.extension.revision));
+  }
+
+  progress made;
+  std::size_t bytes = 0;
+  for (auto& stored : reply.loaded) {
+    bytes += stored.size();
+    made.loaded.emplace_back(from_replica_.keys.front())->record.load(std::move(stored), std::nullopt);
+    from_replica_.keys.pop_front();
+  }
+  if (!made.loaded.empty()) record_bytes_ = bytes / made.loaded.size();
+  if (context_.table.has_rows()) record_bytes_ = 0;
+  // A table of version 1 has no request records.
+  if (const auto asked = std::exchange(lookups_in_exchange_, 0); !reply.is_version_2)
+    reply.requests.resize(asked);
+  for (auto& record : reply.requests) {
+    made.looked_up.emplace_back(std::move(from_replica_.lookups.front()))->record = std::move(record);
+    from_replica_.lookups.pop_front();
+  }
+  return made;
+}
+
+}  // namespace bulwark::consensus::keys

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "key_records.hpp"
+
+#include <algorithm>
+
+#include "bulwark/consensus/core/crash_policy.hpp"
+#include "bulwark/consensus/core/key_table.hpp"
+
+namespace bulwark::consensus::keys {
+
+std::uint32_t shard_of(std::string_view key) noexcept {
+  std::uint32_t hash = 0x811c9dc5;
+  for (const char character : key) hash = (hash ^ static_cast<unsigned char>(character)) * 0x01000193;
+  return (hash ^ hash >> 16) % shard_count;
+}
+
+std::string scoped_name(std::string_view key, std::string_view name) {
+  std::string scoped(1, static_cast<char>(key.size()));
+  return scoped.append(key).append(name);
+}
+
+std::string receipt_name(std::string_view key, std::string_view sender) {
+  return '\0' + scoped_name(key, sender);
+}
+
+std::size_t key_extension::size() const noexcept {
+  auto bytes = 192 + label.size();
+  for (const auto& entry : outbox) bytes += entry.size();
+  for (const auto& change : prepared) {
+    bytes += 192 + change.attempt.name.size() + change.state.size();
+    for (const auto& reminder : change.alarms) bytes += 64 + reminder.name.size();
+    for (const auto& entry : change.outbox) bytes += entry.size();
+  }
+  return bytes;
+}
+
+std::size_t kept_key::size() const noexcept {
+  auto bytes = state.size();
+  for (const auto& pending : alarms) bytes += 64 + pending.name.size();
+  for (const auto& reply : answers) bytes += 96 + reply.request.size() + reply.answer.size();
+  for (const auto& extra : extensions) bytes += extra.size();
+  return bytes;
+}
+
+const key_extension& kept_key::extension() const {
+  static const key_extension none;
+  return extensions.empty() ? none : extensions.front();
+}
+
+void default_history::add(const packed& state) {
+  if (state.form.empty() || std::ranges::count(states, state) > 0) return;
+  auto total = state.size();
+  for (const auto& known : states) total += overhead_bytes + known.size();
+  if (total <= states_bytes_max) states.push_back(state);
+}
+
+void default_history::set(const std::string& key, std::uint32_t version) {
+  if (version == 0 && !reset_keys.contains(key)) return;
+  const auto weight = overhead_bytes + key.size();
+  reset_keys.before_change(key);
+  reset_bytes -= weight * reset_keys.erase(key);
+  if (version == 0) return;
+  if (reset_bytes + weight <= reset_bytes_max) {
+    reset_keys[key] = version;
+    reset_bytes += weight;
+  } else if (untracked == 0) {
+    untracked = version;
+  }
+}
+
+std::uint32_t shard_of_record(std::string_view id) {
+  if (is_receipt_name(id)) id.remove_prefix(1);
+  return shard_of(id.substr(1, static_cast<unsigned char>(id.front())));
+}
+
+std::uint32_t count_dead_messages(const key_extension& extension) {
+  return static_cast<std::uint32_t>(std::ranges::count_if(
+      extension.outbox, [](const outgoing& entry) { return entry.dead_since_ms != 0; }));
+}
+
+bool is_blank(const kept_key& stored) {
+  return stored == kept_key{.default_version = stored.default_version};
+}
+
+record_summary summary_of(const std::string& key, const kept_key& stored) {
+  if (is_blank(stored)) return {.is_reset = stored.default_version != 0};
+  const auto& extension = stored.extension();
+  record_summary summary{
+      .bytes = static_cast<std::uint32_t>(key_table::overhead_bytes + key.size() + stored.size()),
+      .expires_ms = extension.expires_ms,
+      .label = extension.label,
+      .prepared = static_cast<std::uint32_t>(extension.prepared.size()),
+      .messages = static_cast<std::uint32_t>(extension.outbox.size()),
+      .dead_messages = count_dead_messages(extension)};
+  if (stored.alarms.empty()) return summary;
+  summary.timer =
+      crash_policy::is_suspect(stored.alarms.front().crashes) ? timer_kind::suspect : timer_kind::reminder;
+  summary.due_ms = stored.alarms.front().due_ms;
+  return summary;
+}
+
+request_summary summary_of(const std::string& id, const request_record& record) {
+  if (record == request_record{}) return {};
+  return {static_cast<std::uint32_t>(expiring_table<request_record>::weight(id, record)), record.expires_ms};
+}
+
+void set_expiry(kept_key& stored, std::int64_t uptime_ms) {
+  for (auto& extension : stored.extensions) {
+    const bool expires = extension.retention_ms > 0 && !extension.is_unfinished();
+    extension.expires_ms = expires ? uptime_ms + extension.retention_ms : 0;
+  }
+}
+
+table_clocks clocks_of(const records& kept, std::int64_t own_ms) {
+  std::vector<std::int64_t> times;
+  times.reserve(kept.hosts.size());
+  for (const auto& [id, host] : kept.hosts) times.push_back(host.now_ms);
+  std::ranges::sort(times);
+  // With the lower median, a single wrong clock expires nothing.
+  return {times.empty() ? own_ms : times[(times.size() - 1) / 2], kept.uptime_ms - kept.receipt_pause_ms,
+          kept.uptime_ms};
+}
+
+}  // namespace bulwark::consensus::keys

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "table_queries.hpp"
+
+#include <algorithm>
+
+#include "key_records.hpp"
+
+void bulwark::consensus::key_scan::scan_reply::end_at(const std::string& last) {
+  if (last.empty() || (!next.empty() && next < last)) return;
+  next = last;
+  std::erase_if(keys, [&](const scanned_key& found) { return found.key > next; });
+  std::erase_if(in_doubt, [&](const key_in_doubt& found) { return found.key > next; });
+}
+
+namespace bulwark::consensus::keys {
+
+namespace {
+
+/// These limits bound the time and the reply of one scan.
+constexpr std::size_t visited_keys_max = 8192, scan_bytes_max = 1u << 20;
+
+std::vector<key_listing::next_message> describe_outbox(const std::vector<outgoing>& outbox) {
+  std::vector<key_listing::next_message> described;
+  std::map<std::pair<std::string_view, std::string_view>, std::size_t> by_receiver;
+  for (const auto& entry : outbox) {
+    const auto [known, is_first] = by_receiver.try_emplace({entry.service, entry.key}, described.size());
+    if (is_first) {
+      described.push_back({entry.kind, entry.service, entry.key, entry.type, entry.position, 0, entry.crashes,
+                           entry.dead_since_ms});
+      if (entry.value.size() <= key_listing::listed_value_bytes_max) described.back().value = entry.value;
+    } else {
+      ++described[known->second].followers;
+    }
+  }
+  std::stable_partition(described.begin(), described.end(),
+                        [](const auto& next) { return next.dead_since_ms != 0; });
+  described.resize(std::min(described.size(), key_listing::next_messages_max));
+  return described;
+}
+
+key_listing::listed_key describe_key(const std::string& key, const key_extension& extension,
+                                     bool with_messages) {
+  key_listing::listed_key listed{.key = key, .outbox_messages = extension.outbox.size()};
+  if (!extension.prepared.empty()) listed.transaction = extension.prepared.front().attempt.name;
+  if (!extension.outbox.empty())
+    listed.first_receiver = extension.outbox.front().service + '/' + extension.outbox.front().key;
+  if (with_messages) listed.next_messages = describe_outbox(extension.outbox);
+  return listed;
+}
+
+}  // namespace
+
+shares count_keys(const records& kept, const row_index& index, const count& query) {
+  kept.migration_progress.require_not_moved(query.shards);
+  std::map<std::uint32_t, host_share> by_node;
+  for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) {
+    if (!migration::contains(query.shards, shard_id)) continue;
+    const auto& shard_state = kept.shards[shard_id];
+    auto& share = by_node[shard_state.owner.node];
+    share = {shard_state.owner.node, share.shards + 1, share.keys + shard_state.keys.size()};
+  }
+  shares reply{.bytes = index.key_bytes};
+  for (const auto& [node, share] : by_node) reply.hosts.push_back(share);
+  return reply;
+}
+
+dead_reminder_page find_dead_reminders(const records& kept, const list_dead_reminders& query) {
+  kept.migration_progress.require_not_moved(query.shards);
+  dead_reminder_page page;
+  auto next = kept.dead_reminders.lower_bound(scoped_name(query.key, query.name));
+  for (; next != kept.dead_reminders.end() && page.reminders.size() < dead_reminders_per_page; ++next)
+    if (migration::contains(query.shards, shard_of(next->second.key))) page.reminders.push_back(next->second);
+  return page;
+}
+
+key_listing::key_page find_listed_keys(const records& kept, const row_index& index,
+                                       const key_listing::list_keys& query) {
+  kept.migration_progress.require_not_moved(query.shards);
+  const auto count_max = std::min(query.count, key_listing::page_size_max);
+  key_listing::key_page page;
+  const auto add_keys = [&](const std::set<std::string>& keys, const std::string& after) {
+    for (auto key = keys.upper_bound(after); key != keys.end() && page.keys.size() < count_max; ++key) {
+      if (!migration::contains(query.shards, shard_of(*key))) continue;
+      const auto& extension = kept.shards[shard_of(*key)].keys.at(*key).extension();
+      if (!query.only_dead_letters || count_dead_messages(extension) > 0)
+        page.keys.push_back(describe_key(*key, extension, query.with_messages));
+    }
+  };
+  for (const auto& [label, keys] : index.by_label) {
+    page.label_counts[label] = keys.size();
+    if (label == query.label) add_keys(keys, query.after);
+  }
+  if (!query.label.empty()) return page;
+  const auto first_shard = query.after.empty() ? 0 : shard_of(query.after);
+  for (auto shard = first_shard; shard < shard_count; ++shard)
+    if (query.shards >> shard & 1)
+      add_keys(index.shards[shard].unfinished, shard == first_shard ? query.after : "");
+  return page;
+}
+
+key_scan::scan_reply scan_records(const records& kept, const key_scan::scan_query& query) {
+  kept.migration_progress.require_not_moved(query.shards);
+  using position = std::map<std::string, kept_key>::const_iterator;
+  // Holds the next matching key of each shard, with the end of that shard.
+  std::map<std::string_view, std::pair<position, position>> heads;
+  const auto add_head = [&](position next, position end) {
+    if (next != end && next->first.starts_with(query.prefix))
+      heads.emplace(next->first, std::pair{next, end});
+  };
+  for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) {
+    if (!migration::contains(query.shards, shard_id)) continue;
+    const auto& keys = kept.shards[shard_id].keys;
+    add_head(query.after < query.prefix ? keys.lower_bound(query.prefix) : keys.upper_bound(query.after),
+             keys.end());
+  }
+
+  key_scan::scan_reply reply;
+  const auto count_max = std::clamp<std::uint32_t>(query.count, 1, key_scan::page_size_max);
+  for (std::size_t visited = 0, bytes = 0; !heads.empty(); ++visited) {
+    if (reply.keys.size() == count_max || visited == visited_keys_max || bytes >= scan_bytes_max)
+      return reply;
+    const auto [current, end] = heads.extract(heads.begin()).mapped();
+    add_head(std::next(current), end);
+    const auto& [key, stored] = *current;
+    reply.next = key;
+    for (const auto& change : stored.extension().prepared) {
+      reply.in_doubt.push_back({key, change.attempt.number});
+      bytes += key.size();
+    }
+    key_scan::scanned_key found{key, stored.state, stored.alarms};
+    std::erase_if(found.reminders, [](const alarm& pending) { return pending.name.empty(); });
+    if (found.state.form.empty() && found.reminders.empty()) continue;
+    // A state that was stored before schemas were recorded has the first schema that was.
+    const auto& defaults = kept.defaults.states;
+    if (found.state.schema == 0 && !defaults.empty() && defaults.front().form == found.state.form)
+      found.state.schema = defaults.front().schema;
+    kept.schemas.collect(found.state, reply.schemas);
+    bytes += key.size() + stored.size();
+    reply.keys.push_back(std::move(found));
+  }
+  reply.next.clear();
+  return reply;
+}
+
+}  // namespace bulwark::consensus::keys
