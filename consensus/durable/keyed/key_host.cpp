@@ -52,7 +52,11 @@ key_host::key_host(caf::actor_config& config, node_context node, keyed_kind kind
 }
 
 bool key_host::takes(caf::mailbox_element& element) {
-  return router_->takes(element) || lease_holder::takes(element);
+  if (router_) return router_->takes(element) || lease_holder::takes(element);
+  // After a kill, CAF 0.17 still delivers a message that was waiting behind it.
+  answer_letter({element.sender, element.mid},
+                caf::make_message(caf::make_error(service_error::not_handled)));
+  return true;
 }
 
 caf::behavior key_host::make_behavior() {
