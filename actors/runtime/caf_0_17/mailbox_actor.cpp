@@ -21,6 +21,9 @@ std::vector<caf::mailbox_element_ptr> mailbox_actor::take_mail(bool (*is_wanted)
       auto& destination = is_wanted(*element) ? wanted : rest;
       destination.push_back(std::move(element));
     }
+    // CAF does not empty a mailbox that is already closed. It may deliver one of these after on_exit(), and
+    // those from the actor itself, such as timeouts, would keep it alive forever.
+    if (is_final) return;
     for (auto& element : rest) queue.push_back(std::move(element));
   };
   take_from(get_urgent_queue());

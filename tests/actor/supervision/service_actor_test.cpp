@@ -49,6 +49,42 @@ TEST_F(service_actor_test, survives_an_error_that_comes_as_a_message) {
   EXPECT_TRUE(alive());
 }
 
+TEST_F(service_actor_test, neither_handles_nor_keeps_an_answer_that_waits_behind_its_end) {
+  class counting_actor : public service_actor {
+   public:
+    counting_actor(caf::actor_config& config, int* answers) : service_actor{config}, answers_{answers} {}
+    caf::behavior make_behavior() override {
+      return {[this](int) { quit(); }};
+    }
+
+   private:
+    bool takes(caf::mailbox_element& element) override {
+      if (element.mid.is_response()) ++*answers_;
+      return false;
+    }
+    int* answers_;
+  };
+  for (const bool is_killed : {false, true}) {
+    int answers = 0;
+    auto ending = world.system().spawn<counting_actor>(&answers);
+    const auto heir = [](service_actor& actor, const caf::error&) {
+      static_cast<void>(actor.close_mailbox());
+    };
+    ASSERT_TRUE(caf::actor_cast<service_actor*>(ending)->leave_mail_to(heir, false));
+    world.drain();
+    caf::anon_send(ending, 1);
+    // A timeout has the actor itself as its sender.
+    post_letter(ending,
+                {caf::actor_cast<caf::strong_actor_ptr>(ending), caf::make_message_id(1).response_id(),
+                 caf::make_message(caf::make_error(caf::sec::request_timeout))});
+    if (is_killed) kill_now(ending);
+    const auto address = std::exchange(ending, nullptr).address();
+    world.drain();
+    EXPECT_EQ(answers, 0);
+    EXPECT_FALSE(caf::actor_cast<caf::actor>(address)) << "the actor keeps itself alive";
+  }
+}
+
 TEST_F(service_actor_test, counts_what_waits_and_forgets_what_was_handled) {
   world.drain();
   for (int i = 0; i < 10; ++i) caf::anon_send(worker, i);
