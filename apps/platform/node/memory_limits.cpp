@@ -20,6 +20,7 @@ namespace {
 /// This much stays free for reads, snapshots and the requests in flight.
 constexpr std::uint64_t reserve_percent = 15, reserve_bytes_min = 48u << 20, reserve_bytes_max = 4ull << 30;
 constexpr duration measurement_period = std::chrono::milliseconds{20};
+constexpr duration limit_period = std::chrono::milliseconds{250};
 constexpr duration trim_period = std::chrono::seconds{1};
 
 /// Returns the limit files of the cgroup of this process and of those above it, for versions 2 and 1.
@@ -36,6 +37,23 @@ std::vector<std::filesystem::path> cgroup_limit_files() {
     }
   }
   return files;
+}
+
+/// Returns the lowest limit of those cgroups, or 0. It seldom changes, and its files are slow to read.
+std::uint64_t cgroup_limit() {
+  static const auto files = cgroup_limit_files();
+  static std::mutex mutex;
+  static instant next_reading;
+  static std::uint64_t lowest = 0;
+  const std::lock_guard guard{mutex};
+  const auto now = std::chrono::steady_clock::now();
+  if (now < next_reading) return lowest;
+  next_reading = now + limit_period;
+  lowest = 0;
+  for (const auto& file : files)
+    if (std::uint64_t limit = 0; std::ifstream{file} >> limit && limit > 0 && (lowest == 0 || limit < lowest))
+      lowest = limit;
+  return lowest;
 }
 
 /// An allocator returns free pages to the system, but keeps them mapped for later use. This estimates them.
@@ -74,10 +92,7 @@ std::vector<memory_use> memory_uses() {
   std::ifstream{"/proc/self/statm"} >> mapped >> resident >> skipped >> skipped >> skipped >> data;
   std::vector<memory_use> uses{
       {"the machine", resident * page, static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES)) * page}};
-  static const auto limit_files = cgroup_limit_files();
-  for (const auto& file : limit_files)
-    if (std::uint64_t limit = 0; std::ifstream{file} >> limit && limit > 0)
-      uses.push_back({"its cgroup", resident * page, limit});
+  if (const auto limit = cgroup_limit()) uses.push_back({"its cgroup", resident * page, limit});
   static reusable_memory freed;
   const auto reusable = std::min(freed.measure(data * page, resident * page), data * page);
   if (rlimit limit{}; ::getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
