@@ -4,6 +4,7 @@
 #include <caf/actor.hpp>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "bulwark/actors/declared_messages.hpp"
 
@@ -16,10 +17,11 @@ inline constexpr std::size_t batch_bytes = 32u << 10;
 /// message. The answers may belong to any batches of the receiver.
 struct answer_batch {
   std::string answers{};
+  std::vector<caf::message> local_messages{};  ///< See call_batch.
 };
 
-/// Forwards requests to the host of their keys, as key_call does for one. It needs the newest cluster
-/// version.
+/// Forwards requests to the host of their keys, as key_call does for one. Between nodes, it needs
+/// the newest cluster version.
 ///
 /// The batch itself is answered with its last call, so the sender learns of a lost node as for any request.
 /// Earlier answers do not wait for that, and go to `sender`. A batch without calls asks whether batches work.
@@ -31,6 +33,8 @@ struct call_batch {
   std::uint32_t shard = 0;        ///< All keys are in the partition of this shard.
   /// Each call has its number (u64), key, timeout in nanoseconds (u64), trace, caller and message.
   std::string calls{};
+  /// Within one process, the messages are here instead, and are never encoded.
+  std::vector<caf::message> local_messages{};
 };
 
 }  // namespace bulwark::consensus::key_batches

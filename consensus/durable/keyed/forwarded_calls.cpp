@@ -34,7 +34,8 @@ void forwarded_calls::send(pending_ptr pending, const caf::actor& receiver, std:
   if (!way.receiver) way.receiver = receiver;
   way.used_at = now;
   way.unsent.shard = shard_of(pending->key);
-  if (!way.takes_batches) {
+  const bool is_local = pending->trip.node == node_;
+  if (!is_local && !way.takes_batches) {
     if (!way.numbers.empty() || (now >= way.next_greeting && is_upgrade_finalized())) send_batch(id, way);
     return send_alone(std::move(pending), receiver);
   }
@@ -47,7 +48,9 @@ void forwarded_calls::send(pending_ptr pending, const caf::actor& receiver, std:
                            static_cast<std::uint64_t>(std::min(timeout_, pending->deadline - now).count()),
                            trace.trace_high, trace.trace_low, trace.span, std::uint8_t{trace.is_sampled},
                            caller.service, caller.key, caller.number);
-  if (auto problem = codec_.append(calls, pending->envelope.content)) {
+  if (is_local) {
+    way.unsent.local_messages.push_back(pending->envelope.content);
+  } else if (auto problem = codec_.append(calls, pending->envelope.content)) {
     calls.resize(size_before);
     return on_returned_(std::move(pending), std::move(problem));
   }
@@ -69,10 +72,9 @@ void forwarded_calls::send_batch(channel_id id, channel& way) {
     if (const auto found = channels_.find(id); found != channels_.end())
       found->second.takes_batches = takes_batches;
   };
-  host_
-      .request(way.receiver, timeout_,
-               key_batches::call_batch{caf::actor_cast<caf::actor>(&host_), fingerprint_, way.unsent.shard,
-                                       std::exchange(way.unsent.calls, {})})
+  way.unsent.sender = caf::actor_cast<caf::actor>(&host_);
+  way.unsent.fingerprint = fingerprint_;
+  host_.request(way.receiver, timeout_, std::exchange(way.unsent, {}))
       .then(
           [this, set_support](const key_batches::answer_batch& batch) {
             set_support(true);
@@ -85,11 +87,12 @@ void forwarded_calls::send_batch(channel_id id, channel& way) {
 }
 
 void forwarded_calls::take(const key_batches::answer_batch& batch) {
+  auto local = batch.local_messages.begin();
   for (wire_reader in{batch.answers}; in.good() && in.left() > 0;) {
     const auto number = in.take<std::uint64_t>();
     const bool is_refusal = in.take_flag();
     key_answer reply{.schema = in.take<std::string>()};
-    auto content = codec_.take(in);
+    auto content = local != batch.local_messages.end() ? *local++ : codec_.take(in);
     if (!content) {
       finish(number,
              caf::make_error(caf::sec::unexpected_response, std::string{"the answer cannot be decoded"}));

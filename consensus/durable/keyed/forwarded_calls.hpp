@@ -20,8 +20,8 @@ class forwarded_calls {
   /// An error means that routing or transport has failed.
   using taker = std::function<void(pending_ptr, caf::expected<key_answer>)>;
 
-  forwarded_calls(service_actor& host, duration timeout, taker on_returned)
-      : host_{host}, timeout_{timeout}, on_returned_{std::move(on_returned)} {}
+  forwarded_calls(service_actor& host, std::uint32_t node, duration timeout, taker on_returned)
+      : host_{host}, node_{node}, timeout_{timeout}, on_returned_{std::move(on_returned)} {}
 
   void send_alone(pending_ptr pending, const caf::actor& receiver);
   /// `partition` is 0 without partitions.
@@ -49,6 +49,7 @@ class forwarded_calls {
   void finish(std::uint64_t number, caf::expected<key_answer> reply);
 
   service_actor& host_;
+  const std::uint32_t node_;
   const duration timeout_;
   const taker on_returned_;
   const std::uint64_t fingerprint_ = message_schemas_fingerprint();

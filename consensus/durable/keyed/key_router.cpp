@@ -239,7 +239,7 @@ void key_router::send_call(pending_ptr pending, std::uint32_t node, const caf::a
   pending->timeline.enter("forward", is_relayed ? "relays to the key's node" : "has the key", node);
   relays_.on_sent(pending->key, is_relayed ? node : 0);
   pending->trip = {node, is_relayed, &limit, now()};
-  if (is_relayed || node == node_) return forwarded_.send_alone(std::move(pending), host);
+  if (is_relayed) return forwarded_.send_alone(std::move(pending), host);
   const auto partition = count > 0 ? shard_of(pending->key) % count : 0;
   forwarded_.send(std::move(pending), host, partition);
 }

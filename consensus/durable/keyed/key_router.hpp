@@ -71,7 +71,7 @@ class key_router {
   /// Each pending request holds a copy of its partition's pointer, so use_count() counts them.
   std::vector<std::shared_ptr<const void>> waiting_;
   received_calls received_{host_};
-  forwarded_calls forwarded_{host_, options_.patience + options_.turn_limit + holder_lease,
+  forwarded_calls forwarded_{host_, node_, options_.patience + options_.turn_limit + holder_lease,
                              std::bind_front(&key_router::on_returned, this)};
   key_relays relays_;
   std::map<key_relays::destination, forward_limit> forward_limits_;

@@ -24,11 +24,13 @@ std::vector<pending_ptr> received_calls::unpack(letter request, const key_batche
   }
   sender->handle = batch.sender;  // An equal handle from an earlier connection no longer works.
   sender->used_at = now;
+  sender->is_local = !batch.local_messages.empty();
   const auto opened =
       std::make_shared<received_batch>(received_batch{*this, *sender, std::move(request), now});
 
   std::vector<pending_ptr> calls;
   std::vector<std::uint64_t> unreadable;
+  auto local = batch.local_messages.begin();
   for (wire_reader in{batch.calls}; in.good() && in.left() > 0; ++opened->unanswered) {
     const auto number = in.take<std::uint64_t>();
     auto key = in.take<std::string>();
@@ -38,7 +40,7 @@ std::vector<pending_ptr> received_calls::unpack(letter request, const key_batche
     if (context.trace && !request_tracing::has_begun) request_tracing::has_begun = true;
     key_control::turn_id caller;
     in.read(caller.service, caller.key, caller.number);
-    auto content = codec_.take(in);
+    auto content = local != batch.local_messages.end() ? *local++ : codec_.take(in);
     if (!content) {
       unreadable.push_back(number);
       continue;
@@ -68,9 +70,13 @@ void received_calls::answer(received_batch& batch, std::uint64_t number, const k
                             bool is_refusal) {
   constexpr duration carrier_age_max = std::chrono::seconds{1};
   auto& sender = batch.sender;
-  wire_writer{sender.answers}.write(number, std::uint8_t{is_refusal}, reply.schema);
-  for (auto content = reply.content; const auto problem = codec_.append(sender.answers, content);)
-    content = caf::make_message(problem);
+  wire_writer{sender.unsent.answers}.write(number, std::uint8_t{is_refusal}, reply.schema);
+  if (sender.is_local) {
+    sender.unsent.local_messages.push_back(reply.content);
+  } else {
+    for (auto content = reply.content; const auto problem = codec_.append(sender.unsent.answers, content);)
+      content = caf::make_message(problem);
+  }
   has_unsent_ = true;
   if (--batch.unanswered == 0) {
     // An old batch may have timed out, so its answer must not carry those of other batches.
@@ -80,7 +86,7 @@ void received_calls::answer(received_batch& batch, std::uint64_t number, const k
     sender.finished.push_back(std::move(batch.request));
     if (is_old) send_answers(sender);
   }
-  if (sender.answers.size() >= key_batches::batch_bytes) send_answers(sender);
+  if (sender.unsent.answers.size() >= key_batches::batch_bytes) send_answers(sender);
 }
 
 void received_calls::flush() {
@@ -90,9 +96,8 @@ void received_calls::flush() {
 
 void received_calls::send_answers(sending_host& sender) {
   for (const auto& request : std::exchange(sender.finished, {}))
-    answer_letter(request, caf::make_message(key_batches::answer_batch{std::exchange(sender.answers, {})}));
-  if (!sender.answers.empty())
-    caf::anon_send(sender.handle, key_batches::answer_batch{std::exchange(sender.answers, {})});
+    answer_letter(request, caf::make_message(std::exchange(sender.unsent, {})));
+  if (!sender.unsent.answers.empty()) caf::anon_send(sender.handle, std::exchange(sender.unsent, {}));
 }
 
 }  // namespace bulwark::consensus::keys

@@ -31,7 +31,8 @@ class received_calls {
     caf::actor handle;
     instant used_at{};
     std::size_t open_batches = 0;
-    std::string answers{};
+    bool is_local = false;
+    key_batches::answer_batch unsent{};
     std::vector<letter> finished{};
   };
 
