@@ -99,8 +99,27 @@ later<done> require_memory() {
   return later<done>{check, false};
 }
 
-/// Notifies `runner`, which may be null, if the job is new.
-later<bool> submit_to(const caf::actor& table, const jobs::submit& command, const caf::actor& runner) {
+/// Polls at growing intervals. Each poll is started separately, so that a long wait does not build a long
+/// chain of futures.
+void await_result(const later<jobs::job>& find, const asking& context, duration pause,
+                  const later<packed>::taker& callback) {
+  find.start(context, [=](caf::expected<jobs::job> found) {
+    if (!found) return callback(std::move(found.error()));
+    if (found->state == jobs::job_state::done) return callback(std::move(found->output));
+    if (found->state == jobs::job_state::put_aside)
+      return callback(caf::make_error(job_error::put_aside, found->problem));
+    wait_for(pause).start(context, [=](const caf::expected<done>& waited) {
+      if (!waited)
+        return callback(caf::make_error(caf::sec::request_timeout, std::string{"the job is not done yet"}));
+      await_result(find, context, std::min<duration>(2 * pause, 200ms), callback);
+    });
+  });
+}
+
+}  // namespace
+
+later<bool> consensus::jobs::submit_to(const caf::actor& table, const jobs::submit& command,
+                                       const caf::actor& runner) {
   // A submission only ensures that the job exists, so a rejected one is never reported as partly done.
   return require_memory()
       .then([table, command] { return submit_under_any_name(table, command); })
@@ -121,25 +140,6 @@ later<bool> submit_to(const caf::actor& table, const jobs::submit& command, cons
         return true;
       });
 }
-
-/// Polls at growing intervals. Each poll is started separately, so that a long wait does not build a long
-/// chain of futures.
-void await_result(const later<jobs::job>& find, const asking& context, duration pause,
-                  const later<packed>::taker& callback) {
-  find.start(context, [=](caf::expected<jobs::job> found) {
-    if (!found) return callback(std::move(found.error()));
-    if (found->state == jobs::job_state::done) return callback(std::move(found->output));
-    if (found->state == jobs::job_state::put_aside)
-      return callback(caf::make_error(job_error::put_aside, found->problem));
-    wait_for(pause).start(context, [=](const caf::expected<done>& waited) {
-      if (!waited)
-        return callback(caf::make_error(caf::sec::request_timeout, std::string{"the job is not done yet"}));
-      await_result(find, context, std::min<duration>(2 * pause, 200ms), callback);
-    });
-  });
-}
-
-}  // namespace
 
 bool jobs::declare_messages() {
   return bulwark::detail::note_block(

@@ -305,16 +305,19 @@ class job_runner final : public lease_holder {
         worker, pool.options.time_limit + (pool.options.isolated ? process_slack : worker_slack),
         attempt_request{std::move(assigned.input), attempt});
     under_policy(pool.options.policy, work, attempt.stop)
-        .start(this, [this, &pool, worker, attempt](caf::expected<attempt_result> answer) {
-          auto result = answer ? std::move(*answer) : result_of_error(answer.error());
-          if (result.how == attempt_outcome::postponed) {
-            rest(pool, worker, std::chrono::milliseconds{result.retry_after_ms});
-          } else {
-            // A worker that did not answer may be restarting, so it is the last to get another job.
-            pool.workers.insert(answer ? pool.workers.end() : pool.workers.begin(), worker);
-          }
-          finish_attempt(attempt, pool, std::move(result));
-        });
+        .start(this,
+               [this, &pool, worker, attempt, began = clock().now()](caf::expected<attempt_result> answer) {
+                 const auto now = clock().now();
+                 pool.direct.on_run_ended(now - began, now);
+                 auto result = answer ? std::move(*answer) : result_of_error(answer.error());
+                 if (result.how == attempt_outcome::postponed) {
+                   rest(pool, worker, std::chrono::milliseconds{result.retry_after_ms});
+                 } else {
+                   // A worker that did not answer may be restarting, so it is the last to get another job.
+                   pool.workers.insert(answer ? pool.workers.end() : pool.workers.begin(), worker);
+                 }
+                 finish_attempt(attempt, pool, std::move(result));
+               });
   }
 
   /// Without a pause, the worker would fetch and postpone a whole backlog as fast as it can. The rejection of

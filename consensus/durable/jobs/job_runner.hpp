@@ -34,6 +34,9 @@ struct worker_pool {
   direct_attempts direct{};
 };
 
+/// Yields whether the job is new, and then wakes the runner unless that is null.
+[[nodiscard]] later<bool> submit_to(const caf::actor& table, const submit& command, const caf::actor& runner);
+
 /// Spawns the runner, which fetches one job for each idle worker and reports the outcomes.
 [[nodiscard]] caf::actor spawn_job_runner(caf::actor_system& system, node_context node,
                                           std::vector<worker_pool> pools, job_storage_options storage);

@@ -7,6 +7,7 @@
 #include "bulwark/consensus/job_queue.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
+#include "jobs/job_runner.hpp"
 #include "topics/topic_broker.hpp"
 
 namespace bulwark::consensus::keys {
@@ -15,7 +16,7 @@ namespace {
 
 constexpr duration delivery_timeout = std::chrono::seconds{30};
 
-later<done> submit_after_crash(const caf::actor& table, const outgoing& entry) {
+later<done> submit_after_crash(const caf::actor& table, const caf::actor& runner, const outgoing& entry) {
   const auto now_ms = time_of_day_ms(table->home_system());
   jobs::submit command{.id = entry.key,
                        .kind = entry.type,
@@ -25,18 +26,14 @@ later<done> submit_after_crash(const caf::actor& table, const outgoing& entry) {
                        .update = jobs::job_update::after_crash,
                        .trace = entry.trace};
   add_schema_of(command.input, command.schemas);
-  return ask(table, delivery_timeout, std::move(command))
-      .then([](const jobs::submitted& reply) -> later<done> {
-        if (reply.how != jobs::admission::full) return done{};
-        return caf::make_error(service_error::overloaded, std::string{"the job queue is full"});
-      });
+  return jobs::submit_to(table, command, runner).then([](bool) {});
 }
 
 later<done> submit_from_outbox(const node_context& node, const outgoing& entry) {
   const auto [table, runner] = node.find_job_queue(entry.service);
   if (!table)
     return caf::make_error(service_error::not_handled, std::string{"this program has no job queue"});
-  if (entry.crashes > 0) return submit_after_crash(table, entry);
+  if (entry.crashes > 0) return submit_after_crash(table, runner, entry);
   submit_options options{.priority = entry.priority};
   if (entry.due_ms != 0) options.at.emplace(std::chrono::milliseconds{entry.due_ms});
   return job_queue{table, runner}
