@@ -124,8 +124,7 @@ void transaction_attempt::lock_keys() {
   attempt_context_ = context_;
   attempt_context_.deadline =
       std::min(context_.deadline, context_.self->clock().now() + plan_->options.attempt_timeout);
-  if (participants_.size() > 1 && participants_.size() <= lock_batch_min && !is_retry_ &&
-      consensus::is_upgrade_finalized())
+  if (participants_.size() > 1 && !is_retry_ && consensus::is_upgrade_finalized())
     return acquire_free_keys(participants_.begin());
   acquire(participants_.begin());
 }
@@ -157,7 +156,7 @@ void transaction_attempt::acquire_free_keys(participant_map::iterator first) {
   const auto on_answers = [this, self = shared_from_this(),
                            first](const caf::expected<std::vector<bool>>& grants) {
     if (!grants) return abort(grants.error());
-    if (first == participants_.begin()) end_step(attempt_limit::step::try_locks);
+    end_step(attempt_limit::step::try_locks);
     const auto kept =
         static_cast<std::size_t>(std::find(grants->begin(), grants->end(), false) - grants->begin());
     const auto next = std::next(first, static_cast<std::ptrdiff_t>(kept));
@@ -172,6 +171,7 @@ void transaction_attempt::acquire_free_keys(participant_map::iterator first) {
     lock_batch_size_ = std::clamp(2 * kept, lock_batch_min, lock_batch_max);
     acquire(next);
   };
+  step_began_ = context_.self->clock().now();
   when_all(std::move(requests)).start(attempt_context_, on_answers);
 }
 

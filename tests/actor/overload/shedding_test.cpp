@@ -113,6 +113,20 @@ TEST_P(shedding, excess_transfers_are_refused_at_once) {
   expect_steady_under_overload(GetParam(), transfer, 10);
 }
 
+TEST_P(shedding, excess_transactions_of_one_key_or_of_many_are_refused_at_once) {
+  for (const int key_count : {1, 6}) {
+    const auto deposit = [key_count](const services& names, int number) {
+      std::vector<caf::actor> keys(key_count);
+      for (int index = 0; index < key_count; ++index)
+        keys[index] = account_of(names, std::to_string(number % 5003 * key_count + index));
+      return without_value(transact(names, std::to_string(number), keys, [=](const transaction& current) {
+        return current.ask(keys.front(), change{1});
+      }));
+    };
+    expect_steady_under_overload(GetParam(), deposit, 10);
+  }
+}
+
 TEST_P(shedding, excess_workflows_are_refused_at_once) {
   const auto start = [](const services& names, int number) {
     return without_value(workflow_client{names}.start(std::to_string(number), order{number}));
