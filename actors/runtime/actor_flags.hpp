@@ -15,6 +15,9 @@ inline constexpr int has_set_timeouts_flag = 0x20000;
 /// immediately.
 inline constexpr int has_thrown_flag = 0x40000;
 
+/// The actor is a batching_actor.
+inline constexpr int makes_batches_flag = 0x100000;
+
 #if CAF_MAJOR_VERSION == 0
 inline constexpr int takes_no_mail_flag = caf::abstract_actor::is_cleaned_up_flag;
 #else

@@ -5,6 +5,7 @@
 #include <caf/detail/set_thread_name.hpp>
 #include <utility>
 
+#include "bulwark/actors/batching_actor.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/node_config.hpp"
 #include "bulwark/actors/service_actor.hpp"
@@ -63,6 +64,8 @@ void actor_threads::host_thread(const char* name, const std::function<void()>& b
   worker_pool::expect_long_turn();
 }
 [[gnu::hot]] long_stretch::~long_stretch() { actor_threads::short_turns = turns_around_; }
+
+batching_actor::batching_actor(caf::actor_config& config) : system_actor{config} { setf(makes_batches_flag); }
 
 scheduler_stats scheduler_stats_of(caf::actor_system& system) {
   const auto* threads = dynamic_cast<const actor_threads*>(&system.scheduler());

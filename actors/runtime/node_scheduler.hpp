@@ -40,8 +40,11 @@ class actor_threads : worker_pool::client {
   void start_threads(std::function<void()> run_clock);
 
   void push(caf::resumable* task) {
-    const bool is_system = task->subtype() == caf::resumable::scheduled_actor &&
-                           static_cast<caf::scheduled_actor*>(task)->getf(is_system_actor_flag);
+    const auto* const actor = task->subtype() == caf::resumable::scheduled_actor
+                                  ? static_cast<caf::scheduled_actor*>(task)
+                                  : nullptr;
+    if (actor && actor->getf(makes_batches_flag)) return pool_->push_unhurried(task);
+    const bool is_system = actor && actor->getf(is_system_actor_flag);
     pool_->push(task, is_system ? worker_pool::system_lane : worker_pool::user_lane, short_turns > 0);
   }
 

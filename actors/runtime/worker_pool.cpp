@@ -58,6 +58,13 @@ void worker_pool::add_worker() {
     self->pushed_at = std::chrono::steady_clock::now();
 }
 
+[[gnu::hot]] void worker_pool::push_unhurried(job task) {
+  if (!this_worker || this_worker->pool != this) return push(task, system_lane);
+  auto guard = lock();
+  deferred_.push_back(task);
+  dispatch(std::move(guard), true);
+}
+
 worker_pool::gathering::~gathering() {
   this_gathering = nullptr;
   if (pool_) pool_->dispatch(pool_->lock(), false);
@@ -88,6 +95,11 @@ worker_pool::gathering::~gathering() {
   for (const auto to : all_lanes)
     if (runner.handed_over[to].load())
       if (const auto task = runner.handed_over[to].exchange(nullptr)) enqueue(task, to);
+}
+
+[[gnu::hot]] void worker_pool::enqueue_deferred() {
+  for (const auto task : deferred_) enqueue(task, system_lane);
+  deferred_.clear();
 }
 
 [[gnu::hot]] worker_pool::job worker_pool::take_first(lane from) {
@@ -150,6 +162,7 @@ worker_pool::gathering::~gathering() {
 /// Returns null if the thread must exit.
 [[gnu::hot]] worker_pool::job worker_pool::await_job(worker& self, pool_lock guard) {
   while (!self.is_dismissed) {
+    if (!deferred_.empty() && !next_lane()) enqueue_deferred();
     if (const auto from = next_lane()) {
       if (stopping_) --lanes_[*from].last_turns;
       lanes_[*from].budget.begin();
@@ -194,6 +207,7 @@ void worker_pool::stop() {
   {
     const auto guard = lock();
     if (stopping_.exchange(true)) return;
+    enqueue_deferred();
     for (auto& state : lanes_) state.last_turns = state.jobs.size();
     for (auto* runner : std::exchange(idle_, {})) runner->spot.call();
     alarm_.ring_in({});
@@ -204,6 +218,7 @@ void worker_pool::stop() {
 
 worker_pool::job worker_pool::take_leftover() {
   const auto guard = lock();
+  enqueue_deferred();
   for (const auto from : all_lanes)
     if (!lanes_[from].jobs.empty()) return take_first(from);
   return nullptr;

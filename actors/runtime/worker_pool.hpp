@@ -40,8 +40,8 @@ struct worker_pool_options {
 ///
 /// Invariants: (1) If a waiting job may begin, a thread is waking up. Only one thread wakes at a time, and
 ///                 it wakes the next.
-///             (2) If a job is handed over, or waits for a thread that could be added, a check by the
-///                 monitor is pending.
+///             (2) If a job is handed over or deferred, or waits for a thread that could be added, a check
+///                 by the monitor is pending.
 ///             For the jobs of a `gathering`, both hold once it is destroyed.
 /// Owner:      thread-safe
 class worker_pool {
@@ -92,6 +92,10 @@ class worker_pool {
 
   /// Set `turn_ends` if the caller's own turn, if any, will finish within microseconds.
   void push(job task, lane to, bool turn_ends = false);
+  /// Pushes a system job that does better with more input. If a turn calls this, the job is *deferred*: it
+  /// waits until some thread has nothing else to run, or for the monitor's next check at most.
+  void push_unhurried(job task);
+
   /// Declares that the calling thread's turn, if any, may take long. Other threads then run the jobs that it
   /// has handed over.
   static void expect_long_turn();
@@ -153,6 +157,7 @@ class worker_pool {
   [[nodiscard]] bool may_hand_over(const worker& self, lane to, bool turn_ends) const;
   void enqueue(job task, lane to);
   void enqueue_handed_over(worker& runner);
+  void enqueue_deferred();
   [[nodiscard]] job take_first(lane from);
   [[nodiscard]] std::optional<lane> next_lane() const;
   [[nodiscard]] bool is_starved(lane lane_id) const;
@@ -179,6 +184,7 @@ class worker_pool {
 
   alignas(64) std::mutex mutex_;
   std::array<lane_state, 2> lanes_;
+  std::vector<job> deferred_;
   std::vector<worker*> idle_;  ///< The most recently idle worker is woken first, because its caches are warm.
   worker* waking_ = nullptr;   ///< This worker has been woken, but has not taken the lock yet.
   std::uint64_t replaced_ = 0;

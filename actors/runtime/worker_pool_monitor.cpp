@@ -55,9 +55,11 @@ void worker_pool::monitor() {
 }
 
 /// Returns the workers that are in the same turn as at the last check, and requeues their handed-over jobs.
+/// It also ends the wait of the deferred jobs.
 std::vector<worker_pool::worker*> worker_pool::find_long_turns(instant now) {
   std::vector<worker*> found;
   auto guard = lock();
+  enqueue_deferred();
   for (auto& runner : workers_) {
     const auto turn = runner.active_lane ? runner.turns.load(std::memory_order_relaxed) : 0;
     runner.is_in_long_turn = std::exchange(runner.seen_turn, turn) == turn && runner.active_lane;
@@ -150,7 +152,7 @@ bool worker_pool::schedule_next_check(bool has_replaced) {
   const auto guard = lock();
   if (stopping_) return false;
   check_pending_.store(false);  // push() uses the opposite order.
-  bool is_urgent = has_replaced || is_starved(system_lane) || is_starved(user_lane);
+  bool is_urgent = has_replaced || !deferred_.empty() || is_starved(system_lane) || is_starved(user_lane);
   bool has_turns = false;
   for (const auto& runner : workers_) {
     if (!runner.active_lane) continue;

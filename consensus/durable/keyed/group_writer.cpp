@@ -5,8 +5,8 @@
 #include <map>
 
 #include "bulwark/actors/ask.hpp"
+#include "bulwark/actors/batching_actor.hpp"
 #include "bulwark/actors/core/wire.hpp"
-#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "replicated/replicated_envelope.hpp"
 
@@ -120,10 +120,10 @@ void answer_commits(const std::vector<waiting_commit>& batch, const std::vector<
   }
 }
 
-class group_writer final : public system_actor {
+class group_writer final : public batching_actor {
  public:
   group_writer(caf::actor_config& config, std::shared_ptr<partitions::partition_directory> directory)
-      : system_actor{config}, directory_{std::move(directory)} {}
+      : batching_actor{config}, directory_{std::move(directory)} {}
 
   const char* name() const override { return "bulwark.group_writer"; }
   caf::behavior make_behavior() override {

@@ -52,11 +52,7 @@ key_host::key_host(caf::actor_config& config, node_context node, keyed_kind kind
 }
 
 bool key_host::takes(caf::mailbox_element& element) {
-  if (router_) return router_->takes(element) || lease_holder::takes(element);
-  // After a kill, CAF 0.17 still delivers a message that was waiting behind it.
-  answer_letter({element.sender, element.mid},
-                caf::make_message(caf::make_error(service_error::not_handled)));
-  return true;
+  return router_->takes(element) || lease_holder::takes(element);
 }
 
 caf::behavior key_host::make_behavior() {
@@ -79,7 +75,8 @@ caf::invoke_message_result key_host::consume(caf::mailbox_element& element) {
   if (!activations_ || getf(is_shutting_down_flag)) return result;
   for (const auto due_ms : activations_->take_near_reminders()) set_reminder_timer(due_ms);
   if (activations_->needs_read()) activations_->read_rows_for_core(exchange_bytes_max());
-  if (activations_->needs_exchange() && identity_.turn > 0 && !has_migrated_) flush_soon();
+  if (activations_->needs_exchange() && identity_.turn > 0 && !has_migrated_ && !waits_for_more())
+    flush_soon();
   if (router_->has_batches() && !std::exchange(are_batches_due_, true)) send(this, batches_due{});
   return result;
 }
@@ -166,7 +163,8 @@ void key_host::flush() {
   const bool has_news = activations_->core().needs_exchange() || !shards().ready_to_give_up().empty() ||
                         shards().is_ready_to_leave() || drains != drains_;
   const bool is_renewal = !has_news && !router_->is_view_due() && !is_exchange_due_;
-  if (is_renewal && !is_renewal_due()) return;
+  if (is_renewal ? !is_renewal_due() : waits_for_more()) return;
+  gathering_ = {};
   is_exchange_due_ = false;
   drains_ = drains;
   router_->on_exchange_sent();
@@ -183,6 +181,18 @@ void key_host::flush() {
   const auto size = activations_->fill(command, exchange_bytes_max());
   admission_.on_saves_sent(command.saves.size() + command.extension.records.size(), size);
   exchange(std::move(command), size, &follow_up_of, [this](view& reply) { apply_view(reply); });
+}
+
+bool key_host::waits_for_more() {
+  if (!gathering_.is_waiting()) return false;
+  const auto delay = gathering_.delay(activations_->core().waiting_for_storage(), clock().now());
+  if (delay == duration::zero()) return false;
+  if (!std::exchange(has_gathering_timer_, true))
+    bulwark::detail::wait_then(this, delay, [this] {
+      has_gathering_timer_ = false;
+      flush_soon();
+    });
+  return true;
 }
 
 /// The root's table never assigns shards to a host that has once been draining.
@@ -251,9 +261,10 @@ void key_host::apply_view(view& reply) {
     is_exchange_due_ = true;  // Its reply brings the guard.
   }
   const auto& core = activations_->core();
-  const auto served = core.served_by(reply);
-  admission_.on_exchange(served + core.served_before_view(), core.waiting_for_storage() - served,
-                         exchange_base_time(), clock().now());
+  const auto served = core.served_by(reply), waiting = core.waiting_for_storage() - served;
+  if (activations_->kind().saves_per_request > 1)
+    gathering_.on_written(served, waiting, last_sent_at_, clock().now());
+  admission_.on_exchange(served + core.served_before_view(), waiting, exchange_base_time(), clock().now());
   if (scope_.partition)
     scope_.hosts->note_size(*scope_.partition, reply.usage.key_bytes + reply.usage.request_bytes);
   const bool has_new_grants = reply.version != shards().version();

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "bulwark/consensus/node_health.hpp"
+#include "core/keys/group_commit.hpp"
 #include "host_admission.hpp"
 #include "key_activations.hpp"
 #include "key_router.hpp"
@@ -46,6 +47,9 @@ class key_host final : public lease_holder {
   void postpone_watchdog(instant until);
   void on_stop() override;
   void flush() override;
+  /// Returns whether the next exchange should wait for more changes, and sets a timer for the end of that
+  /// wait.
+  [[nodiscard]] bool waits_for_more();
   /// Returns whether the host has to start again under a new identity, and releases its shards for that.
   [[nodiscard]] bool prepares_rejoin();
   void rejoin();
@@ -66,6 +70,8 @@ class key_host final : public lease_holder {
 
   std::set<std::int64_t> reminder_timers_ms_;
   std::vector<holder> preemptible_hosts_;
+  group_commit gathering_;
+  bool has_gathering_timer_ = false;
   bool are_batches_due_ = false;
   bool is_exchange_due_ = false;
   bool drains_ = false;  ///< The last exchange announced that this host is draining.

@@ -63,7 +63,7 @@ child unlimited_supervisor(std::string name, std::vector<child> children) {
 }
 
 lease_holder::lease_holder(caf::actor_config& config, node_context node)
-    : system_actor{config}, node_context_{std::move(node)}, drain_hold_{node_context_.hold_drain()} {
+    : batching_actor{config}, node_context_{std::move(node)}, drain_hold_{node_context_.hold_drain()} {
   reset_identity();
 }
 

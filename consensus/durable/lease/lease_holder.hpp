@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "bulwark/actors/ask.hpp"
+#include "bulwark/actors/batching_actor.hpp"
 #include "bulwark/actors/core/send_window.hpp"
-#include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/node_context.hpp"
 #include "bulwark/supervision/supervisor.hpp"
 #include "large_exchange.hpp"
@@ -19,7 +19,7 @@ namespace bulwark::consensus {
 
 /// The base class of job runners and key hosts. It maintains their entry in a lease_table, keeps at most one
 /// exchange in flight, and releases the lease on shutdown so that other nodes can take over at once.
-class lease_holder : public system_actor {
+class lease_holder : public batching_actor {
  public:
   /// The holder sends this to itself, so that all messages already in its mailbox go into one exchange.
   struct flush_request {};

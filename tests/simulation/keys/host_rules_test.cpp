@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include "core/keys/group_commit.hpp"
 #include "scripted_host.hpp"
 
 namespace bulwark::consensus::keys::simulation {
@@ -16,7 +17,6 @@ outgoing entry_for(std::string key, outgoing_kind kind = outgoing_kind::message)
 }
 
 TEST_F(host_rules, a_read_during_a_save_waits_for_that_save_and_causes_no_other) {
-  is_finalized = false;
   start();
   call("a");
   send("a");
@@ -26,6 +26,7 @@ TEST_F(host_rules, a_read_during_a_save_waits_for_that_save_and_causes_no_other)
   finish("a", {.state = state_of_size(1)});
   EXPECT_EQ(effects(), "run a; run a");
   EXPECT_FALSE(core().needs_exchange());
+  lagging_replica.emplace();
   send("b");
   EXPECT_EQ(core().waiting_for_storage(), 3u);
   EXPECT_EQ(core().served_by({.loaded = {{}}}), 3u);
@@ -47,6 +48,49 @@ TEST_F(host_rules, without_the_lease_no_turn_begins_and_no_reply_leaves) {
 }
 
 TEST_F(host_rules, an_exchange_keeps_to_its_size) {
+  start();
+  for (const auto* key : {"a", "b", "c"}) {
+    send(key);
+    finish(key, {.state = state_of_size(999)});
+  }
+  EXPECT_EQ(begin_exchange(2000).extension.records.size(), 2u);
+  EXPECT_TRUE(core().needs_exchange());
+}
+
+TEST_F(host_rules, a_delivered_commit_causes_no_exchange_until_a_tick_or_a_reply_needs_one) {
+  start();
+  for (const std::string key : {"ticked", "asked"}) {
+    call(key, {.outbox = {{.kind = outgoing_kind::commit, .service = "shop", .key = "b"}}});
+    core().on_transmitted(key, transmitted.back(), {});
+    EXPECT_FALSE(core().needs_exchange());
+    if (key == "ticked") {
+      core().tick(100);
+    } else {
+      send(key, name_lookup{});
+    }
+    EXPECT_TRUE(core().needs_exchange());
+    sync();
+    EXPECT_EQ(saved(key), kept_key{});
+  }
+}
+
+TEST(group_commit, waits_only_for_many_callers_and_no_longer_than_a_write_takes) {
+  const instant now{1h};
+  const auto delay = [now](std::size_t served, duration write_time, std::size_t waiting,
+                           duration later = {}) {
+    group_commit gathering;
+    gathering.on_written(served, 2, now - write_time, now);
+    return gathering.is_waiting() ? gathering.delay(waiting, now + later) : -1ms;
+  };
+  EXPECT_EQ(delay(5, 1ms, 2), -1ms);
+  EXPECT_EQ(delay(6, 1ms, 7), 1ms);
+  EXPECT_EQ(delay(6, 1ms, 8), 0ms);
+  EXPECT_EQ(delay(6, 1s, 7, 1ms), 1ms);
+  EXPECT_EQ(delay(6, 1s, 7, 3ms), 0ms);
+  EXPECT_EQ(delay(1000, 1ms, 128), 0ms);
+}
+
+TEST_F(host_rules, before_version_7_the_loads_of_an_exchange_keep_to_its_size_too) {
   is_finalized = false;
   start();
   for (const auto* key : {"a", "b", "c"}) send(key);
@@ -297,8 +341,12 @@ TEST_F(host_rules, a_reminder_that_crashes_other_nodes_is_isolated_and_then_dead
   EXPECT_EQ(pass(0s), "a: done; remind r");
 }
 
-TEST_F(host_rules, a_reminder_waits_for_the_save_of_the_last_one_and_by_option_for_the_outbox) {
-  is_finalized = false;
+/// The parameter says whether the upgrade is finalized.
+struct host_rules_by_version : scripted_host, testing::WithParamInterface<bool> {};
+INSTANTIATE_TEST_SUITE_P(finalized, host_rules_by_version, testing::Bool());
+
+TEST_P(host_rules_by_version, a_reminder_waits_for_the_save_of_the_last_one_and_by_option_for_the_outbox) {
+  is_finalized = GetParam();
   settings.waits_for_outbox = true;
   start();
   EXPECT_EQ(call("a", {.alarms = {{"r", 1}, {"s", 2}}, .outbox = {entry_for("b")}}),
@@ -367,7 +415,6 @@ TEST_F(host_rules, an_attempt_after_a_crash_is_counted_before_it_begins_and_not_
 }
 
 TEST_F(host_rules, a_traced_request_learns_what_it_waits_for) {
-  is_finalized = false;
   start();
   const auto reason = [&](const std::string& key, request_kind kind = {}) {
     effects();
@@ -376,6 +423,7 @@ TEST_F(host_rules, a_traced_request_learns_what_it_waits_for) {
   };
   for (const auto* key : {"a", "b", "c"}) call(key);
   call("d", {}, try_lock());
+  delays_reads = true;
   EXPECT_EQ(reason("new"), "for the key's state to load");
   EXPECT_EQ(reason("a"), "run a");
   EXPECT_EQ(reason("a"), "for the key's earlier requests");

@@ -19,6 +19,8 @@ kept_key key_model::record_of(const std::string& key) const {
 void key_model::check_growth(const std::string& key) {
   require(log_of(key).starts_with(logs_[key]), "no saved change is lost");
   logs_[key] = log_of(key);
+  const auto record = record_of(key);
+  for (const auto& entry : record.extension().outbox) saved_messages_.emplace(key, entry.position);
 }
 
 void key_model::check_reply(const std::string& key, const key_log& at_arrival, const key_log& shown) const {

@@ -36,9 +36,13 @@ class key_model {
   void expect_echo(const std::string& mark, const std::string& receiver) { echoes_[mark] = receiver; }
   void check_end() const;
   void check_index() const;
+  [[nodiscard]] bool was_saved(const std::string& key, outbox_position message) const {
+    return saved_messages_.contains({key, message});
+  }
 
  private:
   const key_table& table_;
+  std::set<std::pair<std::string, outbox_position>> saved_messages_;
   std::map<std::string, key_log> logs_;
   std::set<std::string> forbidden_;
   std::vector<std::pair<std::string, key_log>> prefixes_;

@@ -66,7 +66,7 @@ void run_with_faults(key_world& world) {
 
 TEST(key_simulation, all_guarantees_hold_under_random_faults) {
   std::map<std::string, int> seen;
-  const auto seeds = test::sized(40, 1000);
+  const auto seeds = test::sized(40, 2000);
   for (int seed = 1; seed <= seeds; ++seed) {
     key_world world{static_cast<std::uint64_t>(seed)};
     ASSERT_NO_THROW(run_with_faults(world)) << "seed " << seed;
@@ -78,6 +78,7 @@ TEST(key_simulation, all_guarantees_hold_under_random_faults) {
   for (const auto* common : {"patched", "expired", "local reads", "remote reads", "aborted", "replayed",
                              "reminded", "transmitted"})
     EXPECT_GT(seen[common], seeds * 5) << common;
+  EXPECT_GT(seen["committed"] + seen["committed at once"], seeds * 5);
   EXPECT_GT(seen["answered"], seeds * 200);
 }
 

@@ -119,9 +119,12 @@ void simulated_host::on_view(view table) {
   core_.settle(table, sent_at_ + holder_lease, {});
 }
 
+bool simulated_host::is_preempted() const {
+  return world_.is_preemptible && !world_.table.kept.roll.holders.contains(identity_.id);
+}
+
 void simulated_host::require_ownership(const std::string& key) const {
-  require(world_.is_preemptible || world_.owner_of(key).host == identity_.id,
-          "only the owner acts for a key");
+  require(is_preempted() || world_.owner_of(key).host == identity_.id, "only the owner acts for a key");
 }
 
 std::int64_t simulated_host::time_of_day_ms() const { return world_.now.time_since_epoch() / 1ms; }
@@ -148,13 +151,15 @@ bool simulated_host::run_handler(key_request& request, std::any& handle, const k
                                  std::uint64_t token) {
   auto& turn = static_cast<simulated_request&>(request);
   require_ownership(turn.key);
-  require(token > 0 && token <= world_.table.kept.version, "a key has a token of its shard");
+  require(
+      token > 0 && token <= (is_preempted() ? world_.table.kept.version : world_.owner_of(turn.key).token),
+      "a key has a token of its shard");
   require(world_.now <= turn.start_by, "an expired request does not run");
   if (const auto* due = turn.as<due_reminder>()) {
     require(record.alarms.at(0).due_ms <= time_of_day_ms(), "a reminder is not early");
-    require(world_.owner_of(turn.key).host != identity_.id || !core_.context().table.has_rows() ||
-                world_.model.record_of(turn.key).is_reminding,
-            "a reminder is announced");
+    require(
+        is_preempted() || !core_.context().table.has_rows() || world_.model.record_of(turn.key).is_reminding,
+        "a reminder is announced");
     turn.script = {echo(due->name)};
     ++world_.seen["reminded"];
   }
@@ -198,10 +203,10 @@ void simulated_host::transmit(const std::string& key, const std::vector<outgoing
                               bool /*is_suspect*/) {
   require_ownership(key);
   const auto& entry = entries.at(0);
-  require(world_.owner_of(key).host != identity_.id ||
-              std::ranges::count(world_.model.record_of(key).extension().outbox, entry.position,
-                                 &outgoing::position) == 1,
-          "a message is saved before it is sent");
+  require(world_.model.was_saved(key, entry.position), "a message is saved before it is sent");
+  require(is_preempted() || std::ranges::count(world_.model.record_of(key).extension().outbox, entry.position,
+                                               &outgoing::position) == 1,
+          "a message that has left its outbox is not sent again");
   ++world_.seen["transmitted"];
   world_.send(entry.key, outbox_message{key, entry.position}, {entry.value.bytes},
               [this, key, entry](const key_reply& answer, const key_log*) {

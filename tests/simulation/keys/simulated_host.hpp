@@ -59,6 +59,8 @@ class simulated_host final : private host_effects {
   void on_view(view table);
   [[nodiscard]] duration link_delay();
   [[nodiscard]] turn_result run_script(const handler_script& script, simulated_actor& actor);
+  /// Returns whether the table has taken this host's keys before the end of its lease.
+  [[nodiscard]] bool is_preempted() const;
   void require_ownership(const std::string& key) const;
 
   std::int64_t time_of_day_ms() const override;

@@ -33,6 +33,8 @@ class function_pool final : worker_pool::client {
     pool.push(new function{std::move(body)}, to, turn_ends);
   }
 
+  void post_unhurried(std::function<void()> body) { pool.push_unhurried(new function{std::move(body)}); }
+
   /// Posts `body`, and waits until it has run.
   void call(
       worker_pool::lane to, std::function<void()> body = [] {}, bool turn_ends = false) {
@@ -92,6 +94,37 @@ TEST(worker_pool, blocked_threads_are_replaced_and_the_spare_ones_go_again) {
   gate.opens.set_value();
   await([&] { return jobs.threads == 5; });  // two for each lane, and the monitor
   EXPECT_EQ(jobs.pool.stats().spare, 0U);
+}
+
+TEST(worker_pool, an_unhurried_job_lets_the_ready_jobs_go_first) {
+  function_pool jobs{{.width = 1}};
+  int rounds_in_order = 0;
+  for (int round = 0; round < 100; ++round) {
+    std::atomic<int> finished{0}, seen{-1};
+    jobs.call(user_lane, [&] {
+      jobs.post_unhurried([&] { seen = finished.load(); });
+      for (int job = 0; job < 5; ++job) jobs.post(user_lane, [&] { ++finished; });
+    });
+    await([&] { return seen >= 0 && finished == 5; });
+    if (seen == 5) ++rounds_in_order;
+  }
+  EXPECT_GT(rounds_in_order, 20) << "only a check of the monitor ends the wait earlier";
+}
+
+TEST(worker_pool, an_unhurried_job_waits_neither_for_a_blocked_turn_nor_for_an_endless_stream) {
+  std::atomic<int> runs{0};
+  std::function<void()> repeat;
+  function_pool jobs{{.width = 1}};
+  for (int round = 1; round <= 50; ++round)
+    jobs.call(user_lane, [&] {
+      std::this_thread::sleep_for(100us * round);
+      jobs.post_unhurried([&] { ++runs; });
+      await([&] { return runs == round; });
+    });
+  repeat = [&] { jobs.post(user_lane, repeat); };
+  repeat();
+  jobs.call(user_lane, [&] { jobs.post_unhurried([&] { ++runs; }); });
+  await([&] { return runs == 51; });
 }
 
 TEST(worker_pool, threads_that_compute_for_ever_are_replaced_as_well) {

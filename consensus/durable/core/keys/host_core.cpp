@@ -54,6 +54,7 @@ void host_core::tick(std::size_t awake_max) {
     scheduler_.advance(*activation);
   }
   actors.stop_idle(awake_max);
+  parts_.saves.tick();
 }
 
 std::uint32_t host_core::on_transmitted(const std::string& key, const outgoing& entry,

@@ -110,9 +110,12 @@ void key_outboxes::on_confirmed(key_activation& activation, const outgoing& entr
   if (!find_entry(activation, entry.position)) return;
   state_of(activation).sender.on_confirmed(entry);
   state_of(activation).crashes.forget(entry);
-  saves_.change(activation, without_entries(activation.stored(), [&](const outgoing& queued) {
-                  return queued.has_receiver_of(entry) && queued.position <= entry.position;
-                }));
+  auto stored = without_entries(activation.stored(), [&](const outgoing& queued) {
+    return queued.has_receiver_of(entry) && queued.position <= entry.position;
+  });
+  // If this save is lost, the next host repeats the commit, which then has no effect and runs no handler.
+  if (entry.kind == outgoing_kind::commit) return saves_.change_lazily(activation, std::move(stored));
+  saves_.change(activation, std::move(stored));
 }
 
 std::uint32_t key_outboxes::on_failed(key_activation& activation, const outgoing& entry,

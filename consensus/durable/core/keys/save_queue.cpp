@@ -49,6 +49,12 @@ bool save_queue::change(key_activation& activation, kept_key stored) {
   return true;
 }
 
+void save_queue::change_lazily(key_activation& activation, kept_key stored) {
+  const bool was_due = is_due_;
+  change(activation, std::move(stored));
+  is_due_ = was_due;
+}
+
 void save_queue::add(key_activation& activation, handled_request handled) {
   activation.record.handled_bytes_ += handled.key.size() + handled.request.size() + handled.record.size();
   activation.record.handled_.push_back(std::move(handled));
@@ -69,6 +75,7 @@ void save_queue::add(key_activation& activation, dead_reminder reminder) {
 void save_queue::enqueue(key_activation& activation) {
   BULWARK_INVARIANT(!activation.offer.is_open());
   if (!std::exchange(activation.record.is_queued_, true)) queued_.push_back(&activation);
+  is_due_ = true;
 }
 
 void save_queue::reply_when_saved(key_activation& activation, key_request_ptr request, key_reply answer) {
@@ -82,6 +89,7 @@ void save_queue::reply_when_saved(key_activation& activation, key_request_ptr re
   if (held.request->is_traced && (!record.is_saved() || held.needed_exchange > exchanges_answered_))
     context_.effects.trace(*held.request, "save", "on a majority of the nodes");
   if (record.is_saved()) return release(std::move(held));
+  if (record.is_queued_) is_due_ = true;
   (record.is_queued_ ? record.replies_ : replies_in_flight_).push_back(std::move(held));
 }
 
@@ -165,6 +173,7 @@ std::size_t save_queue::fill(exchange& command, std::size_t bytes_max) {
     move_all(record.dead_reminders_, command.dead_reminders);
     move_all(record.replies_, replies_in_flight_);
   }
+  is_due_ = !queued_.empty();
   return bytes;
 }
 

@@ -77,6 +77,9 @@ class save_queue {
   /// Replaces the record, and gives new outbox entries their positions. The key must stay active until it
   /// is saved. Returns false, and saves nothing, if the record is the same.
   bool change(key_activation& activation, kept_key stored);
+  /// Does the same for a change that nobody waits for. It causes no exchange before the next tick().
+  void change_lazily(key_activation& activation, kept_key stored);
+  void tick() { is_due_ = !queued_.empty(); }
   void add(key_activation& activation, handled_request handled);
   void add(key_activation& activation, request_change change);
   void add(key_activation& activation, dead_reminder reminder);
@@ -93,7 +96,7 @@ class save_queue {
   /// That save may have been applied before this revision.
   void unload(key_activation& activation, std::uint64_t revision);
 
-  [[nodiscard]] bool needs_exchange() const { return !queued_.empty() || !unconfirmed_.empty(); }
+  [[nodiscard]] bool needs_exchange() const { return is_due_ || !unconfirmed_.empty(); }
   [[nodiscard]] std::vector<std::int64_t> take_near_reminders() { return std::exchange(near_reminders_, {}); }
   [[nodiscard]] std::size_t held_replies() const { return held_replies_; }
   [[nodiscard]] std::size_t replies_in_flight() const { return replies_in_flight_.size(); }
@@ -117,6 +120,7 @@ class save_queue {
   const host_context& context_;
   row_revisions& revisions_;
   std::deque<key_activation*> queued_;
+  bool is_due_ = false;  ///< One of these keys needs an exchange now.
   std::vector<key_activation*> in_flight_;
   std::vector<held_reply> replies_in_flight_;
   std::vector<held_reply> unconfirmed_;  ///< These wait only for the next exchange.

@@ -125,7 +125,7 @@ const row_index& key_table::index() const {
 }
 
 row_index& key_table::index_to_change() {
-  if (!index_) index_ = build_index(kept);
+  static_cast<void>(index());
   return *index_;
 }
 
