@@ -83,6 +83,13 @@ void leadership_transfer::advance(const leader& proposer, election& ballots, slo
   }
   if (ballots.own() != running_->under) return finish(transfer_outcome::lost, ballots.followed());
   if (!ballots.alive().has(running_->to)) return finish(transfer_outcome::unreachable, ballots.followed());
+
+  auto& fewest = running_->fewest_in_flight;
+  if (!fewest) fewest = proposer.in_flight();
+  if (proposer.in_flight() < *fewest) {
+    fewest = proposer.in_flight();
+    running_->until = now + options_.interval + options_.timeout;
+  }
   // Before it serves, pauses between two slots come while it recovers what leaders before it acknowledged.
   if (!proposer.serves() || proposer.in_flight() > 0) return;
   if (running_->told != chosen) {

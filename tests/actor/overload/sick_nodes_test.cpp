@@ -58,8 +58,7 @@ TEST_P(sick_nodes, a_node_with_a_slow_disk_does_not_lead_again_while_it_is_slow)
 TEST_P(sick_nodes, a_cluster_whose_disks_are_all_slow_keeps_serving) {
   test_cluster cluster{3, loaded_application(), limited(GetParam())};
   for (const auto node : cluster.nodes()) cluster.slow_disk(node, 300ms);
-  // The nodes notice their disks one after the other, so leaderships move and are then balanced again.
-  cluster.advance(45s);
+  cluster.advance(15s);
   const auto ballots_before = ballots(cluster);
   for (int key = 0; key < 16; ++key)
     EXPECT_TRUE(cluster.node(1).try_await(write_note(cluster.node(1).services(), std::to_string(key), 8)));
