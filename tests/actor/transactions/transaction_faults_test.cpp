@@ -30,15 +30,19 @@ void expect_truthful_answer(const call_result<int>& call, int number, const std:
 }
 
 /// The parameter is the victim: the caller, the source, the target or the arbiter. Each has its own node.
-/// 5 to 8 stand for the same victims of a commit in one phase.
+/// 5 to 8 stand for the same victims of a commit in one phase, and 9 to 12 for those across partitions.
 struct transaction_kills : testing::TestWithParam<std::uint32_t> {};
 
 TEST_P(transaction_kills, after_each_turn) {
+  const bool has_partitions = GetParam() > 8;
+  const auto stride = has_partitions ? sized(149u, 11u) : sized(29u, 1u);
   bool was_in_progress = true;
-  for (std::size_t turns = 0; was_in_progress && !HasFailure(); turns += sized(29u, 1u)) {
+  for (std::size_t turns = 0; was_in_progress && !HasFailure(); turns += stride) {
     SCOPED_TRACE("killed after " + std::to_string(turns) + " turns");
     // Before the finalization, the transaction commits in two phases.
-    test_cluster cluster{4, bank_application(), {.starts_unfinalized = GetParam() <= 4}};
+    test_cluster cluster{4,
+                         bank_application(),
+                         {.partitions = has_partitions ? 4u : 0u, .starts_unfinalized = GetParam() <= 4}};
     std::string source = "A", target = "A";
     int number = 1;
     while (cluster.host_of("account", source) != 2) ++source[0];
@@ -62,7 +66,7 @@ TEST_P(transaction_kills, after_each_turn) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(node, transaction_kills, testing::Range(1u, 9u));
+INSTANTIATE_TEST_SUITE_P(node, transaction_kills, testing::Range(1u, 13u));
 
 std::string random_letters(std::size_t count) {
   std::string letters = "abcd";

@@ -49,6 +49,16 @@ TEST(attempt_limit, attempts_that_open_quickly_but_get_no_further_do_not_raise_t
   EXPECT_GT(after_quick_opening(), 0U);
 }
 
+TEST(attempt_limit, a_rare_kind_of_step_that_was_slow_does_not_limit_attempts_that_commit_without_it) {
+  limited_process process;
+  ASSERT_EQ(process.admitted_after({}), 1000U);
+  ASSERT_EQ(process.admitted_after({900ms}), 1000U);
+  for (int period = 0; period < 20; ++period) {
+    for (const auto kind : {step::open, step::propose}) process.limit.on_step(kind, 5ms);
+    ASSERT_EQ(process.admitted_after({}), 1000U) << period;
+  }
+}
+
 TEST(attempt_limit, a_slow_step_long_ago_does_not_limit_a_batch) {
   limited_process process;
   process.limit.on_step(step::propose, 400ms);

@@ -54,12 +54,15 @@ void attempt_limit::adjust(duration queue_time, instant now) {
   // A few attempts are no danger, unless they come near their timeout.
   const auto wait = running_ < many_attempts ? queue_time / 2 : queue_time / queue_time_parts;
   const auto& opening = steps_[static_cast<std::size_t>(step::open)];
+  const bool have_attempts_ended = !steps_[static_cast<std::size_t>(step::propose)].recent.empty();
   std::optional<double> change;
   for (auto& times : steps_) {
     if (const auto median = take_median(times.recent)) {
       if (running_ <= attempts_always_admitted) times.unloaded += (*median - times.unloaded) / 4;
       times.change = std::chrono::duration<double>{times.unloaded + wait} / std::max(*median, duration{1});
       times.measured_at = now;
+    } else if (have_attempts_ended && &times != &opening) {
+      times = {.unloaded = times.unloaded};  // Attempts do not get stuck at this step, but do without it.
     }
     const bool is_stalled = times.change < 1 && now - opening.measured_at < calm_time;
     if (now - times.measured_at < (is_stalled ? stall_time_max : calm_time))
