@@ -13,19 +13,6 @@ using key_control::lock_step;
 
 class host_rows : public scripted_host {
  protected:
-  std::string offer(const std::string& key, turn_result change) {
-    call(key, {}, step_of(1, lock_step::acquire));
-    call(key, std::move(change), step_of(1, lock_step::call));
-    return call(key, {}, step_of(1, lock_step::offer));
-  }
-  lock_operation commit_last_offer() {
-    auto notice = step_of(1, lock_step::committed);
-    notice.revision = table.apply(commit_saves{{last_offer.change}});
-    return notice;
-  }
-  void read_from_leader() {
-    core().end_read(row_source::leader, table.answer(core().begin_read(row_source::leader, batch_bytes_max)));
-  }
   void deactivate_all() {
     core().tick(0);
     sync();

@@ -37,7 +37,7 @@ std::uint64_t key_world::commit(const std::vector<commit_offer>& offers) {
 }
 
 view key_world::apply(exchange command) {
-  command.extension.knows_rows = is_finalized;
+  if (!is_finalized) command.extension.knows_rows = false;
   auto reply = replicate(command);
   joint_command joint;
   add_guards(command, joint);

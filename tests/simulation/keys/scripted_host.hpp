@@ -60,10 +60,23 @@ class scripted_host : public testing::Test, private host_effects {
     return effects();
   }
 
+  std::string offer(const std::string& key, turn_result change) {
+    call(key, {}, step_of(1, key_control::lock_step::acquire));
+    call(key, std::move(change), step_of(1, key_control::lock_step::call));
+    return call(key, {}, step_of(1, key_control::lock_step::offer));
+  }
+  lock_operation commit_last_offer() {
+    auto notice = step_of(1, key_control::lock_step::committed);
+    notice.revision = table.apply(commit_saves{{last_offer.change}});
+    return notice;
+  }
+  void read_from_leader() {
+    core().end_read(row_source::leader, table.answer(core().begin_read(row_source::leader, batch_bytes_max)));
+  }
   exchange begin_exchange(std::size_t bytes_max = batch_bytes_max) {
     exchange command{.host = {1, 1, ++exchanges_}, .now_ms = time_of_day_ms(), .may_isolate = may_isolate};
     core().fill(command, bytes_max);
-    command.extension.knows_rows = is_finalized;
+    if (!is_finalized) command.extension.knows_rows = false;
     return command;
   }
   void end_exchange(const exchange& command) {

@@ -130,6 +130,13 @@ record_change save_queue::save_for(const key_activation& activation, offered_rec
 }
 
 void save_queue::adopt(key_activation& activation, offered_record after, std::uint64_t revision) {
+  // Only a view tells the size of the table, and the other hosts may be filling it as quickly.
+  constexpr std::uint64_t hosts_assumed = 8;
+  const auto bytes_before = activation.record.row_->bytes;
+  if (after.row.bytes > bytes_before) adopted_bytes_ += after.row.bytes - bytes_before;
+  if (after.row.bytes != bytes_before &&
+      context_.table.key_bytes + hosts_assumed * adopted_bytes_ >= context_.settings.bytes_max)
+    is_due_ = true;
   activation.record.load(std::move(after.stored), std::move(after.row));
   activation.record.saved_.serial = last_serial_;
   note_write(activation, revision);
@@ -158,6 +165,7 @@ std::size_t save_queue::add_save(key_activation& activation, exchange& command) 
 
 std::size_t save_queue::fill(exchange& command, std::size_t bytes_max) {
   ++exchanges_sent_;
+  adopted_bytes_ = 0;
   move_all(unconfirmed_, replies_in_flight_);
   serial_in_flight_ = last_serial_;
   std::size_t bytes = 0;

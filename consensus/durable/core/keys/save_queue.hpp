@@ -79,7 +79,7 @@ class save_queue {
   bool change(key_activation& activation, kept_key stored);
   /// Does the same for a change that nobody waits for. It causes no exchange before the next tick().
   void change_lazily(key_activation& activation, kept_key stored);
-  void tick() { is_due_ = !queued_.empty(); }
+  void tick() { is_due_ = is_due_ || !queued_.empty(); }
   void add(key_activation& activation, handled_request handled);
   void add(key_activation& activation, request_change change);
   void add(key_activation& activation, dead_reminder reminder);
@@ -120,7 +120,8 @@ class save_queue {
   const host_context& context_;
   row_revisions& revisions_;
   std::deque<key_activation*> queued_;
-  bool is_due_ = false;  ///< One of these keys needs an exchange now.
+  bool is_due_ = false;              ///< An exchange should begin now.
+  std::uint64_t adopted_bytes_ = 0;  ///< Offers have added this much since the last exchange.
   std::vector<key_activation*> in_flight_;
   std::vector<held_reply> replies_in_flight_;
   std::vector<held_reply> unconfirmed_;  ///< These wait only for the next exchange.
