@@ -109,14 +109,18 @@ void forwarded_calls::finish(std::uint64_t number, caf::expected<key_answer> rep
   if (const auto found = open_.extract(number)) on_returned_(std::move(found.mapped()), std::move(reply));
 }
 
-void forwarded_calls::tick() {
+void forwarded_calls::tick(const std::function<bool(const pending_request&)>& is_lost) {
   const auto now = host_.clock().now();
   if (now < next_sweep_) return;
   next_sweep_ = now + sweep_period;
-  for (auto next = open_.begin(); next != open_.end();)
-    if (const auto& [number, pending] = *next++;
-        now >= std::min(pending->deadline, pending->trip.began + timeout_))
+  for (auto next = open_.begin(); next != open_.end();) {
+    const auto& [number, pending] = *next++;
+    if (now >= std::min(pending->deadline, pending->trip.began + timeout_)) {
       finish(number, caf::make_error(caf::sec::request_timeout));
+    } else if (is_lost(*pending)) {
+      finish(number, caf::make_error(caf::sec::request_receiver_down));
+    }
+  }
   std::erase_if(channels_, [&](const auto& entry) { return now - entry.second.used_at > channel_idle_time; });
 }
 

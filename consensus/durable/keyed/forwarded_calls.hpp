@@ -29,8 +29,8 @@ class forwarded_calls {
   [[nodiscard]] bool needs_flush() const { return has_unsent_; }
   void flush();
   void take(const key_batches::answer_batch& batch);
-  /// Returns the requests whose time is up.
-  void tick();
+  /// Returns the requests whose time is up, and those that went to a node which is lost.
+  void tick(const std::function<bool(const pending_request&)>& is_lost);
   /// Fails all requests. This must be the last call.
   void abandon();
 

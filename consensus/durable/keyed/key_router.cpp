@@ -307,8 +307,17 @@ void key_router::refuse_unsupported_requests() {
   });
 }
 
+/// The way to a partition does not depend on the root's membership, and so stays open until its link closes.
+bool key_router::is_lost(const pending_request& pending) const {
+  const auto node = pending.trip.node;
+  if (scope_.partition_count() == 0 || node == node_) return false;
+  const auto& directory = scope_.hosts->directory();
+  const auto leader = directory.leader_of(shard_of(pending.key) % directory.count());
+  return leader != 0 && leader != node && directory.has_lost(node);
+}
+
 void key_router::expire_requests() {
-  forwarded_.tick();
+  forwarded_.tick(std::bind_front(&key_router::is_lost, this));
   parked_.remove_if([time = now()](const pending_ptr& pending) {
     if (time > pending->start_by) pending->refuse(caf::make_error(service_error::expired));
     return time > pending->start_by;

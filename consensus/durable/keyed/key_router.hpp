@@ -57,6 +57,8 @@ class key_router {
                                            bool is_reachable);
   void send_call(pending_ptr pending, std::uint32_t node, const caf::actor& host, bool is_relayed = false);
   void on_returned(pending_ptr pending, caf::expected<key_answer> reply);
+  /// Returns whether the request went to a silent node, whose partition has another leader by now.
+  [[nodiscard]] bool is_lost(const pending_request& pending) const;
   void reroute_parked();
 
   service_actor& host_;

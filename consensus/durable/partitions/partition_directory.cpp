@@ -77,10 +77,15 @@ std::uint32_t partition_directory::count_led_by(std::uint32_t node) const {
   return static_cast<std::uint32_t>(std::count(leaders_.begin(), leaders_.begin() + count_, node));
 }
 
+bool partition_directory::has_lost(std::uint32_t node) const {
+  const auto board = board_.lock();
+  return (board && board->verdict(node).value_or(peer_state::up) != peer_state::up) ||
+         is_link_silent(self_, node);
+}
+
 bool partition_directory::has_leader_lost(std::uint32_t partition, std::uint32_t node) const {
   const auto board = board_.lock();
-  if (!board || !(partition == root_index ? board->leads() : leads(partition))) return false;
-  return board->verdict(node).value_or(peer_state::up) != peer_state::up || is_link_silent(self_, node);
+  return board && (partition == root_index ? board->leads() : leads(partition)) && has_lost(node);
 }
 
 placement::move_watch partition_directory::moves() const {

@@ -68,7 +68,9 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
   /// Counts the partitions for keys that a node leads. With 0, it counts those without a leader.
   [[nodiscard]] std::uint32_t count_led_by(std::uint32_t node) const;
 
-  /// Returns whether this node leads the group, and no longer hears from that node.
+  /// Returns whether this node no longer hears from that one.
+  [[nodiscard]] bool has_lost(std::uint32_t node) const;
+  /// Returns whether that holds while this node leads the group.
   [[nodiscard]] bool has_leader_lost(std::uint32_t partition, std::uint32_t node) const;
 
   std::atomic<bool> leads_root{};

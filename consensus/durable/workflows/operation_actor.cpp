@@ -10,6 +10,7 @@
 #include "bulwark/actors/handling_scope.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/cluster_version.hpp"
+#include "bulwark/consensus/keyed_service.hpp"
 #include "keyed/suspects.hpp"
 #include "lease/lease_holder.hpp"
 #include "transactions/transaction_attempt.hpp"
@@ -76,9 +77,12 @@ later<entry_result> run_named_transaction(caf::actor_system& system, const opera
     };
   auto options = operation.transaction;
   options.timeout = std::min(options.timeout, transaction_timeout_max);
+  // The name then needs no partition but the workflow's. An earlier release may have used the plain name.
+  const auto name =
+      attempt.entry.has_opaque_key ? key_beside(attempt.replay->id, attempt.name()) : attempt.name();
   const auto has_lost_node = std::make_shared<bool>();
-  return bulwark::detail::run_transaction({attempt.replay->names, attempt.name(), operation.keys, body,
-                                           options, value_limit(attempt.entry.branches), announce,
+  return bulwark::detail::run_transaction({attempt.replay->names, name, operation.keys, body, options,
+                                           value_limit(attempt.entry.branches), announce,
                                            attempt.entry.crashes, [has_lost_node] { *has_lost_node = true; }})
       .then([attempt](const packed& value) { return final_result(attempt, value); })
       .otherwise([attempt, has_lost_node](const caf::error& cause) {

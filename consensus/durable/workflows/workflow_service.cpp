@@ -34,7 +34,7 @@ constexpr const char* wake_reminder = "wake";
 /// A direct run saves at least once a second. After its first reminder it gets time for another save, because
 /// the key may have been unavailable until then, or the time of day may have jumped.
 constexpr const char *overdue_reminder = "overdue", *lost_reminder = "lost";
-constexpr duration heartbeat_timeout = std::chrono::milliseconds{2500},
+constexpr duration heartbeat_timeout = std::chrono::milliseconds{1500},
                    heartbeat_grace = std::chrono::milliseconds{1500};
 /// The workflow handles no other message while it checks its job.
 constexpr duration run_check_timeout = std::chrono::seconds{1};

@@ -102,6 +102,35 @@ TEST_P(fast_paths, a_takeover_at_once_does_not_wait_for_the_lease) {
   }
 }
 
+TEST_P(fast_paths, a_request_to_a_node_that_has_just_fallen_silent_ends_with_the_takeover) {
+  test_cluster cluster{3, with_immediate_takeover(), {.partitions = GetParam()}};
+  const auto victim = cluster.host_of("account", "a");
+  const auto survivor = cluster.node(victim % 3 + 1);
+  const auto add = ask(account_of(survivor.services(), "a"), 10s, change{1});
+  survivor.await(add);
+  cluster.partition({victim});
+  const auto call = survivor.start(add);
+  cluster.advance(1s);
+  ASSERT_TRUE(call->error);
+  EXPECT_EQ(outcome_of(*call->error), request_outcome::unknown);
+}
+
+TEST_P(fast_paths, the_call_of_a_workflow_to_a_key_beside_it_needs_no_other_partition) {
+  const auto deposit = [](workflow& flow, const order&) {
+    return flow.call(account_of(flow.names(), flow.id()), change{1});
+  };
+  test_cluster cluster{3, workflow_application(deposit), {.partitions = GetParam()}};
+  const workflow_client client{cluster.node(1).services()};
+  for (char id = 'a'; id < 'i'; ++id) {
+    cluster.node(1).await(client.start({id}, order{}));
+    const auto record = cluster.node(1).await(client.status({id}, 10s));
+    const auto name = key_beside(std::string{id}, consensus::workflows::unique_name({id}, record.nonce, 1));
+    const auto reused = cluster.node(1).try_await(pay(cluster.node(1).services(), name, "x", "y"));
+    ASSERT_FALSE(reused);
+    EXPECT_THAT(error_sentence(reused.error()), testing::HasSubstr("already used"));
+  }
+}
+
 TEST_P(fast_paths, a_long_step_runs_once_while_its_key_moves_and_the_quorum_is_lost) {
   int attempts = 0;
   const auto long_step = [&](workflow& flow, const order&) {
