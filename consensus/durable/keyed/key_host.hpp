@@ -47,8 +47,7 @@ class key_host final : public lease_holder {
   void postpone_watchdog(instant until);
   void on_stop() override;
   void flush() override;
-  /// Returns whether the next exchange should wait for more changes, and sets a timer for the end of that
-  /// wait.
+  /// Returns whether the next exchange should wait for more changes. If so, it sets a timer.
   [[nodiscard]] bool waits_for_more();
   /// Returns whether the host has to start again under a new identity, and releases its shards for that.
   [[nodiscard]] bool prepares_rejoin();
