@@ -150,7 +150,10 @@ class scripted_host : public testing::Test, private host_effects {
     if (!request.as<key_control::deadlock_probe>() && !request.as<due_reminder>())
       note(request.key + ": " + text_of(answer));
   }
-  void reroute(key_request_ptr request) override { note("reroute " + request->key); }
+  void reroute(key_request_ptr request) override {
+    EXPECT_EQ(request->lookup, nullptr) << "the record may change on another host";
+    note("reroute " + request->key);
+  }
   bool run_handler(key_request& request, std::any& actor, const kept_key&, std::uint64_t) override {
     actor = request.key;
     note(request.as<due_reminder>() ? "remind " + request.as<due_reminder>()->name : "run " + request.key);
