@@ -129,8 +129,9 @@ TEST_F(host_edges, a_new_token_does_not_let_an_unsaved_message_go_out) {
   send("a");
   auto raising = begin_exchange();
   raising.token_floor = std::uint64_t{1} << 41;
-  finish("a", {.outbox = {{.key = "b"}}});
+  finish("a", {.outbox = {{.kind = outgoing_kind::commit, .key = "b"}}});
   end_exchange(raising);
+  ASSERT_GE(core().shards().grants()[shard_of("a")].token, raising.token_floor);
   send("a");
   EXPECT_THAT(transmitted, testing::IsEmpty());
 }

@@ -47,7 +47,7 @@ TEST_F(host_history, a_watcher_keeps_its_key_active_without_an_actor) {
   settings.idle = 1s;
   start();
   call("a", {.label_and_retention = {{"running", 0}}});
-  send("a", finish_watch{3s});
+  for (const auto wait : {5s, 3s}) send("a", finish_watch{wait});
   EXPECT_EQ(pass(1s), "kill a");
   EXPECT_EQ(pass(2s), "run a");
 }
@@ -65,7 +65,7 @@ TEST_F(host_history, a_moving_shard_passes_on_lookups_and_late_outcomes_and_is_t
   EXPECT_FALSE(core().shards().is_giving_up_all());
 }
 
-TEST_F(host_history, the_backoff_of_a_reminder_ends_with_its_success_or_its_dead_letter) {
+TEST_F(host_history, the_backoff_of_a_reminder_ends_with_its_success_its_dead_letter_or_a_move) {
   start();
   const auto revive = [this] {
     send("a", key_control::revive_reminder{"r"});
@@ -90,13 +90,55 @@ TEST_F(host_history, the_backoff_of_a_reminder_ends_with_its_success_or_its_dead
   }
   revive();
   EXPECT_EQ(end_with(handler_outcome::failed), first_delay);
+  core().release(shard_of("a"));
+  sync();  // The only host gets the shard back.
+  revive();
+  EXPECT_EQ(end_with(handler_outcome::failed), first_delay);
 }
 
-TEST_F(host_history, a_reminder_that_hangs_counts_no_crash) {
+TEST_F(host_history, a_running_reminder_stays_announced_when_a_message_arrives) {
+  start();
+  call("a", {.alarms = {{"r", 1}}});
+  send("a");
+  EXPECT_TRUE(core().find("a")->stored().is_reminding);
+}
+
+TEST_F(host_history, before_version_7_a_failed_reminder_is_saved_before_the_next_one_runs) {
+  is_finalized = false;
+  start();
+  call("a", {.alarms = {{"first", 1}, {"second", 2}}});
+  const auto earlier = begin_exchange();
+  finish("a", {.outcome = handler_outcome::failed});
+  core().on_actor_exited("a");
+  end_exchange(earlier);
+  EXPECT_EQ(effects(), "log; kill a");
+}
+
+TEST_F(host_history, a_reminder_that_hangs_or_loses_its_actor_counts_no_crash) {
   start();
   call("a", {.alarms = {{"r", 1}}});
   EXPECT_EQ(pass(10s), "log; kill a");
   EXPECT_EQ(core().find("a")->stored().alarms.at(0).crashes, 0);
+  call("b", {.alarms = {{"r", 1}}});
+  core().on_actor_exited("b");
+  EXPECT_EQ(core().find("b")->stored().alarms.at(0).crashes, 0);
+}
+
+TEST_F(host_history, a_waiting_reminder_is_left_for_the_next_host_to_find) {
+  start();
+  call("a", {.alarms = {{"r", time_of_day_ms() + 1000}}});
+  send("a");
+  EXPECT_EQ(pass(1s), "run a");
+  ASSERT_TRUE(core().find("a")->queue.has_reminder());
+  core().leave();
+  EXPECT_EQ(effects(), "");
+}
+
+TEST_F(host_history, version_1_stores_no_reply_of_a_plain_message) {
+  is_finalized = false;
+  adjust_view = [](view& answer) { answer.is_version_2 = false; };
+  start();
+  EXPECT_EQ(call("a"), "a: same");
 }
 
 TEST_F(host_history, a_reminder_that_was_running_in_a_crash_is_announced_again) {
