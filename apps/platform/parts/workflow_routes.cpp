@@ -89,7 +89,9 @@ std::vector<http_route> detail::workflow_routes(const services& names, const wor
     const auto send = [client, kind, signal](const http_call& call) {
       const auto value = call.style.apply([&] { return signal.read(call.body); });
       auto delivery = client.signal_packed(call.key, signal.name, value, call.idempotency_key);
-      return only_of_kind(client.await_start(call.key, wait_in_query(call)), kind)
+      // Like signal(), this allows for a start that is still in an outbox.
+      const auto wait = std::max<duration>(wait_in_query(call), std::chrono::milliseconds{100});
+      return only_of_kind(client.await_start(call.key, wait), kind)
           .then([delivery](const workflow_record&) { return delivery; })
           .then([] { return as_json(done{}); });
     };

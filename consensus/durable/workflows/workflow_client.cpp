@@ -187,7 +187,13 @@ void workflow_client::start_packed_when_saved(keyed_actor_base* self, const std:
 
 later<done> workflow_client::signal_packed(const std::string& id, const std::string& name,
                                            const packed& value, const std::string& idempotency_key) const {
-  return send(id, {name, value}, idempotency_key).then([](bool) {});
+  // A signal that answers the reply of a keyed actor can overtake the start in that actor's outbox.
+  constexpr duration start_delay_max = std::chrono::milliseconds{100};
+  auto attempt = send(id, {name, value}, idempotency_key).then([](bool) {});
+  return attempt.otherwise([attempt, start = await_start(id, start_delay_max)](const caf::error& cause) {
+    if (cause != workflow_error::no_such_workflow) return later<done>{cause};
+    return start.then([again = attempt](const workflow_record&) { return again; });
+  });
 }
 
 later<bool> workflow_client::send(const std::string& id, workflows::send_signal request,

@@ -51,6 +51,21 @@ TEST_P(workflow_control, a_key_counts_again_after_a_start_over_or_a_purge_but_no
   EXPECT_THAT(effects, ElementsAre("1", "2", "3", "4"));
 }
 
+TEST_P(workflow_control, a_signal_that_has_just_overtaken_the_start_is_delivered) {
+  code = [](workflow& flow, const order&) {
+    int sum = 0;
+    while (const auto signal = flow.wait_for<approval>(2s)) sum += signal->value;
+    return sum;
+  };
+  const auto early = node.start(client.signal("w", approval{5}, "key"));
+  const auto by_http = node.start(
+      node.http({.method = "POST", .target = "/workflows/order/w/approval", .body = R"({"value": 20})"}));
+  cluster.advance(50ms);
+  start();
+  EXPECT_EQ(result(), 25);
+  EXPECT_TRUE(early->value);
+}
+
 TEST_P(workflow_control, a_signal_can_wait_for_its_workflow_or_start_it) {
   code = [](workflow& flow, const order& input) {
     int sum = input.number;
