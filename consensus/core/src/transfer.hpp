@@ -26,7 +26,7 @@ namespace bulwark::consensus {
 ///         target knows it, then asks the target to take over. That is a hint to elect, nothing more: the
 ///         target runs phase 1 like anybody, and a lost, doubled or late hint breaks nothing.
 /// Bounds: one transfer at a time; after T_interval + T_timeout the leader goes on as before.
-///         That time begins anew whenever fewer slots are in flight, so that slow disks can finish them.
+///         That timeout restarts whenever fewer slots are in flight, so that slow disks can finish them.
 ///
 ///   idle --begin--> waiting --target knows all--> asked --a higher ballot--> idle (moved)
 ///     ^--------------- deadline (timed_out) -------'
