@@ -2,6 +2,7 @@
 #include <boost/algorithm/string/replace.hpp>
 
 #include "bulwark/actors/error_marks.hpp"
+#include "bulwark/consensus/signal_wait.hpp"
 #include "bulwark/parts/durable_workflows.hpp"
 #include "bulwark/parts/rest.hpp"
 #include "frontends/query_numbers.hpp"
@@ -89,8 +90,7 @@ std::vector<http_route> detail::workflow_routes(const services& names, const wor
     const auto send = [client, kind, signal](const http_call& call) {
       const auto value = call.style.apply([&] { return signal.read(call.body); });
       auto delivery = client.signal_packed(call.key, signal.name, value, call.idempotency_key);
-      // Like signal(), this allows for a start that is still in an outbox.
-      const auto wait = std::max<duration>(wait_in_query(call), std::chrono::milliseconds{100});
+      const auto wait = std::max(wait_in_query(call), consensus::workflows::signal_wait_min);
       return only_of_kind(client.await_start(call.key, wait), kind)
           .then([delivery](const workflow_record&) { return delivery; })
           .then([] { return as_json(done{}); });

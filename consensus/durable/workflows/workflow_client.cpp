@@ -9,6 +9,7 @@
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/ask_once.hpp"
 #include "bulwark/consensus/finalized_feature.hpp"
+#include "bulwark/consensus/signal_wait.hpp"
 #include "jobs/job_status.hpp"
 #include "lease/lease_holder.hpp"
 #include "signal_receipt.hpp"
@@ -187,10 +188,9 @@ void workflow_client::start_packed_when_saved(keyed_actor_base* self, const std:
 
 later<done> workflow_client::signal_packed(const std::string& id, const std::string& name,
                                            const packed& value, const std::string& idempotency_key) const {
-  // A signal that answers the reply of a keyed actor can overtake the start in that actor's outbox.
-  constexpr duration start_delay_max = std::chrono::milliseconds{100};
+  const auto start = await_start(id, workflows::signal_wait_min);
   auto attempt = send(id, {name, value}, idempotency_key).then([](bool) {});
-  return attempt.otherwise([attempt, start = await_start(id, start_delay_max)](const caf::error& cause) {
+  return attempt.otherwise([attempt, start](const caf::error& cause) {
     if (cause != workflow_error::no_such_workflow) return later<done>{cause};
     return start.then([again = attempt](const workflow_record&) { return again; });
   });
