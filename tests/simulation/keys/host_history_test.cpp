@@ -49,6 +49,8 @@ TEST_F(host_history, a_watcher_keeps_its_key_active_without_an_actor) {
   call("a", {.label_and_retention = {{"running", 0}}});
   for (const auto wait : {5s, 3s}) send("a", finish_watch{wait});
   EXPECT_EQ(pass(1s), "kill a");
+  sync();
+  ASSERT_NE(core().find("a"), nullptr);
   EXPECT_EQ(pass(2s), "run a");
 }
 
@@ -98,9 +100,28 @@ TEST_F(host_history, the_backoff_of_a_reminder_ends_with_its_success_its_dead_le
 
 TEST_F(host_history, a_running_reminder_stays_announced_when_a_message_arrives) {
   start();
-  call("a", {.alarms = {{"r", 1}}});
+  send("a");
+  finish("a", {.alarms = {{"r", 1}}});
+  end_exchange(begin_exchange());
+  delays_reads = true;  // The next search would queue the reminder again.
+  sync();
+  ASSERT_THAT(effects(), testing::EndsWith("remind r"));
   send("a");
   EXPECT_TRUE(core().find("a")->stored().is_reminding);
+}
+
+TEST_F(host_history, held_replies_and_slow_loads_count_as_waiting_until_a_view_serves_them) {
+  is_finalized = false;
+  start();
+  for (const auto* key : {"a", "b"}) send(key);
+  sync();
+  for (const auto* key : {"a", "b"}) finish(key, {.state = state_of_size(1)});
+  send("c");
+  EXPECT_EQ(core().waiting_for_storage(), 3u);
+  auto answer = table.apply(begin_exchange());
+  EXPECT_EQ(core().served_by(answer), 3u);
+  core().settle(answer, now + holder_lease, {});
+  EXPECT_EQ(core().waiting_for_storage(), 0u);
 }
 
 TEST_F(host_history, before_version_7_a_failed_reminder_is_saved_before_the_next_one_runs) {
