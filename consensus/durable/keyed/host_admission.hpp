@@ -14,6 +14,8 @@ namespace bulwark::consensus::keys {
 /// key, and so does not count here.
 class host_admission {
  public:
+  static constexpr std::size_t requests_always_admitted = 8;
+
   explicit host_admission(unsigned saves_per_request) : storage_{2 * saves_per_request} {}
 
   /// The host calls this for each request, and on its ticks.
@@ -27,6 +29,10 @@ class host_admission {
   /// The answers from other hosts and from the log have to pass the same mailbox as the requests.
   [[nodiscard]] bool admits_from_mailbox(duration queue_time, instant now) {
     return mailbox_.admits(mailbox_length_, queue_time, now);
+  }
+
+  [[nodiscard]] bool is_mailbox_slower_than(duration limit, instant now) {
+    return !mailbox_.admits_within(mailbox_length_, limit, now);
   }
 
   /// `waiting` requests wait for a load or a save.
@@ -45,7 +51,7 @@ class host_admission {
   }
 
  private:
-  static constexpr std::size_t requests_always_admitted = 8, bytes_per_weight = 1024;
+  static constexpr std::size_t bytes_per_weight = 1024;
 
   admission_control mailbox_{2};
   std::size_t mailbox_length_ = 0;

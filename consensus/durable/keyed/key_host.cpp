@@ -107,7 +107,7 @@ void key_host::on_tick() {
   activations_->core().tick(awake_max());
   if (shards().version() == 0 && scope_.partition_count() == 0 && now >= started_at_ + first_view_timeout)
     router_->refuse_unsupported_requests();
-  router_->expire_requests();
+  router_->tick();
   if (!hosts_to_preempt().empty()) is_exchange_due_ = true;
   if (drained_at_ && now >= *drained_at_) drain_hold_.reset();
 }

@@ -109,13 +109,24 @@ void key_router::accept_request(pending_ptr pending) {
                                 (allows_stale_reply && allows_stale_reply(pending->envelope.content));
   const auto arrival = now();
   admission_.observe_mailbox(host_, arrival);
-  if (pending->is_new_work && !admission_.admits_from_mailbox(process_shedding().queue_time, arrival))
-    return pending->fail(shed());
+  if (pending->is_new_work && !admits_from_mailbox(arrival)) return pending->fail(shed());
   pending->start_by = std::min(arrival + options_.patience, pending->deadline);
   if (pending->as<lock_operation>() && !pending->passes_lock())
     pending->worth_lock_until = arrival + (pending->start_by - arrival) / 2;
   pending->quota = waiting_[partition];
   route(std::move(pending));
+}
+
+/// All requests of a node pass the root's host. If that falls behind although it refuses them, the hosts of
+/// the node's partitions must leave it more time.
+bool key_router::admits_from_mailbox(instant arrival) {
+  const duration queue_time = process_shedding().queue_time;
+  if (admission_.admits_from_mailbox(queue_time, arrival))
+    return !scope_.partition || !scope_.hosts->is_saturated(arrival) ||
+           activations_.core().waiting_for_storage() < host_admission::requests_always_admitted;
+  if (scope_.hosts && !scope_.partition && admission_.is_mailbox_slower_than(2 * queue_time, arrival))
+    scope_.hosts->note_saturation(arrival + queue_time);
+  return false;
 }
 
 caf::error key_router::shed() const { return shed_request("the keyed service " + activations_.kind().name); }
@@ -269,21 +280,18 @@ void key_router::wait_for_view(pending_ptr pending) {
     pending->refuse(caf::make_error(service_error::not_handled));
   else
     parked_.push_back(std::move(pending));
-  if (std::exchange(wants_view_, true)) return;
+  if (is_view_due_ && scope_.partition_count() == 0) return;
+  if (std::exchange(is_pausing_, true)) return;
   bulwark::detail::wait_then(&host_, pace_.next_pause(now()), [this] {
+    is_pausing_ = false;
     is_view_due_ = true;
     flush_soon_();
-    if (scope_.partition_count() == 0) return;
-    // No view arrives while the root has no majority.
-    wants_view_ = false;
-    reroute_parked();
+    // No view arrives while the root has no majority, or once all shards have left it.
+    if (scope_.partition_count() > 0) reroute_parked();
   });
 }
 
-void key_router::on_exchange_sent() {
-  reroutes_ = std::exchange(is_view_due_, false);
-  if (reroutes_ && scope_.partition_count() == 0) wants_view_ = false;
-}
+void key_router::on_exchange_sent() { reroutes_ = std::exchange(is_view_due_, false); }
 
 void key_router::on_view(bool has_new_grants) {
   if (reroutes_ || has_new_grants) reroute_parked();
@@ -316,7 +324,9 @@ bool key_router::is_lost(const pending_request& pending) const {
   return leader != 0 && leader != node && directory.has_lost(node);
 }
 
-void key_router::expire_requests() {
+void key_router::tick() {
+  // The last pause may have ended before this node knew of the partitions.
+  if (scope_.partition_count() > 0 && !is_pausing_ && !parked_.empty()) reroute_parked();
   forwarded_.tick(std::bind_front(&key_router::is_lost, this));
   parked_.remove_if([time = now()](const pending_ptr& pending) {
     if (time > pending->start_by) pending->refuse(caf::make_error(service_error::expired));

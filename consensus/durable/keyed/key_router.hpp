@@ -36,7 +36,8 @@ class key_router {
 
   [[nodiscard]] bool has_batches() const { return forwarded_.needs_flush() || received_.needs_flush(); }
   void send_batches();
-  void expire_requests();
+  /// Expires requests, and reroutes those that would wait for a view in vain.
+  void tick();
   /// The table of a new service does not answer before the other nodes have that service, too.
   void refuse_unsupported_requests();
   /// Fails all requests. This must be the last call.
@@ -60,6 +61,7 @@ class key_router {
   /// Returns whether the request went to a silent node, whose partition has another leader by now.
   [[nodiscard]] bool is_lost(const pending_request& pending) const;
   void reroute_parked();
+  [[nodiscard]] bool admits_from_mailbox(instant arrival);
 
   service_actor& host_;
   const std::uint32_t node_;
@@ -83,7 +85,7 @@ class key_router {
   std::set<std::uint32_t> unreachable_nodes_;
   std::bitset<partitions::partitions_max> unreachable_partitions_;
   reroute_pace pace_;
-  bool wants_view_ = false;
+  bool is_pausing_ = false;
   bool is_view_due_ = false;
   bool reroutes_ = false;  ///< The reply to the current exchange reroutes the parked requests.
 };

@@ -31,6 +31,10 @@ class partition_hosts : public std::enable_shared_from_this<partition_hosts> {
   /// Returns whether a node is alive and knows that it must give the partition's keys to this one.
   [[nodiscard]] bool is_handing_over(std::uint32_t node, std::uint32_t partition) const;
 
+  /// The root's host reports that this node has too little time even to refuse its own requests.
+  void note_saturation(instant until) { saturated_until_ = until; }
+  [[nodiscard]] bool is_saturated(instant now) const { return now < saturated_until_.load(); }
+
  private:
   [[nodiscard]] caf::actor reference_to(std::uint32_t partition) const;
 
@@ -39,6 +43,7 @@ class partition_hosts : public std::enable_shared_from_this<partition_hosts> {
   mutable std::mutex mutex_;
   std::array<caf::actor_addr, partitions::partitions_max>
       references_;  ///< Their supervisor keeps them alive.
+  std::atomic<instant> saturated_until_{};
 };
 
 /// Says which table a key host serves.

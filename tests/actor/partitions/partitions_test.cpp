@@ -189,6 +189,24 @@ TEST(partition_faults, no_request_fails_while_the_cluster_is_partitioned_grows_r
   });
 }
 
+TEST(partition_faults, a_node_that_got_a_request_before_it_knew_of_partitions_still_follows_failovers) {
+  test_cluster cluster{3, partitioned_bank(), {.partitions = 4}};
+  cluster.lose_disk(1);
+  cluster.partition({1});
+  cluster.restart(1);
+  const auto node = cluster.node(1);
+  const auto early = node.start(ask(account_of(node.services(), key_in_shard(0)), 10s, look{}));
+  cluster.advance(500ms);
+  cluster.heal();
+  cluster.wait_until_stable();
+  cluster.wait_for_calls();
+  EXPECT_TRUE(early->value);
+  cluster.kill(2);
+  cluster.advance(1ms);
+  for (std::uint32_t shard = 0; shard < 4; ++shard) EXPECT_TRUE(try_deposit(cluster, 1, shard)) << shard;
+  cluster.recover();
+}
+
 TEST(partition_faults, the_replicas_of_a_node_that_stays_down_are_replaced) {
   test_cluster cluster{4, partitioned_bank(), {.partitions = 2}};
   ASSERT_TRUE(try_deposit(cluster, 1, 0));
