@@ -8,6 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <string>
@@ -58,6 +59,17 @@ TEST(saved_state, a_new_cluster_begins_with_it) {
   EXPECT_EQ(after.command({"hash"}, 60s).exit_code, 0);
   EXPECT_TRUE(after.stop()) << "the cluster did not stop when asked to";
   EXPECT_TRUE(before.stop()) << "the cluster did not stop when asked to";
+}
+
+TEST(saved_state, saving_waits_for_an_election) {
+  local_cluster cluster({.program = program(), .nodes = 3});
+  ASSERT_TRUE(cluster.await_all_up(10s)) << cluster.describe();
+  // The first look at the nodes finds followers only, and ends when the frozen leader has timed out.
+  const auto leader = cluster.await_leader(10s);
+  ASSERT_TRUE(cluster.signal(leader, SIGSTOP));
+  const auto saved = cluster.command({"snapshot", "save", (cluster.directory() / "saved").string()}, 60s);
+  EXPECT_EQ(saved.exit_code, 0) << saved.err;
+  cluster.signal(leader, SIGCONT);
 }
 
 load::run_result run_in(const load::temporary_directory& directory, std::vector<std::string> arguments) {
