@@ -8,6 +8,7 @@
 
 #include "apply_queue.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
+#include "disk_machine.hpp"
 #include "snapshot_work.hpp"
 #include "state_askers.hpp"
 
@@ -29,7 +30,8 @@ class machine_work {
                callbacks hooks);
 
   /// Creates the state machine. Call this before any other function.
-  void make_machine() { machine_ = options_.machine(); }
+  /// Returns it if it is a disk_machine, and otherwise null.
+  [[nodiscard]] disk_machine* make_machine();
 
   /// Performs an `apply`, a `query` or a snapshot effect.
   template <class Effect>
@@ -65,16 +67,20 @@ class machine_work {
   void execute(discard_snapshot& request) { snapshots_.perform(request); }
   void execute(fetch_snapshot& request) { snapshots_.perform(request); }
 
+  [[nodiscard]] apply_queue::replies replies_to(const apply& batch);
+  [[nodiscard]] apply_queue::replies replies_to(const query& request) const;
   template <class Effect>
   void offload(Effect& request);
   void finish(const apply& batch, apply_queue::replies replies);
   void finish(const query& request, apply_queue::replies replies);
 
+  caf::event_based_actor& self_;
   apply_queue& queue_;
   const replica_actor_options& options_;
   const callbacks callbacks_;
   std::unique_ptr<state_machine> machine_;
-  bool understands_ = true;  ///< This is the value that the core last received.
+  disk_machine* disk_machine_ = nullptr;  ///< This is the same machine, or null.
+  bool understands_ = true;               ///< This is the value that the core last received.
   /// A batch whose replies are not needed is deferred, so that the log write and the votes that depend on it
   /// go first. This is empty while a call is offloaded.
   std::optional<apply> deferred_;

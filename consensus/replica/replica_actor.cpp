@@ -16,6 +16,7 @@
 #include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/consensus/messages.hpp"
 #include "change_log.hpp"
+#include "disk_link.hpp"
 #include "disk_notes.hpp"
 #include "log/bytes_to_write.hpp"
 #include "log/random_not_zero.hpp"
@@ -53,9 +54,10 @@ class replica_actor final : public actor_base {
   const char* name() const override { return "bulwark.replica"; }
 
   caf::behavior make_behavior() override {
-    machine_.make_machine();
+    const auto source = disk_link_.connect(machine_.make_machine(), options_.log,
+                                           [this](caf::error why) { log_lost(std::move(why)); });
     keep_unknown_messages();
-    request(options_.log, caf::infinite, log_recover{options_.core.group, options_.core.incarnation})
+    request(source, caf::infinite, log_recover{options_.core.group, options_.core.incarnation})
         .then([this](log_recovered& what) { start(what); },
               [this](caf::error& why) { log_lost(std::move(why)); });
     return {[](get_replica_status) { return report_of_recovery(); }};
@@ -91,7 +93,7 @@ class replica_actor final : public actor_base {
            [this](timer_fired timer) { wake_up(timer.generation); }, [this](turn_ended) { end_turn(); },
            [this](gather_more what) { machine_.resume(what); },
            [this](save_more what) { machine_.resume(what); },
-           [this](get_replica_status) { return report_of(*core_, options_.core.self, writable_); },
+           [this](get_replica_status) { return report_of(*core_, options_.core.self, takes_entries()); },
            [this](transfer_leadership what) { return take(what); },
            [this](change_group& what) { return take(what); },
            [this](conditional_group_change& request) { return take(request); },
@@ -220,6 +222,7 @@ class replica_actor final : public actor_base {
   }
 
   void perform(fetch& what) {
+    disk_link_.on_log_read(what.peer, what.first);
     request(options_.log, caf::infinite, log_read{options_.core.group, what.first, what.last, what.bytes_max})
         .then(
             [this, peer = what.peer](log_entries& found) {
@@ -285,6 +288,7 @@ class replica_actor final : public actor_base {
   void end_turn() {
     if (!arrived_.empty()) step(client_requests{std::exchange(arrived_, {})});
     machine_.report_machine_state();
+    if (disk_link_.update_backlog()) step(storage_state{takes_entries()});
     turn_open_ = false;
     const auto held_until = outbox_.flush(
         now(), [this](const message& vote) { return core_->awaits(vote); },
@@ -297,6 +301,7 @@ class replica_actor final : public actor_base {
   void start_append() {
     if (!persists_.can_start()) return;
     auto records = persists_.start();
+    disk_link_.on_append_started(records);
     const auto self = options_.core.incarnation;
     if (records.empty() || (quick_log_ && quick_log_->append_quickly(records, self))) return appended();
     storage_.on_append_started(bytes_to_write(records), now());
@@ -306,6 +311,7 @@ class replica_actor final : public actor_base {
 
   void appended() {
     auto durable = persists_.finish();
+    disk_link_.on_append_finished();
     storage_.on_append_finished(now());
     if (options_.disk) options_.disk->note_log_write();
     set_writable(true);
@@ -315,11 +321,13 @@ class replica_actor final : public actor_base {
     }
   }
 
+  [[nodiscard]] bool takes_entries() const { return writable_ && !disk_link_.is_backlogged(); }
+
   void set_writable(bool writable) {
     if (std::exchange(writable_, writable) == writable) return;
     spdlog::warn("replica {}: the log {}", to_string(options_.core.self),
                  writable ? "accepts writes again" : "is stalled");
-    step(storage_state{writable});
+    step(storage_state{takes_entries()});
   }
 
   void log_lost(caf::error why) {
@@ -364,6 +372,7 @@ class replica_actor final : public actor_base {
   packet_outbox outbox_;
   apply_queue queue_{*this};
   machine_work machine_;
+  disk_link disk_link_{*this};
 
   persist_queue persists_;
   std::shared_ptr<shared_log_store> quick_log_;  ///< none: each append is a message to the log

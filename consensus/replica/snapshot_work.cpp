@@ -7,6 +7,7 @@
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/consensus/log_store_actor.hpp"
+#include "disk_machine.hpp"
 
 namespace bulwark::consensus {
 namespace {
@@ -19,7 +20,8 @@ constexpr duration rest_max = std::chrono::milliseconds{50};
 template <class Answer, class Question, class Then>
 void snapshot_work::ask_log(Question what, Then then) {
   if constexpr (requires { what.incarnation; }) what.incarnation = options_.core.incarnation;
-  self_.request(options_.log, caf::infinite, std::move(what))
+  const auto& receiver = std::is_same_v<Question, log_read_snapshot> ? options_.log : writer();
+  self_.request(receiver, caf::infinite, std::move(what))
       .then([this, then = std::move(then)](Answer& answer) { line_.enqueue(answer, then); },
             [this](caf::error& why) { then_.failed(std::move(why)); });
 }
@@ -74,7 +76,7 @@ void snapshot_work::give_up_saving() {
   spdlog::warn("replica {}: stopped saving the snapshot of slot {}", to_string(options_.core.self),
                to_string(at));
   saving_.reset();
-  self_.send(options_.log, log_discard_snapshot{options_.core.group, false, options_.core.incarnation});
+  self_.send(writer(), log_discard_snapshot{options_.core.group, false, options_.core.incarnation});
   then_.step(snapshot_saved{at, 0, {}, true});
 }
 
@@ -89,7 +91,7 @@ void snapshot_work::perform(store_snapshot_piece& what) {
 }
 
 void snapshot_work::perform(discard_snapshot&) {
-  self_.send(options_.log, log_discard_snapshot{options_.core.group, true, options_.core.incarnation});
+  self_.send(writer(), log_discard_snapshot{options_.core.group, true, options_.core.incarnation});
 }
 
 void snapshot_work::perform(install_snapshot& what, state_machine& machine) {
@@ -102,10 +104,12 @@ void snapshot_work::perform(install_snapshot& what, state_machine& machine) {
 }
 
 void snapshot_work::perform(fetch_snapshot& what) {
-  ask_log<log_snapshot_part>(log_read_snapshot{options_.core.group, what.at, what.offset, what.bytes_max},
-                             [this, peer = what.peer](log_snapshot_part& found) {
-                               then_.step(snapshot_fetched{peer, std::move(found.part)});
-                             });
+  const log_read_snapshot piece{options_.core.group, what.at, what.offset, what.bytes_max};
+  const auto pass_on = [this, peer = what.peer](log_snapshot_part& found) {
+    then_.step(snapshot_fetched{peer, std::move(found.part)});
+  };
+  if (disk_actor_) return ask_log<log_snapshot_part>(peer_snapshot_read{what.peer, piece}, pass_on);
+  ask_log<log_snapshot_part>(piece, pass_on);
 }
 
 // -- restoring ---------------------------------------------------------------------------------------
@@ -142,6 +146,7 @@ void snapshot_work::refuse(slot at) {
 }
 
 void snapshot_work::give_up() {
+  disk_actor_ = nullptr;
   saving_.reset();
   restoring_.reset();
 }

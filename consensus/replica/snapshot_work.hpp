@@ -37,6 +37,9 @@ class snapshot_work {
                 callbacks then)
       : self_{self}, line_{line}, options_{options}, then_{std::move(then)} {}
 
+  /// Snapshots are then written and sent through this actor; see disk_machine.
+  void set_disk_actor(caf::actor actor) { disk_actor_ = std::move(actor); }
+
   void perform(save_snapshot& what, state_machine& machine);
   /// A save_more came.
   void go_on_saving(slot at);
@@ -71,11 +74,13 @@ class snapshot_work {
   /// Asks the log; `then` takes the answer, once the machine is free.
   template <class Answer, class Question, class Then>
   void ask_log(Question what, Then then);
+  [[nodiscard]] const caf::actor& writer() const { return disk_actor_ ? disk_actor_ : options_.log; }
 
   caf::event_based_actor& self_;
   apply_queue& line_;
   const replica_actor_options& options_;
   const callbacks then_;
+  caf::actor disk_actor_;
   std::optional<saving> saving_;
   std::optional<snapshot_sink> restoring_;
 };

@@ -33,18 +33,23 @@ void state_askers::show(slot at, state_machine& machine) {
                 : one.what.write_to ? machine.begin_backup()
                                     : machine.begin_comparison();
     if (rest)
-      begin(one, at, std::move(rest));
+      begin(one, at, std::move(rest), machine);
     else
       one.asker.deliver(replica_state{at});
   }
   if (was_idle && !gathering_.empty()) self_.send(&self_, gather_more{});
 }
 
-void state_askers::begin(const waiting& one, slot at, std::unique_ptr<state_cursor> rest) {
+void state_askers::begin(const waiting& one, slot at, std::unique_ptr<state_cursor> rest,
+                         state_machine& machine) {
   caf::actor writer;
   if (one.what.write_to)
     writer = spawn_snapshot_writer(self_.system(), one.what.write_to(at), one.what.write_in_own_thread);
   gathering_.push_back({at, std::move(rest), one.asker, std::move(writer), {}, ++last_number_, false});
+  if (auto* on_disk = dynamic_cast<disk_machine*>(&machine); on_disk && !one.what.write_to) {
+    gathering_.back().disk_actor = on_disk->disk_actor();
+    gathering_.back().disk_rest = on_disk->begin_disk_comparison();
+  }
 }
 
 void state_askers::go_on() {
@@ -69,7 +74,7 @@ void state_askers::ask_writer(Question what, Then then) {
       if (!gathering_.empty() && gathering_.front().number == number) take(it);
     });
   };
-  self_.request(one.writer, caf::infinite, std::move(what))
+  self_.request(one.writer ? one.writer : one.disk_actor, caf::infinite, std::move(what))
       .then([if_first, then](Answer& answer) { if_first(answer, then); },
             [this, if_first](caf::error& why) {
               if_first(why, [this](caf::error& it) { end(std::move(it)); });
@@ -91,7 +96,16 @@ void state_askers::continue_or_end(bool more) {
   if (more) return self_.send(&self_, gather_more{});
   const auto& one = gathering_.front();
   if (one.writer) return seal();
+  if (one.disk_rest.read) return hash_disk();
   end(replica_state{one.at, one.hash.size(), one.hash.hash(), true});
+}
+
+void state_askers::hash_disk() {
+  ask_writer<disk_read_result>(gathering_.front().disk_rest, [this](const disk_read_result& piece) {
+    gathering_.front().hash.add(piece.data);
+    if (piece.data.empty()) gathering_.front().disk_rest = {};
+    continue_or_end(false);
+  });
 }
 
 void state_askers::seal() {

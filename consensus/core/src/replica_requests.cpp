@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include <algorithm>
 #include <utility>
 
 #include "bulwark/actors/core/invariant.hpp"
@@ -116,9 +117,12 @@ void replica::state::on(std::size_t from, vouched& what) {
 // -- replies of the state machine ------------------------------------------------------------------------
 
 void replica::state::on(replied& what) {
-  BULWARK_INVARIANT(!awaited.empty() && awaited.front().number == what.number);
-  auto done = std::move(awaited.front());
-  awaited.pop_front();
+  // Later replies may overtake that of a query, which can wait for the disk.
+  const auto found = std::ranges::find_if(
+      awaited, [&](const awaited_replies& open) { return open.number == what.number || !open.is_query; });
+  BULWARK_INVARIANT(found != awaited.end() && found->number == what.number);
+  auto done = std::move(*found);
+  awaited.erase(found);
   if (done.stale) return answer_stale(*std::move(done.stale), done.as_of, std::move(what.replies.front()));
   if (done.is_query) {
     BULWARK_INVARIANT(what.replies.size() == 1);

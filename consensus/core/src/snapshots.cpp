@@ -100,6 +100,8 @@ void snapshot_receiver::on_chunk(std::size_t from, snapshot_chunk& what, instant
   auto& [of, offset, data] = what.part;
   if (installing_ || storing_ || of.at <= log_.chosen() || of.total > options_.snapshot_bytes_max) return;
   if (is_receiving() && of.at < wanted_.at) return;
+  // Two sources whose bytes differ would otherwise keep restarting each other's transfers.
+  if (is_receiving() && from != source_ && of.at == wanted_.at && of != wanted_) return;
   if (of != wanted_) begin(of);
   if (offset == stored_.size() && data.size() <= of.total - offset) {
     source_ = from;

@@ -160,6 +160,19 @@ TEST(snapshots, a_piece_that_is_lost_is_asked_for_again_and_another_member_goes_
       << "not from the beginning";
 }
 
+TEST(snapshots, only_its_own_source_restarts_a_transfer_with_other_bytes_of_the_same_slot) {
+  replica_bench bench;
+  bench.become_candidate();  // Peers then count as alive.
+  auto different = whole_state;
+  different.hash ^= 1;
+  bench.receive(2, piece(0, 4));
+  bench.clear();
+  bench.receive(3, piece(0, 2, different));
+  EXPECT_THAT(bench.sent_of<snapshot_ask>(), IsEmpty());
+  bench.receive(2, piece(0, 2, different));
+  EXPECT_THAT(bench.sent_of<snapshot_ask>(), ElementsAre(snapshot_ask{slot{9}, 2}));
+}
+
 TEST(snapshots, one_that_came_together_wrongly_is_not_installed) {
   replica_bench bench;
   auto forged = whole_state;
