@@ -44,6 +44,8 @@ bulwark_library(consensus_store
     log/snapshots/snapshot_files.cpp
     log/snapshots/snapshot_format.cpp)
 
+add_subdirectory(durable/storage EXCLUDE_FROM_ALL)
+
 if(BULWARK_CORES_ONLY)
   return()
 endif()

@@ -16,3 +16,13 @@ bulwark_test(power_cut_shim_test LABELS cluster TIMEOUT 60 ON_DISK
   SOURCES shim_test.cpp)
 bulwark_test_paths(power_cut_shim_test DISK_SCRIPT "$<TARGET_FILE:disk_script>")
 add_dependencies(power_cut_shim_test disk_script)
+
+if(TARGET bulwark_row_store)
+  bulwark_program(row_script DEPENDS bulwark::row_store SOURCES row_script.cpp)
+  target_include_directories(row_script PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
+  bulwark_test(rocksdb_faults_test LABELS cluster TIMEOUT 600 ON_DISK
+    DEPENDS bulwark_power_cut bulwark::load
+    SOURCES rocksdb_faults_test.cpp)
+  bulwark_test_paths(rocksdb_faults_test ROW_SCRIPT "$<TARGET_FILE:row_script>")
+  add_dependencies(rocksdb_faults_test row_script)
+endif()

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "reserved_rows.hpp"
+
+#include <algorithm>
+
+#include "bulwark/actors/core/invariant.hpp"
+#include "bulwark/actors/core/wire.hpp"
+
+namespace bulwark::consensus::rows {
+
+namespace {
+
+constexpr std::string_view slot_name = "\xff/slot";
+constexpr std::string_view dropped_names_begin = "\xff/dropped/", dropped_names_end = "\xff/dropped0";
+
+}  // namespace
+
+void write_slot(row_batch& batch, slot at) {
+  std::string value;
+  wire_writer{value}.write(at);
+  batch.put(slot_name, value);
+}
+
+slot read_slot(const row_view& view) {
+  const auto value = view.get(slot_name);
+  if (!value) return slot::none;
+  if (value->size() != sizeof(slot)) throw damaged_row{"the slot of the rows has an unknown format"};
+  return wire_reader{*value}.take<slot>();
+}
+
+void drop_range(row_batch& batch, const row_range& range) {
+  BULWARK_INVARIANT(range.from < range.to && range.to <= ordinary_names_end);
+  std::string name{dropped_names_begin};
+  wire_writer{name}.write(range.from, range.to);
+  batch.put(name, {});
+}
+
+std::vector<row_range> dropped_ranges(const row_view& view) {
+  std::vector<row_range> ranges;
+  const auto notes = view.scan({std::string{dropped_names_begin}, std::string{dropped_names_end}});
+  while (notes->next()) {
+    auto& [from, to] = ranges.emplace_back();
+    if (!wire_reader{notes->name().substr(dropped_names_begin.size())}.read(from, to))
+      throw damaged_row{"the note of a dropped range has an unknown format"};
+  }
+  std::ranges::sort(ranges, {}, &row_range::from);
+  return ranges;
+}
+
+}  // namespace bulwark::consensus::rows

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <vector>
+
+#include "bulwark/consensus/core/ids.hpp"
+#include "row_view.hpp"
+
+/// The rows whose names begin with the byte 0xff describe the others.
+namespace bulwark::consensus::rows {
+
+/// The names of a state machine's rows are below the first of these, and all names are below the second.
+inline constexpr std::string_view ordinary_names_end = "\xff", all_names_end = "\xff\xff";
+
+/// A database records the last slot whose changes it has. That is slot::none for an empty one.
+void write_slot(row_batch& batch, slot at);
+[[nodiscard]] slot read_slot(const row_view& view);
+
+/// Gives up a range, whose names must never be read or written again. This only leaves a note, so it takes
+/// the same time for any number of rows. Each replica erases them later.
+void drop_range(row_batch& batch, const row_range& range);
+/// Returns those ranges, ordered by their beginnings. They may overlap.
+[[nodiscard]] std::vector<row_range> dropped_ranges(const row_view& view);
+
+}  // namespace bulwark::consensus::rows

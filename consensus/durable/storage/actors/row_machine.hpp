@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include "bulwark/consensus/core/state_machine.hpp"
+#include "core/rows/log_hold.hpp"
+#include "storage/change_budget.hpp"
+#include "storage/row_directory.hpp"
+
+namespace bulwark::consensus::rows {
+
+struct row_settings {
+  row_location location;
+  std::shared_ptr<change_budget> budget;
+  log_hold_limits hold{};
+  /// A simulation sets this. Work on the disk then runs after this delay, instead of in other threads.
+  std::function<duration()> simulated_delay{};
+};
+
+/// Gives a state machine its rows.
+class row_access {
+ public:
+  virtual ~row_access() = default;
+
+  /// @pre The caller is state_machine::apply().
+  [[nodiscard]] virtual row_sink& changes() = 0;
+  /// Replaces the reply of the current query by the result of `answer`. That runs later in another thread, on
+  /// the rows of this moment. Returns false if too many queries wait, or while the rows are ahead of the
+  /// replica.
+  /// @pre The caller is state_machine::query().
+  [[nodiscard]] virtual bool defer(std::function<bytes(const row_view&)> answer) = 0;
+};
+
+using row_service_factory = std::function<std::unique_ptr<state_machine>(row_access& rows)>;
+
+/// Returns the machine for a replica whose service has rows. Until the first row changes, it creates no file,
+/// and its snapshots are those of the service, which must not begin with the byte 0xf9.
+[[nodiscard]] std::unique_ptr<state_machine> make_row_machine(row_settings settings,
+                                                              const row_service_factory& make_service);
+
+}  // namespace bulwark::consensus::rows

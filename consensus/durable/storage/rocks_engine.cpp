@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "rocks_engine.hpp"
+
+#include <rocksdb/db.h>
+#include <atomic>
+#include <utility>
+
+#include "log/log_files.hpp"
+#include "rocks_options.hpp"
+
+namespace bulwark::consensus::rows {
+
+namespace {
+
+/// RocksDB keeps only the text of most system errors.
+bool is_caused_by(const rocksdb::Status& status, int error) {
+  return status.ToString().ends_with(std::generic_category().message(error));
+}
+
+log_error kind_of(const rocksdb::Status& status) {
+  if (status.IsNoSpace() || is_caused_by(status, EDQUOT)) return log_error::no_space;
+  if (is_caused_by(status, EROFS)) return log_error::read_only;
+  if (status.IsCorruption() || status.IsPathNotFound()) return log_error::damaged;
+  return log_error::failed;
+}
+
+/// A database and its views share this.
+class rocks_handle {
+ public:
+  rocks_handle(std::shared_ptr<const void> claim, std::filesystem::path path, const rocksdb::Options& options)
+      : claim_{std::move(claim)}, path_{std::move(path)} {
+    rocksdb::DB* opened = nullptr;
+    check(rocksdb::DB::Open(options, path_, &opened));
+    database_.reset(opened);
+  }
+  ~rocks_handle() {
+    database_.reset();
+    std::error_code ignored;  // The next database at this path replaces what is left.
+    if (is_temporary_) std::filesystem::remove_all(path_, ignored);
+  }
+
+  [[nodiscard]] rocksdb::DB& database() const { return *database_; }
+  void set_temporary(bool is_temporary) { is_temporary_ = is_temporary; }
+  [[nodiscard]] const std::filesystem::path& path() const { return path_; }
+  [[nodiscard]] log_failure failure(log_error kind, const std::string& text) const {
+    return {kind, path_.string() + ": " + text, 0, path_.parent_path()};
+  }
+  void check(const rocksdb::Status& status) const {
+    if (!status.ok()) throw failure(kind_of(status), status.ToString());
+  }
+
+ private:
+  const std::shared_ptr<const void> claim_;
+  const std::filesystem::path path_;
+  std::unique_ptr<rocksdb::DB> database_;
+  std::atomic<bool> is_temporary_ = false;
+};
+
+class rocks_cursor final : public row_cursor {
+ public:
+  rocks_cursor(const rocks_handle& handle, rocksdb::ReadOptions options, row_range range)
+      : handle_{handle}, range_{std::move(range)} {
+    options.iterate_upper_bound = &upper_bound_;
+    iterator_.reset(handle.database().NewIterator(options));
+  }
+
+  bool next() override {
+    if (std::exchange(has_begun_, true)) {
+      iterator_->Next();
+    } else {
+      if (range_.from >= range_.to) return false;
+      iterator_->Seek(range_.from);
+    }
+    if (!iterator_->Valid()) handle_.check(iterator_->status());
+    return iterator_->Valid();
+  }
+  std::string_view name() const override { return iterator_->key().ToStringView(); }
+  std::string_view value() const override { return iterator_->value().ToStringView(); }
+
+ private:
+  const rocks_handle& handle_;
+  const row_range range_;
+  const rocksdb::Slice upper_bound_{range_.to};
+  std::unique_ptr<rocksdb::Iterator> iterator_;
+  bool has_begun_ = false;
+};
+
+class rocks_view final : public row_view {
+ public:
+  explicit rocks_view(std::shared_ptr<rocks_handle> handle) : handle_{std::move(handle)} {
+    options_.snapshot = snapshot_.snapshot();
+    // Otherwise a scan in RocksDB 7.8 ends without an error at a file whose first block is damaged. So
+    // DeleteRange must never be used.
+    options_.ignore_range_deletions = true;
+  }
+
+  std::optional<std::string> get(std::string_view name) const override {
+    std::string value;
+    const auto status = handle_->database().Get(options_, name, &value);
+    if (status.IsNotFound()) return std::nullopt;
+    handle_->check(status);
+    return value;
+  }
+  std::unique_ptr<row_cursor> scan(row_range range) const override {
+    return std::make_unique<rocks_cursor>(*handle_, options_, std::move(range));
+  }
+
+ private:
+  const std::shared_ptr<rocks_handle> handle_;
+  rocksdb::ManagedSnapshot snapshot_{&handle_->database()};
+  rocksdb::ReadOptions options_;
+};
+
+struct rocks_batch final : row_batch {
+  explicit rocks_batch(const rocks_handle& target) : handle{target} {}
+
+  void put(std::string_view name, std::string_view value) override { handle.check(changes.Put(name, value)); }
+  void erase(std::string_view name) override { handle.check(changes.Delete(name)); }
+
+  const rocks_handle& handle;
+  rocksdb::WriteBatch changes;
+};
+
+class rocks_database final : public row_database {
+ public:
+  rocks_database(std::shared_ptr<rocks_handle> handle, std::uint64_t free_bytes_min)
+      : handle_{std::move(handle)}, free_bytes_min_{free_bytes_min} {}
+
+  std::shared_ptr<const row_view> pin() override { return std::make_shared<rocks_view>(handle_); }
+
+  void commit(const std::function<void(row_batch&)>& fill) override {
+    write(fill);
+    check_write(handle_->database().Flush({}));
+  }
+
+  void compact() override {
+    rocksdb::CompactRangeOptions options;
+    options.exclusive_manual_compaction = false;
+    options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+    check_write(handle_->database().CompactRange(options, nullptr, nullptr));
+  }
+
+  void set_temporary(bool is_temporary) override { handle_->set_temporary(is_temporary); }
+
+ private:
+  /// A write that has failed cannot be repeated, even if it only lacked space.
+  void check_write(const rocksdb::Status& status) const {
+    if (may_pass(kind_of(status))) throw handle_->failure(log_error::failed, status.ToString());
+    handle_->check(status);
+  }
+
+  void require_space(std::uint64_t size) const {
+    std::error_code unknown;  // The result is then the highest number, and the write finds out.
+    if (std::filesystem::space(handle_->path(), unknown).available < free_bytes_min_ + size)
+      throw handle_->failure(log_error::no_space, "the disk is almost full");
+  }
+
+  void write(const std::function<void(row_batch&)>& fill) {
+    rocks_batch batch{*handle_};
+    fill(batch);
+    require_space(batch.changes.GetDataSize());
+    rocksdb::WriteOptions options;
+    options.disableWAL = true;
+    check_write(handle_->database().Write(options, &batch.changes));
+  }
+
+  const std::shared_ptr<rocks_handle> handle_;
+  const std::uint64_t free_bytes_min_;
+};
+
+class rocks_engine final : public row_engine {
+ public:
+  explicit rocks_engine(const rocks_settings& settings)
+      : options_{rocks_options(settings)}, free_bytes_min_{settings.free_bytes_min} {}
+
+  std::shared_ptr<row_database> create(const std::filesystem::path& path) override try {
+    auto claimed = claim(path);
+    std::filesystem::remove_all(path);
+    std::filesystem::create_directory(path);
+    system_files().sync_directory(path.parent_path());
+    auto options = options_;
+    options.create_if_missing = true;
+    return std::make_shared<rocks_database>(std::make_shared<rocks_handle>(std::move(claimed), path, options),
+                                            free_bytes_min_);
+  } catch (const std::system_error& error) {
+    throw to_log_failure(error, path.parent_path());
+  }
+
+  std::shared_ptr<row_database> open(const std::filesystem::path& path) override try {
+    auto claimed = claim(path);
+    if (!std::filesystem::exists(path / "CURRENT"))
+      throw log_failure{log_error::damaged, path.string() + ": the database is missing"};
+    return std::make_shared<rocks_database>(
+        std::make_shared<rocks_handle>(std::move(claimed), path, options_), free_bytes_min_);
+  } catch (const std::system_error& error) {
+    throw to_log_failure(error, path.parent_path());
+  }
+
+  void remove(const std::filesystem::path& path) override try {
+    const auto claimed = claim(path);
+    std::filesystem::remove_all(path);
+  } catch (const std::system_error& error) {
+    throw to_log_failure(error, path.parent_path());
+  }
+
+ private:
+  const rocksdb::Options options_;
+  const std::uint64_t free_bytes_min_;
+};
+
+}  // namespace
+
+std::shared_ptr<row_engine> make_rocks_engine(const rocks_settings& settings) {
+  return std::make_shared<rocks_engine>(settings);
+}
+
+}  // namespace bulwark::consensus::rows

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "row_directory.hpp"
+
+#include "checked_file.hpp"
+#include "log/log_files.hpp"
+
+namespace bulwark::consensus::rows {
+
+row_directory::row_directory(const row_location& location)
+    : engine_{*location.engine},
+      files_{*location.files},
+      path_{location.path},
+      owner_{location.owner},
+      claim_{engine_.claim(path_)} {}
+
+std::shared_ptr<row_database> row_directory::open() {
+  if (const auto damage = read_checked_file(files_, path_ / "damaged"))
+    throw log_failure{log_error::damaged, *damage};
+  // If this file is lost, the databases must stay. The snapshot then shows that rows are missing.
+  const auto current = read_checked_file(files_, path_ / "current");
+  if (!current) return nullptr;
+  const auto name = current->substr(0, 1);
+  if (name != "a" && name != "b")
+    throw log_failure{
+        log_error::failed,
+        path_.string() + ": the rows have an unknown format; a newer release may have written them"};
+  if (current != name + owner_)
+    throw log_failure{log_error::foreign, path_.string() + ": the rows belong to another cluster or group"};
+  is_b_current_ = name == "b";
+  engine_.remove(path_ / spare_name());  // Opening needs space, which an interrupted transfer may have taken.
+  return engine_.open(path_ / name);
+}
+
+std::shared_ptr<row_database> row_directory::create(std::string_view name) try {
+  files_.create_directories(path_);
+  files_.sync_directory(path_.parent_path());
+  return engine_.create(path_ / name);
+} catch (const std::system_error& error) {
+  throw to_log_failure(error, path_);
+}
+
+void row_directory::write_current(std::string_view name) try {
+  write_checked_file(files_, path_ / "current", std::string{name} + owner_);
+  is_b_current_ = name == "b";
+} catch (const log_failure& failure) {
+  throw log_failure{log_error::failed, failure.what(), failure.cause(), failure.directory()};
+}
+
+std::shared_ptr<row_database> row_directory::create_first() {
+  auto database = create("a");
+  write_current("a");
+  return database;
+}
+
+std::shared_ptr<row_database> row_directory::create_spare() {
+  auto database = create(spare_name());
+  database->set_temporary(true);
+  return database;
+}
+
+void row_directory::make_current(row_database& spare) {
+  spare.set_temporary(false);
+  write_current(spare_name());
+}
+
+void row_directory::mark_damaged(const std::string& description) try {
+  if (!is_marked_.exchange(true)) write_checked_file(files_, path_ / "damaged", description);
+} catch (const log_failure&) {
+  // The caller reports the damage itself, which matters more.
+}
+
+}  // namespace bulwark::consensus::rows

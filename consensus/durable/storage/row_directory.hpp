@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include <atomic>
+
+#include "bulwark/consensus/file_layer.hpp"
+#include "row_engine.hpp"
+
+namespace bulwark::consensus::rows {
+
+struct row_location {
+  std::shared_ptr<row_engine> engine;
+  file_layer* files = nullptr;
+  std::filesystem::path path;
+  std::string
+      owner;  ///< This names the cluster and the group. The rows of another log are refused as `foreign`.
+};
+
+/// The directory of one replica's rows. It exists only once there are rows, and then has these entries:
+///
+///     a, b      Two places for a database: the current one, and a spare that is received from a peer.
+///     current   The name of the current one, followed by the owner.
+///     damaged   The description of a corruption that has been found.
+///
+/// Threads: The spare may be created while another thread uses the current database.
+/// Errors:  It throws log_failure.
+class row_directory {
+ public:
+  /// Throws `locked` while an earlier incarnation of the replica still uses the directory.
+  explicit row_directory(const row_location& location);
+
+  /// Returns null if there is no database yet.
+  [[nodiscard]] std::shared_ptr<row_database> open();
+  [[nodiscard]] std::shared_ptr<row_database> create_first();
+  /// Returns a temporary database.
+  [[nodiscard]] std::shared_ptr<row_database> create_spare();
+  /// If this throws, either database may be the current one, so the directory must be opened again.
+  void make_current(row_database& spare);
+
+  /// Makes open() fail from now on, if the disk takes the note. Otherwise a restart would hide the damage
+  /// until the next read of that block.
+  void mark_damaged(const std::string& description);
+
+ private:
+  [[nodiscard]] std::string_view spare_name() const { return is_b_current_ ? "a" : "b"; }
+  [[nodiscard]] std::shared_ptr<row_database> create(std::string_view name);
+  void write_current(std::string_view name);
+
+  row_engine& engine_;
+  file_layer& files_;
+  const std::filesystem::path path_;
+  const std::string owner_;
+  const std::shared_ptr<const void> claim_;
+  std::atomic<bool> is_b_current_ = false, is_marked_ = false;
+};
+
+}  // namespace bulwark::consensus::rows

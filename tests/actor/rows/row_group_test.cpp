@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include <gmock/gmock.h>
+
+#include "bulwark/actors/node_warnings.hpp"
+#include "replica_group.hpp"
+#include "simulated_disk.hpp"
+#include "storage/simulated_engine.hpp"
+#include "tier.hpp"
+#include "workload_machine.hpp"
+
+namespace bulwark::consensus::rows::workload {
+
+// Goal: replicas with rows on disk lose nothing and agree, and a slow or failing disk stays one node's
+// problem. Method: three real replicas with the simulated engine in virtual time. Every read checks all rows.
+namespace {
+
+using namespace std::chrono_literals;
+
+struct row_node {
+  test::simulated_disk disk;
+  std::optional<log_error> read_failure;
+  duration delay = 1ms;
+  std::shared_ptr<change_budget> budget = std::make_shared<change_budget>(40'000);
+  std::shared_ptr<row_engine> engine = make_simulated_engine(disk, [this] {
+    if (read_failure) throw log_failure{*read_failure, "block 7"};
+  });
+};
+
+struct row_cluster {
+  explicit row_cluster(std::size_t snapshot_entries = 25)
+      : group{3, snapshot_entries, {}, [this](std::uint32_t id) {
+                auto& node = nodes[id];
+                return make_row_machine({.location = {node.engine, &node.disk, "/rows", "test"},
+                                         .budget = node.budget,
+                                         .simulated_delay = [&node] { return node.delay; }},
+                                        workload_machine::make);
+              }} {}
+
+  void pass(duration time) { group.system().advance(time); }
+  void write(int count, const std::string& command = "step") {
+    for (; count > 0; --count) {
+      acknowledged = group.reply_to(group.write(leader, command));
+      pass(20ms);
+    }
+  }
+  void cut_power(std::uint32_t node, std::uint64_t seed = 1) {
+    group.kill(node);
+    nodes[node].disk.restore_power(seed);
+  }
+  /// The follower is then running again, and needs a snapshot.
+  void leave_follower_behind() {
+    write(10);
+    cut_power(follower);
+    write(200);
+    group.start(follower);
+  }
+  slot log_start(std::uint32_t node) { return memory_log_store{group.medium(node)}.kept(group_id{1}); }
+
+  /// The result gets a value when the replica exits.
+  std::shared_ptr<std::string> watch_exit(std::uint32_t node) {
+    auto text = std::make_shared<std::string>();
+    group.replica(node)->attach_functor(
+        [text](const caf::error& cause) { *text = text_of(cause).value_or("exited"); });
+    return text;
+  }
+
+  replica_state state_of(std::uint32_t node) {
+    const auto state = std::make_shared<replica_state>();
+    group.system().get().spawn([state, target = group.replica(node)](caf::event_based_actor* self) {
+      self->request(target, caf::infinite, get_state{}).then([state](const replica_state& found) {
+        *state = found;
+      });
+    });
+    pass(1s);
+    return *state;
+  }
+
+  void expect_agreement() {
+    for (auto& [id, node] : nodes) node.delay = 1ms;
+    pass(20s);
+    const auto steps = std::stoull("0" + group.reply_to(group.read(1)));
+    EXPECT_GE(steps, std::stoull(acknowledged));
+    auto expected = std::to_string(steps) + bytes(200, ' ');
+    for (const auto& [name, value] : rows_after(steps)) wire_writer{expected}.write(name, value);
+    for (const auto& [id, node] : nodes)
+      EXPECT_EQ(state_of(id).hash, snapshot_hash(expected)) << "node " << id;
+  }
+
+  std::map<std::uint32_t, row_node> nodes;
+  test::replica_group group;
+  std::uint32_t leader = group.leader(), follower = leader % 3 + 1, other = follower % 3 + 1;
+  std::string acknowledged = "0";
+};
+
+struct row_group : testing::Test, row_cluster {};
+
+TEST_F(row_group, without_rows_there_are_no_files_and_snapshots_are_those_of_the_service) {
+  cut_power(follower);
+  write(100, "idle");
+  group.start(follower);
+  expect_agreement();
+  for (auto& [id, node] : nodes) {
+    EXPECT_THAT(node.disk.list("/rows"), testing::IsEmpty());
+    EXPECT_EQ(memory_log_store{group.medium(id)}.read_snapshot(group_id{1}, {}, 0, 1000).data,
+              '0' + bytes(200, ' '));
+  }
+}
+
+TEST_F(row_group, all_nodes_lose_power_while_their_rows_lag_behind_their_snapshots) {
+  write(60);
+  for (auto& [id, node] : nodes) node.delay = 1h;
+  write(40);
+  for (const auto& [id, node] : nodes) cut_power(id);
+  for (auto& [id, node] : nodes) {
+    node.delay = 1ms;
+    group.start(id);
+  }
+  expect_agreement();
+}
+
+TEST(row_memory, it_is_bounded_although_no_snapshot_is_taken) {
+  row_cluster cluster{0};
+  for (int round = 0; round < 100; ++round) {
+    cluster.write(5);
+    for (const auto& [id, node] : cluster.nodes) ASSERT_LT(node.budget->used_bytes(), 15'000u);
+  }
+  cluster.cut_power(cluster.leader);
+  cluster.group.start(cluster.leader);
+  cluster.expect_agreement();
+}
+
+TEST_F(row_group, a_slow_read_delays_no_write_no_other_read_and_no_heartbeat) {
+  write(30);
+  const auto elections = group.status(leader).elections;
+  nodes[leader].delay = 1300ms;
+  const auto slow = group.read(leader);
+  pass(1ms);
+  nodes[leader].delay = 1ms;
+  write(60);
+  EXPECT_EQ(group.reply_to(group.read(follower)), "90");
+  EXPECT_EQ(group.reply_to(group.submit(leader, request_kind::read, "memory")), "90");
+  EXPECT_FALSE(slow->result);
+  EXPECT_EQ(group.reply_to(slow), "30");
+  EXPECT_EQ(group.status(leader).elections, elections);
+}
+
+TEST_F(row_group, reads_beyond_the_limit_are_refused_at_once) {
+  write(3);
+  std::vector<std::shared_ptr<test::asked>> reads(1100);
+  for (auto& read : reads) read = group.read(leader);
+  std::map<std::string, int> replies;
+  for (const auto& read : reads) ++replies[group.reply_to(read)];
+  EXPECT_EQ(replies, (std::map<std::string, int>{{"3", 1024}, {"unavailable", 76}}));
+  EXPECT_EQ(group.reply_to(group.read(leader)), "3");
+}
+
+TEST_F(row_group, a_transfer_that_outlasts_many_snapshots_finishes_and_then_frees_the_log) {
+  nodes[follower].budget =
+      std::make_shared<change_budget>(1u << 20);  // A backlog would make it drop answers.
+  leave_follower_behind();
+  nodes[follower].delay = 50ms;
+  write(500);
+  EXPECT_GT(group.status(follower).applied, 690u);
+  EXPECT_LT(std::min(log_start(leader), log_start(other)), slot{400});
+  pass(32s);
+  write(60);
+  EXPECT_GT(std::min(log_start(leader), log_start(other)), slot{700});
+  expect_agreement();
+  EXPECT_THAT(nodes[follower].disk.list("/rows"), testing::ElementsAre("b", "current"));
+}
+
+TEST_F(row_group, a_receiver_with_a_full_disk_holds_no_log_for_long_and_recovers_later) {
+  leave_follower_behind();
+  nodes[follower].disk.set_capacity(0);
+  write(100);
+  pass(35s);
+  write(60);
+  EXPECT_GT(std::min(log_start(leader), log_start(other)), slot{300});
+  nodes[follower].disk.set_capacity(UINT64_MAX);
+  expect_agreement();
+}
+
+TEST_F(row_group, a_receiver_that_cannot_store_its_rows_has_not_taken_the_snapshot) {
+  leave_follower_behind();
+  nodes[follower].disk.set_capacity(0);
+  pass(10s);
+  cut_power(follower);
+  nodes[follower].disk.set_capacity(UINT64_MAX);
+  group.start(follower);
+  expect_agreement();
+}
+
+TEST_F(row_group, a_leader_whose_rows_find_no_space_steps_down_with_bounded_memory) {
+  write(30);
+  const auto full = leader;
+  nodes[full].disk.set_capacity(0);
+  for (int step = 0; step < 400; ++step) {
+    group.wait_for(*group.write(follower, "step"));
+    pass(20ms);
+    ASSERT_LT(nodes[full].budget->used_bytes(), 45'000u);
+  }
+  EXPECT_NE(group.leader(), full);
+  EXPECT_FALSE(group.status(full).storage_writable);
+  EXPECT_THAT(process_warnings().all(),
+              testing::ElementsAre(testing::Field(&node_warning::text, testing::HasSubstr("disk is full"))));
+  write(1);  // It still forwards requests.
+  nodes[full].disk.set_capacity(UINT64_MAX);
+  expect_agreement();
+  EXPECT_THAT(process_warnings().all(), testing::IsEmpty());
+}
+
+TEST_F(row_group, a_failed_read_restarts_the_replica_and_damage_keeps_it_down) {
+  write(30);
+  for (const auto failure : {log_error::failed, log_error::damaged}) {
+    expect_agreement();
+    leader = group.leader();
+    auto cause = watch_exit(leader);
+    nodes[leader].read_failure = failure;
+    const auto read = group.read(leader);
+    ASSERT_TRUE(group.wait_for(*read));
+    EXPECT_TRUE(read->failed || read->result->outcome != test::done);
+    EXPECT_EQ(*cause, "block 7");
+    nodes[leader].read_failure.reset();
+    cut_power(leader);
+    group.start(leader);
+    cause = watch_exit(leader);
+    pass(5s);
+    EXPECT_EQ(*cause, failure == log_error::damaged ? "block 7" : "");
+  }
+  EXPECT_EQ(group.reply_to(group.read(leader % 3 + 1)), "30");
+}
+
+TEST_F(row_group, a_replica_whose_database_is_older_than_its_snapshot_does_not_start) {
+  write(30);
+  const auto older = nodes[follower].disk.contents("/rows/a");
+  write(60);
+  cut_power(follower);
+  nodes[follower].disk.put("/rows/a", older);
+  group.start(follower);
+  const auto cause = watch_exit(follower);
+  pass(1s);
+  EXPECT_NE(*cause, "");
+}
+
+void disturb(row_cluster& cluster, random_stream& random) {
+  const auto id = static_cast<std::uint32_t>(1 + random.below(3));
+  auto& node = cluster.nodes[id];
+  switch (random.below(8)) {
+    case 0: return cluster.group.isolate(id, true);
+    case 1: node.delay = 1ms * (1 + random.below(200)); return;
+    case 2: return node.disk.set_capacity(random.below(10'000));
+    case 3: return node.disk.fail_call(node.disk.calls() + random.below(10), EIO);
+    case 4:
+    case 5: cluster.cut_power(id, random()); break;
+    default: cluster.group.kill(id);
+  }
+  cluster.group.isolate(id, false);
+  node.disk.set_capacity(UINT64_MAX);
+  node.delay = 1ms * (1 + random.below(10));
+  cluster.group.start(id);
+}
+
+TEST(row_faults, random_faults_lose_no_acknowledged_write) {
+  int transfers = 0, answered_reads = 0;
+  const auto seeds = test::sized(10, 200);
+  for (int seed = 1; seed <= seeds && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    random_stream random{static_cast<std::uint64_t>(seed)};
+    row_cluster cluster{5 + random.below(30)};
+    std::vector<std::shared_ptr<test::asked>> writes, reads;
+    for (int round = 0; round < 1000; ++round) {
+      const auto id = static_cast<std::uint32_t>(1 + random.below(3));
+      const auto* payload = random.below(5) == 0 ? "slow" : "step";
+      writes.push_back(cluster.group.write(id, payload));
+      if (random.below(10) == 0) reads.push_back(cluster.group.submit(id, request_kind::read, payload));
+      if (random.below(40) == 0) disturb(cluster, random);
+      cluster.pass(30ms * random.below(4));
+    }
+    for (auto& [id, node] : cluster.nodes) {
+      cluster.cut_power(id, random());
+      transfers += static_cast<int>(std::ranges::count(node.disk.list("/rows"), "b"));
+      cluster.group.isolate(id, false);
+      node.disk.set_capacity(UINT64_MAX);
+    }
+    const auto is_done = [](const auto& request) {
+      return request->result && request->result->outcome == test::done;
+    };
+    std::set<std::uint64_t> steps{0};
+    for (const auto& write : writes)
+      EXPECT_TRUE(!is_done(write) || steps.insert(std::stoull(write->result->reply)).second);
+    answered_reads += static_cast<int>(std::ranges::count_if(reads, is_done));
+    cluster.acknowledged = std::to_string(*steps.rbegin());
+    for (const auto& [id, node] : cluster.nodes) cluster.group.start(id);
+    cluster.expect_agreement();
+  }
+  EXPECT_GE(transfers, seeds / 3);
+  EXPECT_GE(answered_reads, 20 * seeds);
+}
+
+}  // namespace
+
+}  // namespace bulwark::consensus::rows::workload
