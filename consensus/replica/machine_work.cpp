@@ -81,7 +81,7 @@ void machine_work::finish(const apply& batch, apply_queue::replies replies) {
 
 void machine_work::finish(const query& request, apply_queue::replies replies) {
   auto deferred = disk_machine_ ? disk_machine_->take_deferred_query() : disk_read{};
-  if (!deferred.read) return callbacks_.step(replied{request.number, std::move(replies)});
+  if (!disk_machine_ || !deferred.read) return callbacks_.step(replied{request.number, std::move(replies)});
   const auto reply = [this, number = request.number](disk_read_result& result) {
     callbacks_.step(replied{number, {std::move(result.data)}});
   };

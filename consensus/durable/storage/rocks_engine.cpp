@@ -89,7 +89,7 @@ class rocks_view final : public row_view {
  public:
   explicit rocks_view(std::shared_ptr<rocks_handle> handle) : handle_{std::move(handle)} {
     options_.snapshot = snapshot_.snapshot();
-    // Otherwise a scan in RocksDB 7.8 ends without an error at a file whose first block is damaged. So
+    // Otherwise a scan in RocksDB 7.8 silently omits the rows of a file whose first block is damaged. So
     // DeleteRange must never be used.
     options_.ignore_range_deletions = true;
   }

@@ -19,7 +19,7 @@ add_dependencies(power_cut_shim_test disk_script)
 
 if(TARGET bulwark_row_store)
   bulwark_program(row_script DEPENDS bulwark::row_store SOURCES row_script.cpp)
-  target_include_directories(row_script PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
+  target_include_directories(row_script PRIVATE "${PROJECT_SOURCE_DIR}/tests/unit/rows")
   bulwark_test(rocksdb_faults_test LABELS cluster TIMEOUT 600 ON_DISK
     DEPENDS bulwark_power_cut bulwark::load
     SOURCES rocksdb_faults_test.cpp)
