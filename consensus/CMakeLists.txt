@@ -44,6 +44,7 @@ bulwark_library(consensus_store
     log/snapshots/snapshot_files.cpp
     log/snapshots/snapshot_format.cpp)
 
+add_subdirectory(durable/core/rows EXCLUDE_FROM_ALL)
 add_subdirectory(durable/storage EXCLUDE_FROM_ALL)
 
 if(BULWARK_CORES_ONLY)

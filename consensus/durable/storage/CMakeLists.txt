@@ -10,13 +10,9 @@ endif()
 # Like the log store, this library does not use CAF.
 bulwark_library(row_store
   UNITY_GROUPS "rocks_"
-  DEPENDS bulwark::consensus_store
+  DEPENDS bulwark::consensus_store bulwark::row_core
   PRIVATE_DEPENDS ${BULWARK_ROCKSDB_LIBRARY} Threads::Threads
   SOURCES
-    ../core/rows/change_set.cpp
-    ../core/rows/reserved_rows.cpp
-    ../core/rows/row_export.cpp
-    ../core/rows/row_pages.cpp
     checked_file.cpp
     merged_view.cpp
     pending_rows.cpp

@@ -66,11 +66,12 @@ struct row_cluster {
 
   replica_state state_of(std::uint32_t node) {
     const auto state = std::make_shared<replica_state>();
-    group.system().get().spawn([state, target = group.replica(node)](caf::event_based_actor* self) {
+    const auto ask_for_state = [state](caf::event_based_actor* self, const caf::actor& target) {
       self->request(target, caf::infinite, get_state{}).then([state](const replica_state& found) {
         *state = found;
       });
-    });
+    };
+    group.system().get().spawn(ask_for_state, group.replica(node));
     pass(1s);
     return *state;
   }

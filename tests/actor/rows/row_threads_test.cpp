@@ -39,12 +39,13 @@ class row_threads : public testing::Test {
     node.log = spawn_log_store(*system_, {.open = [files] { return std::make_unique<file_log_store>(files); },
                                           .on_ready = {},
                                           .in_use = node.in_use});
-    links_.push_back(system_->spawn([this, id]() -> caf::behavior {
-      return {[this, id](peer_packet& packet) {
+    const auto link = [this](caf::event_based_actor* /*self*/, std::uint32_t sender) -> caf::behavior {
+      return {[this, sender](peer_packet& packet) {
         if (const auto peer = replica_of(packet.peer))
-          caf::anon_send(peer, peer_packet{id, packet.channel, std::move(packet.bytes)});
+          caf::anon_send(peer, peer_packet{sender, packet.channel, std::move(packet.bytes)});
       }};
-    }));
+    };
+    links_.push_back(system_->spawn(link, id));
     replica_actor_options options;
     options.core.group = group_id{1};
     options.core.self = node_id{id};
