@@ -133,7 +133,7 @@ TEST(row_memory, it_is_bounded_although_no_snapshot_is_taken) {
 TEST_F(row_group, a_slow_read_delays_no_write_no_other_read_and_no_heartbeat) {
   write(30);
   const auto elections = group.status(leader).elections;
-  nodes[leader].delay = 1300ms;
+  nodes[leader].delay = 3s;
   const auto slow = group.read(leader);
   pass(1ms);
   nodes[leader].delay = 1ms;
