@@ -185,6 +185,15 @@ TEST(change_budget, only_a_replica_above_its_share_of_a_full_budget_has_to_wait)
   EXPECT_FALSE(budget.is_exceeded_by(250));
 }
 
+TEST(change_set, a_reader_keeps_the_very_last_change_that_it_has_seen) {
+  change_set changes;
+  changes.add("a", change_kind::put, "seen", 1, 0);
+  changes.add("a", change_kind::erase, "", 2, 1);
+  row_lookup lookup;
+  changes.look_up("a", 1, lookup);
+  EXPECT_EQ(lookup.finish(), "seen");
+}
+
 TEST(change_set, a_row_that_changes_often_takes_the_memory_of_one_change) {
   const auto patch = keys::make_patch(noise(1, 300), noise(1, 299) + 'x');
   change_set changes;
