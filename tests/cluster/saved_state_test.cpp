@@ -72,6 +72,16 @@ TEST(saved_state, saving_waits_for_an_election) {
   cluster.signal(leader, SIGCONT);
 }
 
+TEST(saved_state, moving_the_leader_waits_for_an_election_as_saving_does) {
+  local_cluster cluster({.program = program(), .nodes = 3});
+  ASSERT_TRUE(cluster.await_all_up(10s)) << cluster.describe();
+  const auto leader = cluster.await_leader(10s);
+  ASSERT_TRUE(cluster.signal(leader, SIGSTOP));
+  const auto moved = cluster.command({"leader", "move", leader == "n1" ? "n2" : "n1"}, 60s);
+  EXPECT_EQ(moved.exit_code, 0) << moved.err;
+  cluster.signal(leader, SIGCONT);
+}
+
 load::run_result run_in(const load::temporary_directory& directory, std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), program().string());
   arguments.insert(arguments.end(), {"--dir", directory.path().string()});

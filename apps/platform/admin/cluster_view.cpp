@@ -2,6 +2,7 @@
 #include "bulwark/cluster/cluster_view.hpp"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "admin/partition_view.hpp"
@@ -193,6 +194,19 @@ cluster_view merge(const cluster_directory& directory, const cluster_config& con
   for (auto& node : view.nodes)
     if (node.state == "down" && !node.answered && std::ranges::count(removed, node.id) > 0)
       node.state = "removed";
+  return view;
+}
+
+cluster_view observe_after_election(const cluster_directory& directory, std::chrono::milliseconds timeout) {
+  constexpr std::chrono::seconds election_time_max{2};
+  auto view = observe(directory, timeout);
+  const auto deadline = std::chrono::steady_clock::now() + election_time_max;
+  for (std::chrono::milliseconds pause{20};
+       view.any_answer() && view.leader().empty() && std::chrono::steady_clock::now() < deadline;
+       pause *= 2) {
+    std::this_thread::sleep_for(pause);
+    view = observe(directory, timeout);
+  }
   return view;
 }
 

@@ -49,7 +49,7 @@ std::string leader_to_hand_over(const cluster_view& view, const std::string& nod
 exit_code run_leader_move(const common_options& common, const std::string& node) {
   const auto directory = resolve_cluster(common);
   require_node(require_config(directory), node);
-  const auto view = observe(directory, common.timeout);
+  const auto view = observe_after_election(directory, common.timeout);
   const auto before = leader_to_hand_over(view, node);
   const ordered_json request{{"do", "move_leader"}, {"to", node}};
   // Long enough for any T_interval + T_timeout that makes sense.

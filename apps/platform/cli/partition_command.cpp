@@ -36,7 +36,8 @@ void require_same_numbers(const partition_view& partitions, const partition_argu
 
 exit_code run_partition(const common_options& common, const partition_arguments& wanted) {
   const auto directory = resolve_cluster(common);
-  const auto view = observe(directory, std::max(common.timeout, std::chrono::milliseconds{2000}));
+  const auto view =
+      observe_after_election(directory, std::max(common.timeout, std::chrono::milliseconds{2000}));
   if (!view.any_answer()) throw nobody_answers(directory);
   if (partitions_in(view).count == 0) {
     const auto leader = view.leader();

@@ -3,7 +3,6 @@
 #include <iostream>
 #include <memory>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "admin/backup_source.hpp"
@@ -101,21 +100,6 @@ void begin_with(const std::string& file, const cluster_directory& directory, con
 
 namespace {
 
-/// Every election and every change of the members leaves a healthy cluster without a leader for a moment.
-cluster_view observe_after_election(const common_options& common) {
-  constexpr std::chrono::seconds election_time_max{2};
-  const auto directory = resolve_cluster(common);
-  auto view = observe(directory, common.timeout);
-  const auto deadline = std::chrono::steady_clock::now() + election_time_max;
-  for (std::chrono::milliseconds pause{20};
-       view.any_answer() && view.leader().empty() && std::chrono::steady_clock::now() < deadline;
-       pause *= 2) {
-    std::this_thread::sleep_for(pause);
-    view = observe(directory, common.timeout);
-  }
-  return view;
-}
-
 /// `request` has the options for a partitioned cluster.
 exit_code save_backup(const store_support& store, const common_options& common, const std::string& file,
                       const std::string& node, nlohmann::json request) {
@@ -152,7 +136,7 @@ exit_code save_backup(const store_support& store, const common_options& common, 
 
 exit_code run_snapshot_save(const store_support& store, const common_options& common,
                             const std::string& file) {
-  const auto view = observe_after_election(common);
+  const auto view = observe_after_election(resolve_cluster(common), common.timeout);
   const auto leader = view.leader();
   if (leader.empty())
     throw failure(

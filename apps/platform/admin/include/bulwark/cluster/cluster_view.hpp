@@ -99,6 +99,9 @@ struct cluster_view {
 /// Asks the launcher and all nodes at once, each for at most `timeout`; who does not answer is listed all the
 /// same. Errors: throws failure (unreachable) if the directory holds no cluster.
 cluster_view observe(const cluster_directory& directory, std::chrono::milliseconds timeout);
+/// Works like observe(), but waits about 2 s for a leader. Every election and every change of the members
+/// leaves a healthy cluster without one for a moment.
+cluster_view observe_after_election(const cluster_directory& directory, std::chrono::milliseconds timeout);
 
 /// The view that the answers of the launcher (to `ps`) and of the nodes (to `status`, in the order of the
 /// configuration) make; an empty text means no answer, and what cannot be understood counts as none.
