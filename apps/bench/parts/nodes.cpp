@@ -58,6 +58,7 @@ using measured::doubling;
 
 std::uint32_t workers = 32;
 std::uint32_t idle_ms = 120'000;
+bool takes_over_at_once = false;
 bool is_faulty = false;
 std::string trace_file;
 
@@ -157,13 +158,16 @@ int main(int argc, char** argv) {
         {.workers = workers, .tries = 30, .delays = {.initial = 50ms, .max = 1s}, .time_limit = 2s})};
   };
   const auto sums = [](const services& names) {
-    return keyed_kind_of("sum", {.idle = idle_ms * 1ms}, summing, names);
+    const auto takeover = takes_over_at_once ? key_takeover::at_once : key_takeover::after_lease;
+    return keyed_kind_of("sum", {.idle = idle_ms * 1ms, .takeover = takeover}, summing, names);
   };
   return run_program(
       argc, argv,
       {.name = "bulwark-parts",
        .options = {bind_option("workers", workers, "number of job workers on each node"),
                    bind_option("idle-ms", idle_ms, "idle time after which a keyed actor stops"),
+                   bind_option("immediate-takeover", takes_over_at_once,
+                               "keys do not wait for the lease of a failed node"),
                    bind_option("faulty", is_faulty,
                                "jobs take 10 ms, and some fail or hang on their first attempt"),
                    bind_option("trace", trace_file, "existing file that records when each keyed actor ran")},
