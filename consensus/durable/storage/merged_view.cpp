@@ -35,6 +35,7 @@ class merged_view final : public row_view {
     for (const auto& [set, reader] : layers_) {
       const std::lock_guard guard{set->mutex};
       set->changes.look_up(name, *reader, lookup);
+      if (!lookup.needs_older()) break;
     }
     return lookup;
   }

@@ -181,6 +181,36 @@ TEST_F(row_group, a_receiver_with_a_full_disk_holds_no_log_for_long_and_recovers
   expect_agreement();
 }
 
+TEST_F(row_group, a_sender_whose_read_hangs_while_it_measures_holds_no_log_for_long) {
+  write(10);
+  cut_power(follower);
+  write(200);
+  pass(1s);
+  nodes[leader].delay = nodes[other].delay = 60s;
+  group.start(follower);
+  pass(10s);
+  nodes[leader].delay = nodes[other].delay = 1ms;
+  pass(35s);
+  write(100);
+  EXPECT_GT(std::min(log_start(leader), log_start(other)), slot{250});
+  pass(30s);
+  expect_agreement();
+}
+
+TEST_F(row_group, damage_in_received_rows_does_not_keep_the_replica_down) {
+  cut_power(follower);  // It has no database, so its first read is one of the spare.
+  write(200);
+  nodes[follower].read_failure = log_error::damaged;
+  group.start(follower);
+  const auto cause = watch_exit(follower);
+  pass(20s);
+  EXPECT_EQ(*cause, "block 7");
+  nodes[follower].read_failure.reset();
+  cut_power(follower);
+  group.start(follower);
+  expect_agreement();
+}
+
 TEST_F(row_group, a_receiver_that_cannot_store_its_rows_has_not_taken_the_snapshot) {
   leave_follower_behind();
   nodes[follower].disk.set_capacity(0);

@@ -55,8 +55,13 @@ TEST(row_export, peers_at_different_speeds_get_the_measured_bytes_despite_repeat
   for (const auto& stream : received) EXPECT_EQ(snapshot_hash(stream), source.id().hash);
 }
 
-TEST(log_hold, only_the_progress_of_a_receiver_extends_it_and_only_up_to_a_size) {
-  log_hold hold{{10s, 100}, 300, 1000, instant{0s}};
+TEST(log_hold, only_the_progress_of_a_transfer_extends_it_and_only_up_to_a_size) {
+  log_hold hold{{10s, 100}, 1000, instant{0s}};
+  EXPECT_TRUE(hold.has_expired(1101, instant{0s}));
+  hold.on_measured(300, instant{1s});
+  hold.on_measured(300, instant{4s});
+  EXPECT_FALSE(hold.has_expired(1101, instant{10s}));
+  EXPECT_TRUE(hold.has_expired(1000, instant{11s}));
   hold.on_piece(node_id{2}, 24, instant{5s});
   hold.on_piece(node_id{2}, 24, instant{9s});
   hold.on_log_read(node_id{3}, slot{1}, instant{9s});

@@ -17,17 +17,18 @@ struct log_hold_limits {
 };
 
 /// Decides how long a sender keeps an export and the log after it. Without that log, a receiver would need a
-/// newer snapshot as soon as it has the first. A receiver that is stuck or too slow must not fill the
+/// newer snapshot as soon as it has the first. A transfer that is stuck or too slow must not fill the
 /// sender's disk.
 class log_hold {
  public:
   /// `applied_bytes` is a counter of all commands that the replica has applied.
-  log_hold(const log_hold_limits& limits, std::uint64_t export_bytes, std::uint64_t applied_bytes,
-           instant now)
-      : idle_max_{limits.idle_max},
-        applied_bytes_max_{applied_bytes + std::max(limits.growth_bytes, export_bytes)},
-        last_progress_{now} {}
+  log_hold(const log_hold_limits& limits, std::uint64_t applied_bytes, instant now)
+      : limits_{limits}, first_applied_bytes_{applied_bytes}, last_progress_{now} {}
 
+  /// `export_bytes` is what the sender has measured so far.
+  void on_measured(std::uint64_t export_bytes, instant now) {
+    if (std::exchange(export_bytes_, export_bytes) < export_bytes) last_progress_ = now;
+  }
   void on_piece(node_id peer, std::uint64_t offset, instant now) {
     if (std::exchange(receivers_[peer].offset, offset) < offset) last_progress_ = now;
   }
@@ -37,7 +38,8 @@ class log_hold {
   }
 
   [[nodiscard]] bool has_expired(std::uint64_t applied_bytes, instant now) const {
-    return now - last_progress_ >= idle_max_ || applied_bytes > applied_bytes_max_;
+    return now - last_progress_ >= limits_.idle_max ||
+           applied_bytes - first_applied_bytes_ > std::max(limits_.growth_bytes, export_bytes_);
   }
 
  private:
@@ -46,8 +48,8 @@ class log_hold {
     slot first{};
   };
 
-  duration idle_max_;
-  std::uint64_t applied_bytes_max_;
+  log_hold_limits limits_;
+  std::uint64_t first_applied_bytes_, export_bytes_ = 0;
   instant last_progress_;
   std::map<node_id, progress> receivers_;
 };

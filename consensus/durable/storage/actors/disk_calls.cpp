@@ -65,12 +65,11 @@ disk_outcome attempt_on_disk(const disk_calls::work& action, row_context& contex
 disk_calls::~disk_calls() {
   process_warnings().clear(warning_subject());
   calls_.clear();
-  const auto worker = spawn_worker();
-  caf::anon_send(worker, disk_task{[context = std::move(context_)] { return disk_outcome{}; }});
+  release(std::move(context_));
 }
 
 caf::actor disk_calls::spawn_worker() const {
-  if (context_->settings.simulated_delay) return self_.system().spawn<disk_worker>();
+  if (is_simulated_) return self_.system().spawn<disk_worker>();
   return self_.system().spawn<disk_worker, caf::detached>();
 }
 
@@ -81,7 +80,7 @@ void disk_calls::release(std::shared_ptr<const void> object) {
 
 void disk_calls::run(work action, std::function<void()> then) {
   calls_[++last_id_] = {std::move(action), std::move(then)};
-  if (!context_->settings.simulated_delay) return on(disk_call_due{last_id_});
+  if (!is_simulated_) return on(disk_call_due{last_id_});
   self_.delayed_send(&self_, context_->settings.simulated_delay(), disk_call_due{last_id_});
 }
 

@@ -57,6 +57,7 @@ class disk_calls {
 
   caf::event_based_actor& self_;
   std::shared_ptr<row_context> context_;
+  const bool is_simulated_ = context_->settings.simulated_delay != nullptr;
   std::map<std::uint64_t, open_call> calls_;
   std::uint64_t last_id_ = 0;
 };

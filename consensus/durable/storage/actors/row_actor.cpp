@@ -40,10 +40,8 @@ class row_actor final : public system_actor {
         [this](const log_finish_snapshot& request) { finish_snapshot(request); },
         [this](const log_discard_snapshot& request) { discard_snapshot(request); },
         [this](const peer_snapshot_read& request) {
-          sender_->read(request, [this, reply = reply_with<log_snapshot_part>()](log_snapshot_part part) {
-            reply(std::move(part));
-            watch_hold();
-          });
+          sender_->read(request, reply_with<log_snapshot_part>());
+          watch_hold();
         },
         [this](const peer_log_read& report) { sender_->on_log_read(report); },
         [this](hold_check_due) {
@@ -153,8 +151,9 @@ class row_actor final : public system_actor {
   }
 
   void watch_hold() {
-    if (!sender_->holds_log()) return publish_snapshot();
-    if (!std::exchange(is_watching_hold_, true)) delayed_send(this, hold_check_interval, hold_check_due{});
+    publish_snapshot();
+    if (!sender_->is_idle() && !std::exchange(is_watching_hold_, true))
+      delayed_send(this, hold_check_interval, hold_check_due{});
   }
 
   // These three are empty after the exit, so that the next incarnation can open the database.

@@ -27,7 +27,10 @@ class row_machine final : public disk_machine, public row_access {
     actor_ = spawn_row_actor(system, context_);
   }
   void stop() override {
-    context_.reset();  // The next incarnation needs the database, however long this object exists.
+    // The next incarnation needs the database, however long this object exists. A view would keep it open.
+    deferred_ = {};
+    compared_.reset();
+    context_.reset();
     caf::anon_send_exit(std::exchange(actor_, {}), caf::exit_reason::user_shutdown);
   }
   caf::actor disk_actor() const override { return actor_; }

@@ -25,7 +25,8 @@ void row_receiver::write(log_write_snapshot request, const std::function<void(lo
   }
   if (!is_page(request.piece)) return reply({0});  // The transfer then starts again.
   const auto end = request.offset + request.piece.size();
-  calls_.run([target = import_, page = std::move(request.piece)](row_context&) { target->add(page); },
+  calls_.run([target = import_, page = std::make_shared<const bytes>(std::move(request.piece))](
+                 row_context&) { target->add(*page); },
              [reply, end] { reply({end}); });
 }
 

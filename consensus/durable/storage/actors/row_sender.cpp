@@ -25,10 +25,8 @@ void row_sender::end_export() {
 
 void row_sender::advance() {
   if (!export_) return begin_export();
+  hold_->on_measured(export_->id().total, calls_.now());
   if (!export_->is_measured()) return measure();
-  if (!hold_)
-    hold_.emplace(calls_.context().settings.hold, export_->id().total, calls_.context().applied_bytes,
-                  calls_.now());
   send_piece();
 }
 
@@ -41,6 +39,7 @@ void row_sender::begin_export() {
     const auto stored = calls_.context().pending->stored();
     if (stored.at == slot::none || found.part.of.at == slot::none) return finish(std::move(found.part));
     export_ = std::make_shared<row_export>(found.part.of, stored.rows, random_bits());
+    hold_.emplace(calls_.context().settings.hold, calls_.context().applied_bytes, calls_.now());
     advance();
   });
 }
@@ -74,8 +73,9 @@ void row_sender::read_snapshot(std::uint64_t offset, const std::function<void(by
   const log_read_snapshot wanted{first().piece.group, expected.at, offset - row_export::header_bytes,
                                  first().piece.bytes_max};
   calls_.ask_log<log_snapshot_part>(wanted, [this, expected, then](log_snapshot_part found) {
-    if (found.part.of == expected && !found.part.data.empty()) return then(std::move(found.part.data));
-    end_export();  // The snapshot has been replaced. The peer will ask again.
+    if (export_ && found.part.of == expected && !found.part.data.empty())
+      return then(std::move(found.part.data));
+    end_export();  // The snapshot has been replaced, or the hold has expired. The peer will ask again.
     finish({});
   });
 }

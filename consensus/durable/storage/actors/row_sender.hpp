@@ -21,6 +21,7 @@ class row_sender {
 
   /// While this holds, a new snapshot must not replace the exported one and its log.
   [[nodiscard]] bool holds_log() const { return export_ != nullptr; }
+  [[nodiscard]] bool is_idle() const { return !holds_log() && waiting_.empty(); }
   /// Ends an export whose log_hold has expired.
   void check_hold();
 
@@ -44,7 +45,7 @@ class row_sender {
   disk_calls& calls_;
   std::deque<waiting_read> waiting_;
   std::shared_ptr<row_export> export_;
-  std::optional<log_hold> hold_;  ///< It begins when the export is measured.
+  std::optional<log_hold> hold_;  ///< It exists exactly while the export does.
 };
 
 }  // namespace bulwark::consensus::rows
