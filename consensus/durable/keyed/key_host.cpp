@@ -249,11 +249,7 @@ void key_host::apply_view(view& reply) {
   postpone_watchdog(last_sent_at_ + holder_lease);
   watch_holders(reply.hosts);
   if (!lost_holders().empty()) is_exchange_due_ = true;
-  preemptible_hosts_ = reply.hosts;
-  std::erase_if(preemptible_hosts_, [&](const holder& other) {
-    return other.node == node_context_.node ||
-           std::ranges::count(reply.extension.preemptible_hosts, other.id) == 0;
-  });
+  takeovers_.on_view(reply, identity_, last_sent_at_, clock().now());
   if (reply.extension.revision > 0 && scope_.hosts && exchange_target_ == node_context_.state) {
     exchange_target_ =
         table_behind_writer(scope_.hosts->directory().writer,
@@ -279,15 +275,13 @@ void key_host::apply_view(view& reply) {
   }
 }
 
-/// Only the leader of the table's group judges, so two nodes that cannot reach each other do not take turns.
+/// Only the leader of the table's group judges other nodes, so two that cannot reach each other do not take
+/// turns.
 std::vector<holder> key_host::hosts_to_preempt() const {
-  std::vector<holder> lost;
-  if (!scope_.hosts) return lost;
-  for (const auto& other : preemptible_hosts_)
-    if (scope_.hosts->directory().has_leader_lost(scope_.partition.value_or(partitions::root_index),
-                                                  other.node))
-      lost.push_back(other);
-  return lost;
+  if (!scope_.hosts) return {};
+  return takeovers_.to_preempt(scope_.partition && !is_deposed(), [this](std::uint32_t node) {
+    return scope_.hosts->directory().has_leader_lost(scope_.partition.value_or(partitions::root_index), node);
+  });
 }
 
 void key_host::follow_suspects(const view& reply) {

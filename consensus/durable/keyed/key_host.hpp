@@ -5,6 +5,7 @@
 
 #include "bulwark/consensus/node_health.hpp"
 #include "core/keys/group_commit.hpp"
+#include "core/keys/takeover_watch.hpp"
 #include "host_admission.hpp"
 #include "key_activations.hpp"
 #include "key_router.hpp"
@@ -55,7 +56,7 @@ class key_host final : public lease_holder {
   void set_reminder_timer(std::int64_t due_ms);
   void apply_view(view& reply);
   void follow_suspects(const view& reply);
-  /// Returns the hosts that allow an immediate takeover, and whose nodes seem to have failed.
+  /// Returns the hosts that allow an immediate takeover, and that seem to have failed.
   [[nodiscard]] std::vector<holder> hosts_to_preempt() const;
 
   const host_scope scope_;
@@ -68,7 +69,7 @@ class key_host final : public lease_holder {
   std::optional<key_router> router_;
 
   std::set<std::int64_t> reminder_timers_ms_;
-  std::vector<holder> preemptible_hosts_;
+  takeover_watch takeovers_;
   group_commit gathering_;
   bool has_gathering_timer_ = false;
   bool are_batches_due_ = false;

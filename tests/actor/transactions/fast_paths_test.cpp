@@ -102,6 +102,27 @@ TEST_P(fast_paths, a_takeover_at_once_does_not_wait_for_the_lease) {
   }
 }
 
+TEST_P(fast_paths, a_takeover_at_once_also_follows_a_restart_that_is_too_quick_to_be_detected) {
+  for (const auto fault : {&test_cluster::kill, &test_cluster::power_cut}) {
+    test_cluster cluster{3, with_immediate_takeover(), {.partitions = GetParam()}};
+    for (const auto* key : {"a", "b", "c"}) {
+      const auto victim = cluster.host_of("account", key);
+      const auto survivor = cluster.node(victim % 3 + 1);
+      const auto add = [&](int cents) {
+        return ask(account_of(survivor.services(), key), 100ms, change{cents});
+      };
+      survivor.await(add(1));
+      const auto began = cluster.elapsed();
+      (cluster.*fault)(victim);
+      cluster.restart(victim);
+      while (!survivor.try_await(add(0)) && cluster.elapsed() - began < 5s) cluster.advance(10ms);
+      EXPECT_LT((cluster.elapsed() - began) / 1ms, GetParam() == 0 ? 1000 : 2500) << key;
+      cluster.recover();
+      EXPECT_EQ(survivor.await(add(1)), 102);
+    }
+  }
+}
+
 TEST_P(fast_paths, a_request_to_a_node_that_has_just_fallen_silent_ends_with_the_takeover) {
   test_cluster cluster{3, with_immediate_takeover(), {.partitions = GetParam()}};
   const auto victim = cluster.host_of("account", "a");
