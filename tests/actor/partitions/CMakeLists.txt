@@ -4,5 +4,6 @@ bulwark_test(partitions_test LABELS fast TIMEOUT 3000
   DEPENDS bulwark::test_cluster bulwark::placement
   SOURCES partition_faults_test.cpp partitions_test.cpp
   PCH <caf/all.hpp>)
+bulwark_use_jemalloc(partitions_test)  # Simulated clusters spend much of their time in the allocator.
 # The tests watch the messages to a node's replicas, to inject a fault after each step.
 target_include_directories(partitions_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")

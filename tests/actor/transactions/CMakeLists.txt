@@ -12,3 +12,7 @@ bulwark_test(guarantees_test LABELS fast TIMEOUT 1800
   SOURCES crashing_handlers_test.cpp fast_paths_test.cpp keyed_guarantees_test.cpp limits_test.cpp unfinalized_test.cpp workflow_control_test.cpp
     workflow_resumption_test.cpp workflow_waiting_test.cpp
   PCH <caf/all.hpp>)
+
+# Simulated clusters spend much of their time in the allocator.
+bulwark_use_jemalloc(transactions_test)
+bulwark_use_jemalloc(guarantees_test)
