@@ -189,10 +189,12 @@ TEST_F(row_group, a_sender_whose_read_hangs_while_it_measures_holds_no_log_for_l
   nodes[leader].delay = nodes[other].delay = 60s;
   group.start(follower);
   pass(10s);
+  cut_power(follower);  // Otherwise it would begin another transfer.
   nodes[leader].delay = nodes[other].delay = 1ms;
   pass(35s);
   write(100);
   EXPECT_GT(std::min(log_start(leader), log_start(other)), slot{250});
+  group.start(follower);
   pass(30s);
   expect_agreement();
 }
