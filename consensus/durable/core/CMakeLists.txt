@@ -62,6 +62,8 @@ target_sources(bulwark_consensus_core
     src/workflow_instance.cpp
     src/workflow_record.cpp
     table/earlier_rules.cpp
+    table/exchanges.cpp
+    table/host_reads.cpp
     table/key_records.cpp
     table/key_table.cpp
     table/row_reader.cpp

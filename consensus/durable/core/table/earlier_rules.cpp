@@ -4,9 +4,42 @@
 #include <algorithm>
 
 #include "bulwark/consensus/core/crash_policy.hpp"
+#include "host_reads.hpp"
 #include "key_records.hpp"
+#include "shard_grants.hpp"
 
 namespace bulwark::consensus::keys {
+
+void earlier_rules::store_requests() {
+  if (command_.handled.empty()) return;
+  const auto clocks = clocks_of(kept_, command_.now_ms);
+  for (const auto& [key, name, record, is_receipt] : command_.handled) {
+    if (!is_owner(kept_, command_, shard_of(key))) continue;
+    const auto id = is_receipt ? receipt_name(key, name) : scoped_name(key, name);
+    if (is_receipt && command_.receipt_retention_ms > 0) {
+      writer_.read_and_write(id,
+                             request_record{.expires_ms = clocks.receipts_ms + command_.receipt_retention_ms,
+                                            .delivered = record.delivered});
+    } else if (!is_receipt && command_.retention_ms > 0) {
+      writer_.read_and_write(
+          id, request_record{record.message_type, record.answer,
+                             std::max(command_.now_ms, clocks.requests_ms) + command_.retention_ms});
+    }
+  }
+}
+
+void earlier_rules::store_records() {
+  for (const auto& update : command_.saves) {
+    if (!is_owner(kept_, command_, shard_of(update.key))) continue;
+    auto stored = update.what;
+    if (kept_.revision == 0 || stored.extension().expires_ms == 0) set_expiry(stored, kept_.uptime_ms);
+    writer_.read_and_write(update.key, std::move(stored));
+  }
+}
+
+std::vector<std::string> earlier_rules::due(timer_list list, std::uint64_t host, std::int64_t now_ms) const {
+  return reader_.due(list, shards_of_host(kept_, host), now_ms);
+}
 
 void earlier_rules::delete_expired_rows() {
   constexpr std::size_t request_steps = 32, hurried_request_steps = 4096, receipt_steps = 64, keys_max = 512;
@@ -25,7 +58,7 @@ void earlier_rules::sweep(expiring_table<request_record>& rows, std::int64_t now
   auto next = rows.entries.lower_bound(rows.sweep_position);
   for (; steps > 0 && next != rows.entries.end(); --steps) {
     const auto& [id, record] = *next++;
-    if (record.expires_ms <= now_ms) writer_.write(std::string{id}, summary_of(id, record), {});
+    if (record.expires_ms <= now_ms) writer_.write(request_change{id, summary_of(id, record)});
   }
   rows.sweep_position = next == rows.entries.end() ? "" : next->first;
 }
@@ -45,7 +78,7 @@ void earlier_rules::delete_expired_keys(std::size_t count_max) {
 void earlier_rules::blame_reminders(std::uint64_t lost_host) {
   if (!kept_.hosts.contains(lost_host)) return;
   const auto& host = kept_.hosts.at(lost_host);
-  auto keys = reader_.due(&row_index::of_shard::reminders, lost_host, host.now_ms);
+  auto keys = due(timer_list::reminders, lost_host, host.now_ms);
   if (!host.isolated_key.empty()) keys.push_back(host.isolated_key);
   for (const auto& key : keys) {
     auto stored = reader_.record(key);
@@ -70,8 +103,7 @@ void earlier_rules::choose_suspect() {
   if (!kept_.hosts.contains(command_.host.id)) return;
   auto& isolated_key = kept_.hosts.at(command_.host.id).isolated_key;
   std::vector<std::string> suspects;
-  if (command_.may_isolate)
-    suspects = reader_.due(&row_index::of_shard::suspects, command_.host.id, command_.now_ms);
+  if (command_.may_isolate) suspects = due(timer_list::suspects, command_.host.id, command_.now_ms);
   if (suspects.empty())
     isolated_key.clear();
   else if (std::ranges::count(suspects, isolated_key) == 0)
@@ -80,14 +112,14 @@ void earlier_rules::choose_suspect() {
 
 void earlier_rules::name_reminders(view& reply) const {
   const auto host = command_.host.id;
-  reply.due = reader_.due(&row_index::of_shard::reminders, host, command_.now_ms);
+  reply.due = due(timer_list::reminders, host, command_.now_ms);
   if (command_.retention_ms <= 0) return;
-  reply.has_suspects = !reader_.due(&row_index::of_shard::suspects, host, command_.now_ms).empty();
+  reply.has_suspects = !due(timer_list::suspects, host, command_.now_ms).empty();
   if (kept_.hosts.contains(host)) reply.isolated_key = kept_.hosts.at(host).isolated_key;
 }
 
 void earlier_rules::read_for_host(view& reply) const {
-  auto found = reader_.read({.keys = command_.loads, .requests = command_.lookups});
+  auto found = find_rows(reader_, {}, {.keys = command_.loads, .requests = command_.lookups});
   reply.loaded = std::move(found.records);
   if (command_.retention_ms <= 0) return;
   reply.requests = std::move(found.requests);

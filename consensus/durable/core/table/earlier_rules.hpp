@@ -13,6 +13,10 @@ class earlier_rules {
   earlier_rules(records& kept, row_index& index, const exchange& command)
       : kept_{kept}, index_{index}, command_{command}, reader_{kept, index}, writer_{kept, index} {}
 
+  /// These two store exchange::handled and exchange::saves. Hosts use those until they have saved what they
+  /// loaded before version 7.
+  void store_requests();
+  void store_records();
   void delete_expired_rows();
   /// Counts a crash for the reminders that an evicted host may have been running.
   void blame_reminders(std::uint64_t lost_host);
@@ -22,6 +26,7 @@ class earlier_rules {
   void read_for_host(view& reply) const;
 
  private:
+  [[nodiscard]] std::vector<std::string> due(timer_list list, std::uint64_t host, std::int64_t now_ms) const;
   void sweep(expiring_table<request_record>& rows, std::int64_t now_ms, std::size_t steps);
   void delete_expired_keys(std::size_t count_max);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "row_reader.hpp"
 
-#include <algorithm>
+#include <array>
 
 #include "key_records.hpp"
 
@@ -22,12 +22,16 @@ request_record row_reader::request(const std::string& id) const {
   return found == entries.end() ? request_record{} : found->second;
 }
 
-std::vector<std::string> row_reader::due(row_index::timers row_index::of_shard::*kind, std::uint64_t host,
+std::vector<std::string> row_reader::due(timer_list list, migration::shard_mask shards,
                                          std::int64_t now_ms) const {
+  using of_shard = row_index::of_shard;
+  constexpr std::array lists{&of_shard::reminders, &of_shard::suspects, &of_shard::keys, &of_shard::requests,
+                             &of_shard::receipts};
+  const auto timers = lists.at(static_cast<std::size_t>(list));
   std::vector<std::string> names;
   for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
-    if (kept_.shards[shard].owner.host != host) continue;
-    for (const auto& [due_ms, name] : index_.shards[shard].*kind) {
+    if (!migration::contains(shards, shard)) continue;
+    for (const auto& [due_ms, name] : index_.shards[shard].*timers) {
       if (due_ms > now_ms || names.size() == timers_max) break;
       names.push_back(name);
     }
@@ -35,31 +39,47 @@ std::vector<std::string> row_reader::due(row_index::timers row_index::of_shard::
   return names;
 }
 
-found_rows row_reader::read(const read_rows& query) const {
-  found_rows found{kept_.revision};
-  std::size_t bytes = 0;
-  for (auto key = query.keys.begin(); key != query.keys.end() && bytes < query.bytes_max; ++key)
-    bytes += found.records.emplace_back(record(*key)).size();
-  bytes = 0;
-  for (auto id = query.requests.begin(); id != query.requests.end() && bytes < query.bytes_max; ++id)
-    bytes += found.requests.emplace_back(request(*id)).size();
-  if (query.finds_reminders) {
-    found.timers.reminders = due(&row_index::of_shard::reminders, query.host, query.now_ms);
-    found.timers.suspects = due(&row_index::of_shard::suspects, query.host, query.now_ms);
-  }
-  if (query.finds_expired) find_expired(query, found.timers);
-  return found;
+std::vector<request_change> row_reader::expired(timer_list list, migration::shard_mask shards,
+                                                std::int64_t now_ms) const {
+  std::vector<request_change> changes;
+  for (const auto& id : due(list, shards, now_ms)) changes.push_back({id, summary_of(id, request(id))});
+  return changes;
 }
 
-void row_reader::find_expired(const read_rows& query, due_timers& found) const {
-  const auto clocks = clocks_of(kept_, query.now_ms);
-  found.expired_keys = due(&row_index::of_shard::keys, query.host, clocks.keys_ms);
-  const auto add = [&](const std::vector<std::string>& ids) {
-    for (const auto& id : ids) found.expired_requests.push_back({id, summary_of(id, request(id))});
+void row_reader::visit_keys(migration::shard_mask shards, const std::string& from,
+                            const visitor& visit) const {
+  using position = std::map<std::string, kept_key>::const_iterator;
+  // Holds the next key of each shard, with the end of that shard.
+  std::map<std::string_view, std::pair<position, position>> heads;
+  const auto add_head = [&](position next, position end) {
+    if (next != end) heads.emplace(next->first, std::pair{next, end});
   };
-  add(due(&row_index::of_shard::requests, query.host, std::min(query.now_ms, clocks.requests_ms)));
-  add(due(&row_index::of_shard::receipts, query.host, clocks.receipts_ms));
-  found.has_more_expired = std::max(found.expired_keys.size(), found.expired_requests.size()) >= timers_max;
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    if (const auto& keys = kept_.shards[shard].keys; migration::contains(shards, shard))
+      add_head(keys.lower_bound(from), keys.end());
+  while (!heads.empty()) {
+    const auto [current, end] = heads.extract(heads.begin()).mapped();
+    if (!visit(current->first, current->second)) return;
+    add_head(std::next(current), end);
+  }
+}
+
+void row_reader::visit_labelled(const std::string& label, migration::shard_mask shards,
+                                const std::string& from, const visitor& visit) const {
+  if (const auto keys = index_.by_label.find(label); keys != index_.by_label.end())
+    visit_listed(keys->second, shards, from, visit);
+}
+
+void row_reader::visit_unfinished(std::uint32_t shard, const std::string& from, const visitor& visit) const {
+  visit_listed(index_.shards[shard].unfinished, migration::all_shards, from, visit);
+}
+
+void row_reader::visit_listed(const std::set<std::string>& keys, migration::shard_mask shards,
+                              const std::string& from, const visitor& visit) const {
+  for (auto key = keys.lower_bound(from); key != keys.end(); ++key) {
+    const auto shard = shard_of(*key);
+    if (migration::contains(shards, shard) && !visit(*key, kept_.shards[shard].keys.at(*key))) return;
+  }
 }
 
 }  // namespace bulwark::consensus::keys

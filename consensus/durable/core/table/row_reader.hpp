@@ -1,30 +1,29 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <string>
-#include <vector>
-
-#include "bulwark/consensus/core/key_rows.hpp"
+#include "table_rows.hpp"
 
 namespace bulwark::consensus::keys {
 
-/// Reads the rows of a table for its hosts. It must not outlive the call of the table.
-class row_reader {
+/// Reads the rows of a table that is in memory. It must not outlive the call of the table.
+class row_reader final : public table_reader {
  public:
   row_reader(const records& kept, const row_index& index) : kept_{kept}, index_{index} {}
 
-  /// These two return an empty record if there is none.
-  [[nodiscard]] kept_key record(const std::string& key) const;
-  [[nodiscard]] request_record request(const std::string& id) const;
-  /// Returns the names of at most `timers_max` timers of one kind that are due in the host's shards.
-  [[nodiscard]] std::vector<std::string> due(row_index::timers row_index::of_shard::*kind, std::uint64_t host,
-                                             std::int64_t now_ms) const;
-  [[nodiscard]] found_rows read(const read_rows& query) const;
-
-  static constexpr std::size_t timers_max = 1024;
+  kept_key record(const std::string& key) const override;
+  request_record request(const std::string& id) const override;
+  std::vector<std::string> due(timer_list list, migration::shard_mask shards,
+                               std::int64_t now_ms) const override;
+  std::vector<request_change> expired(timer_list list, migration::shard_mask shards,
+                                      std::int64_t now_ms) const override;
+  void visit_keys(migration::shard_mask shards, const std::string& from, const visitor& visit) const override;
+  void visit_labelled(const std::string& label, migration::shard_mask shards, const std::string& from,
+                      const visitor& visit) const override;
+  void visit_unfinished(std::uint32_t shard, const std::string& from, const visitor& visit) const override;
 
  private:
-  void find_expired(const read_rows& query, due_timers& found) const;
+  void visit_listed(const std::set<std::string>& keys, migration::shard_mask shards, const std::string& from,
+                    const visitor& visit) const;
 
   const records& kept_;
   const row_index& index_;

@@ -106,6 +106,15 @@ void row_writer::write(const std::string& id, const request_summary& before, req
   rows.entries[id] = std::move(record);
 }
 
+table_counters row_writer::counters() const {
+  table_counters sums{index_.key_bytes,           kept_.requests.bytes, kept_.receipts.bytes,
+                      kept_.defaults.reset_bytes, index_.prepared_keys, index_.outbox_messages,
+                      index_.dead_messages};
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    if (!index_.shards[shard].unfinished.empty()) sums.unfinished_shards |= migration::mask_of(shard);
+  return sums;
+}
+
 void row_writer::read_and_write(const std::string& key, kept_key stored) {
   const auto& rows = kept_.shards[shard_of(key)].keys;
   const auto found = rows.find(key);

@@ -3,29 +3,32 @@
 
 #include <string>
 
-#include "bulwark/consensus/core/key_rows.hpp"
+#include "table_rows.hpp"
 
 namespace bulwark::consensus::keys {
 
 [[nodiscard]] row_index build_index(const records& kept);
 
-/// Changes the rows of a table together with their index rows and counters. It must not outlive the call of
-/// the table.
-class row_writer {
+/// Changes the rows of a table that is in memory. It must not outlive the call of the table.
+class row_writer final : public table_writer {
  public:
   row_writer(records& kept, row_index& index) : kept_{kept}, index_{index} {}
 
-  /// These read nothing, because they are told what they replace. An empty record erases its row.
-  void write(const record_change& change) { write(change.key, change.replaces, change.what, change.patch); }
-  void write(const std::string& key, const record_summary& before, kept_key stored,
-             std::string_view patch = {});
-  void write(const std::string& id, const request_summary& before, request_record record);
+  void write(const record_change& change) override {
+    write(change.key, change.replaces, change.what, change.patch);
+  }
+  void write(const request_change& change) override { write(change.id, change.replaces, change.record); }
+  table_counters counters() const override;
 
   /// These two first read what they replace. Migrations and the versions before 7 need that.
   void read_and_write(const std::string& key, kept_key stored);
   void read_and_write(const std::string& id, request_record record);
 
  private:
+  void write(const std::string& key, const record_summary& before, kept_key stored,
+             std::string_view patch = {});
+  void write(const std::string& id, const request_summary& before, request_record record);
+
   records& kept_;
   row_index& index_;
 };

@@ -43,6 +43,17 @@ std::vector<std::uint32_t> surplus_of(const records& kept, std::uint64_t host) {
 
 }  // namespace
 
+bool is_owner(const records& kept, const exchange& command, std::uint32_t shard_id) {
+  return shard_id < shard_count && kept.shards[shard_id].owner.host == command.host.id;
+}
+
+migration::shard_mask shards_of_host(const records& kept, std::uint64_t host) {
+  migration::shard_mask shards = 0;
+  for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id)
+    if (kept.shards[shard_id].owner.host == host) shards |= migration::mask_of(shard_id);
+  return shards;
+}
+
 void free_shard(records& kept, std::uint32_t shard_id) {
   kept.shards[shard_id].owner = {};
   ++kept.version;

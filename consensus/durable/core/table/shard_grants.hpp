@@ -9,6 +9,8 @@ namespace bulwark::consensus::keys {
 
 // These decide which host has each shard. They use no row.
 
+[[nodiscard]] bool is_owner(const records& kept, const exchange& command, std::uint32_t shard_id);
+[[nodiscard]] migration::shard_mask shards_of_host(const records& kept, std::uint64_t host);
 void free_shard(records& kept, std::uint32_t shard_id);
 /// Forgets a host that has left the lease table, and frees its shards.
 void remove_host(records& kept, std::uint64_t host);

@@ -27,6 +27,14 @@ std::string make_patch(std::string_view before, std::string_view after) {
 
 std::size_t size_after_patch(std::string_view patch) { return wire_reader{patch}.take<std::uint32_t>(); }
 
+std::string extend_patch(std::string patch, std::string_view tail) {
+  const auto size = size_after_patch(patch);
+  wire_writer out{patch};
+  out.put_at(0, static_cast<std::uint32_t>(size + tail.size()));
+  out.write(static_cast<std::uint32_t>(size), tail);
+  return patch;
+}
+
 void apply_patch(std::string& state, std::string_view patch) {
   wire_reader in{patch};
   state.resize(in.take<std::uint32_t>());

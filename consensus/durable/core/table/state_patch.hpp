@@ -14,6 +14,8 @@ namespace bulwark::consensus::keys {
 [[nodiscard]] std::string make_patch(std::string_view before, std::string_view after);
 /// Returns 0 for an empty string.
 [[nodiscard]] std::size_t size_after_patch(std::string_view patch);
+/// Returns a patch whose result is that of `patch`, followed by `tail`.
+[[nodiscard]] std::string extend_patch(std::string patch, std::string_view tail);
 void apply_patch(std::string& state, std::string_view patch);
 
 }  // namespace bulwark::consensus::keys

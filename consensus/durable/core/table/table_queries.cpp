@@ -48,6 +48,21 @@ key_listing::listed_key describe_key(const std::string& key, const key_extension
   return listed;
 }
 
+/// Returns the number of bytes that it has added.
+std::size_t add_to_scan(const std::string& key, const kept_key& stored, key_scan::scan_reply& reply) {
+  reply.next = key;
+  for (const auto& change : stored.extension().prepared)
+    reply.in_doubt.push_back({key, change.attempt.number});
+  const auto bytes = key.size() * stored.extension().prepared.size();
+  key_scan::scanned_key found{key, stored.state, stored.alarms};
+  std::erase_if(found.reminders, [](const alarm& pending) { return pending.name.empty(); });
+  if (found.state.form.empty() && found.reminders.empty()) return bytes;
+  reply.keys.push_back(std::move(found));
+  return bytes + key.size() + stored.size();
+}
+
+std::string first_after(const std::string& key) { return key + '\0'; }
+
 }  // namespace
 
 shares count_keys(const records& kept, const row_index& index, const count& query) {
@@ -73,73 +88,52 @@ dead_reminder_page find_dead_reminders(const records& kept, const list_dead_remi
   return page;
 }
 
-key_listing::key_page find_listed_keys(const records& kept, const row_index& index,
-                                       const key_listing::list_keys& query) {
-  kept.migration_progress.require_not_moved(query.shards);
+std::vector<key_listing::listed_key> find_listed_keys(const table_reader& rows,
+                                                      const key_listing::list_keys& query) {
   const auto count_max = std::min(query.count, key_listing::page_size_max);
-  key_listing::key_page page;
-  const auto add_keys = [&](const std::set<std::string>& keys, const std::string& after) {
-    for (auto key = keys.upper_bound(after); key != keys.end() && page.keys.size() < count_max; ++key) {
-      if (!migration::contains(query.shards, shard_of(*key))) continue;
-      const auto& extension = kept.shards[shard_of(*key)].keys.at(*key).extension();
-      if (!query.only_dead_letters || count_dead_messages(extension) > 0)
-        page.keys.push_back(describe_key(*key, extension, query.with_messages));
-    }
+  std::vector<key_listing::listed_key> listed;
+  const auto add_key = [&](const std::string& key, const kept_key& stored) {
+    if (!query.only_dead_letters || count_dead_messages(stored.extension()) > 0)
+      listed.push_back(describe_key(key, stored.extension(), query.with_messages));
+    return listed.size() < count_max;
   };
-  for (const auto& [label, keys] : index.by_label) {
-    page.label_counts[label] = keys.size();
-    if (label == query.label) add_keys(keys, query.after);
+  if (!query.label.empty()) {
+    if (count_max > 0) rows.visit_labelled(query.label, query.shards, first_after(query.after), add_key);
+    return listed;
   }
-  if (!query.label.empty()) return page;
   const auto first_shard = query.after.empty() ? 0 : shard_of(query.after);
-  for (auto shard = first_shard; shard < shard_count; ++shard)
-    if (query.shards >> shard & 1)
-      add_keys(index.shards[shard].unfinished, shard == first_shard ? query.after : "");
-  return page;
+  for (auto shard = first_shard; shard < shard_count && listed.size() < count_max; ++shard)
+    if (migration::contains(query.shards, shard))
+      rows.visit_unfinished(shard, first_after(shard == first_shard ? query.after : ""), add_key);
+  return listed;
 }
 
-key_scan::scan_reply scan_records(const records& kept, const key_scan::scan_query& query) {
-  kept.migration_progress.require_not_moved(query.shards);
-  using position = std::map<std::string, kept_key>::const_iterator;
-  // Holds the next matching key of each shard, with the end of that shard.
-  std::map<std::string_view, std::pair<position, position>> heads;
-  const auto add_head = [&](position next, position end) {
-    if (next != end && next->first.starts_with(query.prefix))
-      heads.emplace(next->first, std::pair{next, end});
-  };
-  for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) {
-    if (!migration::contains(query.shards, shard_id)) continue;
-    const auto& keys = kept.shards[shard_id].keys;
-    add_head(query.after < query.prefix ? keys.lower_bound(query.prefix) : keys.upper_bound(query.after),
-             keys.end());
-  }
-
+key_scan::scan_reply scan_records(const table_reader& rows, const key_scan::scan_query& query) {
   key_scan::scan_reply reply;
   const auto count_max = std::clamp<std::uint32_t>(query.count, 1, key_scan::page_size_max);
-  for (std::size_t visited = 0, bytes = 0; !heads.empty(); ++visited) {
-    if (reply.keys.size() == count_max || visited == visited_keys_max || bytes >= scan_bytes_max)
-      return reply;
-    const auto [current, end] = heads.extract(heads.begin()).mapped();
-    add_head(std::next(current), end);
-    const auto& [key, stored] = *current;
-    reply.next = key;
-    for (const auto& change : stored.extension().prepared) {
-      reply.in_doubt.push_back({key, change.attempt.number});
-      bytes += key.size();
-    }
-    key_scan::scanned_key found{key, stored.state, stored.alarms};
-    std::erase_if(found.reminders, [](const alarm& pending) { return pending.name.empty(); });
-    if (found.state.form.empty() && found.reminders.empty()) continue;
+  std::size_t visited = 0, bytes = 0;
+  bool has_more = false;
+  const auto add_key = [&](const std::string& key, const kept_key& stored) {
+    if (!key.starts_with(query.prefix)) return false;
+    has_more = reply.keys.size() == count_max || visited == visited_keys_max || bytes >= scan_bytes_max;
+    if (has_more) return false;
+    ++visited;
+    bytes += add_to_scan(key, stored, reply);
+    return true;
+  };
+  rows.visit_keys(query.shards, std::max(query.prefix, first_after(query.after)), add_key);
+  if (!has_more) reply.next.clear();
+  return reply;
+}
+
+void add_schemas(const records& kept, key_scan::scan_reply& reply) {
+  const auto& defaults = kept.defaults.states;
+  for (auto& found : reply.keys) {
     // A state that was stored before schemas were recorded has the first schema that was.
-    const auto& defaults = kept.defaults.states;
     if (found.state.schema == 0 && !defaults.empty() && defaults.front().form == found.state.form)
       found.state.schema = defaults.front().schema;
     kept.schemas.collect(found.state, reply.schemas);
-    bytes += key.size() + stored.size();
-    reply.keys.push_back(std::move(found));
   }
-  reply.next.clear();
-  return reply;
 }
 
 }  // namespace bulwark::consensus::keys
