@@ -26,6 +26,10 @@ bulwark_library(row_store
 target_include_directories(bulwark_row_store PUBLIC .. ../..)
 target_include_directories(bulwark_row_store SYSTEM PRIVATE "${BULWARK_ROCKSDB_INCLUDE_DIR}")
 
+bulwark_library(disk_keys
+  DEPENDS bulwark::row_core
+  SOURCES keys/copying_writer.cpp keys/disk_reader.cpp keys/disk_writer.cpp keys/row_names.cpp keys/row_values.cpp keys/timer_floors.cpp)
+
 if(BULWARK_CORES_ONLY)
   return()
 endif()

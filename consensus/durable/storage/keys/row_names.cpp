@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "row_names.hpp"
+
+#include "bulwark/actors/core/wire.hpp"
+
+namespace bulwark::consensus::keys {
+
+namespace {
+
+constexpr std::uint64_t time_sign_bit = std::uint64_t{1} << 63;
+
+}  // namespace
+
+shard_names::shard_names(std::uint64_t table, std::uint32_t shard) : prefix_{"k"} {
+  wire_writer{prefix_}.write(table, static_cast<std::uint8_t>(shard));
+}
+
+std::string shard_names::of(row_kind kind, std::string_view rest) const {
+  auto name = prefix_ + static_cast<char>(kind);
+  name += rest;
+  return name;
+}
+
+std::string shard_names::timers(timer_list list) const {
+  return of(row_kind::timer) + static_cast<char>(list);
+}
+
+std::string shard_names::labelled(std::string_view label) const {
+  auto name = of(row_kind::label);
+  wire_writer{name}.put_bytes(label);
+  return name;
+}
+
+timer_entry timer_entry::decode(std::string_view encoded) {
+  std::uint64_t bits = 0;
+  if (encoded.size() < sizeof bits) throw rows::damaged_row{"a timer has an unknown format"};
+  for (const char byte : encoded.substr(0, sizeof bits)) bits = bits << 8 | static_cast<unsigned char>(byte);
+  return {static_cast<std::int64_t>(bits ^ time_sign_bit), encoded.substr(sizeof bits)};
+}
+
+std::string timer_entry::encode() const {
+  const auto bits = static_cast<std::uint64_t>(due_ms) ^ time_sign_bit;
+  std::string encoded;
+  for (int shift = 56; shift >= 0; shift -= 8) encoded += static_cast<char>(bits >> shift & 0xff);
+  encoded += name;
+  return encoded;
+}
+
+rows::row_range names_from(const std::string& prefix, std::string_view from) {
+  rows::row_range range{prefix, prefix.substr(0, prefix.find_last_not_of('\xff') + 1)};
+  range.from += from;
+  range.to.back() = static_cast<char>(static_cast<unsigned char>(range.to.back()) + 1);
+  return range;
+}
+
+}  // namespace bulwark::consensus::keys
