@@ -70,6 +70,19 @@ TEST_F(key_table_test, one_that_drains_gives_up_all_unless_it_is_the_last) {
   EXPECT_THAT(shards(), ElementsAre(64));
 }
 
+TEST_F(key_table_test, only_the_host_of_a_shard_writes_its_rows) {
+  const auto id = scoped_name("k", "request");
+  const exchange_extension rows{
+      .knows_rows = true, .records = {{"k", {{"s", "1"}}}}, .requests = {{id, {}, {.message_type = 7}}}};
+  send(a);
+  for (auto* sender : {&b, &a}) {
+    send(*sender, {.extension = rows});
+    const auto found = table.answer(read_rows{.host = a.id, .keys = {"k"}, .requests = {id}});
+    EXPECT_EQ(found.records.at(0).state.bytes, sender == &a ? "1" : "");
+    EXPECT_EQ(found.requests.at(0).message_type, sender == &a ? 7u : 0u);
+  }
+}
+
 TEST_F(key_table_test, only_the_host_of_a_shard_saves_its_keys) {
   const auto before = send(a, {}).grants.at(shard_of("k")).token;
   send(a, {.saves = {value("1")}});
