@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/actors/core/random.hpp"
+#include "core/table/exchanges.hpp"
 #include "core/table/state_patch.hpp"
 #include "scripted_host.hpp"
 
@@ -19,6 +20,65 @@ class host_rows : public scripted_host {
     effects();
   }
 };
+
+TEST_F(host_rows, a_change_from_before_version_7_is_saved_once_the_host_has_read_what_it_replaces) {
+  is_finalized = false;
+  start();
+  call("a", {.state = state_of_size(500)});
+  send("a", idempotent_call{"x", 1});
+  sync();
+  is_finalized = delays_reads = true;
+  const auto switching = begin_exchange();
+  finish("a", {.state = state_of_size(600)});
+  effects();
+  end_exchange(switching);
+  sync();
+  EXPECT_EQ(effects(), "");
+  delays_reads = false;
+  read();
+  ASSERT_TRUE(core().needs_exchange());
+  const auto saving = begin_exchange();
+  EXPECT_FALSE(needs_reads(saving));
+  end_exchange(saving);
+  EXPECT_EQ(effects(), "a: stored");
+  EXPECT_EQ(saved("a").state, state_of_size(600));
+  EXPECT_EQ(table.answer(count{}).bytes, key_table::overhead_bytes + 601);
+  EXPECT_EQ(call("a", {}, idempotent_call{"x", 1}), "a: stored");
+}
+
+TEST_F(host_rows, a_key_from_before_version_7_stays_while_its_row_is_read_and_then_makes_offers) {
+  is_finalized = false;
+  start();
+  for (const auto* key : {"a", "b", "c"}) call(key);
+  is_finalized = true;
+  sync();
+  EXPECT_EQ(offer("a", {.state = state_of_size(1)}), "a: offered");
+  delays_reads = true;
+  EXPECT_EQ(call("b"), "b: same");
+  EXPECT_EQ(call("c", {.state = state_of_size(1)}), "");
+  deactivate_all();
+  EXPECT_NE(core().find("b"), nullptr);
+  auto found = table.answer(core().begin_read(row_source::replica, batch_bytes_max));
+  found.records.resize(1);
+  core().end_read(row_source::replica, found);
+  EXPECT_EQ(core().find("b"), nullptr);
+  core().abandon();
+  EXPECT_THAT(effects(), testing::HasSubstr("c: unknown"));
+}
+
+TEST_F(host_rows, a_key_from_before_version_7_can_return_to_its_state_after_a_commit_in_one_phase) {
+  is_finalized = false;
+  start();
+  auto state = state_of_size(500);
+  call("a", {.state = state});
+  is_finalized = true;
+  sync();
+  state.bytes.front() = 'y';
+  ASSERT_EQ(offer("a", {.state = state}), "a: offered");
+  send("a", commit_last_offer());
+  EXPECT_EQ(call("a", {.state = state_of_size(500)}), "a: changed");
+  EXPECT_EQ(saved("a").state, state_of_size(500));
+}
 
 TEST_F(host_rows, a_lagging_replica_serves_only_rows_that_have_not_changed) {
   start();

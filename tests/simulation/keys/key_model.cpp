@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "key_model.hpp"
 
+#include <algorithm>
 #include <sstream>
 #include <stdexcept>
 
@@ -8,6 +9,17 @@ namespace bulwark::consensus::keys::simulation {
 
 void require(bool holds, const std::string& guarantee) {
   if (!holds) throw std::logic_error{"this does not hold: " + guarantee};
+}
+
+packed state_with(const key_log& log) {
+  if (log.empty()) return {};
+  return {"", (std::ranges::count(log, ' ') % 2 == 0 ? '0' : '1') + log};
+}
+
+key_log log_in(const packed& state) {
+  auto log = state.bytes.empty() ? "" : state.bytes.substr(1);
+  require(state == state_with(log), "a state is not a mixture of two");
+  return log;
 }
 
 kept_key key_model::record_of(const std::string& key) const {

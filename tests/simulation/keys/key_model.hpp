@@ -13,6 +13,10 @@ namespace bulwark::consensus::keys::simulation {
 /// The state of a simulated key lists the unique marks that its handlers have appended, as in "a1 b2 ".
 using key_log = std::string;
 
+/// A state begins with a byte that alternates with each mark, so a patch against the wrong base damages it.
+[[nodiscard]] packed state_with(const key_log& log);
+[[nodiscard]] key_log log_in(const packed& state);
+
 /// The reference model: each key is a log that only grows, and the table has the true one. Its functions
 /// throw std::logic_error if a host has broken a guarantee.
 class key_model {
@@ -20,7 +24,7 @@ class key_model {
   explicit key_model(const key_table& table) : table_{table} {}
 
   [[nodiscard]] kept_key record_of(const std::string& key) const;
-  [[nodiscard]] key_log log_of(const std::string& key) const { return record_of(key).state.bytes; }
+  [[nodiscard]] key_log log_of(const std::string& key) const { return log_in(record_of(key).state); }
 
   /// Call this after the table has applied a save.
   void check_growth(const std::string& key);

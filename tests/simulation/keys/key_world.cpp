@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "key_world.hpp"
 
+#include "core/table/exchanges.hpp"
+
 namespace bulwark::consensus::keys::simulation {
 
 // Joint commands without parts need no machine.
@@ -50,8 +52,7 @@ view key_world::apply(exchange command) {
   }
   for (const auto& change : command.extension.requests)
     if (change.record == request_record{}) ++seen["expired"];
-  const bool reads =
-      command.saves.size() + command.handled.size() + command.loads.size() + command.lookups.size() > 0;
+  const bool reads = needs_reads(command);
   if (reads) ++seen["exchanges that read"];
   if (reads || !command.extension.records.empty()) ++seen["rounds"];
   if (reply.is_dismissed) ++seen["evicted"];

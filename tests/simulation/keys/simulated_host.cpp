@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "simulated_host.hpp"
 
+#include "core/table/exchanges.hpp"
+
 #include <algorithm>
 
 #include "key_world.hpp"
@@ -101,6 +103,7 @@ void simulated_host::flush() {
                    .token_floor = world_.token_floor};
   for (const auto& other : std::exchange(preempted_, {})) command.silent.push_back(other);
   core_.fill(command, world_.chance(30) ? 1 : batch_bytes_max);
+  require(!core_.context().table.has_rows() || !needs_reads(command), "a table of version 7 reads no row");
   world_.after(link_delay(), [this, command] {
     auto table = world_.apply(command);
     if (command.leaves) table.is_dismissed = true;
@@ -140,7 +143,7 @@ void simulated_host::reroute(key_request_ptr request) {
 
 turn_result simulated_host::run_script(const handler_script& script, simulated_actor& actor) {
   if (!script.appends.empty()) actor.log += script.appends + ' ';
-  turn_result result{.state = {"", actor.log}, .reply = {"", actor.log}};
+  turn_result result{.state = state_with(actor.log), .reply = {"", actor.log}};
   if (script.reminds) result.alarms = {{script.appends, time_of_day_ms() + world_.up_to(2s) / 1ms}};
   if (!script.sends_to.empty())
     result.outbox = {{.service = "logs", .key = script.sends_to, .value = {"", echo(script.appends)}}};
@@ -166,11 +169,11 @@ bool simulated_host::run_handler(key_request& request, std::any& handle, const k
   if (!handle.has_value()) {
     if (world_.fault(2)) return false;
     require(keys_with_actors_.insert(turn.key).second, "a key has one actor");
-    handle = std::make_shared<simulated_actor>(simulated_actor{turn.key, record.state.bytes});
+    handle = std::make_shared<simulated_actor>(simulated_actor{turn.key, log_in(record.state)});
   }
   const auto actor = std::any_cast<actor_ptr>(handle);
   require(actor->busy_until <= world_.now, "an actor has one turn");
-  require(actor->log == record.state.bytes, "an actor has the state of its record");
+  require(actor->log == log_in(record.state), "an actor has the state of its record");
   auto result = run_script(turn.script, *actor);
   const auto time = world_.up_to(world_.fault(1) ? 4s : 5ms);
   actor->busy_until = world_.now + time;

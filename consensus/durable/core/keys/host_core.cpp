@@ -76,11 +76,15 @@ read_rows host_core::begin_read(row_source source, std::size_t bytes_max) {
   return query;
 }
 
-void host_core::end_read(row_source source, found_rows found) { go_on(parts_.reads.end_read(source, found)); }
+void host_core::end_read(row_source source, found_rows found) {
+  go_on(parts_.reads.end_read(source, found));
+  parts_.saves.on_rows_read();
+}
 
 void host_core::go_on(row_reads::progress made) {
   for (auto* activation : made.loaded) parts_.reminders.on_loaded(*activation);
   advance_all(made.loaded);
+  advance_all(made.with_row);
   for (const auto& lookup : made.looked_up)
     if (auto* activation = parts_.shards.find(lookup->key)) scheduler_.advance(*activation);
   if (!made.timers) return;
@@ -112,8 +116,9 @@ std::size_t host_core::fill(exchange& command, std::size_t bytes_max) {
 void host_core::settle(view& reply, instant lease_end, packed erased_state) {
   const auto& settings = context_.settings;
   if (reply.extension.revision > 0) parts_.reminders.choose_suspect(reply, may_isolate_);
+  const bool had_rows = context_.table.has_rows();
   // Others have written the rows of a new shard, and so has a table before version 7.
-  if (reply.version != parts_.shards.version() || !context_.table.has_rows())
+  if (reply.version != parts_.shards.version() || !had_rows)
     parts_.revisions.raise_floor(reply.extension.revision);
   context_.lease_end = lease_end;
   context_.table = {
@@ -136,6 +141,7 @@ void host_core::settle(view& reply, instant lease_end, packed erased_state) {
   parts_.offers.settle(reply);
   advance_all(parts_.saves.settle());
   go_on(parts_.reads.settle(reply));
+  if (!had_rows && context_.table.has_rows()) parts_.records.read_missing_rows();
   scheduler_.on_lease_renewed();
   for (const auto shard : reply.to_give_up) release(shard);
   // An unfinished key stays active on its host, so the table is searched only when a shard arrives.

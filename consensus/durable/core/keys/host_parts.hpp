@@ -13,7 +13,7 @@ struct host_parts {
   row_revisions revisions{};
   row_reads reads{context, revisions};
   key_wakeups wakeups{};
-  save_queue saves{context, revisions};
+  save_queue saves{context, revisions, reads};
   key_actors actors{context};
   request_records records{context, saves, reads, revisions};
   key_reminders reminders{context, saves};

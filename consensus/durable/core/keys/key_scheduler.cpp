@@ -34,6 +34,7 @@ key_activation& key_scheduler::activate(const std::string& key) {
   const auto activated = host_.shards.activate(key);
   auto& activation = activated.first;
   if (activated.second) host_.reads.add(activation);
+  host_.saves.ask_for_row(activation);
   host_.saves.set_token(activation, host_.shards.grants()[activation.shard].token);
   return activation;
 }
@@ -75,7 +76,9 @@ void key_scheduler::advance(key_activation& activation) {
           *request, host_error{host_error::code::not_handled, "the key's actor is blocked in a handler"});
   if (!run_waiting(activation)) return;
   if (is_moving) host_.actors.stop(activation);
-  if (activation.actor.phase() != actor_phase::none || !activation.record.is_saved()) return;
+  if (activation.actor.phase() != actor_phase::none || !activation.record.is_saved() ||
+      activation.record.awaits_row())
+    return;
   if (activation.queue.has_requests_or_watchers() || activation.lock.is_held() || activation.offer.is_open())
     return;
   // The next host of the shard resumes its unfinished keys.

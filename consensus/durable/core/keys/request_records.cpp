@@ -56,25 +56,18 @@ std::optional<key_reply> request_records::refuse_if_full(const char* subject) co
 
 void request_records::record_reply(key_activation& activation, const key_request& call, const packed& reply) {
   const auto& [name, message_type] = std::get<idempotent_call>(call.kind);
-  store(activation, *call.lookup, {call.key, name, {message_type, reply}},
-        context_.latest_clocks().requests_ms + context_.table.request_retention_ms);
+  store(activation, {{call.key, name, {message_type, reply}}, call.lookup});
 }
 
 void request_records::record_receipt(key_activation& activation, const key_request& delivery) {
   if (!delivery.lookup) return;
   const auto& [sender, position] = std::get<outbox_message>(delivery.kind);
-  const auto retention = std::chrono::ceil<std::chrono::milliseconds>(context_.settings.receipt_retention);
-  store(activation, *delivery.lookup, {delivery.key, sender, {.delivered = position}, true},
-        context_.latest_clocks().receipts_ms + retention.count());
+  store(activation, {{delivery.key, sender, {.delivered = position}, true}, delivery.lookup});
 }
 
-void request_records::store(key_activation& activation, record_lookup& lookup, handled_request handled,
-                            std::int64_t expires_ms) {
-  lookup.record = handled.record;
-  if (!lookup.row) return saves_.add(activation, std::move(handled));
-  handled.record.expires_ms = expires_ms;
-  const auto replaced = std::exchange(*lookup.row, summary_of(lookup.id, handled.record));
-  saves_.add(activation, request_change{lookup.id, replaced, std::move(handled.record)});
+void request_records::store(key_activation& activation, unsaved_request request) {
+  request.lookup->record = request.handled.record;
+  saves_.add(activation, std::move(request));
 }
 
 void request_records::erase(request_change old) {
@@ -103,6 +96,11 @@ void request_records::fill(exchange& command) {
   // These come before the saves, which may write the same rows again.
   command.extension.requests = std::exchange(expired_, {});
   in_flight_ = std::exchange(erasing_, {});
+}
+
+void request_records::read_missing_rows() {
+  for (const auto& [id, known] : *index_)
+    if (auto lookup = known.lock(); lookup->record) reads_.add(std::move(lookup));
 }
 
 void request_records::settle() {

@@ -39,14 +39,15 @@ class request_records {
   /// Adds the retention to the margin in `command.retention_ms`.
   void fill(exchange& command);
   void settle();
+  /// The table has reached version 7, so the lookups that went through the log must learn their rows.
+  void read_missing_rows();
 
  private:
   using lookup_index = std::unordered_map<std::string_view, std::weak_ptr<record_lookup>>;
 
   [[nodiscard]] std::shared_ptr<record_lookup> open(const std::string& key, std::string id);
   [[nodiscard]] std::shared_ptr<record_lookup> add_to_index(record_lookup added);
-  void store(key_activation& activation, record_lookup& lookup, handled_request handled,
-             std::int64_t expires_ms);
+  void store(key_activation& activation, unsaved_request request);
   [[nodiscard]] std::optional<key_reply> refuse_if_full(const char* subject) const;
 
   const host_context& context_;

@@ -49,7 +49,11 @@ row_reads::progress row_reads::end_read(row_source source, found_rows& found) {
       continue;
     }
     auto row = summary_of(activation->key(), stored);
-    made.loaded.emplace_back(activation)->record.load(std::move(stored), std::move(row));
+    if (activation->record.is_loaded()) {
+      made.with_row.emplace_back(activation)->record.learn_row(std::move(row), std::move(stored.state.bytes));
+    } else {
+      made.loaded.emplace_back(activation)->record.load(std::move(stored), std::move(row));
+    }
   }
   for (auto& record : found.requests) {
     auto lookup = std::move(waiting.lookups.front());
@@ -62,6 +66,7 @@ row_reads::progress row_reads::end_read(row_source source, found_rows& found) {
     const auto now_ms = is_receipt_name(lookup->id) ? clocks.receipts_ms
                                                     : std::min(context_.table.sent_ms, clocks.requests_ms);
     lookup->row = summary_of(lookup->id, record);
+    if (lookup->record) continue;
     lookup->record = record.expires_ms > now_ms ? std::move(record) : request_record{};
     made.looked_up.push_back(std::move(lookup));
   }

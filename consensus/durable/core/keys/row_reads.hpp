@@ -25,6 +25,7 @@ class row_reads {
  public:
   struct progress {
     std::vector<key_activation*> loaded;
+    std::vector<key_activation*> with_row;  ///< These were loaded before.
     std::vector<std::shared_ptr<record_lookup>> looked_up;
     std::optional<due_timers> timers;
   };
@@ -32,7 +33,7 @@ class row_reads {
   row_reads(const host_context& context, row_revisions& revisions)
       : context_{context}, revisions_{revisions} {}
 
-  /// The key must stay active until it has its record.
+  /// The key must stay active until it is read. A key or a lookup that has its record only learns its row.
   void add(key_activation& activation) { from_replica_.keys.push_back(&activation); }
   void add(std::shared_ptr<record_lookup> lookup) { from_replica_.lookups.push_back(std::move(lookup)); }
   /// Counts the keys whose records come from another node.

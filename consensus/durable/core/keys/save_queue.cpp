@@ -25,6 +25,17 @@ void key_record::load(kept_key stored, std::optional<record_summary> row) {
   for (auto& extension : stored.extensions) extension.expires_ms = 0;
   stored_ = std::move(stored);
   row_ = std::move(row);
+  replaced_state_.reset();
+}
+
+void key_record::learn_row(record_summary row, std::string state) {
+  row_ = std::move(row);
+  replaced_state_ = std::move(state);
+}
+
+bool key_record::knows_replaced_rows() const {
+  return row_ &&
+         std::ranges::all_of(handled_, [](const auto& request) { return request.lookup->row.has_value(); });
 }
 
 /// Under a higher token, unsaved outbox entries would look older than the last save.
@@ -55,15 +66,9 @@ void save_queue::change_lazily(key_activation& activation, kept_key stored) {
   is_due_ = was_due;
 }
 
-void save_queue::add(key_activation& activation, handled_request handled) {
-  activation.record.handled_bytes_ += handled.key.size() + handled.request.size() + handled.record.size();
-  activation.record.handled_.push_back(std::move(handled));
-  enqueue(activation);
-}
-
-void save_queue::add(key_activation& activation, request_change change) {
-  activation.record.handled_bytes_ += change.id.size() + change.record.size();
-  activation.record.request_changes_.push_back(std::move(change));
+void save_queue::add(key_activation& activation, unsaved_request request) {
+  activation.record.handled_bytes_ += request.lookup->id.size() + request.handled.record.size();
+  activation.record.handled_.push_back(std::move(request));
   enqueue(activation);
 }
 
@@ -76,6 +81,20 @@ void save_queue::enqueue(key_activation& activation) {
   BULWARK_INVARIANT(!activation.offer.is_open());
   if (!std::exchange(activation.record.is_queued_, true)) queued_.push_back(&activation);
   is_due_ = true;
+}
+
+void save_queue::ask_for_row(key_activation& activation) {
+  auto& record = activation.record;
+  if (record.knows_row() || !record.is_loaded() || !context_.table.has_rows()) return;
+  if (!std::exchange(record.has_asked_for_row_, true)) reads_.add(activation);
+}
+
+void save_queue::on_rows_read() {
+  for (; !awaiting_rows_.empty() && awaiting_rows_.front()->record.knows_replaced_rows();
+       awaiting_rows_.pop_front()) {
+    queued_.push_back(awaiting_rows_.front());
+    is_due_ = true;
+  }
 }
 
 void save_queue::reply_when_saved(key_activation& activation, key_request_ptr request, key_reply answer) {
@@ -105,9 +124,7 @@ record_change save_queue::make_save(const key_activation& activation, kept_key s
   const auto& record = activation.record;
   set_expiry(stored, context_.latest_clocks().keys_ms);
   row = summary_of(activation.key(), stored);
-  record_change made{activation.key(), std::move(stored)};
-  if (!record.row_) return made;
-  made.replaces = *record.row_;
+  record_change made{activation.key(), std::move(stored), *record.row_};
   made.patch = make_patch(record.replaced_state_ ? *record.replaced_state_ : record.stored().state.bytes,
                           made.what.state.bytes);
   if (!made.patch.empty()) std::string{}.swap(made.what.state.bytes);
@@ -150,17 +167,26 @@ void save_queue::unload(key_activation& activation, std::uint64_t revision) {
 
 std::size_t save_queue::add_save(key_activation& activation, exchange& command) const {
   auto stored = activation.stored();
-  if (context_.table.has_rows()) {
-    if (context_.table.are_resets_full && stored.default_version != 0 && is_blank(stored))
-      command.extension.untracked_default = std::exchange(stored.default_version, 0);
-    record_summary row;
-    auto change = make_save(activation, std::move(stored), row);
-    if (std::exchange(activation.record.row_, std::move(row)))
-      return command.extension.records.emplace_back(std::move(change)).size();
-    stored = std::move(change.what);  // The key was loaded before the table reached version 7.
+  if (!context_.table.has_rows()) {
+    command.saves.push_back({activation.key(), std::move(stored)});
+    return activation.key().size() + command.saves.back().what.size();
   }
-  command.saves.push_back({activation.key(), std::move(stored)});
-  return activation.key().size() + command.saves.back().what.size();
+  if (context_.table.are_resets_full && stored.default_version != 0 && is_blank(stored))
+    command.extension.untracked_default = std::exchange(stored.default_version, 0);
+  record_summary row;
+  command.extension.records.push_back(make_save(activation, std::move(stored), row));
+  activation.record.row_ = std::move(row);
+  return command.extension.records.back().size();
+}
+
+void save_queue::add_request(unsaved_request request, exchange& command) const {
+  auto& [handled, lookup] = request;
+  if (!context_.table.has_rows()) return command.handled.push_back(std::move(handled));
+  const auto clocks = context_.latest_clocks();
+  handled.record.expires_ms = handled.is_receipt ? clocks.receipts_ms + command.receipt_retention_ms
+                                                 : clocks.requests_ms + context_.table.request_retention_ms;
+  const auto replaced = std::exchange(*lookup->row, summary_of(lookup->id, handled.record));
+  command.extension.requests.push_back({lookup->id, replaced, std::move(handled.record)});
 }
 
 std::size_t save_queue::fill(exchange& command, std::size_t bytes_max) {
@@ -170,14 +196,19 @@ std::size_t save_queue::fill(exchange& command, std::size_t bytes_max) {
   serial_in_flight_ = last_serial_;
   std::size_t bytes = 0;
   for (; !queued_.empty() && bytes < bytes_max; queued_.pop_front()) {
-    auto& activation = *in_flight_.emplace_back(queued_.front());
+    auto& activation = *queued_.front();
     auto& record = activation.record;
+    if (context_.table.has_rows() && !record.knows_replaced_rows()) {
+      ask_for_row(activation);
+      awaiting_rows_.push_back(&activation);
+      continue;
+    }
+    in_flight_.push_back(&activation);
     record.is_queued_ = false;
     record.is_in_flight_ = true;
     bytes += add_save(activation, command) + std::exchange(record.handled_bytes_, 0);
     record.replaced_state_.reset();
-    move_all(record.request_changes_, command.extension.requests);
-    move_all(record.handled_, command.handled);
+    for (auto& request : std::exchange(record.handled_, {})) add_request(std::move(request), command);
     move_all(record.dead_reminders_, command.dead_reminders);
     move_all(record.replies_, replies_in_flight_);
   }
@@ -202,8 +233,9 @@ std::vector<key_activation*> save_queue::settle() {
 void save_queue::abandon(const host_error& cause) const {
   for (const auto& held : replies_in_flight_) context_.effects.reply(*held.request, cause);
   for (const auto& held : unconfirmed_) context_.effects.reply(*held.request, cause);
-  for (const auto* activation : queued_)
-    for (const auto& held : activation->record.replies_) context_.effects.reply(*held.request, cause);
+  for (const auto* keys : {&queued_, &awaiting_rows_})
+    for (const auto* activation : *keys)
+      for (const auto& held : activation->record.replies_) context_.effects.reply(*held.request, cause);
 }
 
 }  // namespace bulwark::consensus::keys

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "host_context.hpp"
-#include "row_revisions.hpp"
+#include "row_reads.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -14,6 +14,12 @@ struct held_reply {
   key_request_ptr request;
   key_reply answer;
   std::uint64_t needed_exchange = 0;  ///< The reply also waits for the exchange with this number.
+};
+
+/// The outcome of an idempotent call, or a receipt. Its lookup knows which row it replaces.
+struct unsaved_request {
+  handled_request handled;
+  std::shared_ptr<record_lookup> lookup;
 };
 
 /// A record that somebody else may save; see key_offers.
@@ -28,6 +34,7 @@ class key_record {
   [[nodiscard]] bool is_loaded() const { return stored_.has_value(); }
   [[nodiscard]] const kept_key& stored() const { return *stored_; }
   [[nodiscard]] bool knows_row() const { return row_.has_value(); }
+  [[nodiscard]] bool awaits_row() const { return has_asked_for_row_ && !row_; }
   [[nodiscard]] bool is_saved() const { return !is_queued_ && !is_in_flight_; }
   [[nodiscard]] std::uint64_t token() const { return saved_.token; }
   /// The table has every change that was made together with a serial number up to this one.
@@ -40,21 +47,25 @@ class key_record {
   }
   /// The table must have this record. Its `row` is unknown before version 7.
   void load(kept_key stored, std::optional<record_summary> row);
+  /// Tells a key that was loaded before version 7 what its next save replaces.
+  void learn_row(record_summary row, std::string state);
 
  private:
   friend class save_queue;
 
+  [[nodiscard]] bool knows_replaced_rows() const;
+
   std::optional<kept_key> stored_;  ///< Its expiry time is kept in `row_` instead.
   // These two describe what the next save replaces.
   std::optional<record_summary> row_;
-  std::optional<std::string> replaced_state_;  ///< This is empty while the state is the same.
+  std::optional<std::string> replaced_state_;  ///< If this is empty, the state is the same.
   outbox_position saved_;
+  bool has_asked_for_row_ = false;
   bool is_queued_ = false;
   bool is_in_flight_ = false;
   // These go with the next save.
   std::vector<held_reply> replies_;
-  std::vector<handled_request> handled_;
-  std::vector<request_change> request_changes_;
+  std::vector<unsaved_request> handled_;
   std::size_t handled_bytes_ = 0;
   std::vector<dead_reminder> dead_reminders_;
 };
@@ -64,10 +75,11 @@ class key_record {
 /// Invariants: (1) A reply leaves only when the table has all earlier changes of its key, and when the host
 ///                 is known to have owned the key after the request arrived.
 ///             (2) A key's record is saved in the same exchange as its request records and dead reminders.
+///             (3) Once the table has reached version 7, no save makes it read a row.
 class save_queue {
  public:
-  save_queue(const host_context& context, row_revisions& revisions)
-      : context_{context}, revisions_{revisions} {}
+  save_queue(const host_context& context, row_revisions& revisions, row_reads& reads)
+      : context_{context}, revisions_{revisions}, reads_{reads} {}
 
   /// Tells the key its fencing token, which the table may raise without a move.
   void set_token(key_activation& activation, std::uint64_t token) const;
@@ -80,11 +92,14 @@ class save_queue {
   /// Does the same for a change that nobody waits for. It causes no exchange before the next tick().
   void change_lazily(key_activation& activation, kept_key stored);
   void tick() { is_due_ = is_due_ || !queued_.empty(); }
-  void add(key_activation& activation, handled_request handled);
-  void add(key_activation& activation, request_change change);
+  void add(key_activation& activation, unsaved_request request);
   void add(key_activation& activation, dead_reminder reminder);
   /// Saves the key even if it is unchanged.
   void enqueue(key_activation& activation);
+  /// Reads the row of a key that was loaded before version 7. The key must stay active while it awaits that.
+  void ask_for_row(key_activation& activation);
+  /// Goes on with the saves that have waited for a read.
+  void on_rows_read();
   void reply_when_saved(key_activation& activation, key_request_ptr request, key_reply answer);
   [[nodiscard]] std::uint64_t next_exchange() const { return exchanges_sent_ + 1; }
 
@@ -115,11 +130,15 @@ class save_queue {
   void note_write(const key_activation& activation, std::uint64_t revision);
   /// Returns the size of the save.
   std::size_t add_save(key_activation& activation, exchange& command) const;
+  void add_request(unsaved_request request, exchange& command) const;
   void release(held_reply held);
 
   const host_context& context_;
   row_revisions& revisions_;
+  row_reads& reads_;
   std::deque<key_activation*> queued_;
+  /// These count as queued. They were loaded before version 7, and wait to learn which rows they replace.
+  std::deque<key_activation*> awaiting_rows_;
   bool is_due_ = false;              ///< An exchange should begin now.
   std::uint64_t adopted_bytes_ = 0;  ///< Offers have added this much since the last exchange.
   std::vector<key_activation*> in_flight_;

@@ -13,8 +13,8 @@ class earlier_rules {
   earlier_rules(records& kept, row_index& index, const exchange& command)
       : kept_{kept}, index_{index}, command_{command}, reader_{kept, index}, writer_{kept, index} {}
 
-  /// These two store exchange::handled and exchange::saves. Hosts use those until they have saved what they
-  /// loaded before version 7.
+  /// These two store exchange::handled and exchange::saves. A host uses those until a view tells it of
+  /// version 7.
   void store_requests();
   void store_records();
   void delete_expired_rows();

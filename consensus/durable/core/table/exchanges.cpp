@@ -14,10 +14,6 @@ namespace {
 /// Hosts renew their leases twice in this time, so a larger step is an outage or a jump of the clocks.
 constexpr std::int64_t uptime_step_max_ms = 1000;
 
-bool needs_reads(const exchange& command) {
-  return command.saves.size() + command.handled.size() + command.loads.size() + command.lookups.size() > 0;
-}
-
 void register_host(records& kept, const exchange& command) {
   auto& host = kept.hosts[command.host.id];
   host.now_ms = command.now_ms;
@@ -96,6 +92,10 @@ void describe_version_3(const table_counters& counters, view& reply) {
 }
 
 }  // namespace
+
+bool needs_reads(const exchange& command) {
+  return command.saves.size() + command.handled.size() + command.loads.size() + command.lookups.size() > 0;
+}
 
 view apply_exchange(records& kept, table_writer& rows, earlier_rules* earlier, const exchange& command) {
   const auto& progress = kept.migration_progress;
