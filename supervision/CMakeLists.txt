@@ -22,6 +22,7 @@ bulwark_library(supervision
     include/bulwark/supervision/group_port.hpp
     include/bulwark/supervision/heartbeat_monitor.hpp
     include/bulwark/supervision/isolated_child.hpp
+    include/bulwark/supervision/ask_key.hpp
     include/bulwark/supervision/keyed_letter.hpp
     include/bulwark/supervision/keyed_ref.hpp
     include/bulwark/supervision/messages.hpp

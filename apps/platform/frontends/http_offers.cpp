@@ -127,6 +127,12 @@ caf::actor detail::offered(const caf::expected<caf::actor>& found, const std::st
   return *found;
 }
 
+later<consensus::once::kept_answer> detail::call_key_once(const keyed_ref& keys, std::string_view key,
+                                                          const http_call& call, caf::message content) {
+  return ask_key(keys, key, offer_limit,
+                 consensus::once::named_call{call.idempotency_key, std::move(content)});
+}
+
 caf::actor detail::offered_router(const services& names, const std::string& name) {
   auto routing = patient_router();
   routing.policy.kind = routing_kind::least_loaded;

@@ -53,7 +53,8 @@ bool key_router::takes(const caf::mailbox_element& element) {
   const auto& content = element.content();
   if (content.match_elements<keyed_letter>()) {
     const auto& call = content.get_as<keyed_letter>(0);
-    accept_request(std::make_unique<pending_request>(call.key, call.what));
+    auto envelope = call.what.sender ? call.what : letter{element.sender, element.mid, call.what.content};
+    accept_request(std::make_unique<pending_request>(call.key, std::move(envelope)));
     return true;
   }
   if (element.mid.is_response()) return false;

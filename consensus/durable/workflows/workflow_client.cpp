@@ -10,6 +10,7 @@
 #include "bulwark/consensus/ask_once.hpp"
 #include "bulwark/consensus/finalized_feature.hpp"
 #include "bulwark/consensus/signal_wait.hpp"
+#include "bulwark/supervision/ask_key.hpp"
 #include "jobs/job_status.hpp"
 #include "lease/lease_holder.hpp"
 #include "signal_receipt.hpp"
@@ -173,7 +174,7 @@ later<bool> workflow_client::start_packed(const std::string& id, const std::stri
                                           const packed& input) const {
   const workflows::start_workflow request{kind, with_schema(input)};
   if (const auto problem = check_start(id, request.input); !problem.empty()) return invalid_workflow(problem);
-  return ask(instances_[id], workflow_request_timeout, request)
+  return ask_key(instances_, id, workflow_request_timeout, request)
       .retry({.tries = 100, .is_repeatable = true, .is_final = is_shed})
       .within(workflow_request_timeout);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bank_cluster.hpp"
+#include "bulwark/supervision/ask_key.hpp"
 
 namespace bank {
 
@@ -76,6 +77,22 @@ TEST_P(fast_paths, each_operation_takes_a_bounded_number_of_rounds_and_messages)
   EXPECT_THAT(cost_of(cluster, write_once), CostsAtMost(1, 65));
   EXPECT_THAT(cost_of(cluster, transfer_nearby), CostsAtMost(1, 115));
   EXPECT_THAT(cost_of(cluster, run), CostsAtMost(5, 330));
+}
+
+TEST_P(fast_paths, a_request_without_a_handle_keeps_its_order_its_errors_and_its_timeout) {
+  test_cluster cluster{3, bank_application(), {.partitions = GetParam()}};
+  const auto node = cluster.node(1);
+  const auto accounts = node.services().keyed("account");
+  for (const auto* key : {"a", "b", "c"})
+    EXPECT_THAT(node.await(when_all(std::vector{ask_key(accounts, key, 10s, change{1}),
+                                                ask(accounts[key], 10s, change{2}),
+                                                ask_key(accounts, key, 10s, change{3})})),
+                ElementsAre(101, 103, 106));
+  EXPECT_THAT(error_sentence(node.try_await(ask_key(accounts, "", 10s, change{})).error()),
+              testing::HasSubstr("0 bytes"));
+  for (const auto id : cluster.nodes()) cluster.hang_disk(id);
+  EXPECT_EQ(node.try_await(ask_key(accounts, "a", 100ms, change{1})).error(), caf::sec::request_timeout);
+  cluster.heal();
 }
 
 TEST_P(fast_paths, a_takeover_at_once_does_not_wait_for_the_lease) {

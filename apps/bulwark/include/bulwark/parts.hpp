@@ -18,3 +18,4 @@
 #include "bulwark/parts/line_front.hpp"
 #include "bulwark/parts/service.hpp"
 #include "bulwark/program.hpp"
+#include "bulwark/supervision/ask_key.hpp"

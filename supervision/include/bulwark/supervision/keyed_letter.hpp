@@ -11,7 +11,7 @@ namespace bulwark {
 /// Carries a message for a keyed actor to this node's host of the keyed service.
 struct keyed_letter {
   std::string key;
-  letter what;
+  letter what;  ///< If it has no sender, the answer goes to the sender of this message.
 };
 
 /// Describes a handle that keyed_ref has created.

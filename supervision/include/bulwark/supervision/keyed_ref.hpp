@@ -16,6 +16,9 @@ class keyed_ref {
   /// does not activate the actor.
   [[nodiscard]] caf::actor operator[](std::string key) const;
 
+  /// Returns this node's host of the service, which takes a keyed_letter.
+  [[nodiscard]] const caf::actor& host() const noexcept { return host_; }
+
   /// Returns the name of the service's host in services::local().
   [[nodiscard]] static std::string host_name(const std::string& service) { return "keyed/" + service; }
 

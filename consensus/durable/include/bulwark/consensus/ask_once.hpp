@@ -46,6 +46,17 @@ inline const bool has_packer = note_packer([](const caf::message& reply) -> std:
   return std::nullopt;
 });
 
+/// Decodes the reply to a named_call whose content is a `Message`.
+template <class Message>
+later<answer_to<Message>> decoded(const later<kept_answer>& call) {
+  using answer = answer_to<Message>;
+  static_assert(bulwark::detail::declared<Message>,
+                "this message is not declared: name it in BULWARK_MESSAGES");
+  static_cast<void>(has_packer<answer>);
+  return call.then(
+      [](const kept_answer& reply) { return bulwark::detail::read_result<answer>(reply.value); });
+}
+
 }  // namespace bulwark::consensus::once
 
 BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::once, 170, named_call, kept_answer)
@@ -59,12 +70,8 @@ template <class Message>
 // NOLINTNEXTLINE(performance-unnecessary-value-param): the request is moved
 later<answer_to<Message>> ask_once(const caf::actor& key, duration timeout, std::string request,
                                    Message message) {
-  using answer = answer_to<Message>;
-  static_assert(detail::declared<Message>, "this message is not declared: name it in BULWARK_MESSAGES");
-  static_cast<void>(consensus::once::has_packer<answer>);
-  return consensus::once::ask_named(key, timeout, std::move(request), caf::make_message(std::move(message)))
-      .then(
-          [](const consensus::once::kept_answer& reply) { return detail::read_result<answer>(reply.value); });
+  return consensus::once::decoded<Message>(
+      consensus::once::ask_named(key, timeout, std::move(request), caf::make_message(std::move(message))));
 }
 
 }  // namespace bulwark

@@ -15,6 +15,7 @@
 #include "bulwark/parts/front_options.hpp"
 #include "bulwark/parts/http_offer.hpp"
 #include "bulwark/parts/http_routes.hpp"
+#include "bulwark/supervision/ask_key.hpp"
 
 namespace bulwark {
 
@@ -41,10 +42,16 @@ Message message_in(const http_call& call) {
   return call.style.apply([&] { return from_json<Message>(call.body); });
 }
 
+/// Sends the content with the call's idempotency key.
+[[nodiscard]] later<consensus::once::kept_answer> call_key_once(const keyed_ref& keys, std::string_view key,
+                                                                const http_call& call, caf::message content);
+
 template <class Message>
-later<bulwark::answer_to<Message>> ask_key(const caf::actor& key, const http_call& call, Message message) {
-  if (call.idempotency_key.empty()) return ask(key, offer_limit, std::move(message));
-  return ask_once(key, offer_limit, call.idempotency_key, std::move(message));
+later<bulwark::answer_to<Message>> call_key(const keyed_ref& keys, std::string_view key,
+                                            const http_call& call, Message message) {
+  if (call.idempotency_key.empty()) return ask_key(keys, key, offer_limit, std::move(message));
+  return consensus::once::decoded<Message>(
+      call_key_once(keys, key, call, caf::make_message(std::move(message))));
 }
 
 template <class Message, class... Commands>
@@ -104,7 +111,7 @@ template <class... Messages>
 [[nodiscard]] http_offer offer_keyed(std::string name) {
   return [name = std::move(name)](const services& names) {
     const auto send = [actors = names.keyed(name)](const http_call& call, auto message) {
-      return detail::ask_key(actors[call.key], call, std::move(message));
+      return detail::call_key(actors, call.key, call, std::move(message));
     };
     return detail::unscoped("/keyed/" + name, {detail::route_for<Messages, answer_to<Messages>>(
                                                   "/keyed/" + name + "/{key}", true, send)...});

@@ -116,7 +116,7 @@ template <class Message>
   const auto make_handler = [=](const services& names) -> endpoint::handler {
     return [key, actors = names.keyed(service_name)](const request& call) {
       return internal::respond_with(
-          detail::ask_key(actors[call.expand(key)], call, detail::message_in<Message>(call)), call.style);
+          detail::call_key(actors, call.expand(key), call, detail::message_in<Message>(call)), call.style);
     };
   };
   endpoint::definition defined{pattern, internal::result_traits<Message>::schema,
