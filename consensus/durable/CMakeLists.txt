@@ -86,6 +86,7 @@ bulwark_library(durable
     workflows/fiber.cpp
     workflows/operation_actor.cpp
     workflows/operation_checks.cpp
+    workflows/record_encoder.cpp
     workflows/signal_receipt.cpp
     workflows/step_control.cpp
     workflows/task_pool.cpp

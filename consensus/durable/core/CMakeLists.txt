@@ -71,5 +71,6 @@ target_sources(bulwark_consensus_core
     table/shard_grants.cpp
     table/shard_pages.cpp
     table/state_patch.cpp
-    table/table_queries.cpp)
+    table/table_queries.cpp
+    workflows/journal_tail.cpp)
 target_include_directories(bulwark_consensus_core PRIVATE ..)

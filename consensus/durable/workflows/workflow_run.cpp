@@ -7,6 +7,9 @@
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/tracing.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
+#include "bulwark/supervision/ask_key.hpp"
+#include "core/workflows/journal_tail.hpp"
 #include "operation_actor.hpp"
 
 namespace bulwark::consensus::workflows {
@@ -83,7 +86,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   template <class Request, class Proceed>
   void exchange(const Request& request, Proceed proceed, bool is_heartbeat = false) {
     is_saving_ = true;
-    ask(instance_, save_timeout, request)
+    ask_key(instances_, claim_.id, save_timeout, request)
         .retry({.tries = 100, .is_repeatable = true})
         .within(is_heartbeat ? start_permit : save_timeout)
         .start(context_, [this, self = shared_from_this(), proceed, is_heartbeat,
@@ -92,7 +95,7 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
           is_saving_ = false;
           if (!record) return finish(std::move(record.error()));
           if (record->token != claim_.token) return finish(packed{});
-          record_ = std::move(*record);
+          replace_tail(record_, known_entries_, std::move(*record));
           for (const auto& result : unsaved_.results) apply_result(record_, result, 0);
           permit_end_ = sent + start_permit;
           proceed();
@@ -119,6 +122,10 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
     const bool is_heartbeat = claim_.is_direct() && !operations_.empty() && !has_changes();
     unsaved_.token = claim_.token;
     unsaved_.sequence = record_.sequence + 1;
+    // Any other action may shorten the journal.
+    const bool wants_tail = unsaved_.action == run_action::proceed && is_upgrade_finalized();
+    unsaved_.known_entries = known_entries_ =
+        wants_tail ? static_cast<std::uint32_t>(settled_entries(record_)) : 0;
     if (unsaved_.action >= run_action::pause_compensation)
       complain("paused " + record_.kind, "the workflow \"" + claim_.id + "\" is paused: " + unsaved_.problem);
     exchange(
@@ -250,9 +257,10 @@ class workflow_run : public std::enable_shared_from_this<workflow_run> {
   const claim_run claim_;
   const asking context_;
   later<packed>::taker callback_;
-  const caf::actor instance_ = names_.keyed(instance_service)[claim_.id];
+  const keyed_ref instances_ = names_.keyed(instance_service);
   workflow_record record_;  ///< It includes the unsaved results.
   update_run unsaved_;
+  std::uint32_t known_entries_ = 0;  ///< The answer to the last request leaves these out.
   std::shared_ptr<bulwark::detail::workflow_replay> replay_;
   std::map<std::uint64_t, running_operation> operations_;  ///< The key is the number of the entry.
   instant permit_end_{};

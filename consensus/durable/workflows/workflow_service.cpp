@@ -13,10 +13,12 @@
 #include "bulwark/consensus/unreplicated.hpp"
 #include "bulwark/consensus/workflow_client.hpp"
 #include "bulwark/consensus/workflow_kind.hpp"
+#include "core/workflows/journal_tail.hpp"
 #include "jobs/job_runner.hpp"
 #include "keyed/arbiter_messages.hpp"
 #include "log/random_not_zero.hpp"
 #include "operation_checks.hpp"
+#include "record_encoder.hpp"
 #include "signal_receipt.hpp"
 #include "workflow_messages.hpp"
 #include "workflow_run.hpp"
@@ -27,6 +29,23 @@ namespace workflows {
 namespace {
 
 using instance_actor = keyed_actor<workflow_record>;
+
+/// Saves a step without encoding the earlier ones again.
+class journaling_actor final : public instance_actor {
+ public:
+  using instance_actor::instance_actor;
+
+ private:
+  [[nodiscard]] packed state_to_save() const override {
+    static const auto blank = pack(workflow_record{});
+    auto current = encoder_.encode(record_);
+    if (current == blank) return {};
+    return current;
+  }
+
+  const workflow_record& record_ = kept();
+  mutable record_encoder encoder_;
+};
 
 /// This holds a full journal, the input, the result, the signals and the messages that start children.
 constexpr std::size_t instance_bytes_max = 768u << 10;
@@ -239,7 +258,7 @@ caf::behavior keep_instance(instance_actor* self, const instance_context& contex
       },
       [=](const update_run& request) {
         keeper.change([&](workflow_instance& instance) { instance.update(request); });
-        return self->kept();
+        return without_entries(self->kept(), request.known_entries);
       },
       [=](const entry_result& result) {
         keeper.change([&](workflow_instance& instance) { instance.receive(result); });
@@ -300,8 +319,14 @@ application_part workflow_service(const std::vector<workflow_kind>& kinds,
       .request_retention = std::min<duration>(options.retention, std::chrono::hours{24}),
       .takeover = key_takeover::at_once};
   const auto make_kind = [settings, retention = options.retention](const services& names) {
-    auto instances =
-        keyed_kind_of(instance_service, settings, keep_instance, instance_context{retention, names});
+    const auto behaviour = std::make_shared<const instance_actor::behaviour>(
+        [context = instance_context{retention, names}](instance_actor* self) {
+          return keep_instance(self, context);
+        });
+    const auto spawn = [behaviour](caf::actor_system& system, key_start start) -> caf::actor {
+      return system.spawn<journaling_actor>(std::move(start), behaviour);
+    };
+    keyed_kind instances{instance_service, settings, spawn, [] { return pack(workflow_record{}); }};
     instances.allows_stale_reply = [](const caf::message& content) {
       return content.match_elements<claim_run>() && content.get_as<claim_run>(0).is_direct();
     };

@@ -9,9 +9,10 @@ bulwark_test(transactions_test LABELS fast TIMEOUT 1800
 bulwark_test(guarantees_test LABELS fast TIMEOUT 1800
   SLOW_CASES */1 */crashing_handlers.* *_limits.* *_faults* *thousands* *a_long_step*
   DEPENDS bulwark::test_cluster bulwark_platform_internals
-  SOURCES crashing_handlers_test.cpp fast_paths_test.cpp keyed_guarantees_test.cpp limits_test.cpp unfinalized_test.cpp workflow_control_test.cpp
-    workflow_resumption_test.cpp workflow_waiting_test.cpp
+  SOURCES crashing_handlers_test.cpp fast_paths_test.cpp journal_tail_test.cpp keyed_guarantees_test.cpp limits_test.cpp unfinalized_test.cpp
+    workflow_control_test.cpp workflow_resumption_test.cpp workflow_waiting_test.cpp
   PCH <caf/all.hpp>)
+target_include_directories(guarantees_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")
 
 # Simulated clusters spend much of their time in the allocator.
 bulwark_use_jemalloc(transactions_test)

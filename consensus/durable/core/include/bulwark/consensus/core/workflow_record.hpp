@@ -224,6 +224,7 @@ struct update_run {
   // Version 3. These keep their defaults until the upgrade is finalized.
   std::vector<slot_refill> refills{};
   bool is_problem_internal = false;
+  std::uint32_t known_entries = 0;  ///< The answer leaves out this many entries at the start of the journal.
 };
 
 /// Returns a name that no other entry or run of any workflow has.
