@@ -80,6 +80,24 @@ TEST_F(host_rows, a_key_from_before_version_7_can_return_to_its_state_after_a_co
   EXPECT_EQ(saved("a").state, state_of_size(500));
 }
 
+TEST_F(host_rows, a_lookup_from_before_version_7_does_not_outlive_its_requests) {
+  is_finalized = false;
+  start();
+  send("a", idempotent_call{"x", 1});
+  sync();
+  is_finalized = delays_reads = true;
+  sync();
+  finish("a", {.is_reply_a_value = false});
+  auto of_another_owner = begin_exchange();
+  of_another_owner.handled.push_back({"a", "x", {1}});
+  end_exchange(of_another_owner);
+  effects();
+  send("a", idempotent_call{"x", 1});
+  delays_reads = false;
+  read();
+  EXPECT_EQ(effects(), "a: stored");
+}
+
 TEST_F(host_rows, a_lagging_replica_serves_only_rows_that_have_not_changed) {
   start();
   lagging_replica = table;

@@ -16,7 +16,13 @@ void request_records::look_up(key_request& request) {
 }
 
 std::shared_ptr<record_lookup> request_records::open(const std::string& key, std::string id) {
-  if (const auto found = index_->find(id); found != index_->end()) return found->second.lock();
+  if (const auto found = index_->find(id); found != index_->end()) {
+    const bool has_one_owner = found->second.use_count() == 1;
+    auto known = found->second.lock();
+    // Only read_missing_rows() has kept this record, so its shard may have been on another host since.
+    if (has_one_owner && !known->row && context_.table.has_rows()) known->record.reset();
+    return known;
+  }
   auto opened = add_to_index({key, std::move(id)});
   reads_.add(opened);
   return opened;

@@ -180,7 +180,7 @@ std::size_t save_queue::add_save(key_activation& activation, exchange& command) 
 }
 
 void save_queue::add_request(unsaved_request request, exchange& command) const {
-  auto& [handled, lookup] = request;
+  auto [handled, lookup] = std::move(request);
   if (!context_.table.has_rows()) return command.handled.push_back(std::move(handled));
   const auto clocks = context_.latest_clocks();
   handled.record.expires_ms = handled.is_receipt ? clocks.receipts_ms + command.receipt_retention_ms
