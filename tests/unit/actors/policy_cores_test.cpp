@@ -14,13 +14,13 @@ namespace {
 using namespace std::chrono_literals;
 
 struct circuits : testing::Test {
-  int make_calls(int count, call_verdict verdict, duration length = {}) {
+  int make_calls(int count, call_verdict outcome, duration length = {}) {
     int admitted = 0;
     for (; count > 0; --count) {
       const auto ticket = breaker.admit(now);
       if (!ticket) continue;
       ++admitted;
-      breaker.record(*ticket, verdict, length, now);
+      breaker.record(*ticket, outcome, length, now);
     }
     return admitted;
   }
