@@ -32,11 +32,13 @@ void show_status(const keyed_kind& service, const key_status& status, const tabl
   const auto& name = service.name;
   const auto& usage = status.usage;
   const auto subject = "the keyed service " + name;
-  set_status("key-capacity/" + name, capacity_warning("the keys of " + subject, fullest.key_bytes,
-                                                      service.options.bytes_max, service.size_option));
+  set_status("key-capacity/" + name,
+             capacity_warning("the keys of " + subject, fullest.key_bytes,
+                              size_limit(service.options.bytes_max, false), service.size_option));
   set_status("request-capacity/" + name,
              capacity_warning("the idempotency keys of " + subject, fullest.request_bytes,
-                              service.options.request_bytes_max, "keyed_options::request_bytes_max"));
+                              size_limit(service.options.request_bytes_max, false),
+                              "keyed_options::request_bytes_max"));
   std::string dead_letters, changed_default, schema, old_release;
   if (usage.dead_reminders > 0)
     dead_letters = one_line("the reminder \"" + usage.first_dead_reminder.name + "\" of the key \"" +

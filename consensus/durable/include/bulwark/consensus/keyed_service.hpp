@@ -14,6 +14,7 @@
 #include "bulwark/consensus/application_part.hpp"
 #include "bulwark/consensus/keyed_actor.hpp"
 #include "bulwark/consensus/node_context.hpp"
+#include "bulwark/consensus/quota.hpp"
 
 namespace bulwark {
 
@@ -48,10 +49,10 @@ struct keyed_options {
   /// takes over the key. Disable this to use breakpoints in handlers. A key may then be active twice.
   bool kills_process = true;
   /// The limit on the total size of all keys. Once it is reached, no key may grow.
-  std::uint64_t bytes_max = 1u << 30;
+  std::uint64_t bytes_max = no_quota;
   duration request_retention = std::chrono::hours{24};  ///< How long idempotency keys are remembered.
   /// The limit on the total size of idempotency keys and their replies. At the limit, new ones are rejected.
-  std::uint64_t request_bytes_max = 1u << 30;
+  std::uint64_t request_bytes_max = no_quota;
   /// The name that the keys are stored under. It defaults to the first former name, or else to the name.
   std::string stable_name{};
   /// The earlier names of the service, the oldest first. services::keyed() accepts them, too.

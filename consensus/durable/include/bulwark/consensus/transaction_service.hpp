@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "bulwark/consensus/application_part.hpp"
+#include "bulwark/consensus/quota.hpp"
 
 namespace bulwark {
 
@@ -12,7 +13,7 @@ namespace bulwark {
 struct transaction_storage_options {
   /// How long a name and its outcome are remembered. Time during which the cluster is down does not count.
   duration retention = std::chrono::minutes{10};
-  std::uint64_t bytes_max = 1u << 30;  ///< At this size, new transactions fail until old names expire.
+  std::uint64_t bytes_max = no_quota;  ///< At this size, new transactions fail until old names expire.
 };
 
 namespace consensus {

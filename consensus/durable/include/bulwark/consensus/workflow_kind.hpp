@@ -2,6 +2,7 @@
 #pragma once
 
 #include "bulwark/consensus/application_part.hpp"
+#include "bulwark/consensus/quota.hpp"
 #include "bulwark/consensus/workflow.hpp"
 
 namespace bulwark {
@@ -14,7 +15,7 @@ struct workflow_options {
 struct workflow_storage_options {
   /// How long a finished workflow and its ID are kept. Time during which the cluster is down does not count.
   duration retention = std::chrono::hours{24};
-  std::uint64_t bytes_max = 1u << 30;  ///< At this size, no workflow can start, but the others can finish.
+  std::uint64_t bytes_max = no_quota;  ///< At this size, no workflow can start, but the others can finish.
 };
 
 namespace detail {

@@ -85,6 +85,10 @@ struct node_options {
   /// Under lasting overload, new requests that would wait longer in a queue are refused. 0 admits them all.
   std::chrono::milliseconds queue_time{400};
   std::uint32_t partition_copies = 3;
+  /// The node moves the cluster's keys to disk, once its upgrade is finalized. They never move back.
+  bool moves_keys_to_disk = false;
+  /// Keys on disk may use this many MiB for caches and unwritten changes. With 0, it follows from the memory.
+  std::uint64_t storage_memory_mib = 0;
 
   /// After how much silence behind T_interval another leader is elected.
   [[nodiscard]] std::chrono::milliseconds leader_silence() const {

@@ -64,6 +64,8 @@ struct test_cluster_options {
   machine_capacity capacity{};
   /// The cluster starts as if bulwark had been upgraded, but test_cluster::finalize_upgrade() were still due.
   bool starts_unfinalized = false;
+  /// The nodes move the keys to their simulated disks, as with `up --keys-on-disk`.
+  bool moves_keys_to_disk = false;
 };
 
 enum class fault_kind : std::uint8_t {

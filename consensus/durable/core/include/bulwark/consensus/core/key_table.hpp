@@ -61,9 +61,10 @@ class key_table {
   /// The persistent state. Callers may set it only before the first command or query.
   records kept;
 
- private:
+ protected:
   [[nodiscard]] row_index& index_to_change();
 
+ private:
   std::size_t bytes_max_;
   mutable std::optional<row_index> index_;
 };
