@@ -50,28 +50,45 @@ bytes drop_state_command(std::string_view name) { return addressed_to(drop_addre
 
 named_machines::named_machines(std::unique_ptr<state_machine> unnamed, std::map<std::string, factory> named,
                                observer told, std::uint64_t saved_bytes_max, std::uint64_t backlog_bytes_max,
-                               claim_observer claim_changed)
+                               claim_observer claim_changed, state_hooks hooks)
     : unnamed_{std::move(unnamed)},
       factories_{std::move(named)},
       observer_{std::move(told)},
       saved_bytes_max_{saved_bytes_max},
       backlog_bytes_max_{backlog_bytes_max},
       claim_changed_{std::move(claim_changed)},
+      hooks_{std::move(hooks)},
       named_{fresh()} {}
 
 named_machines::contents named_machines::fresh() const {
   contents made;
   made.known.emplace(joint_address, std::make_shared<guard_table>());
-  for (const auto& [name, make] : factories_) made.known.emplace(name, make());
+  for (const auto& [name, make] : factories_) add(made, name, make());
   return made;
+}
+
+state_machine& named_machines::add(contents& target, const std::string& name,
+                                   std::unique_ptr<state_machine> machine) const {
+  if (hooks_.on_created) hooks_.on_created(*machine);
+  return *(target.known[name] = std::move(machine));
+}
+
+state_machine* named_machines::find_or_adopt(contents& target, const std::string& name) const {
+  if (const auto found = target.known.find(name); found != target.known.end()) return found->second.get();
+  auto machine = hooks_.adopt ? hooks_.adopt(name) : nullptr;
+  if (!machine) return nullptr;
+  target.adopted.insert(name);
+  return &add(target, name, std::move(machine));
 }
 
 bytes named_machines::apply(const bytes& command) {
   const auto to = address_of(command);
   if (!to) return unnamed_->apply(command);
   const auto apply_to = [this](std::string_view name, std::string_view payload) {
-    const auto found = named_.known.find(std::string{name});
-    if (found != named_.known.end()) return found->second->apply(bytes{payload});
+    const auto adopted_before = named_.adopted.size();
+    auto* const machine = find_or_adopt(named_, std::string{name});
+    if (named_.adopted.size() > adopted_before) report(std::string{name}, claim_status::unclaimed);
+    if (machine) return machine->apply(bytes{payload});
     if (name == drop_address)
       drop(std::string{payload});
     else
@@ -84,6 +101,11 @@ bytes named_machines::apply(const bytes& command) {
 
 void named_machines::report(const std::string& name, claim_status status) const {
   if (claim_changed_) claim_changed_(name, status);
+}
+
+void named_machines::report_unclaimed(claim_status status) const {
+  for (const auto& [name, state] : named_.unknown) report(name, status);
+  for (const auto& name : named_.adopted) report(name, status);
 }
 
 void named_machines::keep_unclaimed(const std::string& name, std::string_view command) {
@@ -103,11 +125,13 @@ void named_machines::keep_unclaimed(const std::string& name, std::string_view co
 
 void named_machines::drop(const std::string& name) {
   guards_in(named_.known).revoke_all();  // Some of them may stand for what that state had.
-  if (named_.unknown.erase(name) > 0) report(name, claim_status::gone);
+  if (named_.known.contains(name) && hooks_.on_dropped) hooks_.on_dropped(*named_.known.at(name));
+  if (named_.adopted.contains(name)) named_.known.erase(name);
+  if (named_.unknown.erase(name) + named_.adopted.erase(name) > 0) report(name, claim_status::gone);
   if (!factories_.contains(name)) return;
-  const auto& machine = named_.known[name] = factories_.at(name)();
+  auto& machine = add(named_, name, factories_.at(name)());
   // A machine tells the actor in front of it about a restore, but not about its construction.
-  if (const auto empty = machine->save()) static_cast<void>(machine->restore(*empty));
+  if (const auto empty = machine.save()) static_cast<void>(machine.restore(*empty));
 }
 
 bytes named_machines::query(const bytes& question) const {
@@ -125,8 +149,9 @@ bool named_machines::may_take_long(std::string_view payload) const {
 }
 
 bool named_machines::understands() const {
-  return unnamed_->understands() &&
-         std::ranges::all_of(named_.known, [](const auto& one) { return one.second->understands(); });
+  return unnamed_->understands() && std::ranges::all_of(named_.known, [this](const auto& one) {
+           return one.second->understands() || named_.adopted.contains(one.first);
+         });
 }
 
 // -- saved and restored -----------------------------------------------------------------------------------
@@ -144,6 +169,7 @@ std::unique_ptr<state_cursor> named_machines::save_before(std::unique_ptr<state_
   std::uint64_t size = 0;
   for (const auto& [name, machine] : named_.known) {
     if (name == joint_address && guards_in(named_.known).is_unused()) continue;
+    if (!with_unclaimed && named_.adopted.contains(name)) continue;
     auto& source = sources[name] = {machine, machine->begin_save()};
     if (!source.content) return nullptr;
     if (!source.content->known_size()) source.to_measure = machine->begin_save();
@@ -177,35 +203,33 @@ std::unique_ptr<state_cursor> named_machines::begin_comparison() {
   return save_before(unnamed_->begin_comparison(), false);
 }
 
-std::unique_ptr<state_restorer> named_machines::contents::begin_restore(const std::string& name) {
-  if (known.contains(name)) return begin_claim(*known.at(name));
-  unknown[name] = std::make_shared<unclaimed_state>();
-  return unknown[name]->begin_restore();
+std::unique_ptr<state_restorer> named_machines::restore_state(contents& target,
+                                                              const std::string& name) const {
+  if (auto* const machine = find_or_adopt(target, name)) return begin_claim(*machine);
+  target.unknown[name] = std::make_shared<unclaimed_state>();
+  return target.unknown[name]->begin_restore();
 }
 
 void named_machines::replace_contents(contents next) {
-  for (const auto& [name, state] : named_.unknown) report(name, claim_status::gone);
+  report_unclaimed(claim_status::gone);
   named_ = std::move(next);
-  for (const auto& [name, state] : named_.unknown) report(name, claim_status::unclaimed);
+  report_unclaimed(claim_status::unclaimed);
 }
 
 bool named_machines::restore(std::string_view saved) {
   auto next = fresh();
   // The default restorer changes nothing unless all is well.
   const auto restorer = restore_named_states(
-      [&](const std::string& name) { return next.begin_restore(name); },
+      [&](const std::string& name) { return restore_state(next, name); },
       unnamed_->state_machine::begin_restore(), [&] { replace_contents(std::move(next)); });
   return restorer->take(saved) && restorer->finish();
 }
 
 std::unique_ptr<state_restorer> named_machines::begin_restore() {
   replace_contents(fresh());  // The old and the new states are never in memory together.
-  return restore_named_states([this](const std::string& name) { return named_.begin_restore(name); },
+  return restore_named_states([this](const std::string& name) { return restore_state(named_, name); },
                               unnamed_->begin_restore(),
-                              [this] {
-                                for (const auto& [name, state] : named_.unknown)
-                                  report(name, claim_status::unclaimed);
-                              });
+                              [this] { report_unclaimed(claim_status::unclaimed); });
 }
 
 }  // namespace bulwark::consensus

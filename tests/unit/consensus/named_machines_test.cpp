@@ -192,6 +192,36 @@ TEST(named_machines, an_unclaimed_state_keeps_its_commands_through_snapshots_unt
   }
 }
 
+TEST(named_machines, an_adopted_state_applies_its_commands_but_stays_unclaimed) {
+  using status = named_machines::claim_status;
+  std::vector<status> reports;
+  std::vector<bytes> dropped;
+  const auto adopting = [&] {
+    const state_hooks hooks{
+        .adopt =
+            [](const std::string& name) { return name == "table" ? std::make_unique<diary>() : nullptr; },
+        .on_dropped = [&](state_machine& machine) { dropped.push_back(machine.query("")); }};
+    return named_machines{std::make_unique<diary>(),
+                          {},
+                          {},
+                          wire_bytes_max,
+                          0,
+                          [&](const std::string&, status next) { reports.push_back(next); },
+                          hooks};
+  };
+  auto first = adopting(), second = adopting();
+  EXPECT_EQ(first.apply(addressed_to("table", "a")), "a;");
+  ASSERT_TRUE(restore_in_pieces(second, saved_in_pieces(first, 3), 3));
+  EXPECT_EQ(second.apply(addressed_to("table", "b")), "a;b;");
+  bytes compared;
+  for (const auto cursor = second.begin_comparison(); cursor->next(100, compared);) continue;
+  EXPECT_EQ(compared, "diary ");
+  second.apply(drop_state_command("table"));
+  EXPECT_THAT(dropped, ElementsAre("? a;b;"));
+  EXPECT_THAT(reports, ElementsAre(status::unclaimed, status::unclaimed, status::gone));
+  EXPECT_EQ(second.save(), "diary ");
+}
+
 TEST(named_machines, a_state_is_dropped_whether_or_not_it_is_declared) {
   auto removed = without_names(10);
   auto declared = make({"a"});

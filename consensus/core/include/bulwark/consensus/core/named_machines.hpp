@@ -24,6 +24,17 @@ namespace bulwark::consensus {
 
 class unclaimed_state;
 
+/// Lets the states of named_machines keep data outside their snapshots. Each function may be empty.
+struct state_hooks {
+  /// Returns a machine for a name that the program does not declare, or null. Such a state still counts as
+  /// unclaimed, but its commands are applied instead of kept.
+  std::function<std::unique_ptr<state_machine>(const std::string& name)> adopt{};
+  /// Gets each named machine before its first use.
+  std::function<void(state_machine&)> on_created{};
+  /// Gets a named machine while the command that deletes its state is applied.
+  std::function<void(state_machine&)> on_dropped{};
+};
+
 /// Several state machines as one, in one log: one without a name, which gets all that is not addressed to
 /// another, and others by name.
 ///
@@ -56,7 +67,8 @@ class named_machines final : public state_machine {
   /// twice its saved size; with 0 it keeps none.
   named_machines(std::unique_ptr<state_machine> unnamed, std::map<std::string, factory> named,
                  observer told = {}, std::uint64_t saved_bytes_max = wire_bytes_max,
-                 std::uint64_t backlog_bytes_max = 0, claim_observer claim_changed = {});
+                 std::uint64_t backlog_bytes_max = 0, claim_observer claim_changed = {},
+                 state_hooks hooks = {});
 
   /// Answers with nothing if the name is not declared.
   bytes apply(const bytes& command) override;
@@ -78,11 +90,16 @@ class named_machines final : public state_machine {
   struct contents {
     std::map<std::string, std::shared_ptr<state_machine>> known;
     std::map<std::string, std::shared_ptr<unclaimed_state>> unknown;  ///< Null if a command was skipped.
-
-    [[nodiscard]] std::unique_ptr<state_restorer> begin_restore(const std::string& name);
+    std::set<std::string> adopted;  ///< These are in `known`, although they are not declared.
   };
 
   [[nodiscard]] contents fresh() const;
+  state_machine& add(contents& target, const std::string& name, std::unique_ptr<state_machine> machine) const;
+  /// Adopts the state if that is possible. Returns null if it has no machine.
+  [[nodiscard]] state_machine* find_or_adopt(contents& target, const std::string& name) const;
+  [[nodiscard]] std::unique_ptr<state_restorer> restore_state(contents& target,
+                                                              const std::string& name) const;
+  void report_unclaimed(claim_status status) const;
   void replace_contents(contents next);
   void keep_unclaimed(const std::string& name, std::string_view command);
   void drop(const std::string& name);
@@ -97,6 +114,7 @@ class named_machines final : public state_machine {
   std::uint64_t saved_bytes_max_;
   std::uint64_t backlog_bytes_max_;
   claim_observer claim_changed_;
+  state_hooks hooks_;
   std::set<std::string> told_;  ///< names that the observer knows to be unknown
   contents named_;
 };
