@@ -25,6 +25,9 @@ foreach(name IN ITEMS kv_core kv os net cluster platform parts assembly node com
     list(APPEND libraries bulwark_${name})
   endif()
 endforeach()
+if(TARGET bulwark_program)
+  list(APPEND libraries bulwark_rocks_engine)
+endif()
 # apps/up and others build what they need only. The test kit is left out while it is not built; without the rest nothing is installed.
 list(REMOVE_ITEM libraries bulwark_testkit)
 

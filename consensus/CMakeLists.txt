@@ -4,8 +4,9 @@ add_subdirectory(durable/core)
 add_subdirectory(placement)
 find_package(Threads REQUIRED)
 
-# The log on disk knows nothing of CAF, so that it is tested like the cores, also by the thread sanitizer.
+# The log and the rows on disk know nothing of CAF, so that they are tested like the cores, also by the thread sanitizer.
 bulwark_library(consensus_store
+  UNITY_GROUPS "^durable/"
   DEPENDS bulwark::consensus_core
   PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> Threads::Threads
   HEADERS
@@ -42,10 +43,32 @@ bulwark_library(consensus_store
     log/snapshots/saved_state.cpp
     log/snapshots/snapshot_file_writer.cpp
     log/snapshots/snapshot_files.cpp
-    log/snapshots/snapshot_format.cpp)
+    log/snapshots/snapshot_format.cpp
+    durable/core/rows/backup_frames.cpp
+    durable/core/rows/change_set.cpp
+    durable/core/rows/reserved_rows.cpp
+    durable/core/rows/row_export.cpp
+    durable/core/rows/row_pages.cpp
+    durable/storage/checked_file.cpp
+    durable/storage/merged_view.cpp
+    durable/storage/pending_rows.cpp
+    durable/storage/row_directory.cpp
+    durable/storage/row_engine.cpp
+    durable/storage/row_import.cpp
+    durable/storage/simulated_engine.cpp
+    durable/storage/stored_rows.cpp
+    durable/storage/keys/copying_writer.cpp
+    durable/storage/keys/disk_pages.cpp
+    durable/storage/keys/disk_reader.cpp
+    durable/storage/keys/disk_writer.cpp
+    durable/storage/keys/row_names.cpp
+    durable/storage/keys/row_values.cpp
+    durable/storage/keys/stored_table.cpp
+    durable/storage/keys/table_merger.cpp
+    durable/storage/keys/timer_floors.cpp)
+target_include_directories(bulwark_consensus_store PRIVATE durable)
 
-add_subdirectory(durable/core/rows EXCLUDE_FROM_ALL)
-add_subdirectory(durable/storage EXCLUDE_FROM_ALL)
+add_subdirectory(durable/storage)
 
 if(BULWARK_CORES_ONLY)
   return()

@@ -2,6 +2,7 @@
 # The framework that every application links. cmake/layer_check.cmake defines which folder may use which.
 find_package(Boost 1.81 REQUIRED)  # Asio and Beast, headers only
 find_package(BulwarkCctz REQUIRED)
+find_package(BulwarkRocksDB REQUIRED)
 find_package(CAF REQUIRED COMPONENTS core io)
 find_package(CLI11 2.1 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
@@ -76,7 +77,8 @@ bulwark_library(cluster COLD
   UNITY_GROUPS "^cli/"
   DEPENDS bulwark::net
   PRIVATE_DEPENDS
-    ${internals} bulwark::certificates bulwark::consensus_store bulwark::durable bulwark::supervision_core OpenSSL::SSL OpenSSL::Crypto Threads::Threads
+    ${internals} bulwark::certificates bulwark::consensus_store bulwark::durable bulwark::rocks_engine bulwark::supervision_core
+    OpenSSL::SSL OpenSSL::Crypto Threads::Threads
   HEADERS
     admin/include/bulwark/cluster/cluster_config.hpp
     admin/include/bulwark/cluster/cluster_view.hpp
@@ -188,7 +190,7 @@ bulwark_library(command_line DEPENDS bulwark::cluster)
 bulwark_library(platform COLD
   UNITY_GROUPS "^node/"
   DEPENDS bulwark::certificates bulwark::durable bulwark::supervision
-  PRIVATE_DEPENDS ${internals} bulwark::cluster CAF::io spdlog::spdlog tomlplusplus::tomlplusplus
+  PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::rocks_engine CAF::io spdlog::spdlog tomlplusplus::tomlplusplus
   PCH <caf/all.hpp>
   HEADERS
     node/include/bulwark/node/application.hpp
@@ -224,6 +226,7 @@ bulwark_library(platform COLD
     node/resource_watch.cpp
     node/state_operations.cpp
     node/status_json.cpp
+    node/storage_options.cpp
     enrollment/admin_listener.cpp
     enrollment/admin_requests.cpp
     enrollment/backup_transfer.cpp
@@ -339,5 +342,6 @@ set_source_files_properties("${embedded}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION 
 target_sources(bulwark_platform PRIVATE "${embedded}")
 
 foreach(target IN ITEMS bulwark_cluster bulwark_platform)
+  target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")  # Both open the rows on disk.
   target_compile_definitions(${target} PRIVATE "BULWARK_VERSION=\"${PROJECT_VERSION}\"")
 endforeach()

@@ -3,7 +3,8 @@
 find_package(OpenSSL 3.0 REQUIRED)
 
 bulwark_library(durable
-  UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/" "table_(layouts|replicas)|large_states|keyed_service"
+  UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/" "hosted_table|large_states"
+    "table_replicas|keyed_service" "^storage/"
   DEPENDS bulwark::consensus
   PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> bulwark::placement OpenSSL::Crypto spdlog::spdlog
   PCH <caf/all.hpp>
@@ -19,6 +20,7 @@ bulwark_library(durable
     include/bulwark/consensus/node_in_memory.hpp
     include/bulwark/consensus/node_ties.hpp
     include/bulwark/consensus/outbox.hpp
+    include/bulwark/consensus/quota.hpp
     include/bulwark/consensus/replicated_jobs.hpp
     include/bulwark/consensus/replicated_keys.hpp
     include/bulwark/consensus/key_scan.hpp
@@ -34,7 +36,11 @@ bulwark_library(durable
     node_partitions.cpp
     backup/backup_run.cpp
     backup/backup_service.cpp
+    backup/loaded_group.cpp
     backup/partitioned_backup.cpp
+    backup/restore.cpp
+    backup/section_reader.cpp
+    migration/disk_mover.cpp
     migration/query_router.cpp
     migration/table_mover.cpp
     partitions/local_replicas.cpp
@@ -44,6 +50,14 @@ bulwark_library(durable
     partitions/partition_directory.cpp
     partitions/partition_manager.cpp
     partitions/replica_file.cpp
+    partitions/storage_monitor.cpp
+    storage/actors/disk_calls.cpp
+    storage/actors/node_storage.cpp
+    storage/actors/row_actor.cpp
+    storage/actors/row_machine.cpp
+    storage/actors/row_port.cpp
+    storage/actors/row_receiver.cpp
+    storage/actors/row_sender.cpp
     lease/holder_identity.cpp
     lease/large_states.cpp
     lease/lease_holder.cpp
@@ -58,6 +72,7 @@ bulwark_library(durable
     keyed/forwarded_calls.cpp
     keyed/group_writer.cpp
     keyed/host_status.cpp
+    keyed/hosted_table.cpp
     keyed/key_activations.cpp
     keyed/key_host.cpp
     keyed/key_relays.cpp
@@ -74,7 +89,6 @@ bulwark_library(durable
     keyed/state_versions.cpp
     keyed/stored_answers.cpp
     keyed/suspects.cpp
-    keyed/table_layouts.cpp
     keyed/table_replicas.cpp
     topics/subscriber_table.cpp
     topics/topic.cpp

@@ -9,11 +9,13 @@
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "keyed/group_writer.hpp"
+#include "keyed/table_replicas.hpp"
 #include "migration/movable_tables.hpp"
 #include "partitions/map_planning.hpp"
 #include "partitions/overview.hpp"
 #include "partitions/partition_manager.hpp"
 #include "partitions/partition_messages.hpp"
+#include "partitions/storage_monitor.hpp"
 
 namespace bulwark::consensus {
 
@@ -65,6 +67,35 @@ caf::actor make_endpoint(const partitions::partition_context& context) {
   });
 }
 
+std::unique_ptr<state_machine> make_machine_with_rows(const std::shared_ptr<rows::node_storage>& storage,
+                                                      const rows::replica_place& place,
+                                                      const machine_builder& build) {
+  if (!storage) return build({});
+  return storage->make_machine(
+      place, [&](rows::row_access& rows) { return build(keys::hooks_for_tables(rows, storage->status())); });
+}
+
+/// These children run only once the node uses its disk for keys.
+std::vector<child> storage_children(const context_ptr& context,
+                                    const std::shared_ptr<partitions::local_replicas>& replicas) {
+  return {
+      member_child("disk-mover", {},
+                   [context](caf::actor_system& system, const caf::actor&) {
+                     return partitions::spawn_disk_mover(system, context);
+                   }),
+      member_child("storage-monitor", {}, [context, replicas](caf::actor_system& system, const caf::actor&) {
+        return partitions::spawn_storage_monitor(system, context, replicas);
+      })};
+}
+
+/// Returns a function that adds children to a supervisor, which refuses those that it has already.
+std::function<void()> starter_of(std::vector<child> children, const caf::actor& supervisor) {
+  return [children = std::move(children), address = supervisor.address()] {
+    if (const auto alive = caf::actor_cast<caf::actor>(address))
+      for (const auto& added : children) caf::anon_send(alive, start_child{added});
+  };
+}
+
 /// These children run only in a partitioned cluster.
 std::vector<child> partitioned_children(const context_ptr& context,
                                         const partitions::local_replicas& replicas) {
@@ -108,6 +139,7 @@ node_partitions::~node_partitions() {
     close(reference, caf::exit_reason::normal);
   for (const auto& [table, router] : context_->query_routers) close(router, caf::exit_reason::normal);
   if (context_->directory) context_->directory->close();
+  if (const auto& storage = context_->options.storage) storage->status()->when_used({});
 }
 
 node_branches_options node_partitions::extend(node_branches_options options) {
@@ -136,6 +168,9 @@ node_branches_options node_partitions::extend(node_branches_options options) {
   options.machine = [make_service = options.machine, observer] {
     return placement::with_layout(make_service ? make_service() : no_service(), observer);
   };
+  context_->make_machine = std::bind_front(make_machine_with_rows, context_->options.storage);
+  options.wrap_machine =
+      std::bind_front(context_->make_machine, rows::root_place(options.log, options.self.cluster));
   options.partition_exchange = context_->exchange;
   options.route_state = [this](const std::string& name, const caf::actor& proxy) {
     const auto table = partitions::find_movable_table(name);
@@ -158,11 +193,10 @@ child node_partitions::attach(const node_branches& branches) {
   const auto manager = member_child(
       "manager", context_->manager,
       [context = context_, replicas, children](caf::actor_system& system, const caf::actor& supervisor) {
-        // The supervisor refuses the children that it has already.
-        const auto start_children = [children, supervisor] {
-          for (const auto& added : children) caf::anon_send(supervisor, start_child{added});
-        };
-        return partitions::spawn_partition_manager(system, context, replicas, start_children);
+        if (const auto& storage = context->options.storage)
+          storage->status()->when_used(starter_of(storage_children(context, replicas), supervisor));
+        return partitions::spawn_partition_manager(system, context, replicas,
+                                                   starter_of(children, supervisor));
       });
   std::optional<child> writer;
   if (!context_->query_routers.empty())

@@ -71,14 +71,14 @@ void report_claim(const std::string& name, named_machines::claim_status status) 
     warning.text +=
         ", which has too many commands to keep, so this node saves no snapshots and its log grows";
   } else {
-    warning.text += ", which is kept in memory, snapshots and backups";
+    warning.text += ", which is kept, also in snapshots and backups";
   }
   warning.text += "; deploy a program that has it, or delete it with `states drop " + name + '`';
   if (process_warnings().warn(warning)) spdlog::warn("{}", warning.text);
 }
 
 std::unique_ptr<state_machine> compose(const node_branches_options& node,
-                                       const std::shared_ptr<member_board>& board) {
+                                       const std::shared_ptr<member_board>& board, state_hooks hooks) {
   std::map<std::string, named_machines::factory> named;
   for (const auto& state : node.states) named.emplace(state.name, state.machine);
   const auto tell_too_large = [](std::uint64_t bytes, std::uint64_t bytes_max) {
@@ -89,7 +89,7 @@ std::unique_ptr<state_machine> compose(const node_branches_options& node,
   };
   auto all = std::make_unique<named_machines>(node.machine ? node.machine() : no_service(), std::move(named),
                                               named_machines::observer{{}, tell_too_large}, wire_bytes_max,
-                                              unclaimed_backlog_bytes_max, report_claim);
+                                              unclaimed_backlog_bytes_max, report_claim, std::move(hooks));
   return std::make_unique<group_machine>(std::move(all), board);
 }
 
@@ -196,7 +196,10 @@ struct node_branches::impl {
       settings.spare_pause = std::chrono::milliseconds{2};
       settings.core.gather_max = std::chrono::milliseconds{3};
     }
-    settings.machine = [node = options, shown = board] { return compose(node, shown); };
+    settings.machine = [node = options, shown = board] {
+      const auto build = [&](state_hooks hooks) { return compose(node, shown, std::move(hooks)); };
+      return node.wrap_machine ? node.wrap_machine(build) : build({});
+    };
     std::vector<child> fronts;
     for (const auto& state : options.states)
       fronts.push_back(front_child("state-" + state.name, states.at(state.name), replica, state.front));

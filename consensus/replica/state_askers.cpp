@@ -46,9 +46,9 @@ void state_askers::begin(const waiting& one, slot at, std::unique_ptr<state_curs
   if (one.what.write_to)
     writer = spawn_snapshot_writer(self_.system(), one.what.write_to(at), one.what.write_in_own_thread);
   gathering_.push_back({at, std::move(rest), one.asker, std::move(writer), {}, ++last_number_, false});
-  if (auto* on_disk = dynamic_cast<disk_machine*>(&machine); on_disk && !one.what.write_to) {
+  if (auto* on_disk = dynamic_cast<disk_machine*>(&machine)) {
     gathering_.back().disk_actor = on_disk->disk_actor();
-    gathering_.back().disk_rest = on_disk->begin_disk_comparison();
+    gathering_.back().disk_rest = on_disk->take_disk_pieces();
   }
 }
 
@@ -66,7 +66,7 @@ void state_askers::go_on() {
 }
 
 template <class Answer, class Question, class Then>
-void state_askers::ask_writer(Question what, Then then) {
+void state_askers::ask_for_first(const caf::actor& receiver, Question what, Then then) {
   auto& one = gathering_.front();
   one.is_writing = true;
   const auto if_first = [this, number = one.number](auto& came, auto take) {
@@ -74,7 +74,7 @@ void state_askers::ask_writer(Question what, Then then) {
       if (!gathering_.empty() && gathering_.front().number == number) take(it);
     });
   };
-  self_.request(one.writer ? one.writer : one.disk_actor, caf::infinite, std::move(what))
+  self_.request(receiver, caf::infinite, std::move(what))
       .then([if_first, then](Answer& answer) { if_first(answer, then); },
             [this, if_first](caf::error& why) {
               if_first(why, [this](caf::error& it) { end(std::move(it)); });
@@ -83,7 +83,8 @@ void state_askers::ask_writer(Question what, Then then) {
 
 void state_askers::write(bytes piece, std::uint64_t offset, bool more) {
   const auto written = offset + piece.size();
-  ask_writer<log_snapshot_written>(
+  ask_for_first<log_snapshot_written>(
+      gathering_.front().writer,
       log_write_snapshot{{}, gathering_.front().at, false, offset, std::move(piece)},
       [this, more, written](log_snapshot_written done) {
         if (done.size != written) return end(no_room());
@@ -95,21 +96,28 @@ void state_askers::write(bytes piece, std::uint64_t offset, bool more) {
 void state_askers::continue_or_end(bool more) {
   if (more) return self_.send(&self_, gather_more{});
   const auto& one = gathering_.front();
+  if (one.disk_rest.read) return read_disk();
   if (one.writer) return seal();
-  if (one.disk_rest.read) return hash_disk();
   end(replica_state{one.at, one.hash.size(), one.hash.hash(), true});
 }
 
-void state_askers::hash_disk() {
-  ask_writer<disk_read_result>(gathering_.front().disk_rest, [this](const disk_read_result& piece) {
-    gathering_.front().hash.add(piece.data);
-    if (piece.data.empty()) gathering_.front().disk_rest = {};
+void state_askers::read_disk() {
+  const auto take_piece = [this](disk_read_result& piece) {
+    auto& first = gathering_.front();
+    const auto offset = first.hash.size();
+    first.hash.add(piece.data);
+    if (piece.data.empty()) {
+      first.disk_rest = {};
+    } else if (first.writer) {
+      return write(std::move(piece.data), offset, false);
+    }
     continue_or_end(false);
-  });
+  };
+  ask_for_first<disk_read_result>(gathering_.front().disk_actor, gathering_.front().disk_rest, take_piece);
 }
 
 void state_askers::seal() {
-  ask_writer<snapshot_sealed>(seal_snapshot{}, [this](snapshot_sealed sealed) {
+  ask_for_first<snapshot_sealed>(gathering_.front().writer, seal_snapshot{}, [this](snapshot_sealed sealed) {
     const auto& first = gathering_.front();
     if (!sealed.done) return end(no_room());
     end(replica_state{first.at, first.hash.size(), first.hash.hash(), true});

@@ -61,17 +61,17 @@ class state_askers {
     std::uint64_t number = 0;  ///< tells the answers of one writer from those of another
     bool is_writing = false;   ///< the writer owes an answer
     caf::actor disk_actor{};
-    disk_read disk_rest{};  ///< See disk_machine::begin_disk_comparison().
+    disk_read disk_rest{};  ///< See disk_machine::take_disk_pieces().
   };
 
   void begin(const waiting& one, slot at, std::unique_ptr<state_cursor> rest, state_machine& machine);
   /// Asks the writer or the disk actor of the first; `then` takes the answer once the machine is free, if
   /// that is still the first.
   template <class Answer, class Question, class Then>
-  void ask_writer(Question what, Then then);
+  void ask_for_first(const caf::actor& receiver, Question what, Then then);
   void write(bytes piece, std::uint64_t offset, bool more);
   void continue_or_end(bool more);
-  void hash_disk();
+  void read_disk();
   void seal();
   void end(const replica_state& found);
   void end(caf::error why);

@@ -33,6 +33,7 @@
 #include "node/drain_times.hpp"
 #include "node/process_end.hpp"
 #include "node/release_roles.hpp"
+#include "node/storage_options.hpp"
 #include "parts/part_operations.hpp"
 
 namespace bulwark::node {
@@ -57,7 +58,7 @@ struct node_tree::impl {
         primary{parts.primary->make({*parts.options, *parts.facts, branches, parts.own.get(), own_host()})} {}
 
   consensus::node_partitions_options partition_options() const {
-    consensus::node_partitions_options settings;
+    consensus::node_partitions_options settings{.storage = make_storage(*parts.options)};
     if (const auto& count = parts.options->partitions)
       settings.wanted = {*count, parts.options->partition_copies};
     if (parts.own)

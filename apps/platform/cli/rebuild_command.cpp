@@ -21,6 +21,7 @@
 #include "bulwark/consensus/log_inspector.hpp"
 #include "command_registry.hpp"
 #include "member_change.hpp"
+#include "storage/row_directory.hpp"
 
 namespace bulwark::cluster {
 
@@ -116,6 +117,10 @@ class rebuild {
       consensus::inspect_log(data_ / "log", finder);
       if (fs::is_directory(data_ / "log/partitions"))
         consensus::inspect_log(data_ / "log/partitions", finder);
+      for (const auto& entry : fs::recursive_directory_iterator{data_ / "log"})
+        if (entry.path().filename().string().starts_with("rows"))
+          if (const auto damage = consensus::rows::noted_damage(consensus::system_files(), entry))
+            finder.on_damage(*damage);
     } catch (const consensus::log_failure& problem) {
       finder.on_damage(problem.what());  // what cannot be read is lost, too
     }

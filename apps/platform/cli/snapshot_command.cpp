@@ -21,6 +21,8 @@
 #include "bulwark/consensus/saved_state.hpp"
 #include "command_registry.hpp"
 #include "offline_node.hpp"
+#include "storage/rocks_engine.hpp"
+#include "storage/row_directory.hpp"
 #include "store_commands.hpp"
 
 namespace bulwark::cluster {
@@ -36,11 +38,16 @@ constexpr auto save_limit = 61min;
 /// The group of the key-value service.
 constexpr consensus::group_id service_group{};
 
-/// A new cluster begins without partitions.
-void read_merged(consensus::saved_state_reader& saved, const consensus::piece_sink& write) {
-  saved.read([](std::string_view) {});  // Only an intact file is merged.
-  consensus::read_merged_backup([&](const consensus::piece_sink& take) { saved.read(take); }, write);
+/// Only an intact file is merged.
+consensus::backup_reader checked_reader(consensus::saved_state_reader& saved) {
+  saved.read([](std::string_view) {});
+  return [&saved](const consensus::piece_sink& take) { saved.read(take); };
 }
+
+struct discarded_rows final : consensus::rows::row_batch {
+  void put(std::string_view /*name*/, std::string_view /*value*/) override {}
+  void erase(std::string_view /*name*/) override {}
+};
 
 /// An empty backup looks like any other.
 void require_state(const cluster_directory& directory, const std::string& node,
@@ -67,7 +74,9 @@ saved_facts verify_saved(const store_support& store, const std::string& file) tr
   consensus::named_machines all{std::move(machine), {}};
   const auto restorer = all.begin_restore();
   bool fits = true;
-  read_merged(saved, [&](std::string_view piece) { fits = fits && restorer->take(piece); });
+  discarded_rows rows;
+  const auto load = [&](std::string_view piece) { fits = fits && restorer->take(piece); };
+  consensus::read_merged_backup(checked_reader(saved), load, rows, [] {});
   if (!fits || !restorer->finish())
     throw failure(exit_code::unhealthy, file + ": the file is intact, but this program cannot load its data",
                   "expected a file that `bulwark snapshot save` wrote, by this release or an older one");
@@ -86,8 +95,10 @@ void begin_with(const std::string& file, const std::filesystem::path& directory,
       {.directory = data.log_path(), .cluster = cluster, .node = id, .background = false}};
   consensus::saved_state_reader saved{file};
   const auto written = log.begin_snapshot(service_group, saved.id().at);
-  read_merged(saved, [&](std::string_view piece) { written->append(piece); });
-  written->seal();
+  const auto place = consensus::rows::root_place(data.log_path(), cluster);
+  consensus::restore_backup(
+      checked_reader(saved), *written,
+      {consensus::rows::make_rocks_engine({}), &consensus::system_files(), place.path, place.owner});
   log.finish_snapshot(service_group, *written, true);
 } catch (const consensus::log_failure& problem) {
   throw failure(exit_code::unhealthy, problem.what());

@@ -243,6 +243,11 @@ void add_forwarded_options(CLI::App& up, std::vector<std::string>& forwarded, bo
       ->group(group);
   forward("--partitions", "The same with this number of partitions");
   forward("--copies", "Nodes that store each partition: 3 (default) or 5");
+  up.add_flag_callback(
+        "--keys-on-disk", [&forwarded] { forwarded.emplace_back("--keys-on-disk"); },
+        "Move keyed services to disk, so that they can outgrow the memory")
+      ->group(group);
+  forward("--storage-memory-mib", "Memory of each node for the caches of keys on disk");
   forward("--log-level", "Minimum severity to log")->type_name("{trace,debug,info,warn,error,off}");
   forward("--log-format", "Format of log lines")->type_name("{text,json}");
   const auto append_config = [&forwarded](const std::string& file) {

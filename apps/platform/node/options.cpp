@@ -11,6 +11,7 @@
 #include "bulwark/actors/link.hpp"
 #include "enrollment_options.hpp"
 #include "node/partition_options.hpp"
+#include "node/storage_options.hpp"
 #include "option_files.hpp"
 #include "option_parser.hpp"
 
@@ -249,6 +250,7 @@ node_options parse_node_options(int argc, char** argv, const std::string& progra
   if (!has_store) reject_store_options(app);
   for (const auto& one : more) add_own(app, one);
   add_partition_options(app, options);
+  add_storage_options(app, options);
 
   const std::string command = argc > 0 ? argv[0] : "";
   const std::vector<std::string> typed{argv + 1, argv + argc};

@@ -1,169 +1,141 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/partitioned_backup.hpp"
 
-#include "backup/backup_format.hpp"
-#include "bulwark/consensus/core/named_machines.hpp"
-#include "bulwark/consensus/core/state_pieces.hpp"
+#include "backup/loaded_group.hpp"
+#include "backup/section_reader.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
-#include "bulwark/consensus/replicated_keys.hpp"
-#include "migration/movable_tables.hpp"
+#include "core/rows/row_pages.hpp"
+#include "keyed/hosted_table.hpp"
+#include "partitions/partition_directory.hpp"
+#include "storage/keys/table_merger.hpp"
 
 namespace bulwark::consensus {
 
 namespace {
 
-void require_readable(bool is_readable) {
-  if (!is_readable)
-    throw log_failure{
-        log_error::damaged,
-        "this program cannot read the partitions in the backup; a newer release may have written it"};
+using partitions::loaded_group, partitions::root_index, partitions::section_sink;
+
+void for_each_row(std::string_view page,
+                  const std::function<void(std::string_view name, std::string_view value)>& visit) {
+  wire_reader in{page};
+  for (std::string_view name, value; in.read(name, value);) visit(name, value);
 }
 
-/// Keeps the store's part of a backup as it is.
-class opaque_state final : public state_machine {
- public:
-  bytes apply(const bytes& /*command*/) override { return {}; }
-  bytes query(const bytes& /*question*/) const override { return {}; }
-  std::optional<bytes> save() const override { return saved_; }
-  bool restore(std::string_view saved) override {
-    saved_ = saved;
-    return true;
-  }
+jobs::job_table* jobs_in(state_machine& machine) {
+  auto* const typed = dynamic_cast<replicated_machine<jobs::replicated_job_table>*>(&machine);
+  return typed ? &typed->state_to_edit() : nullptr;
+}
 
- private:
-  bytes saved_;
-};
-
-/// The state of one group, with access to its key tables and job tables.
-class loaded_group {
- public:
-  explicit loaded_group(std::string_view saved)
-      : machines_{std::make_unique<opaque_state>(), factories_for(saved)} {
-    require_readable(machines_.restore(saved) && machines_.understands());
-  }
-
-  void take_back(loaded_group& partition, migration::shard_mask shards) {
-    for (const auto& [name, machine] : partition.tables_) {
-      take_back_as<keys::replicated_table>(name, machine, shards);
-      take_back_as<jobs::replicated_job_table>(name, machine, shards);
-    }
-  }
-
-  void write_unpartitioned(const piece_sink& write) {
-    for (const auto& [name, machine] : tables_) {
-      if (auto* table = table_in<keys::replicated_table>(machine)) table->kept.migration_progress = {};
-      if (auto* table = table_in<jobs::replicated_job_table>(machine)) table->kept.migration_progress = {};
-    }
-    const auto cursor = machines_.begin_save();
-    require_readable(cursor != nullptr);
-    for (bool has_more = true; has_more;) {
-      bytes piece;
-      has_more = cursor->next(1U << 20, piece);
-      write(piece);
-    }
-  }
-
- private:
-  template <class Table>
-  static Table* table_in(state_machine* machine) {
-    auto* typed = dynamic_cast<replicated_machine<Table>*>(machine);
-    return typed ? &typed->state_to_edit() : nullptr;
-  }
-
-  /// Finds the tables in the backup itself, because this program need not declare them.
-  std::map<std::string, named_machines::factory> factories_for(std::string_view saved) {
-    std::map<std::string, named_machines::factory> factories;
-    const auto add = [&](const std::string& name, named_machines::claim_status) {
-      const auto table = partitions::find_movable_table(name);
-      if (!table) return;
-      factories[name] = [this, name, has_keys = table->has_keys] {
-        std::unique_ptr<state_machine> machine;
-        if (has_keys) {
-          machine = std::make_unique<replicated_machine<keys::replicated_table>>();
-        } else {
-          machine = std::make_unique<replicated_machine<jobs::replicated_job_table>>();
-        }
-        tables_[name] = machine.get();
-        return machine;
-      };
-    };
-    require_readable(
-        named_machines{std::make_unique<opaque_state>(), {}, {}, wire_bytes_max, 0, add}.restore(saved));
-    return factories;
-  }
-
-  template <class Table>
-  void take_back_as(const std::string& name, state_machine* machine, migration::shard_mask shards) {
-    const auto* source = table_in<Table>(machine);
-    auto* target = tables_.contains(name) ? table_in<Table>(tables_.at(name)) : nullptr;
-    if (!source || !target) return;
-    // In a rescued backup, the root may not know yet that a shard has moved.
-    shards &= target->kept.migration_progress.moved | source->kept.migration_progress.opened;
-    for (std::uint32_t shard = 0; shard < keys::shard_count; ++shard)
-      if (migration::contains(shards, shard)) target->take_back(*source, shard);
-  }
-
-  std::map<std::string, state_machine*> tables_;
-  named_machines machines_;
-};
-
+/// Merges the groups of a partitioned backup into its root.
 class backup_merger {
  public:
-  explicit backup_merger(const piece_sink& write) : write_{write} {}
+  explicit backup_merger(rows::row_batch& rows) : rows_{rows} {}
 
-  void take(std::string_view piece) {
-    if (header_.size() < partitions::backup_header_bytes) {
-      if (!fill_buffer(header_, partitions::backup_header_bytes, piece)) return;
-      read_header();
-    }
-    if (partition_count_ == 0) return write_(piece);
-    while (fill_buffer(section_header_, partitions::section_header_bytes, piece)) {
-      wire_reader in{section_header_};
-      const auto partition = in.take<std::uint32_t>();
-      if (!fill_buffer(section_, in.take<std::uint64_t>(), piece)) return;
-      merge(partition, std::exchange(section_, {}));
-      section_header_.clear();
-    }
+  [[nodiscard]] bool has_root() const { return root_ != nullptr; }
+  [[nodiscard]] bool has_root_rows() const { return has_root_rows_; }
+
+  /// Takes each section in the first pass.
+  section_sink merge(std::uint32_t partition, std::uint32_t partition_count) {
+    const auto state = std::make_shared<std::optional<bytes>>(std::in_place);
+    // The state is complete when the rows begin.
+    const auto load_once = [=, this] {
+      if (const auto saved = std::exchange(*state, std::nullopt)) load(*saved, partition, partition_count);
+    };
+    const auto on_rows = [=, this](std::string_view page) {
+      load_once();
+      if (partition == root_index) {
+        has_root_rows_ = true;
+        return;
+      }
+      for_each_row(page, [this](std::string_view name, std::string_view value) {
+        const auto parts = keys::row_name::decode(name);
+        for (auto& [table, merger] : mergers_) merger.add_partition_row(parts, value);
+      });
+    };
+    const auto on_end = [=, this] {
+      load_once();
+      for (auto& [table, merger] : mergers_) merger.end_partition();
+    };
+    return {{[] {}, [state](std::string_view piece) { state->value() += piece; }, on_rows}, on_end};
   }
 
-  void finish() {
-    if (header_.size() < partitions::backup_header_bytes) write_(header_);
-    if (partition_count_ == 0) return;
-    require_readable(root_ && section_header_.empty());
-    root_->write_unpartitioned(write_);
+  /// Takes each section in the second pass.
+  section_sink copy_root_rows(std::uint32_t partition) {
+    const auto on_rows = [this, partition](std::string_view page) {
+      if (partition != root_index) return;
+      for_each_row(page, [this](std::string_view name, std::string_view value) {
+        const auto keeps = [parts = keys::row_name::decode(name)](const auto& entry) {
+          return entry.second.keeps_root_row(parts);
+        };
+        if (std::ranges::any_of(mergers_, keeps)) rows_.put(name, value);
+      });
+    };
+    return {{[] {}, [](std::string_view) {}, on_rows}, [] {}};
+  }
+
+  void finish(const piece_sink& write, const std::function<void()>& on_has_rows) {
+    bool has_rows = false;
+    for (auto& [name, merger] : mergers_) {
+      merger.finish();
+      if (!merger.is_on_disk()) continue;
+      has_rows = true;
+      keys::use_newest_layouts(*root_->tables().at(name));
+    }
+    for (const auto& [name, machine] : root_->tables())
+      if (auto* const table = jobs_in(*machine)) table->kept.migration_progress = {};
+    if (has_rows) on_has_rows();
+    root_->write(write);
   }
 
  private:
-  void read_header() {
-    if (!header_.starts_with(partitions::backup_mark)) return write_(header_);
-    wire_reader in{std::string_view{header_}.substr(partitions::backup_mark.size())};
-    require_readable(in.take<std::uint8_t>() == partitions::backup_version && in.get(partition_count_));
-    require_readable(partition_count_ > 0 && partition_count_ <= partitions::partitions_max);
-  }
-
-  void merge(std::uint32_t partition, std::string_view saved) {
-    require_readable(root_ ? partition <= partition_count_ : partition == partitions::root_index);
+  void load(std::string_view saved, std::uint32_t partition, std::uint32_t partition_count) {
     auto group = std::make_unique<loaded_group>(saved);
-    if (!root_)
+    if (partition == root_index) {
       root_ = std::move(group);
-    else if (partition == partition_count_)
-      root_->take_back(*group, migration::mask_of(0));
-    else
-      root_->take_back(*group, partitions::shards_in(partition, partition_count_));
+      for (const auto& [name, machine] : root_->tables())
+        if (auto* const table = keys::table_in(*machine)) mergers_.try_emplace(name, *table, rows_);
+      return;
+    }
+    const auto shards = partition == partition_count ? migration::mask_of(0)
+                                                     : partitions::shards_in(partition, partition_count);
+    for (const auto& [name, machine] : group->tables())
+      if (root_->tables().contains(name)) take_back(name, *machine, shards);
   }
 
-  const piece_sink& write_;
-  bytes header_, section_header_, section_;
-  std::uint32_t partition_count_ = 0;
+  void take_back(const std::string& name, state_machine& source, migration::shard_mask shards) {
+    // In a rescued backup, the root may not know yet that a shard has moved.
+    const auto moved = [shards](const auto& root, const auto& partition) {
+      return shards & (root.kept.migration_progress.moved | partition.kept.migration_progress.opened);
+    };
+    auto& target = *root_->tables().at(name);
+    if (auto* const table = keys::table_in(source))
+      return mergers_.at(name).take_back(*table, moved(*keys::table_in(target), *table));
+    if (moved(*jobs_in(target), *jobs_in(source)) != 0) jobs_in(target)->take_back(*jobs_in(source), 0);
+  }
+
+  rows::row_batch& rows_;
   std::unique_ptr<loaded_group> root_;
+  std::map<std::string, keys::table_merger> mergers_;
+  bool has_root_rows_ = false;
 };
 
 }  // namespace
 
-void read_merged_backup(const std::function<void(const piece_sink&)>& read, const piece_sink& write) {
-  backup_merger merger{write};
-  read([&](std::string_view piece) { merger.take(piece); });
-  merger.finish();
+void read_merged_backup(const backup_reader& read, const piece_sink& write, rows::row_batch& rows,
+                        const std::function<void()>& on_has_rows) try {
+  backup_merger merger{rows};
+  partitions::read_sections(
+      read, [&](std::uint32_t partition, std::uint32_t partition_count) -> section_sink {
+        if (partition_count > 0) return merger.merge(partition, partition_count);
+        return {{on_has_rows, write, [&](std::string_view page) { rows::write_page(page, rows); }}, [] {}};
+      });
+  if (!merger.has_root()) return;
+  if (merger.has_root_rows())
+    partitions::read_sections(
+        read, [&](std::uint32_t partition, std::uint32_t) { return merger.copy_root_rows(partition); });
+  merger.finish(write, on_has_rows);
+} catch (const rows::damaged_row&) {
+  partitions::require_readable(false);
 }
 
 }  // namespace bulwark::consensus

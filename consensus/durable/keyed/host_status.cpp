@@ -31,11 +31,12 @@ void host_status::note_failed_delivery(const outgoing& entry, const caf::error& 
   outbox_problem_until_ = now + outbox_problem_shown;
 }
 
-void host_status::on_view(const view& reply, bool keeps_old_default, instant now) {
+void host_status::on_view(const view& reply, bool keeps_old_default, bool is_on_disk, instant now) {
   if (!first_view_at_) first_view_at_ = now;
   if (now < next_update_) return;
   next_update_ = now + status_period;
   status_.usage = reply.usage;
+  status_.is_on_disk = is_on_disk;
   if (now >= schema_problem_until_) status_.schema_problem.clear();
   if (now >= outbox_problem_until_ || reply.usage.outbox_messages == 0) status_.outbox_problem.clear();
   status_.keeps_old_default = keeps_old_default;

@@ -13,7 +13,7 @@ class host_status {
   void note_schema_problem(std::string problem, instant now);
   void note_failed_delivery(const outgoing& entry, const caf::error& cause, std::uint32_t failures,
                             instant now);
-  void on_view(const view& reply, bool keeps_old_default, instant now);
+  void on_view(const view& reply, bool keeps_old_default, bool is_on_disk, instant now);
   void withdraw() const { publish_status(kind_, host_, std::nullopt); }
 
  private:

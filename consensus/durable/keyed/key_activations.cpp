@@ -46,7 +46,9 @@ host_settings settings_of(const keyed_kind& kind, const service_actor& host) {
           .waits_for_outbox = kind.waits_for_outbox,
           .first_number = lacks_seed ? host.id() << 32 : random_not_zero() / 2,
           .is_preemptible = kind.options.takeover == key_takeover::at_once,
-          .name_retention = kind.name_retention};
+          .name_retention = kind.name_retention,
+          .bytes_max_on_disk = size_limit(kind.options.bytes_max, true),
+          .request_bytes_max_on_disk = size_limit(kind.options.request_bytes_max, true)};
 }
 
 /// An answer goes back to the key's actor, because only that may read its state.
@@ -95,7 +97,11 @@ key_activations::key_activations(service_actor& host, std::uint64_t holder_id, k
       core_{settings_of(kind_, host), *this, holder_id} {}
 
 host_core& key_activations::core() {
-  core_.observe({host_.clock().now(), process_shedding().queue_time.load() != duration::zero()});
+  const auto* const storage = replica_.storage();
+  core_.observe({.now = host_.clock().now(),
+                 .sheds_load = process_shedding().queue_time.load() != duration::zero(),
+                 .is_on_disk = storage != nullptr,
+                 .is_disk_short = storage && storage->is_disk_short});
   return core_;
 }
 
@@ -175,10 +181,21 @@ void key_activations::take(delegated_answer& late) {
     caf::anon_send(actor.mapped(), turn_over{std::move(late.answer)});
 }
 
+void key_activations::read_from_replica() {
+  const auto query = core_.begin_read(row_source::replica, batch_bytes_max);
+  auto result = replica_.read(query);
+  if (auto* const found = std::get_if<found_rows>(&result))
+    return core().end_read(row_source::replica, std::move(*found));
+  std::get<later<found_rows>>(result).start(
+      &host_, [this, number = core_.postpone_read(query)](caf::expected<found_rows> reply) {
+        defer([this, number, found = reply ? std::move(*reply) : found_rows{}]() mutable {
+          core().end_postponed_read(number, std::move(found));
+        });
+      });
+}
+
 void key_activations::read_rows_for_core(std::size_t remote_bytes_max) {
-  while (core_.needs_read(row_source::replica))
-    core().end_read(row_source::replica,
-                    replica_.read(core_.begin_read(row_source::replica, batch_bytes_max)));
+  while (core_.needs_read(row_source::replica)) read_from_replica();
   if (!core_.needs_read(row_source::leader)) return;
   ask(node_.state, holder_lease, core_.begin_read(row_source::leader, remote_bytes_max))
       .start(&host_, [this](caf::expected<found_rows> reply) {
@@ -197,7 +214,8 @@ std::size_t key_activations::fill(exchange& command, std::size_t bytes_max) {
 void key_activations::settle(view& table, instant lease_end) {
   permit_->extend(lease_end);
   versions_.update(table);
-  status_.on_view(table, versions_.keeps_old_default(), host_.clock().now());
+  replica_.update_storage();
+  status_.on_view(table, versions_.keeps_old_default(), replica_.storage() != nullptr, host_.clock().now());
   core().settle(table, lease_end, versions_.keeps_old_default() ? kind_.default_state() : packed{});
 }
 

@@ -30,6 +30,12 @@ class key_activations final : private host_effects {
     return core_.needs_read(row_source::replica) || core_.needs_read(row_source::leader);
   }
   [[nodiscard]] const keyed_kind& kind() const { return kind_; }
+  /// Returns how many actors the node may keep for this service. On disk, they count towards its memory
+  /// budget.
+  [[nodiscard]] std::size_t awake_max() const {
+    const auto* const storage = replica_.storage();
+    return storage ? std::min(kind_.options.awake_max, storage->active_keys_max) : kind_.options.awake_max;
+  }
   /// Returns an error if the request needs a feature that some node still lacks.
   [[nodiscard]] caf::error check_support(const pending_request& request) const;
 
@@ -38,7 +44,8 @@ class key_activations final : private host_effects {
   void take(turn_report& report);
   void take(const key_ended& ended);
   void take(delegated_answer& late);
-  /// Does the reads that the core needs. Those from the node's own replica end at once.
+  /// Does the reads that the core needs. Those from the node's own replica end at once, unless they must wait
+  /// for the disk.
   void read_rows_for_core(std::size_t remote_bytes_max);
   std::size_t fill(exchange& command, std::size_t bytes_max);
   void settle(view& table, instant lease_end);
@@ -70,6 +77,7 @@ class key_activations final : private host_effects {
   [[nodiscard]] caf::error prepare_to_store(const pending_request& turn, const kept_key& before,
                                             turn_result& result);
   [[nodiscard]] caf::error note_schema_problem(const schema_error& problem);
+  void read_from_replica();
   void list_unfinished(const key_listing::list_keys& query);
   /// The result of an effect may be known at once, but must not reach the core during another event.
   void defer(std::function<void()> event) { host_.send(&host_, host_task{std::move(event)}); }

@@ -113,7 +113,7 @@ void key_host::on_tick() {
 }
 
 std::size_t key_host::awake_max() const {
-  const auto limit = activations_->kind().options.awake_max;
+  const auto limit = activations_->awake_max();
   if (!scope_.partition) return limit;
   const auto& directory = scope_.hosts->directory();
   return limit / std::max(directory.count_led_by(directory.self()), 1U);

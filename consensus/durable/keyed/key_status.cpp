@@ -24,6 +24,7 @@ void add_to(key_status& total, const key_status& status) {
   if (!status.schema_problem.empty()) total.schema_problem = status.schema_problem;
   if (!status.outbox_problem.empty()) total.outbox_problem = status.outbox_problem;
   total.keeps_old_default |= status.keeps_old_default;
+  total.is_on_disk |= status.is_on_disk;
   total.awaits_version_2 |= status.awaits_version_2;
 }
 
@@ -34,10 +35,10 @@ void show_status(const keyed_kind& service, const key_status& status, const tabl
   const auto subject = "the keyed service " + name;
   set_status("key-capacity/" + name,
              capacity_warning("the keys of " + subject, fullest.key_bytes,
-                              size_limit(service.options.bytes_max, false), service.size_option));
+                              size_limit(service.options.bytes_max, status.is_on_disk), service.size_option));
   set_status("request-capacity/" + name,
              capacity_warning("the idempotency keys of " + subject, fullest.request_bytes,
-                              size_limit(service.options.request_bytes_max, false),
+                              size_limit(service.options.request_bytes_max, status.is_on_disk),
                               "keyed_options::request_bytes_max"));
   std::string dead_letters, changed_default, schema, old_release;
   if (usage.dead_reminders > 0)

@@ -14,6 +14,7 @@ struct key_status {
   std::string schema_problem{};  ///< Why a key has recently failed to load or to change.
   bool awaits_version_2 = false;
   std::string outbox_problem{};  ///< Why a message keeps failing.
+  bool is_on_disk = false;
 };
 
 /// Shows the service's conditions in `status`, the log and the metrics.

@@ -12,6 +12,7 @@
 #include "bulwark/actors/stable_ref.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "host_messages.hpp"
+#include "hosted_table.hpp"
 #include "key_host.hpp"
 #include "lease/lease_holder.hpp"
 #include "lease_watchdog.hpp"
@@ -33,6 +34,7 @@ bool declare_key_messages() {
   detail::add_message_schema<consensus::one_phase::look_up_name>();
   return detail::declare_block<consensus::key_batches::bulwark_messages>("bulwark's batches") &&
          detail::declare_block<consensus::key_rows::bulwark_messages>("bulwark's rows") &&
+         detail::declare_block<consensus::disk_move::bulwark_messages>("bulwark's moves to disk") &&
          detail::declare_block<consensus::one_phase::bulwark_messages>("bulwark's commits") &&
          detail::declare_block<consensus::migration::bulwark_messages>("bulwark's migrations") &&
          detail::declare_block<consensus::key_listing::bulwark_messages>("bulwark's key listings") &&

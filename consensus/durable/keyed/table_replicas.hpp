@@ -1,31 +1,49 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <memory>
-#include <string>
+#include <variant>
 
+#include "bulwark/actors/later.hpp"
+#include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
+#include "storage/storage_status.hpp"
+
+namespace bulwark::consensus::rows {
+class row_access;
+}
 
 namespace bulwark::consensus::keys {
 
 struct shared_table;
 
-/// Lets the key hosts of this process read a replica's table, which is a
-/// replicated_machine<replicated_table>.
+/// Lets the key hosts of this process read a replica's table. `machine` must have a hosted_table.
 [[nodiscard]] std::unique_ptr<state_machine> share_with_hosts(std::string name,
                                                               std::unique_ptr<state_machine> machine);
 
-/// Reads rows for one host from this process's replica of its table, in the caller's thread.
+/// Returns the hooks that give the key tables of a replica their rows on disk. All replicas must apply the
+/// same changes of rows, so the hooks also run the tables that the program does not declare.
+[[nodiscard]] state_hooks hooks_for_tables(rows::row_access& rows,
+                                           std::shared_ptr<rows::storage_status> status);
+
+/// Reads rows for one host from this process's replica of its table.
 class replica_reader {
  public:
+  using result = std::variant<found_rows, later<found_rows>>;
+
   explicit replica_reader(std::string table) : name_{std::move(table)} {}
 
-  /// Returns an empty reply if no replica knows the host, or if it is busy for long.
-  [[nodiscard]] found_rows read(const read_rows& query);
+  /// Reads in the caller's thread, and returns a future only if the disk must be waited for. The reply is
+  /// empty if no replica knows the host, or if it is busy for long.
+  [[nodiscard]] result read(const read_rows& query);
+  /// Notices whether the table has moved to disk.
+  void update_storage();
+  /// Returns null unless the table is on disk.
+  [[nodiscard]] const rows::storage_status* storage() const { return storage_.get(); }
 
  private:
   const std::string name_;
   std::shared_ptr<shared_table> last_used_;
+  std::shared_ptr<const rows::storage_status> storage_;
 };
 
 }  // namespace bulwark::consensus::keys

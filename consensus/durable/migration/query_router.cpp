@@ -4,6 +4,7 @@
 #include "bulwark/consensus/core/merged_replies.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
+#include "keyed/hosted_table.hpp"
 #include "migration/movable_tables.hpp"
 
 namespace bulwark::consensus::partitions {
@@ -24,7 +25,8 @@ bool add_schemas_of(bulwark::detail::message_block<First, Messages...> /*block*/
 [[maybe_unused]] const bool knows_table_schemas =
     add_schemas_of(keys::bulwark_messages{}) && add_schemas_of(key_listing::bulwark_messages{}) &&
     add_schemas_of(key_scan::bulwark_messages{}) && add_schemas_of(jobs::bulwark_messages{}) &&
-    add_schemas_of(migration::bulwark_messages{}) && add_schemas_of(key_rows::bulwark_messages{});
+    add_schemas_of(migration::bulwark_messages{}) && add_schemas_of(key_rows::bulwark_messages{}) &&
+    add_schemas_of(disk_move::bulwark_messages{});
 
 class query_router final : public service_actor {
  public:

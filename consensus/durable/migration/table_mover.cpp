@@ -3,8 +3,11 @@
 #include "bulwark/actors/system_actor.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
+#include "keyed/hosted_table.hpp"
+#include "log/random_not_zero.hpp"
 #include "migration/movable_tables.hpp"
 #include "partitions/partition_messages.hpp"
+#include "storage/keys/disk_pages.hpp"
 #include "workflows/workflow_messages.hpp"
 
 namespace bulwark::consensus::partitions {
@@ -87,10 +90,29 @@ class table_mover final : public system_actor {
     using migration::action;
     const auto next = migration::next_action(root, target, shard);
     if (next == action::wait) return wait_for(release_poll_period);
-    if (next == action::copy && table_.has_keys) return copy_page<keys::shard_page>(target.next_in(shard));
+    if (next == action::copy && table_.has_keys) return copy_keys(target.next_in(shard));
     if (next == action::copy) return copy_page<jobs::job_page>(target.next_in(shard));
-    if (next == action::freeze) last_freeze_ = clock().now();
+    if (next == action::freeze) return freeze(shard);
     return apply_in(next == action::open ? partition_of(shard) : root_index, migration::step{next, shard});
+  }
+
+  /// A table refuses this while it is moving to disk.
+  later<bulwark::done> freeze(std::uint32_t shard) {
+    last_freeze_ = clock().now();
+    return ask(table_in(root_index), migration_step_timeout,
+               migration::step{migration::action::freeze, shard})
+        .then([shard](const migration::progress& root) -> later<bulwark::done> {
+          if (migration::contains(root.frozen, shard)) return bulwark::done{};
+          return temporary_error("the table is moving to disk");
+        });
+  }
+
+  /// Rows that come from disk must not arrive in memory.
+  later<bulwark::done> copy_keys(const migration::position& from) {
+    if (from.section != keys::disk_section || !from.key.empty()) return copy_page<keys::shard_page>(from);
+    return ask(table_in(partition_of(from.shard)), migration_step_timeout,
+               keys::move_rows{random_not_zero(), 1})
+        .then([this, from](const keys::move_progress&) { return copy_page<keys::shard_page>(from); });
   }
 
   template <class Page>

@@ -21,6 +21,12 @@ namespace {
 
 constexpr duration replica_stop_timeout = std::chrono::seconds{10};
 
+constexpr std::string_view rows_prefix = "rows-";
+
+std::string rows_name(const stored_replica& replica) {
+  return std::string{rows_prefix} + std::to_string(number(replica.log_group()));
+}
+
 /// The replicas of a node share what the root's options allow for one.
 replica_options core_of_partition(replica_options root, std::uint32_t partition, std::uint32_t count) {
   root.accept_quorum = 0;
@@ -141,16 +147,20 @@ replica_actor_options local_replicas::replica_settings(std::uint32_t partition, 
   settings.observe = [weak = weak_from_this(), partition](const replica& core) {
     if (const auto self = weak.lock()) self->observe(partition, core);
   };
-  settings.machine = [states, directory, partition] {
+  const auto build = [states, directory, partition](state_hooks hooks) {
     std::map<std::string, named_machines::factory> factories;
     for (const auto& state : states) factories.emplace(state.name, state.machine);
-    auto tables =
-        std::make_unique<named_machines>(no_service(), std::move(factories), named_machines::observer{},
-                                         wire_bytes_max, unclaimed_backlog_bytes_max);
+    auto tables = std::make_unique<named_machines>(no_service(), std::move(factories),
+                                                   named_machines::observer{}, wire_bytes_max,
+                                                   unclaimed_backlog_bytes_max, nullptr, std::move(hooks));
     return placement::with_pauses(
         std::move(tables), bytes(1, static_cast<char>(machine_answer::paused)),
         [directory, partition](std::uint64_t cut) { directory->cuts[partition] = cut; });
   };
+  const rows::replica_place place{partition_name(partition, directory->count()),
+                                  context_->log_directory() / rows_name(stored),
+                                  context_->node.self.cluster + '/' + std::to_string(partition)};
+  settings.machine = [make = context_->make_machine, place, build] { return make(place, build); };
   return settings;
 }
 
@@ -195,6 +205,17 @@ void local_replicas::start(std::uint32_t partition, const std::vector<placement:
   next.replicas.at(partition).record.founders = founders;
   save(next);
   caf::anon_send(context_->replicas, start_child{add_branch(partition, next.replicas.at(partition))});
+}
+
+std::vector<std::filesystem::path> local_replicas::abandoned_rows() const {
+  if (!is_prepared()) return {};
+  // A replica is listed before it has rows, so the directory must be read first.
+  auto names = system_files().list(context_->log_directory());
+  for (const auto& [partition, replica] : file().replicas) std::erase(names, rows_name(replica));
+  std::vector<std::filesystem::path> paths;
+  for (const auto& name : names)
+    if (name.starts_with(rows_prefix)) paths.push_back(context_->log_directory() / name);
+  return paths;
 }
 
 later<done> local_replicas::erase(std::uint32_t partition) {

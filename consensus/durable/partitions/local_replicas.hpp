@@ -36,6 +36,8 @@ class local_replicas : public std::enable_shared_from_this<local_replicas> {
   void start(std::uint32_t partition, const std::vector<placement::assignment>& founders);
   /// Forgets the replica at once. The returned task stops its actors and frees its space.
   [[nodiscard]] later<done> erase(std::uint32_t partition);
+  /// Lists the directories with the rows of replicas that have been erased. Throws std::system_error.
+  [[nodiscard]] std::vector<std::filesystem::path> abandoned_rows() const;
 
  private:
   [[nodiscard]] replica_file file() const;

@@ -5,6 +5,7 @@
 #include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/consensus/node_partitions.hpp"
 #include "partitions/partition_directory.hpp"
+#include "storage/actors/node_storage.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -20,6 +21,9 @@ struct partition_context {
   node_partitions_options options{};
   std::shared_ptr<partition_directory> directory{};
   std::vector<movable_table> tables{};
+  /// Creates the machine of a replica that keeps its rows in this place.
+  std::function<std::unique_ptr<state_machine>(const rows::replica_place&, const machine_builder&)>
+      make_machine{};
 
   // These come from the node's branches.
   node_branches_options node{};

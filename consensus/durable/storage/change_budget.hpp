@@ -19,6 +19,9 @@ class change_budget {
   }
 
   [[nodiscard]] std::size_t used_bytes() const { return used_bytes_; }
+  /// Work that can wait should do so while this holds.
+  [[nodiscard]] bool is_half_used() const { return used_bytes_ > bytes_max_ / 2; }
+
   /// A replica commits changes of this size together. That leaves room for more while the disk works.
   [[nodiscard]] std::size_t commit_bytes() const {
     return std::clamp<std::size_t>(share_bytes() / 4, 1, 32u << 20);

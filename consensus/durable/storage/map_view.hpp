@@ -17,6 +17,8 @@ class map_view final : public row_view, public row_batch {
     if (row == rows.end()) return std::nullopt;
     return row->second;
   }
+  std::optional<std::string> get_cached(std::string_view name) const override { return get(name); }
+
   std::unique_ptr<row_cursor> scan(row_range range) const override {
     return std::make_unique<cursor>(rows.lower_bound(range.from),
                                     rows.lower_bound(std::max(range.from, range.to)));

@@ -28,6 +28,10 @@ class merged_view final : public row_view {
   std::optional<std::string> get(std::string_view name) const override {
     return look_up(name).finish(*stored_, name);
   }
+  std::optional<std::string> get_cached(std::string_view name) const override {
+    return look_up(name).finish(cached_view{*stored_}, name);
+  }
+
   std::unique_ptr<row_cursor> scan(row_range range) const override;
 
   [[nodiscard]] row_lookup look_up(std::string_view name) const {

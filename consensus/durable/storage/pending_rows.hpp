@@ -6,6 +6,7 @@
 #include "bulwark/consensus/core/ids.hpp"
 #include "change_budget.hpp"
 #include "merged_view.hpp"
+#include "row_engine.hpp"
 
 namespace bulwark::consensus::rows {
 
@@ -13,6 +14,7 @@ namespace bulwark::consensus::rows {
 struct stored_view {
   std::shared_ptr<const row_view> rows;
   slot at{};  ///< It has the changes of all slots up to this one, and no others.
+  std::shared_ptr<const row_database> database{};  ///< It is null while there is none.
 };
 
 /// Has the changes of whole slots, and no longer changes.

@@ -95,17 +95,28 @@ class rocks_view final : public row_view {
   }
 
   std::optional<std::string> get(std::string_view name) const override {
-    std::string value;
-    const auto status = handle_->database().Get(options_, name, &value);
-    if (status.IsNotFound()) return std::nullopt;
-    handle_->check(status);
-    return value;
+    return read(name, rocksdb::kReadAllTier);
   }
+  std::optional<std::string> get_cached(std::string_view name) const override {
+    return read(name, rocksdb::kBlockCacheTier);
+  }
+
   std::unique_ptr<row_cursor> scan(row_range range) const override {
     return std::make_unique<rocks_cursor>(*handle_, options_, std::move(range));
   }
 
  private:
+  [[nodiscard]] std::optional<std::string> read(std::string_view name, rocksdb::ReadTier tier) const {
+    auto options = options_;
+    options.read_tier = tier;
+    std::string value;
+    const auto status = handle_->database().Get(options, name, &value);
+    if (status.IsNotFound()) return std::nullopt;
+    if (status.IsIncomplete() && tier == rocksdb::kBlockCacheTier) throw not_cached{};
+    handle_->check(status);
+    return value;
+  }
+
   const std::shared_ptr<rocks_handle> handle_;
   rocksdb::ManagedSnapshot snapshot_{&handle_->database()};
   rocksdb::ReadOptions options_;
@@ -141,6 +152,15 @@ class rocks_database final : public row_database {
   }
 
   void set_temporary(bool is_temporary) override { handle_->set_temporary(is_temporary); }
+
+  database_usage usage() const override {
+    using properties = rocksdb::DB::Properties;
+    database_usage measured;
+    auto& database = handle_->database();
+    database.GetIntProperty(properties::kTotalSstFilesSize, &measured.file_bytes);
+    database.GetIntProperty(properties::kEstimatePendingCompactionBytes, &measured.compaction_bytes);
+    return measured;
+  }
 
  private:
   /// A write that has failed cannot be repeated, even if it only lacked space.

@@ -6,6 +6,10 @@
 
 namespace bulwark::consensus::rows {
 
+std::optional<std::string> noted_damage(file_layer& files, const std::filesystem::path& path) {
+  return read_checked_file(files, path / "damaged");
+}
+
 row_directory::row_directory(const row_location& location)
     : engine_{*location.engine},
       files_{*location.files},
@@ -14,8 +18,7 @@ row_directory::row_directory(const row_location& location)
       claim_{engine_.claim(path_)} {}
 
 std::shared_ptr<row_database> row_directory::open() {
-  if (const auto damage = read_checked_file(files_, path_ / "damaged"))
-    throw log_failure{log_error::damaged, *damage};
+  if (const auto damage = noted_damage(files_, path_)) throw log_failure{log_error::damaged, *damage};
   // If this file is lost, the databases must stay. The snapshot then shows that rows are missing.
   const auto current = read_checked_file(files_, path_ / "current");
   if (!current) return nullptr;
@@ -61,6 +64,14 @@ std::shared_ptr<row_database> row_directory::create_spare() {
 void row_directory::make_current(row_database& spare) {
   spare.set_temporary(false);
   write_current(spare_name());
+}
+
+void row_directory::remove_files() try {
+  for (const auto* database : {"a", "b"}) engine_.remove(path_ / database);
+  for (const auto& name : files_.list(path_)) files_.remove(path_ / name);
+  files_.remove(path_);
+} catch (const std::system_error& error) {
+  throw to_log_failure(error, path_);
 }
 
 void row_directory::mark_damaged(const std::string& description) try {

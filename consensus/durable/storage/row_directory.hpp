@@ -8,12 +8,27 @@
 
 namespace bulwark::consensus::rows {
 
+/// Says where the rows of one replica are.
+struct replica_place {
+  std::string group;  ///< This names the group in metrics.
+  std::filesystem::path path;
+  std::string owner;  ///< See row_location.
+};
+
+/// The rows are inside the log's directory, so that both are lost, copied and set aside together.
+[[nodiscard]] inline replica_place root_place(const std::filesystem::path& log, const std::string& cluster) {
+  return {"root", log / "rows", cluster};
+}
+
+/// Returns what row_directory::mark_damaged() has noted in this directory. Throws log_failure.
+[[nodiscard]] std::optional<std::string> noted_damage(file_layer& files, const std::filesystem::path& path);
+
 struct row_location {
   std::shared_ptr<row_engine> engine;
   file_layer* files = nullptr;
   std::filesystem::path path;
-  std::string
-      owner;  ///< This names the cluster and the group. The rows of another log are refused as `foreign`.
+  /// This names the cluster and the group. The rows of another log are refused as `foreign`.
+  std::string owner;
 };
 
 /// The directory of one replica's rows. It exists only once there are rows, and then has these entries:
@@ -40,6 +55,8 @@ class row_directory {
   /// Makes open() fail from now on, if the disk takes the note. Otherwise a restart would hide the damage
   /// until the next read of that block.
   void mark_damaged(const std::string& description);
+  /// Deletes all files of a replica that no longer exists.
+  void remove_files();
 
  private:
   [[nodiscard]] std::string_view spare_name() const { return is_b_current_ ? "a" : "b"; }

@@ -11,6 +11,11 @@
 
 namespace bulwark::consensus::rows {
 
+struct database_usage {
+  std::uint64_t file_bytes = 0;
+  std::uint64_t compaction_bytes = 0;  ///< About this much still has to be rewritten by compaction.
+};
+
 /// The rows of one replica on disk. It stays open until it and all its views are destroyed.
 ///
 /// Threads: One thread commits at a time. Everything else may run in any thread.
@@ -28,6 +33,7 @@ class row_database {
   virtual void compact() = 0;
   /// The files of a temporary database are removed when it closes.
   virtual void set_temporary(bool is_temporary) = 0;
+  [[nodiscard]] virtual database_usage usage() const = 0;
 };
 
 /// Opens the databases of a node. It must be owned by a std::shared_ptr, and is thread-safe.

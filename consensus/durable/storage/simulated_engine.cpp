@@ -41,6 +41,12 @@ struct simulated_view final : row_view {
     if (source->before_read) source->before_read();
     return content.get(name);
   }
+  /// As with a filter in front of the files, only a missing row is known at once.
+  std::optional<std::string> get_cached(std::string_view name) const override {
+    if (content.rows.contains(name)) throw not_cached{};
+    return std::nullopt;
+  }
+
   std::unique_ptr<row_cursor> scan(row_range range) const override {
     if (source->before_read) source->before_read();
     return content.scan(std::move(range));
@@ -52,7 +58,8 @@ struct simulated_view final : row_view {
 
 class simulated_database final : public row_database {
  public:
-  simulated_database(std::shared_ptr<simulated_file> source, std::string_view saved) {
+  simulated_database(std::shared_ptr<simulated_file> source, std::string_view saved)
+      : file_bytes_{saved.size()} {
     current_->source = std::move(source);
     write_page(saved, current_->content);
   }
@@ -69,6 +76,7 @@ class simulated_database final : public row_database {
     for (const auto& [name, value] : next->content.rows) wire_writer{saved}.write(name, value);
     const std::lock_guard guard{mutex_};
     current_ = next;  // As in RocksDB, the changes are visible even if they fail to become durable.
+    file_bytes_ = saved.size();
     write_checked_file(next->source->files, next->source->path, saved);
   }
 
@@ -79,7 +87,10 @@ class simulated_database final : public row_database {
     current_->source->is_temporary = is_temporary;
   }
 
+  database_usage usage() const override { return {.file_bytes = file_bytes_}; }
+
  private:
+  std::atomic<std::uint64_t> file_bytes_;
   std::mutex mutex_;
   std::shared_ptr<simulated_view> current_ = std::make_shared<simulated_view>();
 };

@@ -14,7 +14,7 @@ stored_rows::stored_rows(const row_location& location, std::shared_ptr<pending_r
 void stored_rows::show_database() {
   auto view = database_->pin();
   const auto at = read_slot(*view);
-  pending_->set_stored({std::move(view), at});
+  pending_->set_stored({std::move(view), at, database_});
 }
 
 bool stored_rows::write_next() {

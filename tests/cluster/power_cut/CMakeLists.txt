@@ -17,9 +17,10 @@ bulwark_test(power_cut_shim_test LABELS cluster TIMEOUT 60 ON_DISK
 bulwark_test_paths(power_cut_shim_test DISK_SCRIPT "$<TARGET_FILE:disk_script>")
 add_dependencies(power_cut_shim_test disk_script)
 
-if(TARGET bulwark_row_store)
-  bulwark_program(row_script DEPENDS bulwark::row_store SOURCES row_script.cpp)
-  target_include_directories(row_script PRIVATE "${PROJECT_SOURCE_DIR}/tests/unit/rows")
+if(TARGET bulwark_rocks_engine)
+  bulwark_program(row_script DEPENDS bulwark::rocks_engine SOURCES row_script.cpp)
+  target_include_directories(row_script PRIVATE "${PROJECT_SOURCE_DIR}/tests/unit/rows"
+    "${PROJECT_SOURCE_DIR}/consensus" "${PROJECT_SOURCE_DIR}/consensus/durable")
   bulwark_test(rocksdb_faults_test LABELS cluster TIMEOUT 600 ON_DISK
     DEPENDS bulwark_power_cut bulwark::load
     SOURCES rocksdb_faults_test.cpp)

@@ -21,6 +21,33 @@ class host_rows : public scripted_host {
   }
 };
 
+TEST_F(host_rows, a_read_that_waits_for_the_disk_delays_no_other_key) {
+  start();
+  call("cold", {.state = state_of_size(3)});
+  deactivate_all();
+  const auto postpone = [this](const std::string& key) {
+    delays_reads = true;
+    send(key);
+    delays_reads = false;
+    const auto query = core().begin_read(row_source::replica, batch_bytes_max);
+    return std::pair{core().postpone_read(query), table.answer(query)};
+  };
+  const auto cold = postpone("cold"), failing = postpone("failing");
+  send("cached");
+  EXPECT_EQ(effects(), "run cached");
+  EXPECT_EQ(core().waiting_for_storage(), 2u);
+  core().end_postponed_read(failing.first, {});
+  EXPECT_EQ(effects(), "") << "a failed read does not stand for a missing key";
+  read_from_leader();
+  core().end_postponed_read(cold.first, cold.second);
+  EXPECT_EQ(effects(), "run failing; run cold");
+  EXPECT_EQ(core().find("cold")->stored().state, state_of_size(3));
+
+  for (char key = '1'; key <= '8'; ++key) postpone({key});
+  send("ninth");
+  EXPECT_EQ(effects(), "") << "the number of reads is bounded";
+}
+
 TEST_F(host_rows, a_change_from_before_version_7_is_saved_once_the_host_has_read_what_it_replaces) {
   is_finalized = false;
   start();

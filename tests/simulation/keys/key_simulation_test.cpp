@@ -75,8 +75,8 @@ TEST(key_simulation, all_guarantees_hold_under_random_faults) {
   for (const auto* rare : {"evicted", "left", "stuck", "rerouted", "inquired", "fenced", "revoked",
                            "committed", "committed at once"})
     EXPECT_GT(seen[rare], seeds / 2) << rare;
-  for (const auto* common : {"patched", "expired", "local reads", "remote reads", "aborted", "replayed",
-                             "reminded", "transmitted"})
+  for (const auto* common : {"patched", "expired", "local reads", "remote reads", "reads from disk",
+                             "aborted", "replayed", "reminded", "transmitted"})
     EXPECT_GT(seen[common], seeds * 5) << common;
   EXPECT_GT(seen["committed"] + seen["committed at once"], seeds * 5);
   EXPECT_GT(seen["answered"], seeds * 200);

@@ -82,6 +82,12 @@ void simulated_host::read(row_source source) {
     ++world_.seen[is_local ? "local reads" : "remote reads"];
   const auto found =
       world_.fault(3) ? found_rows{} : (is_local ? world_.replica : world_.table).answer(query);
+  if (is_local && world_.fault(25)) {
+    ++world_.seen["reads from disk"];
+    return post(world_.up_to(30ms), [this, number = core_.postpone_read(query), found] {
+      core_.end_postponed_read(number, found);
+    });
+  }
   post(is_local ? world_.up_to(1ms) : link_delay(), [this, source, found] { core_.end_read(source, found); });
 }
 

@@ -72,6 +72,24 @@ struct engine_contract : testing::TestWithParam<std::string> {
 INSTANTIATE_TEST_SUITE_P(, engine_contract, testing::Values("rocksdb", "simulated"),
                          [](const auto& test) { return test.param; });
 
+TEST_P(engine_contract, a_read_that_must_not_wait_never_takes_a_cold_row_for_a_missing_one) {
+  const auto rows = fill();
+  reopen();
+  const auto view = database->pin();
+  std::size_t cold = 0;
+  for (const auto& [name, value] : rows) {
+    try {
+      EXPECT_EQ(view->get_cached(name), value);
+    } catch (const not_cached&) {
+      ++cold;
+      EXPECT_EQ(view->get(name), value);
+    }
+  }
+  EXPECT_GT(cold, 10u);
+  EXPECT_EQ(view->get_cached("z"), std::nullopt);
+  EXPECT_GT(database->usage().file_bytes, 300'000u);
+}
+
 TEST_P(engine_contract, every_view_equals_a_map_through_commits_compactions_and_restarts) {
   random_stream random{1};
   const auto draw_name = [&] {

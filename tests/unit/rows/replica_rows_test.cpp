@@ -49,7 +49,7 @@ struct rows_of_replica {
     spare.install();
   }
   [[nodiscard]] bool is_consistent() const {
-    const auto [rows, at] = pending->stored();
+    const auto [rows, at, database] = pending->stored();
     const auto view = pending->view();
     return has_rows_after(number(at), *rows) &&
            (view ? has_rows_after(applied, *view) : applied < number(at));

@@ -21,12 +21,16 @@ struct host_settings {
   std::uint64_t first_number = 0;
   bool is_preemptible = false;  ///< See key_takeover::at_once.
   duration name_retention{};
+  /// These replace the two size limits once the table is on disk.
+  std::uint64_t bytes_max_on_disk = 0, request_bytes_max_on_disk = 0;
 };
 
 /// Describes the node at the start of an event.
 struct host_moment {
   instant now{};
   bool sheds_load = true;
+  bool is_on_disk = false;     ///< The table's rows are on disk.
+  bool is_disk_short = false;  ///< They must not grow.
 };
 
 /// Has what the last view has said about the table.
@@ -52,6 +56,13 @@ struct table_facts {
 struct host_context {
   [[nodiscard]] instant now() const { return moment.now; }
   [[nodiscard]] bool has_lease() const { return moment.now < lease_end; }
+
+  [[nodiscard]] std::uint64_t bytes_max() const {
+    return moment.is_on_disk ? settings.bytes_max_on_disk : settings.bytes_max;
+  }
+  [[nodiscard]] std::uint64_t request_bytes_max() const {
+    return moment.is_on_disk ? settings.request_bytes_max_on_disk : settings.request_bytes_max;
+  }
 
   /// Returns upper bounds of the table's clocks, from which new rows count their retention.
   [[nodiscard]] table_clocks latest_clocks() const {

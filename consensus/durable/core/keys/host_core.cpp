@@ -81,6 +81,11 @@ void host_core::end_read(row_source source, found_rows found) {
   parts_.saves.on_rows_read();
 }
 
+void host_core::end_postponed_read(std::uint64_t number, found_rows found) {
+  go_on(parts_.reads.end_postponed(number, found));
+  parts_.saves.on_rows_read();
+}
+
 void host_core::go_on(row_reads::progress made) {
   for (auto* activation : made.loaded) parts_.reminders.on_loaded(*activation);
   advance_all(made.loaded);
@@ -114,7 +119,6 @@ std::size_t host_core::fill(exchange& command, std::size_t bytes_max) {
 }
 
 void host_core::settle(view& reply, instant lease_end, packed erased_state) {
-  const auto& settings = context_.settings;
   if (reply.extension.revision > 0) parts_.reminders.choose_suspect(reply, may_isolate_);
   const bool had_rows = context_.table.has_rows();
   // Others have written the rows of a new shard, and so has a table before version 7.
@@ -125,8 +129,8 @@ void host_core::settle(view& reply, instant lease_end, packed erased_state) {
       .is_version_2 = reply.is_version_2,
       .is_version_3 = reply.is_version_3,
       .is_version_6 = reply.is_version_6,
-      .is_full = reply.is_version_2 ? reply.usage.key_bytes >= settings.bytes_max : reply.is_full,
-      .are_requests_full = reply.usage.request_bytes >= settings.request_bytes_max,
+      .is_full = reply.is_version_2 ? reply.usage.key_bytes >= context_.bytes_max() : reply.is_full,
+      .are_requests_full = reply.usage.request_bytes >= context_.request_bytes_max(),
       .key_bytes = reply.usage.key_bytes,
       .isolated_key = reply.isolated_key,
       .erased_state = std::move(erased_state),

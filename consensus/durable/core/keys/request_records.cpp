@@ -49,6 +49,8 @@ std::optional<key_reply> request_records::known_reply(const key_activation& acti
   const auto& call = std::get<idempotent_call>(request.kind);
   for (const auto& of_version_1 : activation.stored().answers)
     if (of_version_1.request == call.name) return of_version_1.answer;
+  if (record.message_type == 0 && context_.moment.is_disk_short && !request.continues_work)
+    return host_error{host_error::code::overloaded, "the node's disk is too full for more idempotency keys"};
   if (record.message_type == 0) return refuse_if_full("idempotency keys");
   if (record.message_type != call.message_type) return host_error{host_error::code::other_message_type};
   return record.answer;

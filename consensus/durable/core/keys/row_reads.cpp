@@ -9,10 +9,39 @@
 
 namespace bulwark::consensus::keys {
 
+namespace {
+
+/// Further reads wait for one of these, and then go together.
+constexpr std::size_t postponed_reads_max = 8;
+
+template <class Element>
+void move_first(std::deque<Element>& source, std::size_t count, std::deque<Element>& target) {
+  const auto end = source.begin() + static_cast<std::ptrdiff_t>(count);
+  target.insert(target.begin(), std::make_move_iterator(source.begin()), std::make_move_iterator(end));
+  source.erase(source.begin(), end);
+}
+
+}  // namespace
+
+std::size_t row_reads::slow_loads() const {
+  if (!context_.table.has_rows()) return from_replica_.keys.size();
+  auto loads = from_leader_.keys.size() + (postponed_.empty() ? 0 : from_replica_.keys.size());
+  for (const auto& [number, waiting] : postponed_) loads += waiting.keys.size();
+  return loads;
+}
+
+/// The replica is searched by one read at a time.
+bool row_reads::wants_timers(const lane& waiting) const {
+  const auto is_searching = [](const auto& entry) { return entry.second.is_reading_timers; };
+  return waiting.wants_timers &&
+         (&waiting == &from_leader_ || std::ranges::none_of(postponed_, is_searching));
+}
+
 bool row_reads::needs_read(row_source source) const {
   if (!context_.table.has_rows() || (source == row_source::leader && has_leader_failed_)) return false;
   const auto& waiting = source == row_source::replica ? from_replica_ : from_leader_;
-  return !waiting.is_reading && (waiting.has_rows() || waiting.wants_timers);
+  if (source == row_source::replica && postponed_.size() >= postponed_reads_max) return false;
+  return !waiting.is_reading && (waiting.has_rows() || wants_timers(waiting));
 }
 
 read_rows row_reads::query_for(const lane& waiting, std::size_t bytes_max) const {
@@ -28,7 +57,8 @@ read_rows row_reads::query_for(const lane& waiting, std::size_t bytes_max) const
 read_rows row_reads::begin_read(row_source source, std::size_t bytes_max) {
   auto& waiting = source == row_source::replica ? from_replica_ : from_leader_;
   waiting.is_reading = true;
-  waiting.is_reading_timers = std::exchange(waiting.wants_timers, false);
+  waiting.is_reading_timers = wants_timers(waiting);
+  if (waiting.is_reading_timers) waiting.wants_timers = false;
   auto query = query_for(waiting, bytes_max);
   query.finds_reminders = waiting.is_reading_timers;
   query.finds_expired = waiting.is_reading_expired = waiting.is_reading_timers && wants_expired_;
@@ -37,7 +67,29 @@ read_rows row_reads::begin_read(row_source source, std::size_t bytes_max) {
 }
 
 row_reads::progress row_reads::end_read(row_source source, found_rows& found) {
-  auto& waiting = source == row_source::replica ? from_replica_ : from_leader_;
+  return take(source == row_source::replica ? from_replica_ : from_leader_, found);
+}
+
+std::uint64_t row_reads::postpone(const read_rows& query) {
+  auto& waiting = postponed_[++last_postponed_];
+  move_first(from_replica_.keys, query.keys.size(), waiting.keys);
+  move_first(from_replica_.lookups, query.requests.size(), waiting.lookups);
+  waiting.is_reading_timers = query.finds_reminders;
+  waiting.is_reading_expired = query.finds_expired;
+  from_replica_.is_reading = false;
+  return last_postponed_;
+}
+
+row_reads::progress row_reads::end_postponed(std::uint64_t number, found_rows& found) {
+  auto waiting = std::move(postponed_.extract(number).mapped());
+  auto made = take(waiting, found);
+  // A reply may have room for only the first rows.
+  std::ranges::move(waiting.keys, std::back_inserter(from_replica_.keys));
+  std::ranges::move(waiting.lookups, std::back_inserter(from_replica_.lookups));
+  return made;
+}
+
+row_reads::progress row_reads::take(lane& waiting, found_rows& found) {
   waiting.is_reading = false;
   if (found.revision == 0) on_failed(waiting);
   progress made;
@@ -70,10 +122,10 @@ row_reads::progress row_reads::end_read(row_source source, found_rows& found) {
     lookup->record = record.expires_ms > now_ms ? std::move(record) : request_record{};
     made.looked_up.push_back(std::move(lookup));
   }
-  if (source == row_source::leader) recent_slow_loads_ += made.loaded.size();
+  if (&waiting != &from_replica_) recent_slow_loads_ += made.loaded.size();
   if (!waiting.is_reading_timers) return made;
   // The leader's reply counts even if newer saves have overtaken it, because their views begin searches, too.
-  if (found.revision < (source == row_source::replica ? revisions_.needed_for_timers() : 1)) {
+  if (found.revision < (&waiting == &from_leader_ ? 1 : revisions_.needed_for_timers())) {
     from_leader_.wants_timers = true;
     return made;
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -36,11 +37,9 @@ class row_reads {
   /// The key must stay active until it is read. A key or a lookup that has its record only learns its row.
   void add(key_activation& activation) { from_replica_.keys.push_back(&activation); }
   void add(std::shared_ptr<record_lookup> lookup) { from_replica_.lookups.push_back(std::move(lookup)); }
-  /// Counts the keys whose records come from another node.
-  [[nodiscard]] std::size_t slow_loads() const {
-    return (context_.table.has_rows() ? from_leader_ : from_replica_).keys.size();
-  }
-  /// Counts those that the leader has served since the last view.
+  /// Counts the keys whose records come from another node, or wait for the disk.
+  [[nodiscard]] std::size_t slow_loads() const;
+  /// Counts those that have been served since the last view.
   [[nodiscard]] std::size_t recent_slow_loads() const { return recent_slow_loads_; }
 
   /// Each source has one read in flight at a time.
@@ -48,6 +47,10 @@ class row_reads {
   [[nodiscard]] read_rows begin_read(row_source source, std::size_t bytes_max);
   /// An empty `found` stands for a failure.
   [[nodiscard]] progress end_read(row_source source, found_rows& found);
+  /// The read of this query, which has just begun at the replica, has to wait for the disk. It then no longer
+  /// counts as in flight, so that it delays no other key. Returns its number.
+  [[nodiscard]] std::uint64_t postpone(const read_rows& query);
+  [[nodiscard]] progress end_postponed(std::uint64_t number, found_rows& found);
 
   [[nodiscard]] bool needs_exchange() const { return !context_.table.has_rows() && from_replica_.has_rows(); }
   void fill(exchange& command, std::size_t bytes_max);
@@ -65,11 +68,15 @@ class row_reads {
   };
 
   [[nodiscard]] read_rows query_for(const lane& waiting, std::size_t bytes_max) const;
+  [[nodiscard]] progress take(lane& waiting, found_rows& found);
+  [[nodiscard]] bool wants_timers(const lane& waiting) const;
   void on_failed(lane& waiting);
 
   const host_context& context_;
   row_revisions& revisions_;
   lane from_replica_, from_leader_;
+  std::map<std::uint64_t, lane> postponed_;
+  std::uint64_t last_postponed_ = 0;
   bool has_leader_failed_ = false;  ///< The leader is asked again after the next view.
   std::size_t recent_slow_loads_ = 0;
   std::size_t record_bytes_ = 0;  ///< The records that came through the log last had this size on average.

@@ -152,7 +152,7 @@ void save_queue::adopt(key_activation& activation, offered_record after, std::ui
   const auto bytes_before = activation.record.row_->bytes;
   if (after.row.bytes > bytes_before) adopted_bytes_ += after.row.bytes - bytes_before;
   if (after.row.bytes != bytes_before &&
-      context_.table.key_bytes + hosts_assumed * adopted_bytes_ >= context_.settings.bytes_max)
+      context_.table.key_bytes + hosts_assumed * adopted_bytes_ >= context_.bytes_max())
     is_due_ = true;
   activation.record.load(std::move(after.stored), std::move(after.row));
   activation.record.saved_.serial = last_serial_;

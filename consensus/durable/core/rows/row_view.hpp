@@ -23,6 +23,9 @@ class damaged_row : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// A row or a range could only be read by waiting for the disk.
+struct not_cached : std::exception {};
+
 /// Iterates over rows in ascending order. One thread uses it at a time, and it must not outlive its view.
 class row_cursor {
  public:
@@ -44,7 +47,24 @@ class row_view {
   virtual ~row_view() = default;
 
   [[nodiscard]] virtual std::optional<std::string> get(std::string_view name) const = 0;
+  /// Does the same, but throws not_cached instead of waiting.
+  [[nodiscard]] virtual std::optional<std::string> get_cached(std::string_view name) const = 0;
   [[nodiscard]] virtual std::unique_ptr<row_cursor> scan(row_range range) const = 0;
+};
+
+/// Shows another view to a thread that must not wait. Its reads throw not_cached instead.
+class cached_view final : public row_view {
+ public:
+  explicit cached_view(const row_view& source) : source_{source} {}
+
+  std::optional<std::string> get(std::string_view name) const override { return get_cached(name); }
+  std::optional<std::string> get_cached(std::string_view name) const override {
+    return source_.get_cached(name);
+  }
+  std::unique_ptr<row_cursor> scan(row_range /*range*/) const override { throw not_cached{}; }
+
+ private:
+  const row_view& source_;
 };
 
 /// Takes changes of whole rows. The last change of a name wins.

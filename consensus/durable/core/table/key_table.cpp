@@ -4,7 +4,6 @@
 #include "earlier_rules.hpp"
 #include "exchanges.hpp"
 #include "host_reads.hpp"
-#include "shard_grants.hpp"
 #include "shard_pages.hpp"
 #include "table_queries.hpp"
 
@@ -45,7 +44,10 @@ found_rows key_table::answer(const read_rows& query) const {
   return find_rows(row_reader{kept, index()}, scope_of(kept, query), query);
 }
 
-shares key_table::answer(const count& query) const { return count_keys(kept, index(), query); }
+shares key_table::answer(const count& query) const {
+  return count_keys(kept, query, index().key_bytes,
+                    [this](std::uint32_t shard) { return kept.shards[shard].keys.size(); });
+}
 
 dead_reminder_page key_table::answer(const list_dead_reminders& query) const {
   return find_dead_reminders(kept, query);
@@ -61,7 +63,7 @@ key_listing::key_page key_table::answer(const key_listing::list_keys& query) con
 key_scan::scan_reply key_table::answer(const key_scan::scan_query& query) const {
   kept.migration_progress.require_not_moved(query.shards);
   auto reply = scan_records(row_reader{kept, index()}, query);
-  add_schemas(kept, reply);
+  add_schemas(kept.schemas, kept.defaults.states, reply);
   return reply;
 }
 
@@ -81,11 +83,7 @@ migration::progress key_table::apply(const migration::step& command) {
 }
 
 migration::progress key_table::apply(const shard_page& page) {
-  // A table cannot know that it belongs to a partition before its first page, so it may have granted shards.
-  if (!kept.migration_progress.is_partition)
-    for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) free_shard(kept, shard_id);
-  if (kept.migration_progress.accept_page(page.from, page.to, page.is_last))
-    import_page(kept, {kept, index_to_change()}, page);
+  if (accept_page(kept, page)) import_page(kept, {kept, index_to_change()}, page);
   return kept.migration_progress;
 }
 

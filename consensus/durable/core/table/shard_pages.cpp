@@ -6,6 +6,7 @@
 #include "bulwark/consensus/core/key_table.hpp"
 #include "core/src/page_walker.hpp"
 #include "key_records.hpp"
+#include "shard_grants.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -26,7 +27,41 @@ std::vector<std::uint32_t> adopt_defaults(std::vector<packed>& own, const std::v
   return versions;
 }
 
+/// `store` takes a key and its record, or the ID of a request and its record.
+void import_with(records& kept, const shard_page& page, const auto& store) {
+  kept.version = std::max(kept.version, page.version);
+  kept.schemas.add(page.schemas);
+  const auto versions = adopt_defaults(kept.defaults.states, page.defaults);
+  const auto translated = [&](std::uint32_t version) {
+    return version < versions.size() ? versions[version] : version;
+  };
+  if (kept.defaults.untracked == 0) kept.defaults.untracked = translated(page.untracked_default);
+  for (const auto& saved : page.saves) {
+    auto stored = saved.what;
+    stored.default_version = translated(stored.default_version);
+    for (auto& extension : stored.extensions) {
+      shift_expiry(extension.expires_ms, kept.uptime_ms);
+      for (auto& change : extension.prepared) change.default_version = translated(change.default_version);
+    }
+    store(saved.key, std::move(stored));
+  }
+  for (const auto& [id, record] : page.requests) store(id, record);
+  const auto receipts_ms = clocks_of(kept, 0).receipts_ms;
+  for (auto [id, receipt] : page.receipts) {
+    receipt.expires_ms += receipts_ms;
+    store(id, std::move(receipt));
+  }
+  for (const auto& reminder : page.dead_reminders)
+    kept.dead_reminders[scoped_name(reminder.key, reminder.name)] = reminder;
+}
+
 }  // namespace
+
+void make_times_relative(shard_page& page, const table_clocks& clocks) {
+  for (auto& saved : page.saves)
+    for (auto& extension : saved.what.extensions) shift_expiry(extension.expires_ms, -clocks.keys_ms);
+  for (auto& [id, receipt] : page.receipts) receipt.expires_ms -= clocks.receipts_ms;
+}
 
 shard_page page_at(const records& kept, const migration::position& from) {
   shard_page page{.from = from,
@@ -41,8 +76,6 @@ shard_page page_at(const records& kept, const migration::position& from) {
   migration::page_walker walker{from};
   walker.walk(kept.shards[from.shard].keys, [&](const std::string& key, const kept_key& stored) {
     page.saves.push_back({key, stored});
-    for (auto& extension : page.saves.back().what.extensions)
-      shift_expiry(extension.expires_ms, -kept.uptime_ms);
     return key_table::overhead_bytes + key.size() + stored.size();
   });
   walker.walk(kept.defaults.reset_keys, [&](const std::string& key, std::uint32_t version) -> std::size_t {
@@ -59,8 +92,7 @@ shard_page page_at(const records& kept, const migration::position& from) {
   };
   walker.walk(kept.requests.entries, copy_to(page.requests));
   walker.walk(kept.receipts.entries, copy_to(page.receipts));
-  const auto receipts_ms = clocks_of(kept, 0).receipts_ms;
-  for (auto& [id, receipt] : page.receipts) receipt.expires_ms -= receipts_ms;
+  make_times_relative(page, clocks_of(kept, 0));
   walker.walk(kept.dead_reminders, [&](const std::string& id, const dead_reminder& reminder) -> std::size_t {
     if (shard_of_record(id) != from.shard) return 0;
     page.dead_reminders.push_back(reminder);
@@ -71,31 +103,26 @@ shard_page page_at(const records& kept, const migration::position& from) {
   return page;
 }
 
+bool accept_page(records& kept, const shard_page& page) {
+  // A table cannot know that it belongs to a partition before its first page, so it may have granted shards.
+  if (!kept.migration_progress.is_partition)
+    for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) free_shard(kept, shard_id);
+  return kept.migration_progress.accept_page(page.from, page.to, page.is_last);
+}
+
 void import_page(records& kept, row_writer rows, const shard_page& page) {
-  kept.version = std::max(kept.version, page.version);
-  kept.schemas.add(page.schemas);
-  const auto versions = adopt_defaults(kept.defaults.states, page.defaults);
-  const auto translated = [&](std::uint32_t version) {
-    return version < versions.size() ? versions[version] : version;
-  };
-  if (kept.defaults.untracked == 0) kept.defaults.untracked = translated(page.untracked_default);
-  for (const auto& saved : page.saves) {
-    auto stored = saved.what;
-    stored.default_version = translated(stored.default_version);
-    for (auto& extension : stored.extensions) {
-      shift_expiry(extension.expires_ms, kept.uptime_ms);
-      for (auto& change : extension.prepared) change.default_version = translated(change.default_version);
+  import_with(kept, page,
+              [&](const std::string& name, auto record) { rows.read_and_write(name, std::move(record)); });
+}
+
+void import_new_rows(records& kept, table_writer& rows, const shard_page& page) {
+  import_with(kept, page, [&]<class Record>(const std::string& name, Record record) {
+    if constexpr (std::is_same_v<Record, kept_key>) {
+      rows.write(record_change{name, std::move(record)});
+    } else {
+      rows.write(request_change{name, {}, std::move(record)});
     }
-    rows.read_and_write(saved.key, std::move(stored));
-  }
-  for (const auto& [id, record] : page.requests) rows.read_and_write(id, record);
-  const auto receipts_ms = clocks_of(kept, 0).receipts_ms;
-  for (auto [id, receipt] : page.receipts) {
-    receipt.expires_ms += receipts_ms;
-    rows.read_and_write(id, std::move(receipt));
-  }
-  for (const auto& reminder : page.dead_reminders)
-    kept.dead_reminders[scoped_name(reminder.key, reminder.name)] = reminder;
+  });
 }
 
 void erase_page(records& kept, row_writer rows, std::uint32_t shard) {

@@ -65,16 +65,17 @@ std::string first_after(const std::string& key) { return key + '\0'; }
 
 }  // namespace
 
-shares count_keys(const records& kept, const row_index& index, const count& query) {
+shares count_keys(const records& kept, const count& query, std::uint64_t key_bytes,
+                  const std::function<std::uint64_t(std::uint32_t shard)>& keys_in) {
   kept.migration_progress.require_not_moved(query.shards);
   std::map<std::uint32_t, host_share> by_node;
   for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) {
     if (!migration::contains(query.shards, shard_id)) continue;
     const auto& shard_state = kept.shards[shard_id];
     auto& share = by_node[shard_state.owner.node];
-    share = {shard_state.owner.node, share.shards + 1, share.keys + shard_state.keys.size()};
+    share = {shard_state.owner.node, share.shards + 1, share.keys + keys_in(shard_id)};
   }
-  shares reply{.bytes = index.key_bytes};
+  shares reply{.bytes = key_bytes};
   for (const auto& [node, share] : by_node) reply.hosts.push_back(share);
   return reply;
 }
@@ -126,13 +127,12 @@ key_scan::scan_reply scan_records(const table_reader& rows, const key_scan::scan
   return reply;
 }
 
-void add_schemas(const records& kept, key_scan::scan_reply& reply) {
-  const auto& defaults = kept.defaults.states;
+void add_schemas(const schema_store& schemas, std::span<const packed> defaults, key_scan::scan_reply& reply) {
   for (auto& found : reply.keys) {
     // A state that was stored before schemas were recorded has the first schema that was.
     if (found.state.schema == 0 && !defaults.empty() && defaults.front().form == found.state.form)
       found.state.schema = defaults.front().schema;
-    kept.schemas.collect(found.state, reply.schemas);
+    schemas.collect(found.state, reply.schemas);
   }
 }
 

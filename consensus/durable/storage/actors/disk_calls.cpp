@@ -14,6 +14,7 @@ struct disk_outcome {
 };
 struct disk_task {
   std::function<disk_outcome()> run;
+  bool is_last = true;  ///< The worker ends after it.
 };
 
 }  // namespace
@@ -28,6 +29,8 @@ namespace {
 
 constexpr duration disk_backoff_min = std::chrono::milliseconds{10},
                    disk_backoff_max = std::chrono::seconds{2};
+/// Starting a thread takes longer than most reads, so workers are kept for a while.
+constexpr duration worker_lifetime = std::chrono::seconds{5};
 
 class disk_worker final : public service_actor {
  public:
@@ -38,7 +41,7 @@ class disk_worker final : public service_actor {
   caf::behavior make_behavior() override {
     return {[this](disk_task& task) {
       auto outcome = std::exchange(task.run, nullptr)();
-      quit();
+      if (task.is_last) quit();
       return outcome;
     }};
   }
@@ -60,11 +63,18 @@ disk_outcome attempt_on_disk(const disk_calls::work& action, row_context& contex
   return outcome;
 }
 
+void stop_workers(std::set<caf::actor>& workers) {
+  for (const auto& worker : std::exchange(workers, {}))
+    caf::anon_send(worker, disk_task{[] { return disk_outcome{}; }});
+}
+
 }  // namespace
 
 disk_calls::~disk_calls() {
   process_warnings().clear(warning_subject());
   calls_.clear();
+  stop_workers(busy_workers_);
+  stop_workers(idle_workers_);
   release(std::move(context_));
 }
 
@@ -85,15 +95,30 @@ void disk_calls::run(work action, std::function<void()> then) {
 }
 
 void disk_calls::on(disk_call_due due) {
+  if (due.id == 0) {
+    has_worker_timer_ = false;
+    return stop_workers(idle_workers_);
+  }
   disk_task task{
-      [action = calls_.at(due.id).action, context = context_] { return attempt_on_disk(action, *context); }};
-  self_.request(spawn_worker(), caf::infinite, std::move(task))
+      [action = calls_.at(due.id).action, context = context_] { return attempt_on_disk(action, *context); },
+      is_simulated_};
+  const auto worker =
+      idle_workers_.empty() ? spawn_worker() : idle_workers_.extract(idle_workers_.begin()).value();
+  if (!task.is_last) busy_workers_.insert(worker);
+  self_.request(worker, caf::infinite, std::move(task))
       .then(
-          [this, due](const disk_outcome& outcome) {
+          [this, due, worker](const disk_outcome& outcome) {
+            keep_worker(worker);
             if (outcome.failure) return on_failure(due.id, *outcome.failure);
             on_done(due.id);
           },
           [this](caf::error& cause) { self_.quit(std::move(cause)); });
+}
+
+void disk_calls::keep_worker(const caf::actor& worker) {
+  if (busy_workers_.erase(worker) == 0) return;
+  idle_workers_.insert(worker);
+  if (!std::exchange(has_worker_timer_, true)) self_.delayed_send(&self_, worker_lifetime, disk_call_due{});
 }
 
 void disk_calls::on_done(std::uint64_t id) {

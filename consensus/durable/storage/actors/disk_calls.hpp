@@ -2,6 +2,7 @@
 #pragma once
 
 #include <caf/all.hpp>
+#include <set>
 
 #include "row_context.hpp"
 
@@ -9,7 +10,7 @@ namespace bulwark::consensus::rows {
 
 /// The owner of disk_calls must pass this message to it.
 struct disk_call_due {
-  std::uint64_t id = 0;
+  std::uint64_t id = 0;  ///< With 0, it is time to stop the idle workers.
 };
 
 /// Does everything that an actor of rows has to wait for. A call that finds the disk full or in use is
@@ -49,6 +50,7 @@ class disk_calls {
   };
 
   [[nodiscard]] caf::actor spawn_worker() const;
+  void keep_worker(const caf::actor& worker);
   void on_done(std::uint64_t id);
   void on_failure(std::uint64_t id, const log_failure& failure);
   [[nodiscard]] std::string warning_subject() const {
@@ -60,6 +62,8 @@ class disk_calls {
   const bool is_simulated_ = context_->settings.simulated_delay != nullptr;
   std::map<std::uint64_t, open_call> calls_;
   std::uint64_t last_id_ = 0;
+  std::set<caf::actor> busy_workers_, idle_workers_;
+  bool has_worker_timer_ = false;
 };
 
 }  // namespace bulwark::consensus::rows

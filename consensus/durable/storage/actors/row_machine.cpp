@@ -2,10 +2,10 @@
 #include "row_machine.hpp"
 
 #include "bulwark/actors/spdlog.hpp"
-#include "bulwark/consensus/core/saved_header.hpp"
-#include "bulwark/consensus/core/wire.hpp"
+#include "core/rows/backup_frames.hpp"
 #include "core/rows/reserved_rows.hpp"
 #include "core/rows/row_pages.hpp"
+#include "core/rows/row_snapshot.hpp"
 #include "replica/disk_machine.hpp"
 #include "row_actor.hpp"
 
@@ -13,9 +13,17 @@ namespace bulwark::consensus::rows {
 
 namespace {
 
-constexpr char saved_rows_mark = static_cast<char>(0xf9);
-constexpr long deferred_queries_max = 1024;
-constexpr std::size_t compared_piece_bytes = 1u << 20;
+/// Gives all rows page by page, each as `encode` returns it.
+disk_read pages_of(std::shared_ptr<const row_view> view, bytes (*encode)(std::string_view page)) {
+  constexpr std::size_t page_bytes = 1u << 20;
+  const auto position = std::make_shared<std::optional<std::string>>("");
+  return {[position, view = std::move(view), encode] {
+    if (!*position) return bytes{};
+    auto page = read_page(*view, {**position, std::string{ordinary_names_end}}, page_bytes);
+    *position = std::move(page.next);
+    return encode(page.data);
+  }};
+}
 
 class row_machine final : public disk_machine, public row_access {
  public:
@@ -25,11 +33,13 @@ class row_machine final : public disk_machine, public row_access {
   void start(caf::actor_system& system, const caf::actor& log) override {
     context_->log = log;
     actor_ = spawn_row_actor(system, context_);
+    port_->open(context_->pending, actor_);
   }
   void stop() override {
     // The next incarnation needs the database, however long this object exists. A view would keep it open.
     deferred_ = {};
-    compared_.reset();
+    pieces_ = {};
+    port_->close();
     context_.reset();
     caf::anon_send_exit(std::exchange(actor_, {}), caf::exit_reason::user_shutdown);
   }
@@ -61,14 +71,12 @@ class row_machine final : public disk_machine, public row_access {
 
   bytes query(const bytes& question) const override { return service_->query(question); }
   bool defer(std::function<bytes(const row_view&)> answer) override {
-    if (query_ticket_.use_count() > deferred_queries_max) return false;
-    auto view = pending().view();
+    auto view = port_->view();
     if (!view) return false;
-    deferred_.read = [answer = std::move(answer), view = std::move(view), ticket = query_ticket_] {
-      return answer(*view);
-    };
+    deferred_.read = [answer = std::move(answer), view = std::move(view)] { return answer(*view); };
     return true;
   }
+  std::shared_ptr<const row_port> port() const override { return port_; }
   disk_read take_deferred_query() override { return std::exchange(deferred_, {}); }
 
   // -- snapshots
@@ -77,9 +85,7 @@ class row_machine final : public disk_machine, public row_access {
     pending().begin_snapshot();
     announce_changes();
     if (pending().last_changed() == slot::none) return service_->begin_save();
-    bytes own;
-    wire_writer{own}.write(pending().last_changed());
-    return save_behind(saved_header(saved_rows_mark, own), service_->begin_save());
+    return save_behind(row_snapshot_header(pending().last_changed()), service_->begin_save());
   }
 
   std::unique_ptr<state_restorer> begin_restore() override {
@@ -93,33 +99,32 @@ class row_machine final : public disk_machine, public row_access {
           context_->settings.location.path.string(), number(needed), number(pending().stored().at));
       return false;
     };
-    return restore_behind(saved_rows_mark, service_->begin_restore(), take_own, [] {});
+    return restore_behind(row_snapshot_mark, service_->begin_restore(), take_own, [] {});
   }
 
-  /// The format of backups has no place for rows, so a state with rows refuses to be backed up.
   std::unique_ptr<state_cursor> begin_backup() override {
-    return pending().last_changed() == slot::none ? service_->begin_backup() : nullptr;
+    if (pending().last_changed() == slot::none) return service_->begin_backup();
+    return before_rows(frame_state(service_->begin_backup()), frame_rows);
   }
 
   std::unique_ptr<state_cursor> begin_comparison() override {
-    compared_ = pending().view();
-    auto cursor = compared_ ? service_->begin_comparison() : nullptr;
-    if (!cursor) compared_.reset();
-    return cursor;
+    if (pending().last_changed() == slot::none) return service_->begin_comparison();
+    return before_rows(service_->begin_comparison(), [](std::string_view page) { return bytes{page}; });
   }
 
-  disk_read begin_disk_comparison() override {
-    const auto position = std::make_shared<std::optional<std::string>>("");
-    return {[position, view = std::exchange(compared_, nullptr)] {
-      if (!*position) return bytes{};
-      auto page = read_page(*view, {**position, std::string{ordinary_names_end}}, compared_piece_bytes);
-      *position = std::move(page.next);
-      return std::move(page.data);
-    }};
-  }
+  disk_read take_disk_pieces() override { return std::exchange(pieces_, {}); }
 
  private:
   [[nodiscard]] pending_rows& pending() const { return *context_->pending; }
+
+  /// Lets the rows of this moment follow the state. Returns null while they are ahead of the replica.
+  std::unique_ptr<state_cursor> before_rows(std::unique_ptr<state_cursor> state,
+                                            bytes (*encode)(std::string_view page)) {
+    auto view = pending().view();
+    if (!state || !view) return nullptr;
+    pieces_ = pages_of(std::move(view), encode);
+    return state;
+  }
 
   void announce_changes() {
     const auto frozen = pending().next_to_commit();
@@ -127,13 +132,11 @@ class row_machine final : public disk_machine, public row_access {
   }
 
   std::shared_ptr<row_context> context_;
+  const std::shared_ptr<row_port> port_ = std::make_shared<row_port>();
   const std::unique_ptr<state_machine> service_;
   caf::actor actor_;
   std::atomic<slot> announced_{};
-  disk_read deferred_;
-  std::shared_ptr<const row_view> compared_;
-  /// Each deferred query holds a copy of this.
-  const std::shared_ptr<const int> query_ticket_ = std::make_shared<int>();
+  disk_read deferred_, pieces_;
 };
 
 }  // namespace

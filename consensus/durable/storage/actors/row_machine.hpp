@@ -3,6 +3,7 @@
 
 #include "bulwark/consensus/core/state_machine.hpp"
 #include "core/rows/log_hold.hpp"
+#include "row_port.hpp"
 #include "storage/change_budget.hpp"
 #include "storage/row_directory.hpp"
 
@@ -28,6 +29,7 @@ class row_access {
   /// replica.
   /// @pre The caller is state_machine::query().
   [[nodiscard]] virtual bool defer(std::function<bytes(const row_view&)> answer) = 0;
+  [[nodiscard]] virtual std::shared_ptr<const row_port> port() const = 0;
 };
 
 using row_service_factory = std::function<std::unique_ptr<state_machine>(row_access& rows)>;

@@ -21,6 +21,8 @@ std::string shard_names::of(row_kind kind, std::string_view rest) const {
   return name;
 }
 
+rows::row_range shard_names::all() const { return names_from(prefix_, {}); }
+
 std::string shard_names::timers(timer_list list) const {
   return of(row_kind::timer) + static_cast<char>(list);
 }
@@ -29,6 +31,17 @@ std::string shard_names::labelled(std::string_view label) const {
   auto name = of(row_kind::label);
   wire_writer{name}.put_bytes(label);
   return name;
+}
+
+row_name row_name::decode(std::string_view name) {
+  wire_reader in{name};
+  in.require(in.take<std::uint8_t>() == 'k');
+  row_name parts{in.take<std::uint64_t>(), in.take<std::uint8_t>(),
+                 static_cast<row_kind>(in.take<std::uint8_t>())};
+  if (!in.good() || parts.shard >= shard_count)
+    throw rows::damaged_row{"the name of a row has an unknown format"};
+  parts.rest = name.substr(name.size() - in.left());
+  return parts;
 }
 
 timer_entry timer_entry::decode(std::string_view encoded) {

@@ -22,12 +22,24 @@ class shard_names {
   shard_names(std::uint64_t table, std::uint32_t shard);
 
   [[nodiscard]] std::string of(row_kind kind, std::string_view rest = {}) const;
+  [[nodiscard]] rows::row_range all() const;
   /// These two return what the names of a list begin with.
   [[nodiscard]] std::string timers(timer_list list) const;
   [[nodiscard]] std::string labelled(std::string_view label) const;
 
  private:
   std::string prefix_;
+};
+
+/// Has the parts of a row's name.
+struct row_name {
+  /// The result points into `name`. Throws rows::damaged_row.
+  [[nodiscard]] static row_name decode(std::string_view name);
+
+  std::uint64_t table = 0;
+  std::uint32_t shard = 0;
+  row_kind kind{};
+  std::string_view rest{};
 };
 
 /// Has the rest of a timer's name. Those sort by time, also if that is negative.

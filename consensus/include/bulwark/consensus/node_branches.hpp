@@ -28,6 +28,10 @@ namespace bulwark::consensus {
 
 class disk_identity_store;
 class own_status;
+struct state_hooks;
+
+/// Creates the state machine of a replica, with these hooks for its named states.
+using machine_builder = std::function<std::unique_ptr<state_machine>(state_hooks hooks)>;
 
 struct node_branches_options {
   node_identity self;
@@ -64,6 +68,8 @@ struct node_branches_options {
   std::function<caf::actor(const std::string& name, const caf::actor& proxy)> route_state{};
   /// Tests set this to start a new cluster as if it had been upgraded, but not finalized.
   bool starts_unfinalized = false;
+  /// Puts another machine around that of the replica. It may be empty.
+  std::function<std::unique_ptr<state_machine>(const machine_builder& build)> wrap_machine{};
 };
 
 /// What each node of a cluster consists of, whatever else it does: the branches of its supervision tree, and

@@ -12,6 +12,8 @@
 #include "log/disk_identity_store.hpp"
 #include "node/branch_options.hpp"
 #include "node/member_children.hpp"
+#include "storage/actors/node_storage.hpp"
+#include "storage/simulated_engine.hpp"
 #include "tree_inspection.hpp"
 
 namespace bulwark::testkit::detail {
@@ -71,7 +73,8 @@ void node_process::start_tree() {
   const auto placement_of = [&retiring = environment_.retiring_nodes](std::uint32_t node) {
     return consensus::node_placement{.is_retiring = retiring.contains(node)};
   };
-  partitions_.emplace(runtime_->system(), consensus::node_partitions_options{.placement_of = placement_of});
+  partitions_.emplace(runtime_->system(), consensus::node_partitions_options{.placement_of = placement_of,
+                                                                             .storage = make_storage()});
   branches_.emplace(runtime_->system(), partitions_->extend(std::move(settings)));
   branches_->listen("simulated", static_cast<std::uint16_t>(id()));
 
@@ -89,14 +92,25 @@ void node_process::start_tree() {
   root_ = spawn_supervisor(runtime_->system(), std::move(root));
 }
 
+std::shared_ptr<consensus::rows::node_storage> node_process::make_storage() const {
+  constexpr consensus::rows::memory_budget memory{256u << 20};
+  const bool moves_keys =
+      environment_.options.moves_keys_to_disk || std::getenv("BULWARK_KEYS_ON_DISK") != nullptr;
+  const auto delay = [disk = disk_] {
+    return std::chrono::microseconds{100} + std::min<duration>(disk->wait_time(), std::chrono::seconds{1});
+  };
+  return std::make_shared<consensus::rows::node_storage>(consensus::rows::storage_options{
+      consensus::rows::make_simulated_engine(*disk_), memory, moves_keys, delay});
+}
+
 void node_process::restore_backup(const std::filesystem::path& log_directory) const {
   consensus::file_log_store log{
       consensus::log_options_of_node(log_directory, options_.cluster, consensus::node_id{id()})};
   const auto snapshot = log.begin_snapshot({}, consensus::slot{1});
-  consensus::read_merged_backup(
-      [this](const consensus::piece_sink& take) { take(environment_.options.backup); },
-      [&](std::string_view piece) { snapshot->append(piece); });
-  snapshot->seal();
+  const auto place = consensus::rows::root_place(log_directory, options_.cluster);
+  consensus::restore_backup(
+      [this](const consensus::piece_sink& take) { take(environment_.options.backup); }, *snapshot,
+      {consensus::rows::make_simulated_engine(*disk_), disk_.get(), place.path, place.owner});
   log.finish_snapshot({}, *snapshot, true);
   consensus::disk_identity_store::open(log_directory)->note_standing(consensus::disk_standing::sound);
 }

@@ -92,6 +92,7 @@ class node_process final : public virtual_process {
 
  private:
   void start_tree();
+  [[nodiscard]] std::shared_ptr<consensus::rows::node_storage> make_storage() const;
   void restore_backup(const std::filesystem::path& log_directory) const;
 
   cluster_environment& environment_;

@@ -15,6 +15,10 @@
 
 namespace bulwark::consensus {
 
+namespace rows {
+class node_storage;
+}
+
 namespace partitions {
 
 struct partition_context;
@@ -45,6 +49,7 @@ struct node_partitions_options {
   std::function<node_placement(std::uint32_t node)> placement_of = [](std::uint32_t) {
     return node_placement{};
   };
+  std::shared_ptr<rows::node_storage> storage{};  ///< Without this, the node cannot keep keys on disk.
 };
 
 enum class replica_health : std::uint8_t { in_sync, catching_up, down };

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include "bulwark/consensus/core/named_machines.hpp"
+#include "bulwark/consensus/partitioned_backup.hpp"
+
+namespace bulwark::consensus::partitions {
+
+/// Throws log_failure unless the condition holds.
+void require_readable(bool is_readable);
+
+/// Has the state of one group from a backup, with access to its key tables and job tables. The store and all
+/// other states are kept as they are.
+class loaded_group {
+ public:
+  /// Throws log_failure.
+  explicit loaded_group(std::string_view saved);
+
+  /// These have a hosted_table or a replicated_job_table.
+  [[nodiscard]] const std::map<std::string, state_machine*>& tables() const { return tables_; }
+  void write(const piece_sink& output);
+
+ private:
+  [[nodiscard]] std::map<std::string, named_machines::factory> factories_for(std::string_view saved);
+
+  std::map<std::string, state_machine*> tables_;
+  named_machines machines_;
+};
+
+}  // namespace bulwark::consensus::partitions

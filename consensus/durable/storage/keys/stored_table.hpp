@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#pragma once
+
+#include "bulwark/consensus/core/key_table.hpp"
+#include "copying_writer.hpp"
+#include "disk_writer.hpp"
+
+// These came with version 8. They are stored in logs and snapshots, so fields may only be appended.
+namespace bulwark::consensus::disk_move {
+
+/// A table passes through these in order, and serves in all of them.
+enum class row_phase : std::uint8_t {
+  memory,
+  copying,  ///< The memory has all rows, and the disk has some.
+  erasing,  ///< The disk has all rows. The memory still has outdated copies of some.
+  disk,
+};
+
+struct move_progress {
+  row_phase phase = row_phase::memory;
+  bool is_leaving = false;      ///< The table's shards are going to partitions, so it stays in its phase.
+  std::vector<holder> hosts{};  ///< The table lists them only from version 7 on.
+  bool knows_rows = false;      ///< It has reached version 7.
+};
+
+/// Takes the next step of a table's move to disk. It may be repeated.
+struct move_rows {
+  using answer = move_progress;
+  /// The move begins only if this is not 0. It must be random, because it becomes the table's ID.
+  std::uint64_t table = 0;
+  std::uint32_t bytes = 0;  ///< The step copies about this much.
+};
+
+}  // namespace bulwark::consensus::disk_move
+
+namespace bulwark::consensus::keys {
+
+using disk_move::move_progress, disk_move::move_rows, disk_move::row_phase;
+
+struct row_placement {
+  row_phase phase = row_phase::memory;
+  disk_table disk{};
+  copy_position next{};
+};
+
+/// Computes the reply to a query from the rows of its moment, later and in any thread.
+template <class Reply>
+using row_query = std::function<Reply(const rows::row_view&)>;
+
+/// A key_table whose rows can move to disk. Its other data stays in memory.
+///
+/// Invariants: (1) No command reads the disk.
+///             (2) Shards leave for partitions only in the phases `memory` and `disk`.
+///             (3) The phase no longer changes once they do.
+class stored_table : public key_table {
+ public:
+  [[nodiscard]] bool is_on_disk() const { return placement.phase >= row_phase::erasing; }
+
+  // These need a sink unless the phase is `memory`.
+  using key_table::apply;
+  view apply(const exchange& command);
+  std::uint64_t apply(const commit_saves& command);
+  migration::progress apply(const migration::step& command);
+  migration::progress apply(const shard_page& page);
+  move_progress apply(const move_rows& command);
+  /// Gives up the rows on disk of a table that is being deleted.
+  void drop_rows();
+
+  using key_table::answer;
+  [[nodiscard]] shares answer(const count& query) const;
+  /// These replace answer() for the queries that read rows. @pre is_on_disk()
+  [[nodiscard]] row_query<found_rows> plan(const read_rows& query) const;
+  [[nodiscard]] row_query<key_listing::key_page> plan(const key_listing::list_keys& query) const;
+  [[nodiscard]] row_query<key_scan::scan_reply> plan(const key_scan::scan_query& query) const;
+  [[nodiscard]] row_query<shard_page> plan(const migration::read_page& query) const;
+
+  /// Erases about this many bytes of rows from memory, and returns whether none is left.
+  bool erase_from_memory(std::size_t bytes_min);
+  /// Moves all rows that are in memory to disk at once. @pre The disk has none of them, and there is a sink.
+  void move_memory_rows();
+
+  row_placement placement{};  ///< This is persistent, like `kept`.
+  /// This takes the changes on disk. A restore replaces the table, so set it before each command.
+  rows::row_sink* sink = nullptr;
+
+ private:
+  /// Calls `use` with the writer for the current phase. @pre The phase is not `memory`.
+  template <class Use>
+  auto with_writer(const Use& use);
+  template <class Read>
+  [[nodiscard]] auto on_disk(Read read) const;
+  void drop_shard(std::uint32_t shard);
+
+  std::shared_ptr<timer_floors> floors_ = std::make_shared<timer_floors>();
+};
+
+}  // namespace bulwark::consensus::keys
