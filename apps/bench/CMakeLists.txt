@@ -52,6 +52,8 @@ bulwark_use_jemalloc(bulwark-log-bench) # as the program whose log it measures
 # The nodes that parts/run measures; tests/cluster/parts breaks them.
 bulwark_program(bulwark-parts DEPENDS bulwark::program SOURCES parts/nodes.cpp PCH <caf/all.hpp>)
 bulwark_use_jemalloc(bulwark-parts)
+bulwark_program(bulwark-notes DEPENDS bulwark::program SOURCES parts/notes.cpp PCH <caf/all.hpp>)
+bulwark_use_jemalloc(bulwark-notes)
 bulwark_program(bulwark-bank DEPENDS bulwark::program SOURCES parts/bank.cpp PCH <caf/all.hpp>)
 bulwark_use_jemalloc(bulwark-bank)
 find_package(Boost 1.81 REQUIRED)

@@ -7,3 +7,11 @@ bulwark_test(partitions_test LABELS fast TIMEOUT 3000
 bulwark_use_jemalloc(partitions_test)  # Simulated clusters spend much of their time in the allocator.
 # The tests watch the messages to a node's replicas, to inject a fault after each step.
 target_include_directories(partitions_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")
+
+bulwark_test(keys_on_disk_test LABELS fast TIMEOUT 3000
+  SLOW_CASES *disk_faults*
+  DEPENDS bulwark::test_cluster bulwark::placement
+  SOURCES keys_on_disk_test.cpp
+  PCH <caf/all.hpp>)
+bulwark_use_jemalloc(keys_on_disk_test)
+target_include_directories(keys_on_disk_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")

@@ -58,5 +58,8 @@ target_compile_options(isolated_nodes PRIVATE -O0 -g1)  # Crash reports need the
 bulwark_unittest_cases(parts.isolation isolation.py TIMEOUT 600 SLOTS 5 ENVIRONMENT APP=$<TARGET_FILE:isolated_nodes>)
 bulwark_tests_need(isolated_nodes)
 
+bulwark_unittest_cases(parts.keys_on_disk keys_on_disk.py TIMEOUT 1800 ENVIRONMENT NOTES=$<TARGET_FILE:bulwark-notes>)
+bulwark_tests_need(bulwark-notes)
+
 bulwark_unittest_cases(parts.overload overload.py TIMEOUT 600 SLOTS 9 ENVIRONMENT OPEN_LOOP=$<TARGET_FILE:bulwark-open-loop>)
 bulwark_tests_need(bulwark-open-loop bulwark-bank)
