@@ -37,6 +37,7 @@ std::vector<node_hash> ask_hashes(const cluster_directory& directory, const clus
                                   ordered_json request, std::optional<std::uint64_t> at,
                                   std::chrono::milliseconds patience) {
   if (at) request["at"] = *at;
+  request["timeout_ms"] = patience.count();
   std::vector<control_question> questions;
   for (const auto& node : config.nodes) questions.push_back(to_node(directory, node.id, compact(request)));
   const auto answers = ask_all(questions, patience);

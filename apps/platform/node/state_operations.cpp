@@ -42,8 +42,8 @@ void save_partitions(control_actor& self, const consensus::backup_options& optio
 
 template <class Callback>
 void ask_state(control_actor& self, const caf::actor& replica, const consensus::get_state& query,
-               const reply_function& reply, Callback on_state) {
-  self.request(replica, query.write_to ? save_timeout : hash_timeout, query)
+               duration timeout, const reply_function& reply, Callback on_state) {
+  self.request(replica, timeout, query)
       .then(
           [reply, on_state](const consensus::replica_state& found) {
             if (!found.found)
@@ -65,11 +65,15 @@ void handle_hash(control_actor& self, operation_call& call) {
   const auto partition = cluster::field<std::uint32_t>(call.request, "partition");
   const auto replica = partition ? self.options().partitions->replica_of(*partition) : self.options().replica;
   if (!replica) return reply(failure("this node has no replica of that partition"));
-  ask_state(self, replica, {consensus::slot{wanted}}, reply, [reply](const consensus::replica_state& found) {
-    char text[32];
-    std::snprintf(text, sizeof text, "%016llx", static_cast<unsigned long long>(found.hash));
-    reply({{"ok", true}, {"slot", number(found.at)}, {"hash", text}, {"bytes", found.size}});
-  });
+  const auto timeout = std::max<duration>(
+      hash_timeout,
+      std::chrono::milliseconds{cluster::field<std::uint32_t>(call.request, "timeout_ms").value_or(0)});
+  ask_state(self, replica, {consensus::slot{wanted}}, timeout, reply,
+            [reply](const consensus::replica_state& found) {
+              char text[32];
+              std::snprintf(text, sizeof text, "%016llx", static_cast<unsigned long long>(found.hash));
+              reply({{"ok", true}, {"slot", number(found.at)}, {"hash", text}, {"bytes", found.size}});
+            });
 }
 
 void handle_save_state(control_actor& self, operation_call& call) {
@@ -84,7 +88,7 @@ void handle_save_state(control_actor& self, operation_call& call) {
   const consensus::backup_options options{writer, call.argument("rescue") == true,
                                           call.argument("skip_lost") == true};
   if (self.options().partitions->is_partitioned()) return save_partitions(self, options, reply);
-  ask_state(self, self.options().replica, {{}, writer}, reply,
+  ask_state(self, self.options().replica, {{}, writer}, save_timeout, reply,
             [&self, options, reply](const consensus::replica_state& found) {
               // Data may have left the root before its state was captured.
               if (self.options().partitions->is_partitioned()) return save_partitions(self, options, reply);

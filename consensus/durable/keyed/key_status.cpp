@@ -73,6 +73,8 @@ void show_status(const keyed_kind& service, const key_status& status, const tabl
   publish_part_metrics(
       subject,
       {gauge("bulwark_keyed_bytes", "The size of all keys of the service.", usage.key_bytes),
+       gauge("bulwark_keyed_on_disk", "1 once the keys of the service have moved to disk.",
+             status.is_on_disk),
        gauge("bulwark_keyed_request_bytes", "The size of the service's idempotency keys and their replies.",
              usage.request_bytes),
        gauge("bulwark_keyed_dead_reminders", "Reminders that crashed their nodes and no longer run.",

@@ -9,6 +9,7 @@
 #include "hosted_table.hpp"
 #include "replica/disk_machine.hpp"
 #include "storage/actors/row_machine.hpp"
+#include "storage/keys/shrink_watch.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -50,6 +51,7 @@ class shared_machine final : public state_machine {
     hide();
     table_.sink = &rows_->changes();
     table_.drop_rows();
+    rows_->commit_soon();
   }
 
   bytes apply(const bytes& command) override {
@@ -57,11 +59,16 @@ class shared_machine final : public state_machine {
     shared_->table = nullptr;  // The command may throw half-way.
     table_.sink = rows_ ? &rows_->changes() : nullptr;
     auto reply = machine_->apply(command);
-    if (!machine_->understands()) return reply;
+    if (!machine_->understands()) {
+      if (rows_) rows_->note_skipped_command();
+      return reply;
+    }
     static_cast<void>(table_.index());  // After a restore, this takes too long for a host.
     shared_->table = &table_;
     shared_->is_on_disk = table_.is_on_disk();
-    if (table_.placement.phase != row_phase::memory) shared_->status->note_used();
+    if (table_.placement.phase == row_phase::memory) return reply;
+    shared_->status->note_used();
+    if (shrinking_.needs_commit(table_.placement.disk, shared_->status->is_disk_short)) rows_->commit_soon();
     return reply;
   }
 
@@ -110,6 +117,7 @@ class shared_machine final : public state_machine {
   hosted_table& table_ = *table_in(*machine_);
   const std::shared_ptr<shared_table> shared_ = std::make_shared<shared_table>();
   rows::row_access* rows_ = nullptr;
+  shrink_watch shrinking_;
 };
 
 /// Returns nullopt if the read has to wait for the disk. So does one that fails, because only the disk's

@@ -53,7 +53,7 @@ class disk_mover final : public system_actor {
   struct table_move {
     std::uint32_t group = 0;
     std::string table;
-    bool is_running = false, is_finished = false, may_begin = false;
+    bool is_running = false, is_finished = false, may_begin = false, has_taken_step = false;
     /// The table had these when it was first seen in version 7.
     std::optional<std::vector<holder>> first_hosts{};
   };
@@ -70,7 +70,7 @@ class disk_mover final : public system_actor {
     const auto& directory = *context_->directory;
     const bool leads = move.group == root_index ? leads_root_ : directory.leads(move.group);
     const auto table = directory.find_local(move.group, move.table);
-    move.is_running = leads && table && !move.is_finished && !storage_.changes().is_half_used();
+    move.is_running = leads && table && !move.is_finished && has_room();
     if (!move.is_running) return;
     ask(table, disk_step_timeout, keys::move_rows{move.may_begin ? random_not_zero() : 0, disk_step_bytes})
         .start(this, [this, &move](const caf::expected<keys::move_progress>& progress) {
@@ -80,13 +80,19 @@ class disk_mover final : public system_actor {
         });
   }
 
+  [[nodiscard]] bool has_room() const {
+    return !storage_.changes().is_half_used() && !storage_.status()->is_disk_short;
+  }
+
   /// Returns whether the next step should follow at once.
   bool goes_on(table_move& move, const keys::move_progress& progress) const {
     move.is_finished = progress.phase == keys::row_phase::disk || progress.is_leaving;
-    if (progress.phase == keys::row_phase::disk && move.may_begin)
+    if (progress.phase == keys::row_phase::disk && (move.may_begin || move.has_taken_step))
       spdlog::info("the state {} of the group {} has moved to disk", move.table,
                    partition_name(move.group, context_->directory->count()));
-    if (move.is_finished || progress.phase != keys::row_phase::memory) return !move.is_finished;
+    if (move.is_finished) return false;
+    move.has_taken_step = progress.phase != keys::row_phase::memory;
+    if (move.has_taken_step) return true;
     if (!progress.knows_rows || move.may_begin) return false;
     if (!move.first_hosts) move.first_hosts = progress.hosts;
     move.may_begin = have_hosts_renewed(*move.first_hosts, progress.hosts);

@@ -56,8 +56,7 @@ class storage_monitor final : public service_actor {
     storage_.status()->is_disk_short = is_short;
     std::string text;
     if (is_short)
-      text =
-          "the disk is almost full, so the keys on this node cannot grow; delete data, or give it more space";
+      text = "the disk is almost full, so keys on disk cannot grow here; delete data, or give it more space";
     set_status("key-space", text, warning_level::problem);
   }
 

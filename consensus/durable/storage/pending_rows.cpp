@@ -28,7 +28,7 @@ void pending_rows::add(std::string_view name, change_kind kind, std::string_view
   const std::lock_guard guard{mutex_};
   BULWARK_INVARIANT(applying_ != slot::none);
   has_slot_changes_ = true;
-  if (applying_ <= stored_.at) return;
+  if (applying_ <= stored_.at || is_stopped_) return;
   const std::lock_guard set_guard{active_->mutex};
   const auto newest_reader = active_->readers.empty() ? 0 : *active_->readers.rbegin();
   active_->changes.add(name, kind, data, ++active_->last_sequence, newest_reader);
@@ -39,8 +39,26 @@ void pending_rows::end_slot() {
   const auto at = std::exchange(applying_, slot::none);
   if (!std::exchange(has_slot_changes_, false)) return;
   last_changed_ = at;
-  if (active_->changes.bytes() >= budget_->commit_bytes()) freeze();
+  if (std::exchange(is_commit_wanted_, false) || active_->changes.bytes() >= budget_->commit_bytes())
+    freeze();
   update_usage();
+}
+
+void pending_rows::commit_soon() {
+  const std::lock_guard guard{mutex_};
+  is_commit_wanted_ = true;
+}
+
+void pending_rows::stop_recording() {
+  const std::lock_guard guard{mutex_};
+  if (std::exchange(is_stopped_, true)) return;
+  active_ = std::make_shared<shared_changes>();
+  update_usage();
+}
+
+bool pending_rows::has_gap() const {
+  const std::lock_guard guard{mutex_};
+  return is_stopped_ && last_changed_ != slot::none;
 }
 
 void pending_rows::freeze() {
@@ -64,6 +82,7 @@ bool pending_rows::restore(slot last_changed) {
   if (stored_.at < last_changed) return false;
   BULWARK_INVARIANT(counted_bytes_ == 0);
   last_changed_ = last_changed;
+  is_stopped_ = false;
   return true;
 }
 
@@ -92,7 +111,7 @@ bool pending_rows::is_backlogged() const {
 
 std::shared_ptr<const row_view> pending_rows::view() const {
   const std::lock_guard guard{mutex_};
-  if (last_changed_ < stored_.at) return nullptr;
+  if (last_changed_ < stored_.at || is_stopped_) return nullptr;
   std::vector sets{active_};
   for (auto older = frozen_.rbegin(); older != frozen_.rend(); ++older) sets.push_back(older->set);
   return make_merged_view(sets, stored_.rows);

@@ -46,6 +46,14 @@ class pending_rows final : public row_sink {
     add(name, change_kind::patch, difference);
   }
 
+  /// Freezes the changes at the end of this slot, however few they are.
+  void commit_soon();
+  /// A command has been skipped, so no later slot is complete. Their changes are dropped until restore(), and
+  /// so are those that are not frozen yet. The log still has them.
+  void stop_recording();
+  /// Returns whether rows lack changes for that reason.
+  [[nodiscard]] bool has_gap() const;
+
   /// Returns the last applied slot that has changed a row. It is the same on all replicas.
   [[nodiscard]] slot last_changed() const;
   /// Continues after a snapshot with this last_changed(). Returns false if the stored rows are too old for
@@ -59,7 +67,7 @@ class pending_rows final : public row_sink {
   /// Returns whether the replica must take no more entries until the disk has caught up.
   [[nodiscard]] bool is_backlogged() const;
 
-  /// Returns null while the stored rows are ahead of the replica.
+  /// Returns null while the stored rows are ahead of the replica, and after stop_recording().
   [[nodiscard]] std::shared_ptr<const row_view> view() const;
 
   // -- committing
@@ -83,7 +91,7 @@ class pending_rows final : public row_sink {
   std::shared_ptr<shared_changes> active_ = std::make_shared<shared_changes>();
   std::size_t counted_bytes_ = 0;
   slot applying_{}, last_changed_{}, snapshot_needs_{}, logged_{};
-  bool has_slot_changes_ = false;
+  bool has_slot_changes_ = false, is_stopped_ = false, is_commit_wanted_ = false;
 };
 
 }  // namespace bulwark::consensus::rows

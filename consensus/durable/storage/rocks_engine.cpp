@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "rocks_engine.hpp"
 
+#include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
+#include <algorithm>
 #include <atomic>
 #include <utility>
 
@@ -160,6 +162,20 @@ class rocks_database final : public row_database {
     database.GetIntProperty(properties::kTotalSstFilesSize, &measured.file_bytes);
     database.GetIntProperty(properties::kEstimatePendingCompactionBytes, &measured.compaction_bytes);
     return measured;
+  }
+
+  std::vector<std::string> list_files() const override {
+    std::vector<rocksdb::LiveFileMetaData> files;
+    handle_->database().GetLiveFilesMetaData(&files);
+    std::vector<std::string> names(files.size());
+    std::ranges::transform(files, names.begin(), &rocksdb::LiveFileMetaData::relative_filename);
+    return names;
+  }
+
+  /// The default options come with a cache of their own, which is empty.
+  void verify_file(const std::string& name) const override {
+    const auto status = rocksdb::VerifySstFileChecksum({}, {}, handle_->path() / name);
+    if (!status.ok() && std::ranges::count(list_files(), name) > 0) handle_->check(status);
   }
 
  private:

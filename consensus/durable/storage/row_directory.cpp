@@ -17,7 +17,7 @@ row_directory::row_directory(const row_location& location)
       owner_{location.owner},
       claim_{engine_.claim(path_)} {}
 
-std::shared_ptr<row_database> row_directory::open() {
+std::shared_ptr<row_database> row_directory::open() try {
   if (const auto damage = noted_damage(files_, path_)) throw log_failure{log_error::damaged, *damage};
   // If this file is lost, the databases must stay. The snapshot then shows that rows are missing.
   const auto current = read_checked_file(files_, path_ / "current");
@@ -32,6 +32,9 @@ std::shared_ptr<row_database> row_directory::open() {
   is_b_current_ = name == "b";
   engine_.remove(path_ / spare_name());  // Opening needs space, which an interrupted transfer may have taken.
   return engine_.open(path_ / name);
+} catch (const log_failure& failure) {
+  if (failure.code() == log_error::damaged) mark_damaged(failure.what());
+  throw;
 }
 
 std::shared_ptr<row_database> row_directory::create(std::string_view name) try {

@@ -5,6 +5,7 @@
 #include <functional>
 #include <mutex>
 #include <set>
+#include <vector>
 
 #include "bulwark/consensus/log_store.hpp"
 #include "core/rows/row_view.hpp"
@@ -34,6 +35,9 @@ class row_database {
   /// The files of a temporary database are removed when it closes.
   virtual void set_temporary(bool is_temporary) = 0;
   [[nodiscard]] virtual database_usage usage() const = 0;
+  /// These two find the damage that a cache hides from reads. A file that is no longer in use passes.
+  [[nodiscard]] virtual std::vector<std::string> list_files() const = 0;
+  virtual void verify_file(const std::string& name) const = 0;
 };
 
 /// Opens the databases of a node. It must be owned by a std::shared_ptr, and is thread-safe.

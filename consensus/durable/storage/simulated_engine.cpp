@@ -89,9 +89,17 @@ class simulated_database final : public row_database {
 
   database_usage usage() const override { return {.file_bytes = file_bytes_}; }
 
+  std::vector<std::string> list_files() const override { return {"rows"}; }
+  void verify_file(const std::string& /*name*/) const override {
+    const std::lock_guard guard{mutex_};
+    const auto& source = *current_->source;
+    if (!read_checked_file(source.files, source.path))
+      throw log_failure{log_error::damaged, source.path.string() + ": the database is missing"};
+  }
+
  private:
   std::atomic<std::uint64_t> file_bytes_;
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   std::shared_ptr<simulated_view> current_ = std::make_shared<simulated_view>();
 };
 

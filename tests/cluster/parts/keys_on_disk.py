@@ -40,7 +40,7 @@ class KeysOnDisk(unittest.TestCase):
         return pathlib.Path(self.cluster.folder.name, "c", *names)
 
     def wait_for_move(self):
-        until(lambda: any("has moved to disk" in self.cli("logs", f"n{node}") for node in range(1, self.nodes + 1)), "the keys are on disk")
+        until(lambda: re.search(r"bulwark_keyed_on_disk\{.*\} 1", self.cli("metrics", code=None)), "the keys are on disk")
 
     def peak_memory(self):
         pids = [node["pid"] for node in json.loads(self.cli("ps", "-o", "json"))]
@@ -100,28 +100,40 @@ class KeysOnDisk(unittest.TestCase):
         self.assertTrue(self.path("n1", "log", "rows", "current").exists())
 
     def test_a_damaged_file_stops_its_node_until_it_is_rebuilt(self):
-        keys = range(3000)
+        keys = range(1000)
         self.launch(3, *ON_DISK)
         self.wait_for_move()
         self.ask("P {} 1 8000", keys)
-        self.cli("down")
+        self.cli("hash", "--timeout", 20_000)  # This fills the caches.
         largest = max(self.path("n2", "log", "rows").glob("*/*.sst"), key=lambda file: file.stat().st_size)
         with largest.open("r+b") as file:
             file.seek(largest.stat().st_size // 2)
             file.write(b"damage")
-        self.cli("up", *self.cluster.up, code=None)
-        self.cli("hash", "--timeout", 20_000, code=None)
+        self.cli("hash", "--timeout", 3000, code=None)
         until(lambda: self.path("n2", "log", "rows", "damaged").exists(), "the damage is found")
         self.assertEqual(set(ask_all(self.cluster, [f"G k{key}" for key in keys], 1)), {"1"})
         self.assertIn(largest.name, self.cli("logs", "n2"))
         self.assertIn("damaged:", self.cli("rebuild", "n2"))
         self.cli("hash", "--timeout", 20_000)
 
+    def test_status_names_the_missing_file_of_a_partition(self):
+        self.launch(3, "--partitions", 1, *ON_DISK)
+        self.wait_for_move()
+        self.ask("P {} 1 8000", range(2000))
+        self.cli("drain", "n3")
+        until(lambda: "down" in self.cli("ps", code=None), "n3 has stopped")
+        for file in self.path("n3", "log", "partitions").glob("rows-*/*/*.sst"):
+            file.unlink()
+        self.cli("restart", "n3", code=None)
+        until(lambda: "keys on disk are damaged" in self.cli("status", code=None), "the damage is shown")
+        self.assertIn("damaged:", self.cli("rebuild", "n3"))
+        self.expect(1, range(2000))
+
     def test_a_full_disk_refuses_growth_and_takes_deletions(self):
         self.cluster, self.nodes = Launched(PROGRAM, 1, *PATIENT, *ON_DISK, http=False), 1
         disk = self.path()
         disk.mkdir()
-        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=600m,mode=700", "tmpfs", disk], capture_output=True, check=False).returncode != 0:
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=200m,mode=700", "tmpfs", disk], capture_output=True, check=False).returncode != 0:
             self.skipTest("a small file system cannot be mounted")
         self.addCleanup(self.cluster.folder.cleanup)
         self.addCleanup(subprocess.run, ["umount", "--lazy", disk], check=True)
@@ -140,7 +152,8 @@ class KeysOnDisk(unittest.TestCase):
         self.assertIn("cannot grow", self.cli("status", code=1))
         self.expect(1, written[::10])
         self.ask("E {}", written)
-        until(lambda: say(self.cluster.lines(1), ["P new 1 50000"])[0] == ["1"], "the space is back", 120)
+        until(lambda: say(self.cluster.lines(1), ["P new 1 50000"])[0] == ["1"], "the space is back")
+        until(lambda: sum(file.stat().st_size for file in self.path("n1", "log", "rows").glob("*/*.sst")) < 5 << 20, "the files have shrunk")
 
 
 if __name__ == "__main__":

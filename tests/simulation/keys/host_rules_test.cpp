@@ -278,6 +278,18 @@ TEST_F(host_rules, an_idempotent_call_stores_a_value_or_the_error_of_a_change) {
   EXPECT_EQ(call("a", {}, idempotent_call{order.name, 3}), "a: other type");
 }
 
+TEST_F(host_rules, on_an_almost_full_disk_keys_only_shrink_and_workflows_finish) {
+  start();
+  call("a", {.state = state_of_size(9)});
+  call("flow", {.label_and_retention = {{"running", 0}}});
+  is_disk_short = true;
+  EXPECT_THAT(call("a", {.state = state_of_size(10)}), HasSubstr("disk is almost full"));
+  EXPECT_THAT(call("b", {.state = state_of_size(1)}, outbox_message{}), HasSubstr("disk is almost full"));
+  EXPECT_THAT(call("a", {}, idempotent_call{"x", 1}), HasSubstr("disk is too full"));
+  EXPECT_EQ(call("a", {.state = state_of_size(8)}), "a: changed");
+  EXPECT_EQ(call("flow", {.state = state_of_size(1)}), "flow: changed");
+}
+
 TEST_F(host_rules, full_request_records_refuse_only_what_needs_another) {
   settings.request_bytes_max = 1;
   start();

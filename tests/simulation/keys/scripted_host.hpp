@@ -24,7 +24,7 @@ class scripted_host : public testing::Test, private host_effects {
     sync();
   }
   host_core& core() {
-    core_->observe({now});
+    core_->observe({.now = now, .is_disk_short = is_disk_short});
     return *core_;
   }
 
@@ -115,7 +115,7 @@ class scripted_host : public testing::Test, private host_effects {
   instant now{1h};
   key_table table;
   std::optional<key_table> lagging_replica;
-  bool is_finalized = true, delays_reads = false, may_isolate = false;
+  bool is_finalized = true, delays_reads = false, may_isolate = false, is_disk_short = false;
   std::uint64_t guard = 1;
   commit_offer last_offer;
   std::function<void(view&)> adjust_view;

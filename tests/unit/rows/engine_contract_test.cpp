@@ -19,7 +19,7 @@ namespace fs = std::filesystem;
 struct engine_contract : testing::TestWithParam<std::string> {
   std::shared_ptr<row_engine> make_engine() const {
     if (GetParam() == "simulated") return make_simulated_engine(system_files());
-    return make_rocks_engine({.cache_bytes = 1u << 20, .file_bytes = 64u << 10, .compresses = false});
+    return make_rocks_engine({.cache_bytes = cache_bytes, .file_bytes = 64u << 10, .compresses = false});
   }
   void reopen() {
     database.reset();
@@ -63,6 +63,7 @@ struct engine_contract : testing::TestWithParam<std::string> {
     }
   }
 
+  std::size_t cache_bytes = 1u << 20;
   scratch_folder home;
   const fs::path path = home.path / "rows";
   std::shared_ptr<row_engine> engine = make_engine();
@@ -230,6 +231,25 @@ TEST_P(engine_contract, a_damaged_byte_never_changes_or_hides_a_row) {
     }
   }
   EXPECT_GE(detected, 6);
+}
+
+TEST_P(engine_contract, verifying_the_files_finds_damage_that_the_cache_hides) {
+  cache_bytes = 32u << 20;
+  reopen();
+  const auto rows = fill();
+  const auto verify_all = [&] {
+    for (const auto& name : database->list_files()) database->verify_file(name);
+  };
+  ASSERT_TRUE(scan_all(*database->pin()) == rows);
+  const auto replaced = database->list_files();
+  fill();
+  for (const auto& name : replaced) database->verify_file(name);
+  ASSERT_TRUE(scan_all(*database->pin()) == rows);
+  EXPECT_EQ(failure_of(verify_all), std::nullopt);
+  for (const auto& [name, content] : read_files())
+    if (content.size() > 20'000) std::fstream{name}.seekp(10'000) << "damage";
+  EXPECT_TRUE(scan_all(*database->pin()) == rows);
+  EXPECT_EQ(failure_of(verify_all), log_error::damaged);
 }
 
 TEST_P(engine_contract, a_missing_or_truncated_file_counts_as_damage) {

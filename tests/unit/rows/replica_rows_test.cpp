@@ -233,6 +233,34 @@ TEST_F(replica_rows, rows_that_are_lost_foreign_or_marked_as_damaged_are_refused
   EXPECT_THAT([&] { restart(); }, testing::ThrowsMessage<log_failure>("block 7"));
 }
 
+TEST_F(replica_rows, damage_that_is_found_at_the_start_is_noted_too) {
+  apply(5);
+  take_snapshot();
+  disk.remove("/log/rows/a");
+  EXPECT_EQ(failure_of([&] { restart(); }), log_error::damaged);
+  EXPECT_THAT(noted_damage(disk, location.path), testing::Optional(testing::HasSubstr("is missing")));
+}
+
+TEST_F(replica_rows, no_slot_after_a_skipped_command_is_committed) {
+  apply(50);
+  pending->begin_slot(slot{++applied});
+  pending->stop_recording();
+  pending->end_slot();
+  apply(100);
+  pending->begin_snapshot();
+  pending->on_logged(slot{applied});
+  while (stored->write_next()) continue;
+  EXPECT_TRUE(pending->has_gap());
+  EXPECT_FALSE(pending->is_snapshot_stored());
+  EXPECT_FALSE(pending->view());
+  EXPECT_LE(pending->stored().at, slot{50});
+
+  restart();
+  apply(151);
+  take_snapshot();
+  EXPECT_TRUE(is_consistent());
+}
+
 TEST_F(replica_rows, older_rows_of_a_peer_are_refused_and_newer_ones_replace_pending_changes) {
   rows_of_replica peer;
   peer.apply(20);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "row_machine.hpp"
 
-#include "bulwark/actors/spdlog.hpp"
 #include "core/rows/backup_frames.hpp"
 #include "core/rows/reserved_rows.hpp"
 #include "core/rows/row_pages.hpp"
 #include "core/rows/row_snapshot.hpp"
+#include "disk_calls.hpp"
 #include "replica/disk_machine.hpp"
 #include "row_actor.hpp"
 
@@ -22,6 +22,22 @@ disk_read pages_of(std::shared_ptr<const row_view> view, bytes (*encode)(std::st
     auto page = read_page(*view, {**position, std::string{ordinary_names_end}}, page_bytes);
     *position = std::move(page.next);
     return encode(page.data);
+  }};
+}
+
+/// Verifies one file with each page, and those that are left before the end.
+disk_read with_verified_files(disk_read pages, std::shared_ptr<const row_database> database) {
+  if (!database) return pages;
+  const auto files = std::make_shared<std::optional<std::vector<std::string>>>();
+  return {[files, pages = std::move(pages), database = std::move(database)] {
+    auto& left = *files ? **files : files->emplace(database->list_files());
+    auto page = pages.read();
+    while (!left.empty()) {
+      database->verify_file(left.back());
+      left.pop_back();
+      if (!page.empty()) break;
+    }
+    return page;
   }};
 }
 
@@ -49,8 +65,10 @@ class row_machine final : public disk_machine, public row_access {
 
   void stamp(bytes& command) override { service_->stamp(command); }
   bool may_take_long(std::string_view payload) const override { return service_->may_take_long(payload); }
-  bool understands() const override { return service_->understands(); }
+  bool understands() const override { return service_->understands() && !(context_ && pending().has_gap()); }
   row_sink& changes() override { return pending(); }
+  void commit_soon() override { pending().commit_soon(); }
+  void note_skipped_command() override { pending().stop_recording(); }
 
   void begin_slot(slot at) override { pending().begin_slot(at); }
   bytes apply(const bytes& command) override {
@@ -93,10 +111,12 @@ class row_machine final : public disk_machine, public row_access {
       if (own && own->size() != sizeof(slot)) return false;
       const auto needed = own ? wire_reader{*own}.take<slot>() : slot::none;
       if (pending().restore(needed)) return true;
-      spdlog::error(
-          "{}: rows are missing, because the snapshot needs those of slot {} and the database has those of "
-          "slot {}",
-          context_->settings.location.path.string(), number(needed), number(pending().stored().at));
+      const auto& path = context_->settings.location.path;
+      warn_of_damage(path,
+                     path.string() + ": rows are missing, because the snapshot needs those of slot " +
+                         std::to_string(number(needed)) + " and the database has those of slot " +
+                         std::to_string(number(pending().stored().at)),
+                     "rebuild --force");
       return false;
     };
     return restore_behind(row_snapshot_mark, service_->begin_restore(), take_own, [] {});
@@ -109,7 +129,9 @@ class row_machine final : public disk_machine, public row_access {
 
   std::unique_ptr<state_cursor> begin_comparison() override {
     if (pending().last_changed() == slot::none) return service_->begin_comparison();
-    return before_rows(service_->begin_comparison(), [](std::string_view page) { return bytes{page}; });
+    auto state = before_rows(service_->begin_comparison(), [](std::string_view page) { return bytes{page}; });
+    if (state) pieces_ = with_verified_files(std::move(pieces_), pending().stored().database);
+    return state;
   }
 
   disk_read take_disk_pieces() override { return std::exchange(pieces_, {}); }

@@ -24,6 +24,10 @@ class row_access {
 
   /// @pre The caller is state_machine::apply().
   [[nodiscard]] virtual row_sink& changes() = 0;
+  /// Lets the changes so far go to the database without waiting for more.
+  virtual void commit_soon() = 0;
+  /// The machine must call this when it skips a command that may change rows on other replicas.
+  virtual void note_skipped_command() = 0;
   /// Replaces the reply of the current query by the result of `answer`. That runs later in another thread, on
   /// the rows of this moment. Returns false if too many queries wait, or while the rows are ahead of the
   /// replica.
