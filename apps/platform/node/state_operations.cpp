@@ -11,6 +11,7 @@
 #include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/consensus/replica_actor.hpp"
 #include "bulwark/consensus/saved_state.hpp"
+#include "node/group_json.hpp"
 
 namespace bulwark::node {
 

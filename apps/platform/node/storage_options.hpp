@@ -5,7 +5,7 @@
 
 #include "bulwark/node/options.hpp"
 
-namespace CLI {
+namespace CLI {  // NOLINT(readability-identifier-naming): the library has chosen this name.
 class App;
 }
 
