@@ -170,7 +170,7 @@ TEST(backup_frames, a_backup_is_taken_apart_however_it_is_cut) {
     for (const auto cursor = rows::frame_state(std::move(source)); cursor->next(piece_bytes, backup);)
       continue;
     backup += rows::frame_rows(page) + rows::frame_rows({});
-    EXPECT_EQ(split(backup, piece_bytes), "rows:" + state + page);
+    EXPECT_EQ(split(backup, piece_bytes), std::string{"rows:"}.append(state).append(page));
     EXPECT_EQ(split(backup.substr(0, backup.size() - 7), piece_bytes), std::nullopt);
     EXPECT_EQ(split(backup + rows::frame_rows("no page"), piece_bytes), std::nullopt);
     for (const auto& plain : {state, bytes{"short"}, bytes{}}) EXPECT_EQ(split(plain, piece_bytes), plain);
