@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <gmock/gmock.h>
 
+#include "bulwark/actors/core/wire.hpp"
 #include "bulwark/consensus/core/state_pieces.hpp"
 #include "core/rows/backup_frames.hpp"
 #include "core/rows/reserved_rows.hpp"
