@@ -14,6 +14,10 @@
 
 #include "bulwark/actors/core/time.hpp"
 
+/// This exists if the program uses jemalloc.
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, std::size_t* old_size,
+                                     void* new_value, std::size_t new_size);
+
 namespace bulwark::node {
 namespace {
 
@@ -73,14 +77,35 @@ class reusable_memory {
   std::uint64_t touched_ = 0;  ///< This much of the mapped memory has been resident.
 };
 
-bool lacks_reserve() {
+/// jemalloc maps memory for its arenas in ever larger steps. Under a limit on mappings, one step could take
+/// the whole reserve, which the other arenas could then not use. Arenas appear with threads, so this is
+/// repeated.
+void limit_allocator_steps() {
+  unsigned arenas = 0;
+  auto size = sizeof arenas;
+  if (!mallctl || mallctl("arenas.narenas", &arenas, &size, nullptr, 0) != 0) return;
+  std::size_t step_bytes = 2u << 20;
+  for (unsigned arena = 0; arena < arenas; ++arena)
+    mallctl(("arena." + std::to_string(arena) + ".retain_grow_limit").c_str(), nullptr, nullptr, &step_bytes,
+            sizeof step_bytes);
+}
+
+/// Returns the soft limit, or 0.
+std::uint64_t resource_limit(int resource) {
+  rlimit limit{};
+  return ::getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY ? limit.rlim_cur : 0;
+}
+
+/// A shortage ends only at an eighth more than the reserve. Otherwise it would come and go with each buffer.
+bool lacks_reserve(bool was_short) {
+  if (resource_limit(RLIMIT_AS) > 0 || resource_limit(RLIMIT_DATA) > 0) limit_allocator_steps();
   const auto uses = memory_uses();
-  return std::ranges::any_of(uses, [resident = uses.front().used](const memory_use& use) {
+  return std::ranges::any_of(uses, [was_short, resident = uses.front().used](const memory_use& use) {
     const auto free = use.limit - std::min(use.used, use.limit);
     // A limit on mappings also counts stacks and other space that is never used.
     const auto usable = resident + free;
     const auto reserve = std::clamp(usable * reserve_percent / 100, reserve_bytes_min, reserve_bytes_max);
-    return free < std::min(reserve, usable / 2);
+    return free < std::min(reserve, usable / 2) / 8 * (was_short ? 9 : 8);
   });
 }
 
@@ -88,17 +113,18 @@ bool lacks_reserve() {
 
 std::vector<memory_use> memory_uses() {
   const auto page = static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
-  std::uint64_t mapped = 0, resident = 0, data = 0, skipped = 0;
-  std::ifstream{"/proc/self/statm"} >> mapped >> resident >> skipped >> skipped >> skipped >> data;
+  std::uint64_t mapped = 0, resident = 0, of_files = 0, data = 0, skipped = 0;
+  std::ifstream{"/proc/self/statm"} >> mapped >> resident >> of_files >> skipped >> skipped >> data;
   std::vector<memory_use> uses{
       {"the machine", resident * page, static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES)) * page}};
   if (const auto limit = cgroup_limit()) uses.push_back({"its cgroup", resident * page, limit});
   static reusable_memory freed;
-  const auto reusable = std::min(freed.measure(data * page, resident * page), data * page);
-  if (rlimit limit{}; ::getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
-    uses.push_back({"ulimit -v", mapped * page - reusable, limit.rlim_cur});
-  if (rlimit limit{}; ::getrlimit(RLIMIT_DATA, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
-    uses.push_back({"ulimit -d", data * page - reusable, limit.rlim_cur});
+  // Pages of files, such as the code, leave when the kernel needs memory. That gives the allocator nothing.
+  const auto reusable = std::min(freed.measure(data * page, (resident - of_files) * page), data * page);
+  if (const auto limit = resource_limit(RLIMIT_AS))
+    uses.push_back({"ulimit -v", mapped * page - reusable, limit});
+  if (const auto limit = resource_limit(RLIMIT_DATA))
+    uses.push_back({"ulimit -d", data * page - reusable, limit});
   return uses;
 }
 
@@ -109,7 +135,7 @@ bool is_near_memory_limit() {
   if (auto due = next_measurement.load();
       now < due || !next_measurement.compare_exchange_strong(due, now + measurement_period))
     return is_short;
-  is_short = lacks_reserve();
+  is_short = lacks_reserve(is_short);
   // The C library would keep the memory of deleted data, and the node would never take new data again.
   if (is_short && now >= next_trim.load()) {
     next_trim = now + trim_period;
