@@ -66,13 +66,21 @@ void apply_queue::offload(std::function<replies()> calls, std::function<void(rep
           [this, on_done = std::move(on_done)](offload_response& response) {
             offloaded_.reset();
             on_done(std::move(response.replies));
-            while (!offloaded_ && !waiting_.empty()) {
-              const auto next = std::move(waiting_.front());
-              waiting_.pop_front();
-              next();
-            }
+            run_waiting();
           },
           [this](caf::error& error) { self_.quit(std::move(error)); });
+}
+
+void apply_queue::set_paused(bool is_paused) {
+  if (std::exchange(is_paused_, is_paused) && !is_paused) run_waiting();
+}
+
+void apply_queue::run_waiting() {
+  while (!offloaded_ && !is_paused_ && !waiting_.empty()) {
+    const auto next = std::move(waiting_.front());
+    waiting_.pop_front();
+    next();
+  }
 }
 
 void apply_queue::cancel() {

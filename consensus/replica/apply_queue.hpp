@@ -51,17 +51,22 @@ class apply_queue {
   /// @pre The caller is work passed to enqueue(), and does not use the state machine afterwards.
   void offload(std::function<replies()> calls, std::function<void(replies)> on_done);
 
+  /// While it is paused, all work waits as it does for an offload.
+  void set_paused(bool is_paused);
+
   /// Waits for running calls and drops all other work. The replica calls this when it exits.
   void cancel();
 
  private:
-  [[nodiscard]] bool is_idle() const { return !offloaded_ && waiting_.empty(); }
+  [[nodiscard]] bool is_idle() const { return !offloaded_ && !is_paused_ && waiting_.empty(); }
+  void run_waiting();
 
   caf::event_based_actor& self_;
   caf::actor worker_;  ///< The first offload spawns the worker.
   std::shared_ptr<offloaded_call> offloaded_;
   std::deque<std::function<void()>> waiting_;
   std::size_t reserved_bytes_ = 0;
+  bool is_paused_ = false;
 };
 
 }  // namespace bulwark::consensus

@@ -36,19 +36,12 @@ class disk_link {
     if (machine_) caf::anon_send(machine_->disk_actor(), peer_log_read{peer, first});
   }
 
-  /// Returns whether is_backlogged() has changed.
-  [[nodiscard]] bool update_backlog() {
-    if (!machine_ || machine_->is_backlogged() == is_backlogged_) return false;
-    is_backlogged_ = !is_backlogged_;
-    return true;
-  }
-  [[nodiscard]] bool is_backlogged() const { return is_backlogged_; }
+  [[nodiscard]] bool is_backlogged() const { return machine_ && machine_->is_backlogged(); }
 
  private:
   caf::event_based_actor& self_;
   disk_machine* machine_ = nullptr;
   slot appended_watermark_{};
-  bool is_backlogged_ = false;
 };
 
 }  // namespace bulwark::consensus

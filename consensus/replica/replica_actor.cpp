@@ -9,6 +9,7 @@
 
 #include "actor_base.hpp"
 #include "apply_queue.hpp"
+#include "backlog_watch.hpp"
 #include "bulwark/actors/load_shedding.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/spdlog.hpp"
@@ -286,16 +287,26 @@ class replica_actor final : public actor_base {
   // -- the end of a turn
 
   void end_turn() {
+    follow_backlog();
     if (!arrived_.empty()) step(client_requests{std::exchange(arrived_, {})});
     machine_.report_machine_state();
-    if (disk_link_.update_backlog()) step(storage_state{takes_entries()});
     turn_open_ = false;
     const auto held_until = outbox_.flush(
         now(), [this](const message& vote) { return core_->awaits(vote); },
         [this](peer_packet packet) { send_packet(std::move(packet)); });
     start_append();
     if (!turn_open_) machine_.apply_deferred();
-    set_timer(std::min(held_until, core_->next_wakeup()));
+    set_timer(std::min({held_until, core_->next_wakeup(), backlog_.next_check(now())}));
+  }
+
+  void follow_backlog() {
+    const bool took_entries = takes_entries();
+    if (disk_link_.is_backlogged())
+      backlog_.on_backlog(core_->status().role == replica_role::leader, now());
+    else
+      backlog_.on_room();
+    if (takes_entries() != took_entries) step(storage_state{takes_entries()});
+    queue_.set_paused(backlog_.pauses());
   }
 
   void start_append() {
@@ -321,7 +332,7 @@ class replica_actor final : public actor_base {
     }
   }
 
-  [[nodiscard]] bool takes_entries() const { return writable_ && !disk_link_.is_backlogged(); }
+  [[nodiscard]] bool takes_entries() const { return writable_ && !backlog_.refuses_entries(); }
 
   void set_writable(bool writable) {
     if (std::exchange(writable_, writable) == writable) return;
@@ -373,6 +384,7 @@ class replica_actor final : public actor_base {
   apply_queue queue_{*this};
   machine_work machine_;
   disk_link disk_link_{*this};
+  backlog_watch backlog_{options_.stall_after};
 
   persist_queue persists_;
   std::shared_ptr<shared_log_store> quick_log_;  ///< none: each append is a message to the log

@@ -223,6 +223,21 @@ TEST_F(row_group, a_receiver_that_cannot_store_its_rows_has_not_taken_the_snapsh
   expect_agreement();
 }
 
+TEST_F(row_group, writes_that_outrun_all_disks_wait_and_cause_no_election) {
+  write(30);
+  const auto elections = group.status(leader).elections;
+  for (auto& [id, node] : nodes) node.delay = 300ms;
+  std::size_t used_max = 0;
+  for (int step = 0; step < 1000; ++step) {
+    acknowledged = group.reply_to(group.write(step % 3 + 1, "step"));
+    for (const auto& [id, node] : nodes) used_max = std::max(used_max, node.budget->used_bytes());
+  }
+  EXPECT_EQ(acknowledged, "1030");
+  EXPECT_THAT(used_max, testing::AllOf(testing::Gt(40'000u), testing::Lt(45'000u)));
+  EXPECT_EQ(group.status(leader).elections, elections);
+  expect_agreement();
+}
+
 TEST_F(row_group, a_leader_whose_rows_find_no_space_steps_down_with_bounded_memory) {
   write(30);
   const auto full = leader;
