@@ -26,9 +26,11 @@ std::shared_ptr<consensus::rows::node_storage> make_storage(const node_options& 
   memory_budget memory{options.storage_memory_mib << 20};
   if (memory.bytes == 0)
     memory = memory_budget::for_limit(std::ranges::min(memory_uses(), {}, &memory_use::limit).limit);
+  // Every few commits rewrite the newest four files, so those must not be much larger than a commit.
+  const auto file_bytes = std::clamp<std::size_t>(memory.change_bytes() / 2, 4u << 20, 32u << 20);
   return std::make_shared<consensus::rows::node_storage>(consensus::rows::storage_options{
-      consensus::rows::make_rocks_engine({.cache_bytes = memory.cache_bytes()}), memory,
-      options.moves_keys_to_disk});
+      consensus::rows::make_rocks_engine({.cache_bytes = memory.cache_bytes(), .file_bytes = file_bytes}),
+      memory, options.moves_keys_to_disk});
 }
 
 }  // namespace bulwark::node

@@ -143,7 +143,10 @@ class rocks_database final : public row_database {
 
   void commit(const std::function<void(row_batch&)>& fill) override {
     write(fill);
-    check_write(handle_->database().Flush({}));
+    // While compaction is behind, later writes are then slowed down. Otherwise this would wait for all of it.
+    rocksdb::FlushOptions options;
+    options.allow_write_stall = true;
+    check_write(handle_->database().Flush(options));
   }
 
   void compact() override {

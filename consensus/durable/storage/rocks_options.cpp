@@ -52,6 +52,7 @@ void set_compaction(rocksdb::Options& options, const rocks_settings& settings) {
   options.compression = settings.compresses ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
   options.level_compaction_dynamic_level_bytes = true;
   options.target_file_size_base = settings.file_bytes;
+  options.target_file_size_multiplier = 2;
   options.max_bytes_for_level_base = 4 * settings.file_bytes;
   // Deletions are small, so the size of their files would never cause the compaction that frees the space.
   options.table_properties_collector_factories.push_back(
