@@ -114,13 +114,14 @@ class rebuild {
     if (!fs::is_directory(data_ / "log")) return false;
     damage_finder finder;
     try {
-      consensus::inspect_log(data_ / "log", finder);
-      if (fs::is_directory(data_ / "log/partitions"))
-        consensus::inspect_log(data_ / "log/partitions", finder);
-      for (const auto& entry : fs::recursive_directory_iterator{data_ / "log"})
-        if (entry.path().filename().string().starts_with("rows"))
-          if (const auto damage = consensus::rows::noted_damage(consensus::system_files(), entry))
-            finder.on_damage(*damage);
+      for (const auto& log : {data_ / "log", data_ / "log/partitions"}) {
+        if (!fs::is_directory(log)) continue;
+        consensus::inspect_log(log, finder);
+        for (const auto& entry : fs::directory_iterator{log})
+          if (entry.path().filename().string().starts_with("rows"))
+            if (const auto damage = consensus::rows::noted_damage(consensus::system_files(), entry))
+              finder.on_damage(*damage);
+      }
     } catch (const consensus::log_failure& problem) {
       finder.on_damage(problem.what());  // what cannot be read is lost, too
     }

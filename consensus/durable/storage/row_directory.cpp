@@ -18,7 +18,10 @@ row_directory::row_directory(const row_location& location)
       claim_{engine_.claim(path_)} {}
 
 std::shared_ptr<row_database> row_directory::open() try {
-  if (const auto damage = noted_damage(files_, path_)) throw log_failure{log_error::damaged, *damage};
+  if (const auto damage = noted_damage(files_, path_)) {
+    is_marked_ = true;
+    throw log_failure{log_error::damaged, *damage};
+  }
   // If this file is lost, the databases must stay. The snapshot then shows that rows are missing.
   const auto current = read_checked_file(files_, path_ / "current");
   if (!current) return nullptr;
