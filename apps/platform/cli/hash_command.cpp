@@ -31,6 +31,7 @@ struct node_hash {
   std::uint64_t at = 0;
   std::string hash;
   std::uint64_t bytes = 0;
+  std::uint64_t applied = 0;  ///< A node that is past the wanted slot says this instead.
 };
 
 std::vector<node_hash> ask_hashes(const cluster_directory& directory, const cluster_config& config,
@@ -52,6 +53,7 @@ std::vector<node_hash> ask_hashes(const cluster_directory& directory, const clus
     one.at = field<std::uint64_t>(told, "slot").value_or(0);
     one.hash = field<std::string>(told, "hash").value_or("");
     one.bytes = field<std::uint64_t>(told, "bytes").value_or(0);
+    one.applied = field<std::uint64_t>(told, "applied").value_or(0);
     found.push_back(std::move(one));
   }
   return found;
@@ -75,10 +77,33 @@ std::uint64_t furthest(const std::vector<node_hash>& all) {
   return at;
 }
 
+/// Returns a slot that the nodes will soon reach, without making them compute a hash. Returns nullopt if
+/// their log does not grow, or if they are too old to say where it is.
+std::optional<std::uint64_t> coming_slot(const cluster_directory& directory, const cluster_config& config,
+                                         const ordered_json& request) {
+  const auto ask_position = [&] {
+    return std::ranges::max(ask_hashes(directory, config, request, 1, 1000ms), {}, &node_hash::applied)
+        .applied;
+  };
+  const auto first = ask_position();
+  for (int attempt = 0; first > 0 && attempt < 10; ++attempt) {
+    std::this_thread::sleep_for(100ms);
+    if (const auto next = ask_position(); next > first) return next + 4 * (next - first);
+  }
+  return std::nullopt;
+}
+
 std::vector<node_hash> compare(const cluster_directory& directory, const cluster_config& config,
                                const ordered_json& request, std::chrono::milliseconds timeout) {
   auto patience = std::max(timeout, 1000ms);
+  const auto began = std::chrono::steady_clock::now();
   auto all = ask_hashes(directory, config, request, std::nullopt, patience);
+  // The rounds below would read a large state several times over.
+  if (!comparable(all) && std::chrono::steady_clock::now() - began > 1s)
+    if (const auto at = coming_slot(directory, config, request)) {
+      auto ahead = ask_hashes(directory, config, request, at, patience + 5s);
+      if (count_missing(ahead) <= count_missing(all)) all = std::move(ahead);
+    }
   for (int round = 1; round < rounds_max && !comparable(all); ++round) {
     // Nodes that only lag a little are there in a moment; if clients write, a slot to come is waited for. It
     // may never come, if they end; and a large state takes long: so the patience grows.
@@ -118,7 +143,8 @@ ordered_json report_hashes(const common_options& common, const std::string& pref
   if (count_missing(all) > 0) is_complete = false;
   if (common.json) return result;
   std::cout << prefix << "slot " << furthest(all) << ": "
-            << (result["equal"] == true ? "all reported states are equal" : "THE STATES DIFFER") << "\n";
+            << (result["equal"] == true ? "all reported states are equal" : "THE STATES DIFFER")
+            << (count_missing(all) > 0 ? "; NOT EVERY NODE HAS REPORTED ONE" : "") << "\n";
   for (const auto& node : all)
     std::cout << "  " << node.id << "  "
               << (node.hash.empty() ? node.trouble : node.hash + "  " + std::to_string(node.bytes) + " bytes")

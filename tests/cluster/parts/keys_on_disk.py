@@ -26,7 +26,7 @@ class KeysOnDisk(unittest.TestCase):
         self.enterContext(self.cluster)
 
     def cli(self, command, *words, code=0):
-        result = self.cluster.run(command, *words)
+        result = self.cluster.run(command, *words, seconds=sized(120, 600))
         self.assertIn(code, (None, result.returncode), result.stdout + result.stderr)
         return result.stdout + result.stderr
 
@@ -60,9 +60,9 @@ class KeysOnDisk(unittest.TestCase):
             peaks = [self.peak_memory()]
             self.cli("kill", "n2")
             self.expect(2, some)
-            until(lambda: self.cluster.run("status").returncode == 0, "n2 is back")
-            self.cli("rebuild", "n3", "--force", "--wait", 110)
-            self.cli("hash", "--timeout", 100_000)
+            until(lambda: self.cluster.run("status").returncode == 0, "n2 is back", sized(60, 300))
+            self.cli("rebuild", "n3", "--force", "--wait", sized(110, 300))
+            self.cli("hash", "--timeout", sized(100_000, 250_000))
             self.cli("snapshot save", backup)
             self.assertRegex(self.cli("metrics"), r'bulwark_storage_file_bytes\{.*group="root".*\} [1-9]')
             peaks.append(self.peak_memory())

@@ -74,7 +74,7 @@ class Launched(contextlib.AbstractContextManager):
         self.up = ["--nodes", count, "--base-port", self.base, "--detach", "--", *ports, *extra]
 
     def __enter__(self):
-        result = self.run("up", *self.up)
+        result = self.run("up", *self.up, seconds=sized(120, 600))
         assert result.returncode == 0, result.stdout + result.stderr
         return self
 
@@ -82,9 +82,9 @@ class Launched(contextlib.AbstractContextManager):
         self.run("down")
         self.folder.cleanup()
 
-    def run(self, command, *words):
+    def run(self, command, *words, seconds=120):
         line = [self.program, *command.split(), "--dir", self.folder.name + "/c", *map(str, words)]
-        return subprocess.run(line, capture_output=True, text=True, timeout=120, check=False)
+        return subprocess.run(line, capture_output=True, text=True, timeout=seconds, check=False)
 
     def lines(self, node):
         return self.base + LINES + node
