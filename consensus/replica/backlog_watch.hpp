@@ -2,8 +2,10 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 
 #include "bulwark/actors/core/time.hpp"
+#include "bulwark/consensus/core/replica.hpp"
 
 namespace bulwark::consensus {
 
@@ -16,13 +18,15 @@ class backlog_watch {
  public:
   explicit backlog_watch(duration pause_max) : pause_max_{pause_max} {}
 
-  void on_backlog(bool is_leader, instant now) {
+  /// Returns whether refuses_entries() has changed.
+  [[nodiscard]] bool update(bool is_backlogged, const replica& core, instant now) {
+    if (!is_backlogged) {
+      since_.reset();
+      return std::exchange(refuses_entries_, false);
+    }
     if (!since_) since_ = now;
-    if (!is_leader || now >= *since_ + pause_max_) refuses_entries_ = true;
-  }
-  void on_room() {
-    since_.reset();
-    refuses_entries_ = false;
+    if (core.status().role == replica_role::leader && now < *since_ + pause_max_) return false;
+    return !std::exchange(refuses_entries_, true);
   }
 
   [[nodiscard]] bool pauses() const { return since_ && !refuses_entries_; }

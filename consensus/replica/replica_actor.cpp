@@ -287,7 +287,8 @@ class replica_actor final : public actor_base {
   // -- the end of a turn
 
   void end_turn() {
-    follow_backlog();
+    if (backlog_.update(disk_link_.is_backlogged(), *core_, now())) step(storage_state{takes_entries()});
+    queue_.set_paused(backlog_.pauses());
     if (!arrived_.empty()) step(client_requests{std::exchange(arrived_, {})});
     machine_.report_machine_state();
     turn_open_ = false;
@@ -297,16 +298,6 @@ class replica_actor final : public actor_base {
     start_append();
     if (!turn_open_) machine_.apply_deferred();
     set_timer(std::min({held_until, core_->next_wakeup(), backlog_.next_check(now())}));
-  }
-
-  void follow_backlog() {
-    const bool took_entries = takes_entries();
-    if (disk_link_.is_backlogged())
-      backlog_.on_backlog(core_->status().role == replica_role::leader, now());
-    else
-      backlog_.on_room();
-    if (takes_entries() != took_entries) step(storage_state{takes_entries()});
-    queue_.set_paused(backlog_.pauses());
   }
 
   void start_append() {
