@@ -16,6 +16,8 @@ namespace bulwark::consensus {
 namespace {
 
 constexpr std::size_t read_ahead_bytes = 256u << 10;
+/// Appends wait for one step of a purge at most.
+constexpr std::uint64_t purge_step_bytes = 2u << 20;
 
 }  // namespace
 
@@ -92,7 +94,7 @@ class file_log_store::impl {
     try {
       if (installed)
         begin_behind(group, which.at);
-      else if (snapshots_.count(group) > 1)
+      else if (snapshots_.count(group) > 1 && !index_[group].is_retained())
         begin_behind(group, snapshots_.newest_but_one(group));
     } catch (const log_failure& failure) {
       // The next snapshot frees what this one could not; but a gap in the log must be known as such.
@@ -117,6 +119,18 @@ class file_log_store::impl {
   }
 
   slot kept(group_id group) { return index_[group].kept(); }
+  void retain(group_id group, std::uint64_t bytes_max) { index_[group].retained_bytes = bytes_max; }
+
+  void begin_purge() {
+    change([this] { tail_.start_clean_segment(); });
+  }
+
+  bool continue_purge() {
+    const auto needed = records_before(index_, static_cast<std::uint32_t>(tail_.first_clean()),
+                                       std::min(purge_step_bytes, move_bytes_max()));
+    change([&] { return needed.empty() ? finish_purge() : write_again(needed); });
+    return needed.empty();
+  }
 
   void erase(group_id group) {
     try {
@@ -128,6 +142,32 @@ class file_log_store::impl {
   [[nodiscard]] std::string directory() const { return options_.directory.string(); }
 
  private:
+  /// Latches the log if the action fails for another reason than a lack of space.
+  void change(const std::function<void()>& action) {
+    if (!broken_.empty()) throw log_failure{log_error::failed, broken_};
+    try {
+      action();
+    } catch (const log_failure& failure) {
+      if (!may_pass(failure.code())) broken_ = failure.what();
+      throw;
+    }
+  }
+
+  /// This also removes what a full disk has left behind earlier.
+  void finish_purge() try {
+    auto beginning = beginning_;
+    for (const auto& [group, known] : index_)
+      if (known.kept() != slot::none) beginning.kept[group] = known.kept();
+    remove_segments(std::move(beginning));
+    for (; first_file_ < tail_.first_clean(); ++first_file_) tail_.discard(first_file_);
+    for (const auto group : snapshots_.groups()) snapshots_.keep(group, 2);
+    for (const auto& [group, kept] : beginning_.kept)
+      if (snapshots_.oldest(group) < kept) snapshots_.keep(group, 1);
+    files_.sync_directory(options_.directory);
+  } catch (const std::system_error& error) {
+    throw to_log_failure(error, options_.directory);
+  }
+
   /// A log that begins behind a missing snapshot counts as damaged, so the beginning is removed first.
   void remove_group(group_id group) {
     index_.erase(group);
@@ -150,12 +190,7 @@ class file_log_store::impl {
     encode(records);
     if (batch_bytes(buffer_.size() - batch_header_bytes) > options_.batch_bytes_max)
       throw std::length_error{"the records exceed batch_bytes_max"};
-    try {
-      tail_.write(buffer_);
-    } catch (const log_failure& failure) {
-      if (!may_pass(failure.code())) broken_ = failure.what();
-      throw;
-    }
+    change([this] { tail_.write(buffer_); });
     index_appended(records);
   }
 
@@ -164,11 +199,15 @@ class file_log_store::impl {
   void begin_behind(group_id group, slot kept) {
     if (kept <= beginning_.kept[group]) return;
     index_[group].forget_up_to(kept);
+    auto beginning = beginning_;
+    beginning.kept[group] = kept;
+    remove_segments(std::move(beginning));
+  }
+
+  void remove_segments(log_beginning beginning) {
     auto first = static_cast<std::uint32_t>(tail_.number());
     for (const auto& [id, known] : index_)
       if (!known.bytes_in().empty()) first = std::min(first, known.bytes_in().begin()->first);
-    auto beginning = beginning_;
-    beginning.kept[group] = kept;
     if (first > beginning.first_segment) {
       std::vector<group_record> again;
       for (const auto& [id, known] : index_) {
@@ -196,19 +235,26 @@ class file_log_store::impl {
   /// Empties the oldest segments if only groups at rest keep them, a little for each segment that is begun,
   /// so that appends hardly wait. The next snapshot removes them.
   void move_oldest() {
-    const auto bytes_max = std::min(options_.segment_bytes, options_.batch_bytes_max) / 2;
     const auto tail = static_cast<std::uint32_t>(tail_.number());
     try {
-      record_reader::run run{reader_, read_ahead_bytes};
-      std::vector<group_record> again;
-      for (const auto& one : records_to_move(index_, tail, options_.segment_bytes, bytes_max))
-        again.push_back({one.group, run.read(one.group, one.at, one.where)});
-      write(again);
+      write_again(records_to_move(index_, tail, options_.segment_bytes, move_bytes_max()));
     } catch (const log_failure& failure) {
       // What was appended before is durable: who comes next is told. Without room, everything is as it was.
       if (!may_pass(failure.code())) broken_ = failure.what();
     }
     moved_at_ = tail_.number();
+  }
+
+  [[nodiscard]] std::uint64_t move_bytes_max() const {
+    return std::min(options_.segment_bytes, options_.batch_bytes_max) / 2;
+  }
+
+  void write_again(const std::vector<needed_record>& records) {
+    record_reader::run run{reader_, read_ahead_bytes};
+    std::vector<group_record> again;
+    for (const auto& needed : records)
+      again.push_back({needed.group, run.read(needed.group, needed.at, needed.where)});
+    write(again);
   }
 
   /// A log whose watermark is lower than the newest snapshot begins behind that: between them, slots may be
@@ -303,6 +349,9 @@ snapshot_part file_log_store::read_snapshot(group_id group, slot at, std::uint64
   return impl_->read_snapshot(group, at, offset, bytes_max);
 }
 void file_log_store::erase(group_id group) { impl_->erase(group); }
+void file_log_store::retain(group_id group, std::uint64_t bytes_max) { impl_->retain(group, bytes_max); }
+void file_log_store::begin_purge() { impl_->begin_purge(); }
+bool file_log_store::continue_purge() { return impl_->continue_purge(); }
 
 slot file_log_store::kept(group_id group) { return impl_->kept(group); }
 std::string file_log_store::directory() const { return impl_->directory(); }

@@ -27,6 +27,7 @@ class group_index {
  public:
   ballot promised;
   slot chosen{};
+  std::uint64_t retained_bytes = 0;  ///< See log_store::retain().
 
   void put(slot at, record_location where) {
     if (at <= kept_) return;
@@ -54,6 +55,12 @@ class group_index {
   }
   /// By segment, ascending: the size of what it holds of this group, for those that hold something.
   [[nodiscard]] const std::map<std::uint32_t, std::uint64_t>& bytes_in() const { return bytes_in_; }
+
+  [[nodiscard]] bool is_retained() const {
+    std::uint64_t total = 0;
+    for (const auto& [segment, size] : bytes_in_) total += size;
+    return total > 0 && total <= retained_bytes;
+  }
 
   /// None if nothing was accepted in the slot.
   [[nodiscard]] std::optional<record_location> find(slot at) const {

@@ -26,6 +26,9 @@ struct write_now {};
 struct open_now {};
 struct recover_now {};
 
+struct purge_step_due {};
+constexpr duration purge_step_pause = std::chrono::milliseconds{5};
+
 /// Others fill the disk as well.
 struct look_at_disk {};
 constexpr duration look_interval = std::chrono::seconds{10};
@@ -36,6 +39,7 @@ constexpr duration look_interval = std::chrono::seconds{10};
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::write_now)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::open_now)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::recover_now)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::purge_step_due)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::look_at_disk)
 
 namespace bulwark::consensus {
@@ -60,6 +64,7 @@ class log_store_actor final : public actor_base {
   void on_exit() override {
     for (auto& append : waiting_) append.promise.deliver(caf::make_error(caf::sec::request_receiver_down));
     for (auto& one : recovering_) one.promise.deliver(caf::make_error(caf::sec::request_receiver_down));
+    end_purge(fail_state());
     waiting_.clear();
     recovering_.clear();
     snapshots_.close();
@@ -118,6 +123,12 @@ class log_store_actor final : public actor_base {
         [this](const log_read& what) { return read(what); },
         [this](write_now) { write(); },
         [this](log_erase request) { erase(request.group); },
+        [this](log_find_start request) { return log_start{store_->kept(request.group)}; },
+        [this](log_purge) {
+          purges_.push_back(make_response_promise());
+          purge(true);
+        },
+        [this](purge_step_due) { purge(false); },
         [this](log_write_snapshot& what) { return snapshots_.write(what); },
         [this](const log_finish_snapshot& what) { return snapshots_.finish(what); },
         [this](const log_discard_snapshot& what) { snapshots_.discard(what); },
@@ -227,6 +238,25 @@ class log_store_actor final : public actor_base {
     }
   }
 
+  /// Another request starts the purge again, and all are answered at its end.
+  void purge(bool begins) try {
+    if (purges_.empty()) return;
+    if (begins) {
+      store_->begin_purge();
+    } else if (store_->continue_purge()) {
+      return end_purge(log_purged{});
+    }
+    delayed_send(this, purge_step_pause, purge_step_due{});
+  } catch (const log_failure& failure) {
+    end_purge(to_error(failure));
+    if (!may_pass(failure.code())) quit(to_error(failure));
+  }
+
+  template <class Result>
+  void end_purge(const Result& result) {
+    for (auto& promise : std::exchange(purges_, {})) promise.deliver(result);
+  }
+
   caf::result<log_recovered> recover(const log_recover& what) {
     store_->set_writer(what.group, what.incarnation);
     drop_pending_work(what.group);
@@ -284,6 +314,7 @@ class log_store_actor final : public actor_base {
   std::shared_ptr<shared_log_store> store_;
   std::vector<waiting_append> waiting_;  ///< one per replica at most, as replicas have one append in flight
   std::deque<waiting_recovery> recovering_;
+  std::vector<caf::response_promise> purges_;
   const std::shared_ptr<disk_watch> disk_ = std::make_shared<disk_watch>();
   bool refused_ = false;  ///< an append, since the last one that was taken
   snapshot_manager snapshots_{*this, disk_, options_.retry, options_.detached};

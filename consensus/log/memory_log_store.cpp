@@ -141,6 +141,10 @@ void memory_log_store::finish_snapshot(group_id group, snapshot_writer& written,
   if (installed) log.snapshots.clear();
   log.snapshots.emplace(at, static_cast<memory_snapshot_writer&>(written).take());
   if (log.snapshots.size() > 2) log.snapshots.erase(log.snapshots.begin());
+  std::uint64_t log_bytes = 0;
+  for (const auto& [position, entry] : log.entries)
+    for (const auto& command : entry.what.commands) log_bytes += command.payload.size();
+  if (!installed && log_bytes > 0 && log_bytes <= retained_bytes_[group]) return;
   if (installed || log.snapshots.size() == 2) log.kept = log.snapshots.begin()->first;
   log.entries.erase(log.entries.begin(), log.entries.upper_bound(log.kept));
 }

@@ -34,8 +34,12 @@ std::uint32_t end_of_move(const log_index& index, std::uint32_t tail, std::uint6
 
 std::vector<needed_record> records_to_move(const log_index& index, std::uint32_t tail,
                                            std::uint64_t segment_bytes, std::uint64_t bytes_max) {
+  return records_before(index, end_of_move(index, tail, segment_bytes, bytes_max), bytes_max);
+}
+
+std::vector<needed_record> records_before(const log_index& index, std::uint32_t end,
+                                          std::uint64_t bytes_max) {
   std::vector<needed_record> found;
-  const auto end = end_of_move(index, tail, segment_bytes, bytes_max);
   for (const auto& [group, known] : index)
     if (!known.bytes_in().empty() && known.bytes_in().begin()->first < end)
       known.for_each_behind(known.kept(), [&, id = group](slot at, record_location where) {

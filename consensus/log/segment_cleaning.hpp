@@ -27,4 +27,8 @@ struct needed_record {
 std::vector<needed_record> records_to_move(const log_index& index, std::uint32_t tail,
                                            std::uint64_t segment_bytes, std::uint64_t bytes_max);
 
+/// Returns the first needed records of the segments before `end`: at most `bytes_max`, but at least one if
+/// there is any.
+std::vector<needed_record> records_before(const log_index& index, std::uint32_t end, std::uint64_t bytes_max);
+
 }  // namespace bulwark::consensus

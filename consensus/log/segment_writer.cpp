@@ -46,8 +46,23 @@ void segment_writer::prepare() {
 
 void segment_writer::discard(std::uint64_t number) {
   auto known = earlier_checksums_.extract(number);
+  if (number < first_clean_) return files_.remove(segment_path(options_.directory, number));
   preparer_->discard(segment_path(options_.directory, number),
                      known ? std::optional{std::move(known.mapped())} : std::nullopt);
+}
+
+void segment_writer::start_clean_segment() {
+  if (needs_recovery_) recover_segment();
+  // A new preparer knows none of the spent files.
+  preparer_.emplace(files_, options_.directory, options_.segment_bytes, options_.background);
+  try {
+    for (const auto& name : files_.list(options_.directory))
+      if (name.ends_with(".log.tmp") || name == "copy.tmp") files_.remove(options_.directory / name);
+  } catch (const std::system_error& error) {
+    throw retryable_failure(error);
+  }
+  start_next(0);
+  first_clean_ = segment_.number;
 }
 
 void segment_writer::write(std::string& batch) {

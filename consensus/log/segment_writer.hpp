@@ -40,6 +40,11 @@ class segment_writer {
   /// Removes a segment other than the last. Throws std::system_error. @pre prepare() has been called
   void discard(std::uint64_t number);
 
+  /// Switches to a segment that has no old bytes. The files of all earlier segments are never reused.
+  void start_clean_segment();
+  /// Returns the number of the last such segment, or 0.
+  [[nodiscard]] std::uint64_t first_clean() const { return first_clean_; }
+
   /// Seals the batch (see seal_batch) and returns once it is durable.
   void write(std::string& batch);
 
@@ -67,6 +72,7 @@ class segment_writer {
   std::unique_ptr<file> file_;
   std::uint64_t end_ = 0;
   std::uint64_t next_sequence_ = 1;
+  std::uint64_t first_clean_ = 0;
   /// The file may have data after `end_`, or its name may not be durable; see abandon_segment().
   bool needs_recovery_ = false;
   sector_checksums checksums_;

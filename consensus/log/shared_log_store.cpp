@@ -97,6 +97,21 @@ void shared_log_store::erase(group_id group) {
   store_->erase(group);
 }
 
+void shared_log_store::retain(group_id group, std::uint64_t bytes_max) {
+  const std::lock_guard lock{mutex_};
+  store_->retain(group, bytes_max);
+}
+
+void shared_log_store::begin_purge() {
+  const std::lock_guard lock{mutex_};
+  store_->begin_purge();
+}
+
+bool shared_log_store::continue_purge() {
+  const std::lock_guard lock{mutex_};
+  return store_->continue_purge();
+}
+
 slot shared_log_store::kept(group_id group) {
   const std::lock_guard lock{mutex_};
   return store_->kept(group);

@@ -11,6 +11,7 @@ bulwark_test(storage_test LABELS fast ON_DISK
     full_disk_test.cpp
     groups_at_rest_test.cpp
     log_inspector_test.cpp
+    log_purge_test.cpp
     memory_log_store_test.cpp
     overwritten_file_test.cpp
     record_codec_test.cpp

@@ -126,6 +126,15 @@ class log_store {
   /// log_failure.
   virtual void erase(group_id /*group*/) {}
 
+  /// Own snapshots no longer truncate the group's log while it has at most this size, so that a peer can
+  /// still catch up from it. A store may ignore this.
+  virtual void retain(group_id /*group*/, std::uint64_t /*bytes_max*/) {}
+
+  /// A purge removes the last traces of all slots up to kept() from the store's files. Call continue_purge()
+  /// until it returns true; other calls may come in between. Both throw log_failure as append() does.
+  virtual void begin_purge() {}
+  virtual bool continue_purge() { return true; }
+
   /// Where it is; empty if it is in no file system.
   [[nodiscard]] virtual std::string directory() const { return {}; }
 };

@@ -77,6 +77,7 @@ struct log_finish_snapshot {
   slot at{};
   bool installed = false;
   std::uint64_t incarnation = 0;
+  std::uint64_t retained_bytes = 0;  ///< See log_store::retain().
 };
 struct log_snapshot_saved {
   bool saved = true;        ///< false: it was given up
@@ -106,6 +107,19 @@ struct log_snapshot_part {
 struct log_erase {
   group_id group{};
 };
+
+/// Asks for log_store::kept(). It is answered by `log_start`.
+struct log_find_start {
+  group_id group{};
+};
+struct log_start {
+  slot kept{};
+};
+
+/// Runs a whole purge between the appends; see log_store::begin_purge(). It is answered by `log_purged`, or
+/// by the error of to_error().
+struct log_purge {};
+struct log_purged {};
 
 /// Sent to those whose appends wait for room on the disk, and when they do not wait any more.
 struct log_writable {
@@ -155,3 +169,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_read_snapshot)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_snapshot_part)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_writable)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_erase)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_find_start)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_start)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_purge)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::log_purged)

@@ -70,9 +70,11 @@ class memory_log_store final : public log_store {
   void finish_snapshot(group_id group, snapshot_writer& written, bool installed) override;
   snapshot_part read_snapshot(group_id group, slot at, std::uint64_t offset, std::size_t bytes_max) override;
   slot kept(group_id group) override;
+  void retain(group_id group, std::uint64_t bytes_max) override { retained_bytes_[group] = bytes_max; }
 
  private:
   std::shared_ptr<memory_log_medium> medium_;
+  std::map<group_id, std::uint64_t> retained_bytes_;
   bool latched_ = false;
 };
 

@@ -55,6 +55,9 @@ class shared_log_store final : public log_store {
   snapshot_part read_snapshot(group_id group, slot at, std::uint64_t offset, std::size_t bytes_max) override;
   slot kept(group_id group) override;
   void erase(group_id group) override;
+  void retain(group_id group, std::uint64_t bytes_max) override;
+  void begin_purge() override;
+  bool continue_purge() override;
   [[nodiscard]] std::string directory() const override;
 
  private:
