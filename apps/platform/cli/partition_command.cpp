@@ -27,6 +27,14 @@ std::string describe_partitions(const partition_view& partitions) {
          " copies each";
 }
 
+std::string describe_delay(const partition_view& partitions) {
+  if (partitions.list.empty()) return "no node has reported the partitions";
+  auto text = find_degraded_partition(partitions);
+  for (const auto& table : partitions.migrating)
+    text.append(text.empty() ? "" : ", ").append(table).append(" is moving");
+  return text;
+}
+
 void require_same_numbers(const partition_view& partitions, const partition_arguments& wanted) {
   if ((wanted.count != 0 && wanted.count != partitions.count) ||
       (wanted.copies != 0 && wanted.copies != partitions.copies))
@@ -67,10 +75,10 @@ partition_view await_partitions(const common_options& common, std::chrono::secon
         std::ranges::count(partitions.list, std::string{}, &partition_row::leader) == 0)
       return partitions;
     if (std::chrono::steady_clock::now() >= deadline)
-      throw failure(
-          exit_code::unhealthy,
-          "the data has not moved to the partitions yet; the cluster keeps trying in the background",
-          "see `bulwark status`");
+      throw failure(exit_code::unhealthy,
+                    "the data has not moved to the partitions yet (" + describe_delay(partitions) +
+                        "); the cluster keeps trying in the background",
+                    "see `bulwark status`");
   }
 }
 

@@ -47,10 +47,22 @@ class table_mover final : public system_actor {
     return table_.has_keys ? shard % directory().count() : directory().count();
   }
 
+  /// Progress only grows, so the reply to one step is as good as a new read for choosing the next.
+  later<migration::progress> progress_in(std::uint32_t partition) {
+    if (known_.contains(partition)) return known_.at(partition);
+    return ask(table_in(partition), migration_step_timeout, migration::read_progress{})
+        .then([this, partition](const migration::progress& found) { return known_[partition] = found; });
+  }
+
+  later<bulwark::done> read_again_after(duration delay) {
+    known_.clear();
+    return wait_for(delay);
+  }
+
   void advance() {
-    ask(table_in(root_index), migration_step_timeout, migration::read_progress{})
+    progress_in(root_index)
         .then([this](const migration::progress& root) { return continue_from(root); })
-        .otherwise([](const caf::error&) { return wait_for(progress_poll_period); })
+        .otherwise([this](const caf::error&) { return read_again_after(progress_poll_period); })
         .start(this, [this](const caf::expected<bulwark::done>&) {
           if (!is_finished_) advance();
         });
@@ -60,10 +72,11 @@ class table_mover final : public system_actor {
     directory().note_moved(table_.name, root.moved);
     auto remaining = (table_.has_keys ? migration::all_shards : migration::mask_of(0)) & ~root.erased;
     is_finished_ = remaining == 0 && directory().layout()->migrated_tables.contains(table_.name);
-    if (is_finished_ || !directory().leads_root) return wait_for(progress_poll_period);
+    if (is_finished_ || !directory().leads_root) return read_again_after(progress_poll_period);
     if (remaining == 0)
       return context_->control(root_index, placement::set_migrated_command(table_.name, true)).then([this] {
         spdlog::info("the state {} has moved to the partitions", table_.name);
+        known_.clear();
       });
 
     const auto now = clock().now();
@@ -72,13 +85,15 @@ class table_mover final : public system_actor {
           directory().leader_of(partition) == 0 || now < retry_at_[partition])
         remaining &= ~migration::mask_of(shard);
     const auto chosen = migration::choose_shard(root, remaining, now - last_freeze_ > release_wait_max);
-    if (!chosen) return wait_for(progress_poll_period);
+    if (!chosen) return read_again_after(progress_poll_period);
     // The partition is asked first, so that no shard is frozen while it cannot be copied.
     const auto partition = partition_of(*chosen);
-    return ask(table_in(partition), migration_step_timeout, migration::read_progress{})
+    if (!migration::contains(root.frozen, *chosen)) known_.erase(partition);
+    return progress_in(partition)
         .then([=, this](const migration::progress& target) { return take_step(root, target, *chosen); })
         .then([this, partition] { failures_[partition] = 0; })
         .otherwise([this, partition](const caf::error&) {
+          known_.clear();
           retry_at_[partition] = clock().now() + partition_backoff * (1 << std::min(failures_[partition]++,
                                                                                     backoff_doublings_max));
           return bulwark::done{};
@@ -89,7 +104,10 @@ class table_mover final : public system_actor {
                                  std::uint32_t shard) {
     using migration::action;
     const auto next = migration::next_action(root, target, shard);
-    if (next == action::wait) return wait_for(release_poll_period);
+    if (next == action::wait) {
+      known_.erase(root_index);
+      return wait_for(release_poll_period);
+    }
     if (next == action::copy && table_.has_keys) return copy_keys(target.next_in(shard));
     if (next == action::copy) return copy_page<jobs::job_page>(target.next_in(shard));
     if (next == action::freeze) return freeze(shard);
@@ -101,7 +119,8 @@ class table_mover final : public system_actor {
     last_freeze_ = clock().now();
     return ask(table_in(root_index), migration_step_timeout,
                migration::step{migration::action::freeze, shard})
-        .then([shard](const migration::progress& root) -> later<bulwark::done> {
+        .then([this, shard](const migration::progress& root) -> later<bulwark::done> {
+          known_[root_index] = root;
           if (migration::contains(root.frozen, shard)) return bulwark::done{};
           return temporary_error("the table is moving to disk");
         });
@@ -124,11 +143,12 @@ class table_mover final : public system_actor {
   template <class Command>
   later<bulwark::done> apply_in(std::uint32_t partition, Command command) {
     return ask(table_in(partition), migration_step_timeout, std::move(command))
-        .then([](const migration::progress&) {});
+        .then([this, partition](const migration::progress& reached) { known_[partition] = reached; });
   }
 
   const context_ptr context_;
   const movable_table table_;
+  std::map<std::uint32_t, migration::progress> known_;
   std::array<instant, root_index> retry_at_{};
   std::array<unsigned, root_index> failures_{};
   instant last_freeze_{};

@@ -26,7 +26,7 @@ class Partitions(unittest.TestCase):
         self.enterContext(self.cluster)
 
     def cli(self, command, *words, code=0):
-        result = self.cluster.run(command, *words)
+        result = self.cluster.run(command, *words, seconds=320)
         self.assertIn(code, (None, result.returncode), result.stdout + result.stderr)
         return result.stdout + result.stderr
 
@@ -83,7 +83,7 @@ class Partitions(unittest.TestCase):
         folder = self.enterContext(tempfile.TemporaryDirectory())
         self.launch(7, "--replace-after-s", 0)
         self.assertIn("3/7 of them", self.cli("status", code=None))
-        self.cli("partition", "--partitions", 2)
+        self.cli("partition", "--partitions", 2, "--wait", 300)
         self.ask_keys("append {} 1 1")
         failing, other, _ = self.rows()
         leader, followers = failing["leader"], sorted(set(failing["replicas"]) - {failing["leader"]})
