@@ -43,6 +43,7 @@ bulwark_library(durable
     migration/disk_mover.cpp
     migration/query_router.cpp
     migration/table_mover.cpp
+    partitions/compaction.cpp
     partitions/local_replicas.cpp
     partitions/map_planning.cpp
     partitions/overview.cpp
@@ -50,13 +51,17 @@ bulwark_library(durable
     partitions/partition_directory.cpp
     partitions/partition_manager.cpp
     partitions/replica_file.cpp
+    partitions/storage_endpoint.cpp
     partitions/storage_monitor.cpp
+    storage/actors/copy_source.cpp
     storage/actors/disk_calls.cpp
     storage/actors/node_storage.cpp
     storage/actors/row_actor.cpp
+    storage/actors/row_compaction.cpp
     storage/actors/row_machine.cpp
     storage/actors/row_port.cpp
     storage/actors/row_receiver.cpp
+    storage/actors/row_repair.cpp
     storage/actors/row_sender.cpp
     lease/holder_identity.cpp
     lease/large_states.cpp

@@ -11,10 +11,12 @@
 #include "keyed/group_writer.hpp"
 #include "keyed/table_replicas.hpp"
 #include "migration/movable_tables.hpp"
+#include "partitions/compaction.hpp"
 #include "partitions/map_planning.hpp"
 #include "partitions/overview.hpp"
 #include "partitions/partition_manager.hpp"
 #include "partitions/partition_messages.hpp"
+#include "partitions/storage_endpoint.hpp"
 #include "partitions/storage_monitor.hpp"
 
 namespace bulwark::consensus {
@@ -184,11 +186,14 @@ child node_partitions::attach(const node_branches& branches) {
   context_->peers = branches.peers();
   context_->board = branches.board();
   context_->disk = branches.disk();
+  context_->root_log = branches.log();
   context_->directory->attach_to(branches.services(), branches.board());
   context_->directory->add_local(root_index, {{"", branches.replica()}});
   context_->directory->endpoints().offer(partitions::partition_endpoint, make_endpoint(*context_));
+  if (context_->options.storage) partitions::connect_storage(context_);
 
   const auto replicas = partitions::local_replicas::open(context_);
+  replicas_ = replicas;
   const auto children = partitioned_children(context_, *replicas);
   const auto manager = member_child(
       "manager", context_->manager,
@@ -265,6 +270,23 @@ later<snapshot_id> node_partitions::save_backup(backup_options options) const {
   if (!is_partitioned())
     return caf::make_error(caf::sec::invalid_argument, std::string{"the cluster has no partitions"});
   return ask(context_->backups, std::chrono::minutes{60}, partitions::take_backup{std::move(options)});
+}
+
+later<log_positions> node_partitions::find_log_ends() const {
+  return partitions::find_log_ends(context_, *replicas_);
+}
+
+later<std::string> node_partitions::compact_step(const log_positions& up_to) const {
+  return partitions::compact_step(context_, *replicas_, up_to);
+}
+
+std::vector<std::string> node_partitions::find_leftovers() const {
+  return partitions::find_leftovers(*context_, *replicas_);
+}
+
+const rows::node_storage* node_partitions::used_storage() const {
+  const auto& storage = context_->options.storage;
+  return storage && storage->status()->is_used() ? storage.get() : nullptr;
 }
 
 }  // namespace bulwark::consensus

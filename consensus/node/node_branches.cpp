@@ -331,6 +331,7 @@ const std::shared_ptr<member_board>& node_branches::board() const { return impl_
 const std::shared_ptr<own_status>& node_branches::status() const { return impl_->status; }
 const caf::actor& node_branches::replica() const { return impl_->replica; }
 const caf::actor& node_branches::heartbeats() const { return impl_->heartbeats; }
+const caf::actor& node_branches::log() const { return impl_->base.log(); }
 const caf::actor& node_branches::speaker() const { return impl_->speaker; }
 
 const std::shared_ptr<disk_identity_store>& node_branches::disk() const { return impl_->base.disk(); }

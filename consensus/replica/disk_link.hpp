@@ -32,6 +32,10 @@ class disk_link {
   void on_append_finished() {
     if (machine_) machine_->on_logged(appended_watermark_);
   }
+  void on_received(const envelope& incoming, instant now) {
+    if (const auto* heartbeat = std::get_if<beat_ack>(&incoming.what); heartbeat && machine_)
+      machine_->on_peer_position(incoming.from, heartbeat->chosen, now);
+  }
   void on_log_read(node_id peer, slot first) {
     if (machine_) caf::anon_send(machine_->disk_actor(), peer_log_read{peer, first});
   }

@@ -37,7 +37,8 @@ class disk_machine : public state_machine {
   virtual void start(caf::actor_system& system, const caf::actor& log) = 0;
   virtual void stop() = 0;
   /// This actor takes the messages above. It also takes log_recover and the messages that write snapshots,
-  /// which it passes on to the log. If the disk fails, it exits with the error of to_error().
+  /// which it passes on to the log. If the disk fails, it exits with the error of to_error(). With
+  /// `user_shutdown`, it only asks for a restart of the replica.
   [[nodiscard]] virtual caf::actor disk_actor() const = 0;
 
   /// The commands of a slot are applied between these two calls.
@@ -49,10 +50,12 @@ class disk_machine : public state_machine {
   /// the cursor, and then an empty piece. The function is empty if nothing is on disk.
   [[nodiscard]] virtual disk_read take_disk_pieces() = 0;
 
-  // These two may be called while another thread applies a slow command.
+  // These may be called while another thread applies a slow command.
 
   /// The log durably has all chosen values up to this slot.
   virtual void on_logged(slot chosen) = 0;
+  /// A peer's heartbeat says that it has the log up to this slot.
+  virtual void on_peer_position(node_id peer, slot chosen, instant now) = 0;
   /// While this holds, the replica acts as if its log were stalled, which bounds the unwritten changes.
   [[nodiscard]] virtual bool is_backlogged() const = 0;
 };

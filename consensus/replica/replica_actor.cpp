@@ -160,6 +160,7 @@ class replica_actor final : public actor_base {
     const auto came = now();
     const auto take_message = [this, came](envelope& message) {
       outbox_.on_received(message, core_->awaits(message.what), came);
+      disk_link_.on_received(message, came);
       if (auto* passed = std::get_if<forward>(&message.what); passed && passed->kind == request_kind::write)
         machine_.stamp(passed->what.payload);
       step(received{std::move(message)});
@@ -287,7 +288,8 @@ class replica_actor final : public actor_base {
   // -- the end of a turn
 
   void end_turn() {
-    if (backlog_.update(disk_link_.is_backlogged(), *core_, now())) step(storage_state{takes_entries()});
+    const auto began = now();
+    if (backlog_.update(disk_link_.is_backlogged(), *core_, began)) step(storage_state{takes_entries()});
     queue_.set_paused(backlog_.pauses());
     if (!arrived_.empty()) step(client_requests{std::exchange(arrived_, {})});
     machine_.report_machine_state();
@@ -297,7 +299,7 @@ class replica_actor final : public actor_base {
         [this](peer_packet packet) { send_packet(std::move(packet)); });
     start_append();
     if (!turn_open_) machine_.apply_deferred();
-    set_timer(std::min({held_until, core_->next_wakeup(), backlog_.next_check(now())}));
+    set_timer(std::min({held_until, core_->next_wakeup(), backlog_.next_check(began)}));
   }
 
   void start_append() {
@@ -333,8 +335,9 @@ class replica_actor final : public actor_base {
   }
 
   void log_lost(caf::error why) {
-    spdlog::error("replica {}: the log is unavailable: {}", to_string(options_.core.self),
-                  error_sentence(why));
+    if (why != caf::exit_reason::user_shutdown)
+      spdlog::error("replica {}: the log is unavailable: {}", to_string(options_.core.self),
+                    error_sentence(why));
     quit(std::move(why));
   }
 

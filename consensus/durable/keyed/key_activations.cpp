@@ -97,11 +97,11 @@ key_activations::key_activations(service_actor& host, std::uint64_t holder_id, k
       core_{settings_of(kind_, host), *this, holder_id} {}
 
 host_core& key_activations::core() {
-  const auto* const storage = replica_.storage();
-  core_.observe({.now = host_.clock().now(),
+  const auto now = host_.clock().now();
+  core_.observe({.now = now,
                  .sheds_load = process_shedding().queue_time.load() != duration::zero(),
-                 .is_on_disk = storage != nullptr,
-                 .is_disk_short = storage && storage->is_disk_short});
+                 .is_on_disk = replica_.storage() != nullptr,
+                 .is_disk_short = replica_.is_disk_short(now)});
   return core_;
 }
 

@@ -198,7 +198,12 @@ replica_reader::result replica_reader::read(const read_rows& query) {
   return found_rows{};
 }
 
+bool replica_reader::is_disk_short(instant now) const {
+  return storage_ && (storage_->is_disk_short || (port_ && now < port_->peer_short_until.load()));
+}
+
 void replica_reader::update_storage() {
+  if (last_used_) port_ = last_used_->port;
   if (storage_) return;
   if (last_used_) {
     if (last_used_->is_on_disk) storage_ = last_used_->status;

@@ -10,7 +10,8 @@
 
 namespace bulwark::consensus::rows {
 class row_access;
-}
+class row_port;
+}  // namespace bulwark::consensus::rows
 
 namespace bulwark::consensus::keys {
 
@@ -39,11 +40,14 @@ class replica_reader {
   void update_storage();
   /// Returns null unless the table is on disk.
   [[nodiscard]] const rows::storage_status* storage() const { return storage_.get(); }
+  /// Returns whether the table is on a disk that is almost full, on this node or on another.
+  [[nodiscard]] bool is_disk_short(instant now) const;
 
  private:
   const std::string name_;
   std::shared_ptr<shared_table> last_used_;
   std::shared_ptr<const rows::storage_status> storage_;
+  std::shared_ptr<const rows::row_port> port_;
 };
 
 }  // namespace bulwark::consensus::keys

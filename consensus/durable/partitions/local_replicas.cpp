@@ -106,6 +106,13 @@ std::map<std::uint32_t, observed_replica> local_replicas::observed() const {
   return observed_;
 }
 
+std::map<std::uint32_t, group_id> local_replicas::groups() const {
+  std::map<std::uint32_t, group_id> listed{{root_index, context_->node.core.group}};
+  for (const auto& [partition, replica] : file().replicas)
+    if (!replica.record.founders.empty()) listed.emplace(partition, replica.log_group());
+  return listed;
+}
+
 void local_replicas::observe(std::uint32_t partition, const replica& core) {
   const auto status = core.status();
   const auto self = core.options().self;

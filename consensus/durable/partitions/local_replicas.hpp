@@ -31,6 +31,8 @@ class local_replicas : public std::enable_shared_from_this<local_replicas> {
 
   [[nodiscard]] std::optional<placement::replica_record> record_of(std::uint32_t partition) const;
   [[nodiscard]] std::map<std::uint32_t, observed_replica> observed() const;
+  /// Lists the root and the partitions that run on this node, each with its number in its log.
+  [[nodiscard]] std::map<std::uint32_t, group_id> groups() const;
 
   void create(std::uint32_t partition, const placement::assignment& assigned);
   void start(std::uint32_t partition, const std::vector<placement::assignment>& founders);

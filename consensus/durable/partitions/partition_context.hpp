@@ -31,6 +31,7 @@ struct partition_context {
   std::shared_ptr<const peer_directory> peers{};
   std::shared_ptr<const member_board> board{};
   std::shared_ptr<disk_identity_store> disk{};
+  caf::actor root_log{};
 
   // These are stable references.
   caf::actor manager{}, exchange{}, log{}, replicas{}, backups{};

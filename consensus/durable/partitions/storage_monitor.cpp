@@ -7,6 +7,7 @@
 #include "bulwark/consensus/status_notes.hpp"
 #include "log/disk_watch.hpp"
 #include "partitions/partition_messages.hpp"
+#include "partitions/storage_endpoint.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -30,7 +31,8 @@ class storage_monitor final : public service_actor {
       delayed_send(this, storage_check_period, partitions_changed{});
       remove_abandoned_rows();
       const auto usage = storage_.usage();
-      check_space(usage);
+      add_up(usage);
+      check_space();
       publish(usage);
     }};
   }
@@ -47,17 +49,31 @@ class storage_monitor final : public service_actor {
              std::string{"the rows of erased replicas cannot be listed: "} + problem.what());
   }
 
-  void check_space(const usage_by_group& usage) const {
+  void add_up(const usage_by_group& usage) const {
+    rows::database_usage total;
+    for (const auto& [group, used] : usage) {
+      total.file_bytes += used.file_bytes;
+      total.compaction_bytes += used.compaction_bytes;
+    }
+    storage_.status()->file_bytes = total.file_bytes;
+    storage_.status()->compaction_bytes = total.compaction_bytes;
+  }
+
+  void check_space() const {
     const auto space = is_simulated() ? std::nullopt : query_disk_space(context_->node.log);
     if (!space) return;
-    std::uint64_t row_bytes = 0;
-    for (const auto& [group, used] : usage) row_bytes += used.file_bytes;
-    const bool is_short = rows::lacks_disk_reserve(space->free_bytes, row_bytes);
+    storage_.status()->free_bytes = space->free_bytes;
+    const bool is_short = rows::lacks_disk_reserve(space->free_bytes, storage_.status()->file_bytes);
     storage_.status()->is_disk_short = is_short;
-    std::string text;
-    if (is_short)
-      text = "the disk is almost full, so keys on disk cannot grow here; delete data, or give it more space";
-    set_status("key-space", text, warning_level::problem);
+    if (!is_short) return set_status("key-space", {});
+    set_status("key-space",
+               "the disk is almost full, so the keys that it stores cannot grow on any node; delete data, or "
+               "give it more space",
+               warning_level::problem);
+    std::vector<std::string> groups;
+    for (const auto& [group, in_log] : replicas_->groups())
+      groups.push_back(partition_name(group, context_->directory->count()));
+    announce_short_disk(storage_, std::move(groups));
   }
 
   void publish(const usage_by_group& usage) const {
@@ -79,6 +95,8 @@ class storage_monitor final : public service_actor {
         "The memory budget of keys on disk, and the changes in it that are not written yet.";
     add("bulwark_storage_memory_bytes", memory_help, "kind", "budget", storage_.memory().bytes);
     add("bulwark_storage_memory_bytes", memory_help, "kind", "changes", storage_.changes().used_bytes());
+    add("bulwark_storage_repairs_total", "Damaged databases that this node has replaced.", "source", "peer",
+        storage_.status()->repairs);
     publish_part_metrics("keys on disk", std::move(samples));
   }
 

@@ -46,6 +46,7 @@ void pending_rows::end_slot() {
 
 void pending_rows::commit_soon() {
   const std::lock_guard guard{mutex_};
+  if (applying_ == slot::none) return freeze();
   is_commit_wanted_ = true;
 }
 
@@ -54,6 +55,17 @@ void pending_rows::stop_recording() {
   if (std::exchange(is_stopped_, true)) return;
   active_ = std::make_shared<shared_changes>();
   update_usage();
+}
+
+void pending_rows::lose(std::string cause) {
+  stop_recording();
+  const std::lock_guard guard{mutex_};
+  loss_ = std::move(cause);
+}
+
+std::string pending_rows::loss() const {
+  const std::lock_guard guard{mutex_};
+  return loss_;
 }
 
 bool pending_rows::has_gap() const {
@@ -79,10 +91,10 @@ slot pending_rows::last_changed() const {
 
 bool pending_rows::restore(slot last_changed) {
   const std::lock_guard guard{mutex_};
-  if (stored_.at < last_changed) return false;
-  BULWARK_INVARIANT(counted_bytes_ == 0);
+  if (loss_.empty() && stored_.at < last_changed) return false;
+  BULWARK_INVARIANT(counted_bytes_ == 0 || !loss_.empty());
   last_changed_ = last_changed;
-  is_stopped_ = false;
+  is_stopped_ = !loss_.empty();
   return true;
 }
 
@@ -126,6 +138,11 @@ std::optional<frozen_changes> pending_rows::next_to_commit() const {
 stored_view pending_rows::stored() const {
   const std::lock_guard guard{mutex_};
   return stored_;
+}
+
+void pending_rows::on_replaced() {
+  const std::lock_guard guard{mutex_};
+  loss_.clear();
 }
 
 void pending_rows::set_stored(stored_view next) {

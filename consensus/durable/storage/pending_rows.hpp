@@ -46,18 +46,23 @@ class pending_rows final : public row_sink {
     add(name, change_kind::patch, difference);
   }
 
-  /// Freezes the changes at the end of this slot, however few they are.
+  /// Freezes the changes, however few they are. Within a slot, that happens at its end.
   void commit_soon();
   /// A command has been skipped, so no later slot is complete. Their changes are dropped until restore(), and
   /// so are those that are not frozen yet. The log still has them.
   void stop_recording();
-  /// Returns whether rows lack changes for that reason.
+  /// The stored rows are damaged or missing. This works like stop_recording(), but lasts until on_replaced()
+  /// and then restore() have been called.
+  void lose(std::string cause);
+  /// Returns that cause, or an empty string if the stored rows are usable.
+  [[nodiscard]] std::string loss() const;
+  /// Returns whether rows lack changes for one of these reasons.
   [[nodiscard]] bool has_gap() const;
 
   /// Returns the last applied slot that has changed a row. It is the same on all replicas.
   [[nodiscard]] slot last_changed() const;
   /// Continues after a snapshot with this last_changed(). Returns false if the stored rows are too old for
-  /// it.
+  /// it, and not known to be lost.
   [[nodiscard]] bool restore(slot last_changed);
   /// Freezes all changes, and makes is_snapshot_stored() false until they are committed.
   void begin_snapshot();
@@ -76,6 +81,8 @@ class pending_rows final : public row_sink {
   [[nodiscard]] stored_view stored() const;
   /// Drops the changes that these rows have. @pre Their slot is not in the middle of a set.
   void set_stored(stored_view next);
+  /// The stored rows have come from a peer.
+  void on_replaced();
 
  private:
   void add(std::string_view name, change_kind kind, std::string_view data);
@@ -87,6 +94,7 @@ class pending_rows final : public row_sink {
   const std::shared_ptr<change_budget> budget_;
   mutable std::mutex mutex_;
   stored_view stored_;
+  std::string loss_;
   std::deque<frozen_changes> frozen_;  ///< The oldest comes first.
   std::shared_ptr<shared_changes> active_ = std::make_shared<shared_changes>();
   std::size_t counted_bytes_ = 0;

@@ -142,6 +142,7 @@ class rocks_database final : public row_database {
   std::shared_ptr<const row_view> pin() override { return std::make_shared<rocks_view>(handle_); }
 
   void commit(const std::function<void(row_batch&)>& fill) override {
+    const std::lock_guard guard{commit_mutex_};
     write(fill);
     // While compaction is behind, later writes are then slowed down. Otherwise this would wait for all of it.
     rocksdb::FlushOptions options;
@@ -149,11 +150,20 @@ class rocks_database final : public row_database {
     check_write(handle_->database().Flush(options));
   }
 
-  void compact() override {
+  void compact(std::atomic<bool>& is_cancelled) override {
+    auto& database = handle_->database();
+    std::uint64_t live_bytes = 0;
+    database.GetIntProperty(rocksdb::DB::Properties::kEstimateLiveDataSize, &live_bytes);
+    require_space(std::min(live_bytes, database.GetOptions().max_compaction_bytes));
     rocksdb::CompactRangeOptions options;
     options.exclusive_manual_compaction = false;
-    options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
-    check_write(handle_->database().CompactRange(options, nullptr, nullptr));
+    options.canceled = &is_cancelled;
+    // The first pass may only move a file to the last level, with its deletions.
+    options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kSkip;
+    check_write(database.CompactRange(options, nullptr, nullptr));
+    options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForce;
+    check_write(database.CompactRange(options, nullptr, nullptr));
+    renew_manifest(options);
   }
 
   void set_temporary(bool is_temporary) override { handle_->set_temporary(is_temporary); }
@@ -182,6 +192,18 @@ class rocks_database final : public row_database {
   }
 
  private:
+  /// The manifest has the first and the last name of files that are long gone. RocksDB begins a new one only
+  /// when it is full, so this fills it with a long name that no row can have.
+  void renew_manifest(const rocksdb::CompactRangeOptions& options) {
+    auto& database = handle_->database();
+    const std::string filler(database.GetDBOptions().max_manifest_file_size / 2, '\xff');
+    commit([&](row_batch& batch) { batch.erase(filler); });
+    const rocksdb::Slice name{filler};
+    for (int pass = 0; pass < 2; ++pass) check_write(database.CompactRange(options, &name, &name));
+    // The next change begins a manifest without the filler.
+    commit([&](row_batch& batch) { batch.erase(filler.substr(0, 2)); });
+  }
+
   /// A write that has failed cannot be repeated, even if it only lacked space.
   void check_write(const rocksdb::Status& status) const {
     if (may_pass(kind_of(status))) throw handle_->failure(log_error::failed, status.ToString());
@@ -205,6 +227,7 @@ class rocks_database final : public row_database {
 
   const std::shared_ptr<rocks_handle> handle_;
   const std::uint64_t free_bytes_min_;
+  std::mutex commit_mutex_;  ///< compact() commits, too.
 };
 
 class rocks_engine final : public row_engine {

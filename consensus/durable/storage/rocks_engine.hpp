@@ -7,7 +7,7 @@ namespace bulwark::consensus::rows {
 
 struct rocks_settings {
   std::size_t cache_bytes = 64u << 20;  ///< All databases share this for their data, indexes and filters.
-  std::size_t file_bytes = 64u << 20;   ///< The newest files have this size, and older ones are larger.
+  std::size_t file_bytes = 32u << 20;   ///< The newest files have this size, and older ones are larger.
   bool compresses = true;
   std::uint64_t free_bytes_min = 32u << 20;  ///< A commit that would leave less is refused before it writes.
 };

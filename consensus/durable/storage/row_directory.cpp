@@ -17,14 +17,9 @@ row_directory::row_directory(const row_location& location)
       owner_{location.owner},
       claim_{engine_.claim(path_)} {}
 
-std::shared_ptr<row_database> row_directory::open() try {
-  if (const auto damage = noted_damage(files_, path_)) {
-    is_marked_ = true;
-    throw log_failure{log_error::damaged, *damage};
-  }
-  // If this file is lost, the databases must stay. The snapshot then shows that rows are missing.
+bool row_directory::read_current() {
   const auto current = read_checked_file(files_, path_ / "current");
-  if (!current) return nullptr;
+  if (!current) return false;
   const auto name = current->substr(0, 1);
   if (name != "a" && name != "b")
     throw log_failure{
@@ -33,8 +28,18 @@ std::shared_ptr<row_database> row_directory::open() try {
   if (current != name + owner_)
     throw log_failure{log_error::foreign, path_.string() + ": the rows belong to another cluster or group"};
   is_b_current_ = name == "b";
-  engine_.remove(path_ / spare_name());  // Opening needs space, which an interrupted transfer may have taken.
-  return engine_.open(path_ / name);
+  return true;
+}
+
+std::shared_ptr<row_database> row_directory::open() try {
+  // If the file `current` is lost, the databases must stay. The snapshot then shows that rows are missing.
+  const bool has_database = read_current();
+  if (has_database) remove_spare();  // Opening needs space, which an interrupted transfer may have taken.
+  if (const auto damage = noted_damage(files_, path_)) {
+    is_marked_ = true;
+    throw log_failure{log_error::damaged, *damage};
+  }
+  return has_database ? engine_.open(path_ / (is_b_current_ ? "b" : "a")) : nullptr;
 } catch (const log_failure& failure) {
   if (failure.code() == log_error::damaged) mark_damaged(failure.what());
   throw;
@@ -67,10 +72,17 @@ std::shared_ptr<row_database> row_directory::create_spare() {
   return database;
 }
 
-void row_directory::make_current(row_database& spare) {
+void row_directory::make_current(row_database& spare) try {
   spare.set_temporary(false);
   write_current(spare_name());
+  if (!is_marked_.exchange(false)) return;
+  files_.remove(path_ / "damaged");
+  files_.sync_directory(path_);
+} catch (const std::system_error& error) {
+  throw log_failure{log_error::failed, error.what()};
 }
+
+void row_directory::remove_spare() { engine_.remove(path_ / spare_name()); }
 
 void row_directory::remove_files() try {
   for (const auto* database : {"a", "b"}) engine_.remove(path_ / database);

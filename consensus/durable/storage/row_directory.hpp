@@ -51,9 +51,10 @@ class row_directory {
   [[nodiscard]] std::shared_ptr<row_database> create_spare();
   /// If this throws, either database may be the current one, so the directory must be opened again.
   void make_current(row_database& spare);
+  void remove_spare();
 
-  /// Makes open() fail from now on, if the disk takes the note. Otherwise a restart would hide the damage
-  /// until the next read of that block.
+  /// Makes open() fail until make_current(), if the disk takes the note. Otherwise a restart would hide the
+  /// damage until the next read of that block.
   void mark_damaged(const std::string& description);
   /// Deletes all files of a replica that no longer exists.
   void remove_files();
@@ -61,6 +62,8 @@ class row_directory {
  private:
   [[nodiscard]] std::string_view spare_name() const { return is_b_current_ ? "a" : "b"; }
   [[nodiscard]] std::shared_ptr<row_database> create(std::string_view name);
+  /// Returns false if no database is the current one.
+  [[nodiscard]] bool read_current();
   void write_current(std::string_view name);
 
   row_engine& engine_;

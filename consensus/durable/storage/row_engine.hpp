@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <atomic>
 #include <filesystem>
 #include <functional>
 #include <mutex>
@@ -30,8 +31,9 @@ class row_database {
   /// Writes the changes of `fill` atomically, and returns once they are durable. If it throws, later views
   /// and a later process may find all of them or none.
   virtual void commit(const std::function<void(row_batch&)>& fill) = 0;
-  /// Removes erased and replaced values from all files, unless a view still shows them.
-  virtual void compact() = 0;
+  /// Removes erased and replaced values from all files, unless a view still shows them. It may run beside a
+  /// commit, and fails soon after `is_cancelled` is set.
+  virtual void compact(std::atomic<bool>& is_cancelled) = 0;
   /// The files of a temporary database are removed when it closes.
   virtual void set_temporary(bool is_temporary) = 0;
   [[nodiscard]] virtual database_usage usage() const = 0;

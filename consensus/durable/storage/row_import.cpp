@@ -31,6 +31,13 @@ void row_import::install() {
   });
 }
 
+void row_import::repair() {
+  work_on_spare([this] {
+    commit();
+    target_->repair(spare_);
+  });
+}
+
 void row_import::commit() {
   if (!spare_) spare_ = target_->directory().create_spare();
   spare_->commit([this](row_batch& batch) { write_page(pages_, batch); });

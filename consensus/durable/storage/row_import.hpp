@@ -16,7 +16,9 @@ class row_import {
 
   /// @pre is_page(page)
   void add(std::string_view page);
+  /// See the functions of stored_rows with these names.
   void install();
+  void repair();
 
  private:
   void commit();

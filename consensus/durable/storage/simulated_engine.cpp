@@ -80,7 +80,7 @@ class simulated_database final : public row_database {
     write_checked_file(next->source->files, next->source->path, saved);
   }
 
-  void compact() override {}  // The file never has old values.
+  void compact(std::atomic<bool>& /*is_cancelled*/) override {}  // The file never has old values.
 
   void set_temporary(bool is_temporary) override {
     const std::lock_guard guard{mutex_};

@@ -43,6 +43,7 @@ class storage_status {
     const std::lock_guard guard{mutex_};
     if (!is_used_.exchange(true) && on_used_) on_used_();
   }
+  [[nodiscard]] bool is_used() const { return is_used_; }
   /// Calls the function at the first note_used(), or at once if that is past. It replaces an earlier
   /// function, and may be empty.
   void when_used(std::function<void()> callback) {
@@ -52,9 +53,13 @@ class storage_status {
   }
 
   const std::size_t active_keys_max;
+  std::atomic<std::uint64_t> free_bytes{};
   std::atomic<bool> is_disk_short{};  ///< See lacks_disk_reserve().
   /// These count the records that hosts have read without and with a wait for the disk.
   std::atomic<std::uint64_t> cached_reads{}, disk_reads{};
+  std::atomic<std::uint64_t> repairs{};
+  /// These are the latest sums over the node's databases; see database_usage.
+  std::atomic<std::uint64_t> file_bytes{}, compaction_bytes{};
 
  private:
   std::mutex mutex_;

@@ -1,20 +1,39 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "stored_rows.hpp"
 
+#include <utility>
+
 #include "core/rows/reserved_rows.hpp"
 
 namespace bulwark::consensus::rows {
 
-stored_rows::stored_rows(const row_location& location, std::shared_ptr<pending_rows> pending)
-    : directory_{location}, pending_{std::move(pending)}, database_{directory_.open()} {
-  if (database_) show_database();
+stored_rows::stored_rows(const row_location& location, std::shared_ptr<pending_rows> pending,
+                         on_damage response)
+    : directory_{location}, pending_{std::move(pending)} {
+  const auto await_repair = [this](const std::string& cause) {
+    database_.reset();
+    directory_.mark_damaged(cause);
+    pending_->lose(cause);
+  };
+  try {
+    database_ = directory_.open();
+    if (database_) show_database();
+  } catch (const log_failure& failure) {
+    if (failure.code() != log_error::damaged || response == on_damage::fail) throw;
+    await_repair(failure.what());
+  } catch (const damaged_row& damage) {
+    if (response == on_damage::fail) throw;
+    await_repair(location.path.string() + ": " + damage.what());
+  }
 }
 
 /// The database may show a commit that has failed, so this is only called while all of it is durable.
 void stored_rows::show_database() {
-  auto view = database_->pin();
-  const auto at = read_slot(*view);
-  pending_->set_stored({std::move(view), at, database_});
+  // An engine may keep the view too, so its users are counted separately.
+  const auto view = std::make_shared<std::shared_ptr<const row_view>>(database_->pin());
+  pending_->set_stored({{view, view->get()}, read_slot(**view), database_});
+  std::erase_if(views_, [](const auto& earlier) { return earlier.expired(); });
+  views_.push_back(view);
 }
 
 bool stored_rows::write_next() {
@@ -63,11 +82,43 @@ void stored_rows::install(std::shared_ptr<row_database> spare) {
   const std::lock_guard guard{mutex_};
   if (read_slot(*spare->pin()) < pending_->last_changed())
     throw log_failure{log_error::failed, "the rows that a peer has sent are older than those of this node"};
+  replace_database(std::move(spare));
+}
+
+void stored_rows::repair(std::shared_ptr<row_database> spare) {
+  const std::lock_guard guard{mutex_};
+  if (!pending_->loss().empty()) replace_database(std::move(spare));
+}
+
+void stored_rows::replace_database(std::shared_ptr<row_database> spare) {
   directory_.make_current(*spare);
-  if (database_) database_->set_temporary(true);
-  database_ = std::move(spare);
+  const auto replaced = std::exchange(database_, std::move(spare));
+  if (replaced) replaced->set_temporary(true);
   erased_up_to_.clear();
   show_database();
+  pending_->on_replaced();
+  try {
+    if (!replaced) directory_.remove_spare();  // A damaged database is not open.
+  } catch (const log_failure& failure) {
+    // This call must not be repeated. The next start removes the files.
+    throw log_failure{log_error::failed, failure.what()};
+  }
+}
+
+std::optional<stored_rows::view_list> stored_rows::earlier_views() {
+  const std::lock_guard guard{mutex_};
+  for (const auto& [from, to] : dropped_ranges(*pending_->stored().rows))
+    if (const auto erased = erased_up_to_.find({from, to});
+        erased == erased_up_to_.end() || erased->second != to)
+      return std::nullopt;
+  return view_list{views_.begin(), views_.end() - (views_.empty() ? 0 : 1)};
+}
+
+void stored_rows::compact(std::atomic<bool>& is_cancelled) {
+  std::unique_lock guard{mutex_};
+  const auto database = database_;
+  guard.unlock();
+  database->compact(is_cancelled);
 }
 
 }  // namespace bulwark::consensus::rows

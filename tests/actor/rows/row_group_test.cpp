@@ -1,97 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include <gmock/gmock.h>
-
-#include "bulwark/actors/node_warnings.hpp"
-#include "replica_group.hpp"
-#include "simulated_disk.hpp"
-#include "storage/simulated_engine.hpp"
+#include "row_cluster.hpp"
+#include "storage/actors/row_actor.hpp"
 #include "tier.hpp"
-#include "workload_machine.hpp"
 
 namespace bulwark::consensus::rows::workload {
 
 // Goal: replicas with rows on disk lose nothing and agree, and a slow or failing disk stays one node's
 // problem. Method: three real replicas with the simulated engine in virtual time. Every read checks all rows.
 namespace {
-
-using namespace std::chrono_literals;
-
-struct row_node {
-  test::simulated_disk disk;
-  std::optional<log_error> read_failure;
-  duration delay = 1ms;
-  std::shared_ptr<change_budget> budget = std::make_shared<change_budget>(40'000);
-  std::shared_ptr<row_engine> engine = make_simulated_engine(disk, [this] {
-    if (read_failure) throw log_failure{*read_failure, "block 7"};
-  });
-};
-
-struct row_cluster {
-  explicit row_cluster(std::size_t snapshot_entries = 25)
-      : group{3, snapshot_entries, {}, [this](std::uint32_t id) {
-                auto& node = nodes[id];
-                return make_row_machine({.location = {node.engine, &node.disk, "/rows", "test"},
-                                         .budget = node.budget,
-                                         .simulated_delay = [&node] { return node.delay; }},
-                                        workload_machine::make);
-              }} {}
-
-  void pass(duration time) { group.system().advance(time); }
-  void write(int count, const std::string& command = "step") {
-    for (; count > 0; --count) {
-      acknowledged = group.reply_to(group.write(leader, command));
-      pass(20ms);
-    }
-  }
-  void cut_power(std::uint32_t node, std::uint64_t seed = 1) {
-    group.kill(node);
-    nodes[node].disk.restore_power(seed);
-  }
-  /// The follower is then running again, and needs a snapshot.
-  void leave_follower_behind() {
-    write(10);
-    cut_power(follower);
-    write(200);
-    group.start(follower);
-  }
-  slot log_start(std::uint32_t node) { return memory_log_store{group.medium(node)}.kept(group_id{1}); }
-
-  /// The result gets a value when the replica exits.
-  std::shared_ptr<std::string> watch_exit(std::uint32_t node) {
-    auto text = std::make_shared<std::string>();
-    group.replica(node)->attach_functor(
-        [text](const caf::error& cause) { *text = text_of(cause).value_or("exited"); });
-    return text;
-  }
-
-  replica_state state_of(std::uint32_t node) {
-    const auto state = std::make_shared<replica_state>();
-    const auto ask_for_state = [state](caf::event_based_actor* self, const caf::actor& target) {
-      self->request(target, caf::infinite, get_state{}).then([state](const replica_state& found) {
-        *state = found;
-      });
-    };
-    group.system().get().spawn(ask_for_state, group.replica(node));
-    pass(1s);
-    return *state;
-  }
-
-  void expect_agreement() {
-    for (auto& [id, node] : nodes) node.delay = 1ms;
-    pass(20s);
-    const auto steps = std::stoull("0" + group.reply_to(group.read(1)));
-    EXPECT_GE(steps, std::stoull(acknowledged));
-    auto expected = std::to_string(steps) + bytes(200, ' ');
-    for (const auto& [name, value] : rows_after(steps)) wire_writer{expected}.write(name, value);
-    for (const auto& [id, node] : nodes)
-      EXPECT_EQ(state_of(id).hash, snapshot_hash(expected)) << "node " << id;
-  }
-
-  std::map<std::uint32_t, row_node> nodes;
-  test::replica_group group;
-  std::uint32_t leader = group.leader(), follower = leader % 3 + 1, other = follower % 3 + 1;
-  std::string acknowledged = "0";
-};
 
 struct row_group : testing::Test, row_cluster {};
 
@@ -257,12 +173,12 @@ TEST_F(row_group, a_leader_whose_rows_find_no_space_steps_down_with_bounded_memo
   EXPECT_THAT(process_warnings().all(), testing::IsEmpty());
 }
 
-TEST_F(row_group, a_failed_read_restarts_the_replica_and_damage_keeps_it_down) {
+TEST_F(row_group, a_failed_read_restarts_the_replica_and_is_never_answered) {
   write(30);
   for (const auto failure : {log_error::failed, log_error::damaged}) {
     expect_agreement();
     leader = group.leader();
-    auto cause = watch_exit(leader);
+    const auto cause = watch_exit(leader);
     nodes[leader].read_failure = failure;
     const auto read = group.read(leader);
     ASSERT_TRUE(group.wait_for(*read));
@@ -271,35 +187,57 @@ TEST_F(row_group, a_failed_read_restarts_the_replica_and_damage_keeps_it_down) {
     nodes[leader].read_failure.reset();
     cut_power(leader);
     group.start(leader);
-    cause = watch_exit(leader);
-    pass(5s);
-    EXPECT_EQ(*cause, failure == log_error::damaged ? "block 7" : "");
+    expect_agreement();
+    EXPECT_EQ(nodes[leader].repairs, failure == log_error::damaged ? 1 : 0);
   }
-  EXPECT_EQ(group.reply_to(group.read(leader % 3 + 1)), "30");
 }
 
-TEST_F(row_group, a_replica_whose_database_is_older_than_its_snapshot_does_not_start) {
+TEST_F(row_group, a_peer_that_was_away_catches_up_from_the_log_unless_that_has_outgrown_its_limit) {
+  retained_log_bytes = 1200;
+  for (const auto& [missed, database] : {std::pair{200, "a"}, {400, "b"}}) {
+    write(60);
+    cut_power(follower);
+    write(missed);
+    group.start(follower);
+    expect_agreement();
+    EXPECT_THAT(nodes[follower].disk.list("/rows"), testing::ElementsAre(database, "current"));
+    pass(30s);
+    write(60);
+    EXPECT_GT(number(log_start(leader)) + 60, group.status(leader).applied);
+  }
+}
+
+TEST_F(row_group, a_compaction_waits_for_a_reader_that_can_see_erased_rows) {
+  using stage = compaction_state::stage;
+  const auto poll = [this] {
+    return ask<compaction_state>(nodes[leader].port->disk_actor(), compact_rows{slot{60}}).now;
+  };
   write(30);
-  const auto older = nodes[follower].disk.contents("/rows/a");
+  auto reader = nodes[leader].port->view();
   write(60);
-  cut_power(follower);
-  nodes[follower].disk.put("/rows/a", older);
-  group.start(follower);
-  const auto cause = watch_exit(follower);
-  pass(1s);
-  EXPECT_NE(*cause, "");
+  const auto later_reader = nodes[leader].port->view();
+  EXPECT_EQ(poll(), stage::rewriting);
+  pass(10s);
+  EXPECT_EQ(poll(), stage::awaiting_readers);
+  reader.reset();
+  pass(3s);
+  EXPECT_EQ(poll(), stage::finished);
 }
 
 void disturb(row_cluster& cluster, random_stream& random) {
   const auto id = static_cast<std::uint32_t>(1 + random.below(3));
   auto& node = cluster.nodes[id];
-  switch (random.below(8)) {
+  switch (random.below(9)) {
     case 0: return cluster.group.isolate(id, true);
     case 1: node.delay = 1ms * (1 + random.below(200)); return;
     case 2: return node.disk.set_capacity(random.below(10'000));
     case 3: return node.disk.fail_call(node.disk.calls() + random.below(10), EIO);
     case 4:
     case 5: cluster.cut_power(id, random()); break;
+    case 6:
+      if (id == 1) return;  // One copy must stay intact.
+      cluster.damage(id);
+      break;
     default: cluster.group.kill(id);
   }
   cluster.group.isolate(id, false);
@@ -309,12 +247,13 @@ void disturb(row_cluster& cluster, random_stream& random) {
 }
 
 TEST(row_faults, random_faults_lose_no_acknowledged_write) {
-  int transfers = 0, answered_reads = 0;
+  int transfers = 0, repairs = 0, answered_reads = 0;
   const auto seeds = test::sized(10, 200);
   for (int seed = 1; seed <= seeds && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     random_stream random{static_cast<std::uint64_t>(seed)};
     row_cluster cluster{5 + random.below(30)};
+    cluster.retained_log_bytes = random.below(3) * 300;
     std::vector<std::shared_ptr<test::asked>> writes, reads;
     for (int round = 0; round < 1000; ++round) {
       const auto id = static_cast<std::uint32_t>(1 + random.below(3));
@@ -328,6 +267,8 @@ TEST(row_faults, random_faults_lose_no_acknowledged_write) {
       cluster.cut_power(id, random());
       transfers += static_cast<int>(std::ranges::count(node.disk.list("/rows"), "b"));
       cluster.group.isolate(id, false);
+      repairs += node.repairs;
+      node.pace = std::make_shared<repair_pace>();
       node.disk.set_capacity(UINT64_MAX);
     }
     const auto is_done = [](const auto& request) {
@@ -342,6 +283,7 @@ TEST(row_faults, random_faults_lose_no_acknowledged_write) {
     cluster.expect_agreement();
   }
   EXPECT_GE(transfers, seeds / 3);
+  EXPECT_GE(repairs, seeds / 3);
   EXPECT_GE(answered_reads, 20 * seeds);
 }
 

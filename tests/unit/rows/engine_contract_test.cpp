@@ -31,12 +31,16 @@ struct engine_contract : testing::TestWithParam<std::string> {
       for (const auto& [name, value] : rows) batch.put(name, value);
     });
   }
+  void compact() const {
+    std::atomic<bool> is_cancelled = false;
+    database->compact(is_cancelled);
+  }
   /// Returns the rows, which take several files in RocksDB.
   map_view::row_map fill() const {
     map_view::row_map rows;
     for (std::uint64_t row = 0; row < 1000; ++row) rows[std::to_string(row)] = noise(row, 300);
     for (int round = 0; round < 2; ++round) put(rows);
-    database->compact();
+    compact();
     return rows;
   }
   /// A file that is removed meanwhile counts as empty.
@@ -111,7 +115,7 @@ TEST_P(engine_contract, every_view_equals_a_map_through_commits_compactions_and_
         }
       }
     });
-    if (round % 7 == 0) database->compact();
+    if (round % 7 == 0) compact();
     if (round % 10 == 0) {
       views.clear();
       reopen();
@@ -176,9 +180,20 @@ TEST_P(engine_contract, compaction_removes_erased_and_replaced_values_from_all_f
   ASSERT_NE(all_bytes().find("secret"), std::string::npos);
   database->commit([](row_batch& batch) { batch.erase("10a"); });
   put({{"70a", "public"}});
-  database->compact();
+  compact();
   EXPECT_EQ(all_bytes().find("secret"), std::string::npos);
   EXPECT_EQ(database->pin()->get("70a"), "public");
+}
+
+TEST_P(engine_contract, compaction_removes_the_names_of_erased_rows_and_leaves_nothing_of_its_own) {
+  for (const bool was_stored : {false, true}) {
+    if (was_stored) put({{"a secret name", "1"}, {"public", "2"}});
+    database->commit([](row_batch& batch) { batch.erase("a secret name"); });
+    const auto view = database->pin();  // A replica always holds one.
+    compact();
+    EXPECT_EQ(all_bytes().find("secret"), std::string::npos);
+    EXPECT_LT(all_bytes().size(), 100'000U);
+  }
 }
 
 TEST_P(engine_contract, the_space_of_erased_rows_comes_back_without_further_writes) {
@@ -207,7 +222,7 @@ TEST_P(engine_contract, a_damaged_byte_never_changes_or_hides_a_row) {
                                                   },
                                                   [&] {
                                                     put({*rows.begin(), *rows.rbegin()});
-                                                    database->compact();
+                                                    compact();
                                                     EXPECT_TRUE(scan_all(*database->pin()) == rows);
                                                   }};
   random_stream random{2};

@@ -19,7 +19,7 @@ std::string too_large(const std::string& subject, std::size_t bytes, std::size_t
 std::string check_table_size(const host_context& context, const key_request& turn) {
   const auto& settings = context.settings;
   if (context.moment.is_disk_short && !turn.continues_work)
-    return "the node's disk is almost full; delete data, or give it more space";
+    return "a node's disk is almost full; delete data, or give it more space";
   if (turn.as<outbox_message>() && context.table.key_bytes / 2 < context.bytes_max()) return {};
   if (!context.table.is_full) return std::string{turn.continues_work ? "" : context.effects.memory_problem()};
   // The keys of bulwark's own services cannot be deleted.

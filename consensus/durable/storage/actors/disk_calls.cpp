@@ -70,14 +70,6 @@ void stop_workers(std::set<caf::actor>& workers) {
 
 }  // namespace
 
-void warn_of_damage(const std::filesystem::path& rows, const std::string& description,
-                    const std::string& command) {
-  const node_warning warning{
-      "damaged-" + rows.filename().string(), warning_level::problem,
-      "keys on disk are damaged (" + description + "); repair the node with `" + command + '`'};
-  if (process_warnings().warn(warning)) spdlog::error("{}", warning.text);
-}
-
 disk_calls::~disk_calls() {
   process_warnings().clear(warning_subject());
   calls_.clear();
@@ -144,8 +136,6 @@ void disk_calls::on_failure(std::uint64_t id, const log_failure& failure) {
             ", because the disk is full or read-only; they wait until it takes writes again"};
     if (process_warnings().warn(warning)) spdlog::warn("{}", warning.text);
   } else if (failure.code() != log_error::locked) {
-    if (failure.code() == log_error::damaged)
-      warn_of_damage(context_->settings.location.path, failure.what(), "rebuild");
     return self_.quit(to_error(failure));
   }
   auto& backoff = calls_.at(id).backoff;

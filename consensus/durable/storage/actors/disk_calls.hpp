@@ -8,10 +8,6 @@
 
 namespace bulwark::consensus::rows {
 
-/// Shows the damage in `status` until the process ends, with the command that repairs it.
-void warn_of_damage(const std::filesystem::path& rows, const std::string& description,
-                    const std::string& command);
-
 /// The owner of disk_calls must pass this message to it.
 struct disk_call_due {
   std::uint64_t id = 0;  ///< With 0, it is time to stop the idle workers.

@@ -12,12 +12,34 @@ std::unique_ptr<state_machine> node_storage::make_machine(const replica_place& p
   row_settings settings{.location = {options_.engine, &system_files(), place.path, place.owner},
                         .budget = changes_,
                         .simulated_delay = options_.simulated_delay};
+  settings.retained_log_bytes = [status = status_](std::uint64_t row_bytes) {
+    // A longer log would take a peer more time than the rows, and would delay this node's own restart.
+    return status->is_disk_short ? 0 : std::min(row_bytes / 2, std::uint64_t{1} << 30);
+  };
+  settings.find_peers = find_peers_;
+  settings.on_repaired = [status = status_] { ++status->repairs; };
+  std::unique_lock guard{mutex_};
+  auto& known = replicas_.try_emplace(place.group, known_replica{place.owner}).first->second;
+  settings.pace = known.pace;
+  guard.unlock();
   return make_row_machine(std::move(settings), [&](row_access& rows) {
     auto service = make_service(rows);
-    const std::lock_guard guard{mutex_};
-    ports_[place.group] = rows.port();
+    const std::lock_guard port_guard{mutex_};
+    known.port = rows.port();
     return service;
   });
+}
+
+std::shared_ptr<const row_port> node_storage::port_of_group(const std::string& group) const {
+  const std::lock_guard guard{mutex_};
+  return replicas_.contains(group) ? replicas_.at(group).port : nullptr;
+}
+
+std::shared_ptr<const row_port> node_storage::port_of_owner(const std::string& owner) const {
+  const std::lock_guard guard{mutex_};
+  for (const auto& [group, known] : replicas_)
+    if (known.owner == owner) return known.port;
+  return nullptr;
 }
 
 void node_storage::remove_rows(const std::filesystem::path& path) const {
@@ -26,11 +48,11 @@ void node_storage::remove_rows(const std::filesystem::path& path) const {
 
 std::map<std::string, database_usage> node_storage::usage() const {
   std::unique_lock guard{mutex_};
-  const auto ports = ports_;
+  const auto replicas = replicas_;
   guard.unlock();
   std::map<std::string, database_usage> measured;
-  for (const auto& [group, port] : ports)
-    if (const auto used = port->usage()) measured.emplace(group, *used);
+  for (const auto& [group, known] : replicas)
+    if (const auto used = known.port->usage()) measured.emplace(group, *used);
   return measured;
 }
 

@@ -29,19 +29,33 @@ class node_storage {
   void remove_rows(const std::filesystem::path& path) const;
   /// Measures the database of each running replica that has one, by the name of its group.
   [[nodiscard]] std::map<std::string, database_usage> usage() const;
+  /// These two return null if the node has never run such a replica.
+  [[nodiscard]] std::shared_ptr<const row_port> port_of_group(const std::string& group) const;
+  [[nodiscard]] std::shared_ptr<const row_port> port_of_owner(const std::string& owner) const;
+
+  /// Call this before any replica starts.
+  void find_peers_with(std::function<storage_peers()> find) { find_peers_ = std::move(find); }
+  [[nodiscard]] storage_peers find_peers() const { return find_peers_(); }
 
   [[nodiscard]] const memory_budget& memory() const { return options_.memory; }
   [[nodiscard]] const change_budget& changes() const { return *changes_; }
   [[nodiscard]] const std::shared_ptr<storage_status>& status() const { return status_; }
 
  private:
+  struct known_replica {
+    std::string owner;
+    std::shared_ptr<const row_port> port = std::make_shared<row_port>();
+    std::shared_ptr<repair_pace> pace = std::make_shared<repair_pace>();
+  };
+
   const storage_options options_;
   const std::shared_ptr<change_budget> changes_ =
       std::make_shared<change_budget>(options_.memory.change_bytes());
   const std::shared_ptr<storage_status> status_ =
       std::make_shared<storage_status>(options_.memory.active_keys());
   mutable std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<const row_port>> ports_;
+  std::map<std::string, known_replica> replicas_;
+  std::function<storage_peers()> find_peers_ = [] { return storage_peers{}; };
 };
 
 }  // namespace bulwark::consensus::rows

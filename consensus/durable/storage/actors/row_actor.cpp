@@ -2,7 +2,10 @@
 #include "row_actor.hpp"
 
 #include "bulwark/actors/system_actor.hpp"
+#include "copy_source.hpp"
+#include "row_compaction.hpp"
 #include "row_receiver.hpp"
+#include "row_repair.hpp"
 #include "row_sender.hpp"
 
 namespace bulwark::consensus::rows {
@@ -19,6 +22,7 @@ namespace {
 
 constexpr std::size_t running_reads_max = 8;
 constexpr duration hold_check_interval = std::chrono::seconds{1};
+constexpr duration peer_silence_max = std::chrono::seconds{10};
 
 class row_actor final : public system_actor {
  public:
@@ -47,7 +51,19 @@ class row_actor final : public system_actor {
         [this](hold_check_due) {
           is_watching_hold_ = false;
           sender_->check_hold();
+          copies_->expire();
           watch_hold();
+        },
+        [this](const storage_wire::read_copy& request) {
+          read_copy(request, reply_with<storage_wire::copy_page>());
+        },
+        [this](rows_lost) { repair_->begin(); },
+        [this](forget_silent_peers) {
+          calls_->context().with_positions(
+              [this](peer_positions& peers) { peers.forget_silent(clock().now() - peer_silence_max); });
+        },
+        [this](compact_rows request) {
+          return is_recovered_ ? compaction_->poll(request.up_to) : compaction_state{};
         },
     };
   }
@@ -57,6 +73,9 @@ class row_actor final : public system_actor {
     unpublished_.reset();
     sender_.reset();
     receiver_.reset();
+    copies_.reset();
+    repair_.reset();
+    compaction_.reset();
     calls_.reset();
     system_actor::on_exit();
   }
@@ -87,12 +106,16 @@ class row_actor final : public system_actor {
 
   void recover(const log_recover& request, const callback<log_recovered>& reply) {
     const auto open = [](row_context& context) {
-      context.stored = std::make_shared<stored_rows>(context.settings.location, context.pending);
+      context.stored = std::make_shared<stored_rows>(context.settings.location, context.pending,
+                                                     stored_rows::on_damage::await_repair);
     };
     calls_->run(open, [this, request, reply] {
       calls_->ask_log<log_recovered>(request, [this, reply](log_recovered found) {
         pending().on_logged(found.state.chosen);
+        note_log(found.state.kept, found.state.snapshot);
+        is_recovered_ = true;
         reply(std::move(found));
+        repair_->begin();
         write_rows();  // A dropped range may still have rows.
       });
     });
@@ -123,14 +146,36 @@ class row_actor final : public system_actor {
                 });
   }
 
+  void read_copy(const storage_wire::read_copy& request, const callback<storage_wire::copy_page>& reply) {
+    if (!is_recovered_) return reply({});
+    copies_->read(request, reply);
+    if (pending().next_to_commit()) write_rows();
+    watch_hold();
+  }
+
+  void note_log(slot kept, slot snapshot) const {
+    calls_->context().with_positions([=](peer_positions& peers) { peers.on_log(kept, snapshot); });
+  }
+
+  [[nodiscard]] std::uint64_t log_bytes_for_peers() const {
+    const auto database = pending().stored().database;
+    if (!database || !calls_->context().with_positions(std::mem_fn(&peer_positions::is_log_needed))) return 0;
+    return calls_->context().settings.retained_log_bytes(database->usage().file_bytes);
+  }
+
   void write_snapshot(log_write_snapshot& request) {
     if (request.installed) return receiver_->write(std::move(request), reply_with<log_snapshot_written>());
     calls_->ask_log<log_snapshot_written>(std::move(request), reply_with<log_snapshot_written>());
   }
 
   void finish_snapshot(const log_finish_snapshot& request) {
-    if (request.installed) return receiver_->finish(request, reply_with<log_snapshot_saved>());
-    unpublished_.emplace(request, reply_with<log_snapshot_saved>());
+    const auto on_saved = [this, at = request.at,
+                           reply = reply_with<log_snapshot_saved>()](log_snapshot_saved result) {
+      if (result.saved) note_log(result.kept, at);
+      reply(result);
+    };
+    if (request.installed) return receiver_->finish(request, on_saved);
+    unpublished_.emplace(request, on_saved);
     publish_snapshot();
   }
 
@@ -146,25 +191,29 @@ class row_actor final : public system_actor {
   /// Publishing a snapshot truncates the log. Until then, the replica begins no other.
   void publish_snapshot() {
     if (!unpublished_ || !pending().is_snapshot_stored() || sender_->holds_log()) return;
+    unpublished_->first.retained_bytes = log_bytes_for_peers();
     calls_->ask_log<log_snapshot_saved>(unpublished_->first, unpublished_->second);
     unpublished_.reset();
   }
 
   void watch_hold() {
     publish_snapshot();
-    if (!sender_->is_idle() && !std::exchange(is_watching_hold_, true))
+    if ((!sender_->is_idle() || !copies_->is_idle()) && !std::exchange(is_watching_hold_, true))
       delayed_send(this, hold_check_interval, hold_check_due{});
   }
 
-  // These three are empty after the exit, so that the next incarnation can open the database.
+  // These are empty after the exit, so that the next incarnation can open the database.
   std::optional<disk_calls> calls_;
   std::optional<row_sender> sender_{std::in_place, *calls_};
   std::optional<row_receiver> receiver_{std::in_place, *calls_};
+  std::optional<copy_source> copies_{std::in_place, *calls_};
+  std::optional<row_repair> repair_{std::in_place, *this, *calls_};
+  std::optional<row_compaction> compaction_{std::in_place, *calls_};
 
   std::deque<std::pair<disk_read, callback<disk_read_result>>> reads_;
   std::size_t running_reads_ = 0;
   std::optional<std::pair<log_finish_snapshot, callback<log_snapshot_saved>>> unpublished_;
-  bool is_writing_ = false, is_watching_hold_ = false;
+  bool is_recovered_ = false, is_writing_ = false, is_watching_hold_ = false;
 };
 
 }  // namespace

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "row_machine.hpp"
 
+#include <caf/all.hpp>
+
 #include "core/rows/backup_frames.hpp"
 #include "core/rows/reserved_rows.hpp"
 #include "core/rows/row_pages.hpp"
 #include "core/rows/row_snapshot.hpp"
-#include "disk_calls.hpp"
 #include "replica/disk_machine.hpp"
 #include "row_actor.hpp"
 
@@ -83,6 +84,9 @@ class row_machine final : public disk_machine, public row_access {
     pending().on_logged(chosen);
     announce_changes();
   }
+  void on_peer_position(node_id peer, slot chosen, instant now) override {
+    context_->with_positions([=](peer_positions& peers) { peers.on_peer(peer, chosen, now); });
+  }
   bool is_backlogged() const override { return pending().is_backlogged(); }
 
   // -- queries
@@ -110,14 +114,14 @@ class row_machine final : public disk_machine, public row_access {
     const auto take_own = [this](std::optional<std::string_view> own) {
       if (own && own->size() != sizeof(slot)) return false;
       const auto needed = own ? wire_reader{*own}.take<slot>() : slot::none;
+      context_->snapshot_needs = needed;
       if (pending().restore(needed)) return true;
-      const auto& path = context_->settings.location.path;
-      warn_of_damage(path,
-                     path.string() + ": rows are missing, because the snapshot needs those of slot " +
-                         std::to_string(number(needed)) + " and the database has those of slot " +
-                         std::to_string(number(pending().stored().at)),
-                     "rebuild --force");
-      return false;
+      pending().lose(context_->settings.location.path.string() +
+                     ": rows are missing, because the snapshot needs those of slot " +
+                     std::to_string(number(needed)) + " and the database has those of slot " +
+                     std::to_string(number(pending().stored().at)));
+      caf::anon_send(actor_, rows_lost{});
+      return pending().restore(needed);
     };
     return restore_behind(row_snapshot_mark, service_->begin_restore(), take_own, [] {});
   }

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <map>
+
 #include "bulwark/consensus/core/state_machine.hpp"
 #include "core/rows/log_hold.hpp"
 #include "row_port.hpp"
 #include "storage/change_budget.hpp"
+#include "storage/repair_pace.hpp"
 #include "storage/row_directory.hpp"
 
 namespace bulwark::consensus::rows {
+
+/// Has the actor of each reachable node that takes storage_messages.hpp.
+using storage_peers = std::map<node_id, caf::actor>;
 
 struct row_settings {
   row_location location;
@@ -15,6 +21,14 @@ struct row_settings {
   log_hold_limits hold{};
   /// A simulation sets this. Work on the disk then runs after this delay, instead of in other threads.
   std::function<duration()> simulated_delay{};
+  /// Returns how large the log may grow for a peer that lags, given the size of the rows.
+  std::function<std::uint64_t(std::uint64_t)> retained_log_bytes = [](std::uint64_t) { return 0; };
+
+  // These serve the repair of damaged rows.
+  std::function<storage_peers()> find_peers = [] { return storage_peers{}; };
+  std::shared_ptr<repair_pace> pace = std::make_shared<repair_pace>();
+  std::function<void()> on_repaired = [] {};
+  std::size_t copy_page_bytes = 256u << 10;
 };
 
 /// Gives a state machine its rows.

@@ -4,6 +4,7 @@
 #include <caf/actor.hpp>
 #include <mutex>
 
+#include "bulwark/actors/core/time.hpp"
 #include "storage/pending_rows.hpp"
 
 namespace bulwark::consensus::rows {
@@ -23,6 +24,9 @@ class row_port {
   [[nodiscard]] caf::actor disk_actor() const;
   /// Returns nullopt if the replica has no database.
   [[nodiscard]] std::optional<database_usage> usage() const;
+
+  /// The rows must not grow until this time, because the disk of another replica is almost full.
+  mutable std::atomic<instant> peer_short_until{};
 
  private:
   [[nodiscard]] std::shared_ptr<const pending_rows> rows() const;

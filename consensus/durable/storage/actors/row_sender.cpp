@@ -24,6 +24,7 @@ void row_sender::end_export() {
 }
 
 void row_sender::advance() {
+  if (!calls_.context().pending->loss().empty()) return finish({});  // The peer then asks another node.
   if (!export_) return begin_export();
   hold_->on_measured(export_->id().total, calls_.now());
   if (!export_->is_measured()) return measure();

@@ -111,6 +111,7 @@ class node_branches {
   [[nodiscard]] const caf::actor& replica() const;     ///< stable reference
   [[nodiscard]] const caf::actor& heartbeats() const;  ///< stable reference
   [[nodiscard]] const caf::actor& speaker() const;     ///< stable reference; see group_port
+  [[nodiscard]] const caf::actor& log() const;         ///< stable reference
 
   [[nodiscard]] const std::shared_ptr<disk_identity_store>& disk() const;  ///< It may be null.
 

@@ -22,6 +22,7 @@ class node_storage;
 namespace partitions {
 
 struct partition_context;
+class local_replicas;
 
 /// Returns the text of an error of node_partitions, without its category.
 [[nodiscard]] std::string explanation_of(const caf::error& error);
@@ -86,6 +87,9 @@ struct backup_options {
   bool skips_lost_partitions = false;  ///< A rescue leaves out the partitions that have no reachable replica.
 };
 
+/// Has a slot for each group: "root", and the partitions by their names.
+using log_positions = std::map<std::string, std::uint64_t>;
+
 /// Adds partitions to a node; see docs/protocol.md#partitions. All functions are thread-safe after attach().
 /// This header is internal and is not installed.
 class node_partitions {
@@ -117,9 +121,21 @@ class node_partitions {
   /// Writes a backup of a partitioned cluster; see partitioned_backup.hpp.
   [[nodiscard]] later<snapshot_id> save_backup(backup_options options) const;
 
+  /// Yields the last slot in each of this node's logs.
+  [[nodiscard]] later<log_positions> find_log_ends() const;
+  /// Goes on removing from this node's files what was deleted or replaced up to these slots. Repeat it until
+  /// it yields an empty string; any other says what the node is busy with.
+  [[nodiscard]] later<std::string> compact_step(const log_positions& up_to) const;
+  /// Lists the copies of data in the data directory that compact_step() does not change. Throws
+  /// std::system_error.
+  [[nodiscard]] std::vector<std::string> find_leftovers() const;
+  /// Returns null unless the node keeps keys on disk.
+  [[nodiscard]] const rows::node_storage* used_storage() const;
+
  private:
   caf::actor_system& system_;
   std::shared_ptr<partitions::partition_context> context_;
+  std::shared_ptr<const partitions::local_replicas> replicas_;
 };
 
 }  // namespace bulwark::consensus
