@@ -107,6 +107,7 @@ bulwark_library(cluster COLD
     admin/control_server.cpp
     admin/events_view.cpp
     admin/health.cpp
+    admin/log_ends.cpp
     admin/log_view.cpp
     admin/member_plan.cpp
     admin/members_view.cpp
@@ -117,6 +118,7 @@ bulwark_library(cluster COLD
     admin/rebuild_plan.cpp
     admin/state_transfer.cpp
     admin/backup_source.cpp
+    admin/storage_view.cpp
     admin/tree_view.cpp
     launcher/certificate_renewal.cpp
     launcher/launcher.cpp
@@ -131,6 +133,7 @@ bulwark_library(cluster COLD
     cli/command_options.cpp
     cli/command_output.cpp
     cli/command_registry.cpp
+    cli/compact_command.cpp
     cli/detached.cpp
     cli/down_command.cpp
     cli/drain_command.cpp
@@ -226,6 +229,7 @@ bulwark_library(platform COLD
     node/resource_watch.cpp
     node/state_operations.cpp
     node/status_json.cpp
+    node/storage_operations.cpp
     node/storage_options.cpp
     enrollment/admin_listener.cpp
     enrollment/admin_requests.cpp

@@ -271,3 +271,11 @@ test('the map of partitions follows a failure and its repair', async t => {
   await press(page, 'Pause');
   await assertAccessible(page);
 });
+
+test('keys on disk show the files and the budget of each node', async t => {
+  const cluster = await clusterFor(t, 'bulwark-notes', 1, base => ['--lines-base-port', base + 110, '--keys-on-disk', '--storage-memory-mib', 32]);
+  const page = await pageFor(t, await cluster.run('page'));
+  await page.shows('#storage', /Cache hits.*n1.*32 MiB/);
+  await press(page, 'Pause');
+  await assertAccessible(page);
+});

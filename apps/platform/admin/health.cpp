@@ -7,6 +7,7 @@
 #include <map>
 
 #include "admin/partition_view.hpp"
+#include "admin/storage_view.hpp"
 #include "advice.hpp"
 #include "bulwark/cluster/member_plan.hpp"
 #include "bulwark/cluster/own_command.hpp"
@@ -263,7 +264,8 @@ std::string status_text(const cluster_view& view, const verdict& judged, bool co
       text += "    " + with_commands(advice->second, view.directory) + "\n";
   }
   for (const auto& note : judged.notes) text += "  " + tinted("~", tint::warn, colour) + " " + note + "\n";
-  return text + "\n" + ps_table(view, colour) + "\n" + peers_table(view, colour);
+  return text + "\n" + ps_table(view, colour) + "\n" + peers_table(view, colour) +
+         storage_table(view, colour);
 }
 
 std::string status_json(const cluster_view& view, const verdict& judged) {
@@ -284,6 +286,7 @@ std::string status_json(const cluster_view& view, const verdict& judged) {
     out["advice"][problem] = with_commands(advice, view.directory);
   if (const auto partitions = partitions_in(view); partitions.count > 0)
     out["partitions"] = nlohmann::json(partitions);
+  if (const auto storage = storage_in(view); !storage.empty()) out["storage"] = nlohmann::json(storage);
   auto& nodes = out["nodes"] = nlohmann::ordered_json::array();
   for (const auto& node : view.nodes) {
     auto entry = node_json(node);

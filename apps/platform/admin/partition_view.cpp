@@ -5,6 +5,7 @@
 
 #include "admin/advice.hpp"
 #include "admin/json_fields.hpp"
+#include "admin/storage_view.hpp"
 #include "bulwark/actors/core/one_line.hpp"
 #include "bulwark/cluster/failure.hpp"
 #include "bulwark/cluster/table.hpp"
@@ -47,12 +48,6 @@ void suggest_partitions(const cluster_view& view, verdict& result) {
     result.notes.push_back(
         "every node stores all keys and jobs; the command `partition` would leave each with 3/" +
         std::to_string(view.nodes.size()) + " of them");
-}
-
-std::string size_text(std::uint64_t size) {
-  constexpr std::uint64_t kib = 1024, mib = kib * kib;
-  return size < 10 * mib ? std::to_string((size + kib - 1) / kib) + " KiB"
-                         : std::to_string(size / mib) + " MiB";
 }
 
 void note_move(const partition_row& partition, verdict& result) {

@@ -7,6 +7,7 @@
 
 #include "admin/cluster_contact.hpp"
 #include "admin/json_fields.hpp"
+#include "admin/log_ends.hpp"
 #include "admin/partition_view.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
@@ -31,7 +32,6 @@ struct node_hash {
   std::uint64_t at = 0;
   std::string hash;
   std::uint64_t bytes = 0;
-  std::uint64_t applied = 0;  ///< A node that is past the wanted slot says this instead.
 };
 
 std::vector<node_hash> ask_hashes(const cluster_directory& directory, const cluster_config& config,
@@ -53,7 +53,6 @@ std::vector<node_hash> ask_hashes(const cluster_directory& directory, const clus
     one.at = field<std::uint64_t>(told, "slot").value_or(0);
     one.hash = field<std::string>(told, "hash").value_or("");
     one.bytes = field<std::uint64_t>(told, "bytes").value_or(0);
-    one.applied = field<std::uint64_t>(told, "applied").value_or(0);
     found.push_back(std::move(one));
   }
   return found;
@@ -77,46 +76,50 @@ std::uint64_t furthest(const std::vector<node_hash>& all) {
   return at;
 }
 
-/// Returns a slot that the nodes will soon reach, without making them compute a hash. Returns nullopt if
-/// their log does not grow, or if they are too old to say where it is.
-std::optional<std::uint64_t> coming_slot(const cluster_directory& directory, const cluster_config& config,
-                                         const ordered_json& request) {
-  const auto ask_position = [&] {
-    return std::ranges::max(ask_hashes(directory, config, request, 1, 1000ms), {}, &node_hash::applied)
-        .applied;
-  };
-  const auto first = ask_position();
-  for (int attempt = 0; first > 0 && attempt < 10; ++attempt) {
-    std::this_thread::sleep_for(100ms);
-    if (const auto next = ask_position(); next > first) return next + 4 * (next - first);
+/// Two successive positions of a log, which are 0 if they are unknown.
+struct log_growth {
+  /// Returns a slot that the log will soon reach, or nullopt if it does not grow.
+  [[nodiscard]] std::optional<std::uint64_t> coming_slot() const {
+    if (first == 0 || next <= first) return std::nullopt;
+    return next + std::max(slots_ahead, 4 * (next - first));
   }
-  return std::nullopt;
+
+  std::uint64_t first = 0, next = 0;
+};
+
+/// Asks only the nodes that have given a hash, because waiting for another would outdate the result.
+log_growth watch_log(const cluster_directory& directory, cluster_config config, const std::string& group,
+                     const std::vector<node_hash>& all, std::chrono::nanoseconds time) {
+  std::erase_if(config.nodes, [&](const auto& node) {
+    return std::ranges::find(all, node.id, &node_hash::id)->hash.empty();
+  });
+  const auto first = ask_log_ends(directory, config, 1000ms).furthest[group];
+  std::this_thread::sleep_for(time);
+  return {first, ask_log_ends(directory, config, 1000ms).furthest[group]};
 }
 
 std::vector<node_hash> compare(const cluster_directory& directory, const cluster_config& config,
-                               const ordered_json& request, std::chrono::milliseconds timeout) {
+                               const std::string& group, const ordered_json& request,
+                               std::chrono::milliseconds timeout) {
   auto patience = std::max(timeout, 1000ms);
   const auto began = std::chrono::steady_clock::now();
   auto all = ask_hashes(directory, config, request, std::nullopt, patience);
-  // The rounds below would read a large state several times over.
-  if (!comparable(all) && std::chrono::steady_clock::now() - began > 1s)
-    if (const auto at = coming_slot(directory, config, request)) {
-      auto ahead = ask_hashes(directory, config, request, at, patience + 5s);
-      if (count_missing(ahead) <= count_missing(all)) all = std::move(ahead);
-    }
+  // With a large state, another failed round costs more than a longer look at the log.
+  const auto watch_time =
+      std::clamp<std::chrono::nanoseconds>((std::chrono::steady_clock::now() - began) / 10, 100ms, 1s);
+  log_growth between_hashes{.next = furthest(all)};  // Earlier releases tell their slots only with a hash.
   for (int round = 1; round < rounds_max && !comparable(all); ++round) {
     // Nodes that only lag a little are there in a moment; if clients write, a slot to come is waited for. It
     // may never come, if they end; and a large state takes long: so the patience grows.
-    std::this_thread::sleep_for(100ms);
     patience += 500ms;
-    auto now = ask_hashes(directory, config, request, std::nullopt, patience);
-    const auto passed = furthest(now) - std::min(furthest(now), furthest(all));
-    all = std::move(now);
-    if (comparable(all) || passed == 0) continue;
-    auto ahead =
-        ask_hashes(directory, config, request, furthest(all) + std::max(slots_ahead, 4 * passed), patience);
-    // Some nodes may reach that slot just in time, and others just too late. Those are not unhealthy.
-    if (count_missing(ahead) <= count_missing(all)) all = std::move(ahead);
+    const auto watched = watch_log(directory, config, group, all, watch_time);
+    if (const auto at = (watched.first > 0 ? watched : between_hashes).coming_slot()) {
+      auto ahead = ask_hashes(directory, config, request, at, patience);
+      // Some nodes may reach that slot just in time, and others just too late. Those are not unhealthy.
+      if (count_missing(ahead) <= count_missing(all)) return ahead;
+    }
+    all = ask_hashes(directory, config, request, std::nullopt, patience);
+    between_hashes = {between_hashes.next, furthest(all)};
   }
   return all;
 }
@@ -158,7 +161,7 @@ ordered_json report_hashes(const common_options& common, const std::string& pref
 exit_code run_hash(const common_options& common) {
   const auto directory = resolve_cluster(common);
   const auto config = require_config(directory);
-  const auto all = compare(directory, config, {{"do", "hash"}}, common.timeout);
+  const auto all = compare(directory, config, "root", {{"do", "hash"}}, common.timeout);
   if (count_missing(all) == std::ssize(all))
     throw failure(exit_code::unreachable, "no node returned a hash: " + all.front().trouble,
                   "see `bulwark ps`");
@@ -171,7 +174,8 @@ exit_code run_hash(const common_options& common) {
     std::erase_if(members.nodes, [&](const auto& node) {
       return !partition.replicas.contains(node.id) || node.id == partition.moving_to;
     });
-    const auto hashes = compare(directory, members, {{"do", "hash"}, {"partition", index}}, common.timeout);
+    const auto hashes =
+        compare(directory, members, partition.name, {{"do", "hash"}, {"partition", index}}, common.timeout);
     const auto result = report_hashes(common, "partition " + partition.name + ", ", hashes, is_complete);
     out["partitions"][partition.name] = result;
     if (result["equal"] == false) out["equal"] = false;

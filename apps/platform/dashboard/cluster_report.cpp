@@ -6,6 +6,7 @@
 #include "admin/json_fields.hpp"
 #include "admin/node_file.hpp"
 #include "admin/partition_view.hpp"
+#include "admin/storage_view.hpp"
 #include "admin/view_json.hpp"
 #include "bulwark/actors/link.hpp"
 #include "bulwark/cluster/directory.hpp"
@@ -174,6 +175,7 @@ json cluster_report_json(const control_options& local, const node_hosts& hosts, 
   reports["names"] = std::move(names);
   if (const auto partitions = cluster::partitions_in(view); partitions.count > 0)
     reports["partitions"] = partitions;
+  if (const auto storage = cluster::storage_in(view); !storage.empty()) reports["storage"] = storage;
   return reports;
 }
 

@@ -30,6 +30,7 @@
 #include "instance_to_ask.hpp"
 #include "members_json.hpp"
 #include "node/state_operations.hpp"
+#include "node/storage_operations.hpp"
 #include "request_reports.hpp"
 #include "status_json.hpp"
 
@@ -76,6 +77,7 @@ void handle_status(control_actor& self, operation_call& call) {
   const bool is_brief = call.argument("brief") == true;
   auto out = std::make_shared<json>(status_json(self.options()));
   add_partitions(*out, *self.options().partitions);
+  add_storage(*out, *self.options().partitions);
   if (!is_brief) {
     add_work(*out, self.options());
     (*out)["scheduler"] = to_json(scheduler_stats_of(self.system()));
@@ -320,6 +322,8 @@ std::vector<admin_operation> node_operations() {
       {"change_group", right::operate, cli, handle_change_group},
       {"remove_member", right::operate, cli, handle_remove_member},
       {"hash", right::read, cli, handle_hash},
+      {"log_ends", right::read, cli, handle_log_ends},
+      {"compact", right::operate, cli, handle_compact},
       // This operation writes to any path that the caller names, so it must not be offered remotely.
       {"save_state", right::operate, transport::socket, handle_save_state},
       {"drop_state", right::operate, cli, handle_drop_state},

@@ -48,9 +48,7 @@ void ask_state(control_actor& self, const caf::actor& replica, const consensus::
       .then(
           [reply, on_state](const consensus::replica_state& found) {
             if (found.found) return on_state(found);
-            auto refusal = failure("the replica is already past that slot, or the state cannot be saved");
-            refusal["applied"] = number(found.at);
-            reply(refusal);
+            reply(failure("the replica is already past that slot, or the state cannot be saved"));
           },
           [reply](const caf::error& error) {
             if (const auto problem = consensus::text_of(error)) return reply(failure(*problem));

@@ -40,7 +40,7 @@ bulwark_tests_need(simulated_shop)
 bulwark_program(bank_nodes DEPENDS bulwark::program SOURCES bank_nodes.cpp PCH <caf/all.hpp>)
 target_include_directories(bank_nodes PRIVATE "${PROJECT_SOURCE_DIR}/tests/support")
 bulwark_unittest_cases(parts.bank bank.py TIMEOUT 900 ENVIRONMENT BANK=$<TARGET_FILE:bank_nodes>)
-bulwark_unittest_cases(parts.partitions partitions.py TIMEOUT 600 SLOTS 2 ENVIRONMENT BANK=$<TARGET_FILE:bank_nodes>)
+bulwark_unittest_cases(parts.partitions partitions.py TIMEOUT 600 ENVIRONMENT BANK=$<TARGET_FILE:bank_nodes>)
 bulwark_script_test(parts.earlier_workflows TIMEOUT 900 ENVIRONMENT BANK=$<TARGET_FILE:bank_nodes>
   COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/earlier_workflows.py)
 bulwark_tests_need(bank_nodes)
@@ -59,6 +59,7 @@ bulwark_unittest_cases(parts.isolation isolation.py TIMEOUT 600 SLOTS 5 ENVIRONM
 bulwark_tests_need(isolated_nodes)
 
 bulwark_unittest_cases(parts.keys_on_disk keys_on_disk.py TIMEOUT 1800 ENVIRONMENT NOTES=$<TARGET_FILE:bulwark-notes>)
+bulwark_unittest_cases(parts.compact compact.py TIMEOUT 600 ENVIRONMENT NOTES=$<TARGET_FILE:bulwark-notes>)
 bulwark_tests_need(bulwark-notes)
 
 bulwark_unittest_cases(parts.overload overload.py TIMEOUT 600 SLOTS 9 ENVIRONMENT OPEN_LOOP=$<TARGET_FILE:bulwark-open-loop>)

@@ -3,48 +3,34 @@
 import concurrent.futures
 import contextlib
 import json
-import os
 import pathlib
 import re
 import subprocess
 import tempfile
+import time
 import unittest
 
 from nodes import Launched, say, sized, until
 from notes import ask_all, count_intact
-
-PROGRAM = os.environ["NOTES"]
-PATIENT = ["--election-timeout-ms", 2000, "--timeout-ms", 2000]
-ON_DISK = ["--keys-on-disk", "--storage-memory-mib", 32]
+from notes_case import ON_DISK, PATIENT, PROGRAM, NotesCase
 
 
-class KeysOnDisk(unittest.TestCase):
-    def launch(self, nodes, *options):
-        self.cluster = Launched(PROGRAM, nodes, *PATIENT, http=False)
-        self.cluster.up[:0] = options
-        self.nodes = nodes
-        self.enterContext(self.cluster)
-
-    def cli(self, command, *words, code=0):
-        result = self.cluster.run(command, *words, seconds=sized(120, 600))
-        self.assertIn(code, (None, result.returncode), result.stdout + result.stderr)
-        return result.stdout + result.stderr
-
-    def ask(self, form, keys):
-        return ask_all(self.cluster, [form.format(f"k{key}") for key in keys], self.nodes)
-
-    def expect(self, version, keys):
-        self.assertEqual(set(self.ask("G {}", keys)), {str(version)})
-
-    def path(self, *names):
-        return pathlib.Path(self.cluster.folder.name, "c", *names)
-
-    def wait_for_move(self):
-        until(lambda: re.search(r"bulwark_keyed_on_disk\{.*\} 1", self.cli("metrics", code=None)), "the keys are on disk")
-
+class KeysOnDisk(NotesCase):
     def peak_memory(self):
         pids = [node["pid"] for node in json.loads(self.cli("ps", "-o", "json"))]
         return max(int(re.findall(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) << 10 for pid in pids)
+
+    def wait_for_repair(self, node):
+        until(lambda: re.search(rf'bulwark_storage_repairs_total\{{.*"{node}".*\}} 1', self.cli("metrics", code=None)), "the keys are repaired")
+        until(lambda: self.cluster.run("status").returncode == 0, "the cluster is healthy")
+        until(lambda: self.cluster.run("hash", "--timeout", 20_000).returncode == 0, "the replica has caught up, and equals the others")
+
+    def mount_small_disk(self, folder):
+        folder.mkdir()
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=200m,mode=700", "tmpfs", folder], capture_output=True, check=False).returncode != 0:
+            self.skipTest("a small file system cannot be mounted")
+        self.addCleanup(subprocess.run, ["umount", "--lazy", folder], check=True)
+        self.addCleanup(self.cluster.run, "down")
 
     def test_data_larger_than_memory(self):
         keys, size = range(sized(4000, 200_000)), 8000
@@ -99,7 +85,7 @@ class KeysOnDisk(unittest.TestCase):
         self.assertEqual(count_intact(self.cluster), len(keys))
         self.assertTrue(self.path("n1", "log", "rows", "current").exists())
 
-    def test_a_damaged_file_stops_its_node_until_it_is_rebuilt(self):
+    def test_a_damaged_file_is_repaired_from_a_peer(self):
         keys = range(1000)
         self.launch(3, *ON_DISK)
         self.wait_for_move()
@@ -110,13 +96,14 @@ class KeysOnDisk(unittest.TestCase):
             file.seek(largest.stat().st_size // 2)
             file.write(b"damage")
         self.cli("hash", "--timeout", 3000, code=None)
-        until(lambda: self.path("n2", "log", "rows", "damaged").exists(), "the damage is found")
-        self.assertEqual(set(ask_all(self.cluster, [f"G k{key}" for key in keys], 1)), {"1"})
+        self.ask("P {} 2 8000", keys[::2])
+        self.wait_for_repair("n2")
         self.assertIn(largest.name, self.cli("logs", "n2"))
-        self.assertIn("damaged:", self.cli("rebuild", "n2"))
-        self.cli("hash", "--timeout", 20_000)
+        self.expect(2, keys[::2])
+        self.expect(1, keys[1::2])
+        self.assertRegex(self.cli("status"), r"KEYS ON DISK +FILES.*\n(n\d +[1-9]\d* [KM]iB .* 32 MiB .*\n){3}")
 
-    def test_status_names_the_missing_file_of_a_partition(self):
+    def test_missing_files_of_a_partition_are_repaired_from_a_peer(self):
         self.launch(3, "--partitions", 1, *ON_DISK)
         self.wait_for_move()
         self.ask("P {} 1 8000", range(2000))
@@ -125,19 +112,33 @@ class KeysOnDisk(unittest.TestCase):
         for file in self.path("n3", "log", "partitions").glob("rows-*/*/*.sst"):
             file.unlink()
         self.cli("restart", "n3", code=None)
-        until(lambda: "keys on disk are damaged" in self.cli("status", code=None), "the damage is shown")
-        self.assertIn("damaged:", self.cli("rebuild", "n3"))
+        self.wait_for_repair("n3")
         self.expect(1, range(2000))
+
+    def test_the_full_disk_of_one_node_stops_growth_on_all_until_that_node_is_drained(self):
+        self.launch(3, *ON_DISK)
+        self.wait_for_move()
+        self.cli("down")
+        data, saved = self.path("n3"), self.path("..", "n3")
+        data.rename(saved)
+        self.mount_small_disk(data)
+        subprocess.run(["cp", "-a", f"{saved}/.", data], check=True)
+        self.cli("up", *self.cluster.up)
+        keys = iter(range(5000))
+
+        def refusals(size):
+            return sum("disk is almost full" in reply for reply in say(self.cluster.lines(1), [f"P k{next(keys)} 1 {size}" for _ in range(20)])[0])
+
+        while not refusals(50_000):
+            time.sleep(0.05)
+        until(lambda: refusals(10) == 20, "the keys of all nodes refuse to grow")
+        self.cli("drain", "n3", "--force")
+        until(lambda: refusals(10) == 0, "the other nodes grow again")
 
     def test_a_full_disk_refuses_growth_and_takes_deletions(self):
         self.cluster, self.nodes = Launched(PROGRAM, 1, *PATIENT, *ON_DISK, http=False), 1
-        disk = self.path()
-        disk.mkdir()
-        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=200m,mode=700", "tmpfs", disk], capture_output=True, check=False).returncode != 0:
-            self.skipTest("a small file system cannot be mounted")
         self.addCleanup(self.cluster.folder.cleanup)
-        self.addCleanup(subprocess.run, ["umount", "--lazy", disk], check=True)
-        self.addCleanup(self.cluster.run, "down")
+        self.mount_small_disk(self.path())
         self.cli("up", *self.cluster.up)
         self.wait_for_move()
         written = []

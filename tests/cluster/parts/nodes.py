@@ -74,7 +74,7 @@ class Launched(contextlib.AbstractContextManager):
         self.up = ["--nodes", count, "--base-port", self.base, "--detach", "--", *ports, *extra]
 
     def __enter__(self):
-        result = self.run("up", *self.up, seconds=sized(120, 600))
+        result = self.run("up", *self.up, seconds=sized(120, 600) if "--restore" in self.up else 120)
         assert result.returncode == 0, result.stdout + result.stderr
         return self
 

@@ -13,6 +13,7 @@ import {nodesView} from './nodes.js';
 import {partitionsView} from './partitions.js';
 import {Queries} from './queries.js';
 import {routersView} from './routers.js';
+import {storageView} from './storage.js';
 import {treeView} from './tree.js';
 
 const model = new Model(), feed = new Feed(), page = /** @type {HTMLElement} */ (document.getElementById('page'));
@@ -98,6 +99,7 @@ function draw() {
       applicationView({model, queries, report, view, controls}),
       nodesView(report, view, controls),
       partitionsView(report),
+      storageView(report),
       h('div.inside', {key: 'inside'}, treeView(model, report, view, controls), h('div.beside', {}, actorView(model, view, controls) ?? linksView(report), eventsView(model, view, controls))),
       chartsView(model, report),
       routersView(report, view)]),

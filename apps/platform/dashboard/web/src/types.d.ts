@@ -43,7 +43,11 @@ interface JobKind { kind: string; paused: boolean; waiting: number; ready: numbe
 interface Partition { name: string; leader: string; replicas: Record<string, string>; moving_from: string; moving_to: string;
   moving_for_s: number; move_is_stuck: boolean; critical_zone: string; bytes: number; requests_per_s: number }
 
+interface KeyStorage { file_bytes: number; free_bytes: number; compaction_bytes: number; budget_bytes: number; unwritten_bytes: number;
+  cached_reads: number; disk_reads: number }
+
 interface ClusterReport {
+  storage?: Record<string, KeyStorage>;
   partitions?: { copies: number; list: Partition[] };
   cluster: string; by: string; program: string; command_suffix?: string; has_commands?: boolean; is_supervised?: boolean; verdict: string; leader: string | null; votes: number; voters: number; quorum: number;
   takes_tokens: boolean; attention: Attention[]; nodes: NodeReport[]; names: { name: string; owner: string }[]; wait_bounds?: number[] | null;

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "node/storage_operations.hpp"
+
+#include "admin/storage_view.hpp"
+#include "node/group_json.hpp"
+#include "storage/actors/node_storage.hpp"
+
+namespace bulwark::node {
+
+void handle_log_ends(control_actor& self, operation_call& call) {
+  self.options().partitions->find_log_ends().start(
+      &self, [reply = call.reply](const caf::expected<consensus::log_positions>& ends) {
+        if (!ends) return reply(failure(consensus::partitions::explanation_of(ends.error())));
+        reply({{"ok", true}, {"ends", *ends}});
+      });
+}
+
+void handle_compact(control_actor& self, operation_call& call) {
+  const auto up_to = call.argument("up_to");
+  if (!up_to.is_object() ||
+      !std::all_of(up_to.begin(), up_to.end(), [](const auto& at) { return at.is_number_unsigned(); }))
+    return call.reply(failure("expected a slot for each group in \"up_to\""));
+  const auto respond = [&self, reply = call.reply](const caf::expected<std::string>& activity) {
+    if (!activity) return reply(failure(consensus::partitions::explanation_of(activity.error())));
+    nlohmann::json response{{"ok", true}, {"activity", *activity}};
+    try {
+      if (activity->empty()) response["leftovers"] = self.options().partitions->find_leftovers();
+    } catch (const std::system_error& problem) {
+      response = failure(problem.what());
+    }
+    reply(std::move(response));
+  };
+  self.options().partitions->compact_step(up_to.get<consensus::log_positions>()).start(&self, respond);
+}
+
+void add_storage(nlohmann::json& status, const consensus::node_partitions& partitions) {
+  const auto* const storage = partitions.used_storage();
+  if (!storage) return;
+  const auto& measured = *storage->status();
+  status["storage"] = cluster::storage_view{.file_bytes = measured.file_bytes,
+                                            .free_bytes = measured.free_bytes,
+                                            .compaction_bytes = measured.compaction_bytes,
+                                            .budget_bytes = storage->memory().bytes,
+                                            .unwritten_bytes = storage->changes().used_bytes(),
+                                            .cached_reads = measured.cached_reads,
+                                            .disk_reads = measured.disk_reads};
+}
+
+}  // namespace bulwark::node
