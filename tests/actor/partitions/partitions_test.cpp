@@ -48,6 +48,19 @@ TEST(partitions, need_valid_numbers_and_all_nodes) {
   EXPECT_THAT([&] { cluster.enable_partitions(); }, fails_with("n2 is down"));
 }
 
+TEST(partitions, a_shard_moves_in_few_round_trips) {
+  test_cluster cluster{3, {.parts = {keyed_service("account", banking)}}};
+  cluster.set_network({.delay = 20ms});
+  cluster.enable_partitions(1);
+  const auto began = cluster.elapsed();
+  const auto directory = directory_on(cluster.node(1));
+  ASSERT_TRUE(cluster.run_until(
+      [&] { return directory->layout()->migrated_tables.contains(consensus::keys::state_name("account")); },
+      120s));
+  const auto round_trips = (cluster.elapsed() - began) / 40ms / consensus::keys::shard_count;
+  EXPECT_LE(round_trips, 15);
+}
+
 TEST(partitions, keys_idempotency_records_and_jobs_move_and_stay_listable) {
   test_cluster cluster{4, partitioned_bank()};
   const auto node = cluster.node(1);
