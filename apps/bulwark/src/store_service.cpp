@@ -95,6 +95,8 @@ class store_service final : public primary_service {
                                extension_blocker(members_, typed_store_role));
   }
 
+  consensus::bytes forget_answers_command() const override { return store_.forget_answers_command(); }
+
   std::vector<child> children() const override {
     using consensus::member_child;
     using consensus::member_tree;

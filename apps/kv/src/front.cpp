@@ -244,6 +244,10 @@ listener_options service::listener() const { return shared_->listener.load()->op
 
 void service::drain() { shared_->drain(); }
 
+consensus::bytes service::forget_answers_command() const {
+  return shared_->known_settings.load()->is_typed ? machine::forget_answers() : consensus::bytes{};
+}
+
 std::size_t service::connections() const { return shared_->connections(); }
 
 std::shared_ptr<const traffic_meter> service::traffic() const { return {shared_, &shared_->traffic}; }

@@ -47,6 +47,16 @@ rebuild_note rebuild_to_do(const rebuild_situation& now) {
 
 namespace {
 
+/// A replica with damaged keys votes, so a quorum does not prove that another copy exists.
+void require_intact_others(const cluster_view& view, const std::string& node) {
+  for (const auto& other : view.nodes)
+    for (const auto& warning : other.warnings)
+      if (other.id != node && warning.about.starts_with("damaged-rows"))
+        throw failure(exit_code::no_quorum,
+                      "the keys of " + other.id + " are damaged, and their repair may need those of " + node,
+                      "wait until `bulwark status` no longer shows the damage");
+}
+
 /// Throws unless so many voters besides the node are up.
 void require_others(const cluster_view& view, const voting_view& group, const std::string& node,
                     std::size_t needed) {
@@ -66,6 +76,7 @@ void require_others(const cluster_view& view, const voting_view& group, const st
 }  // namespace
 
 void require_quorum_of_others(const cluster_view& view, const std::string& node) {
+  require_intact_others(view, node);
   require_partitions_without(view, node);
   const auto group = voting_in(view);
   if (!group.votes(node)) return;

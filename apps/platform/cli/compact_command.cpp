@@ -47,6 +47,11 @@ nlohmann::ordered_json compact_node(const common_options& common, const cluster_
 
 exit_code run_compact(const common_options& common, std::chrono::seconds wait) {
   const auto directory = resolve_cluster(common);
+  // Every node is asked, because one that lags may not know that there are answers.
+  for (const auto& [node, groups] : require_log_ends(directory).groups_by_node)
+    require_answer(
+        ask(to_node(directory, node, compact({{"do", "forget_answers"}})), compaction_step_timeout), node,
+        compact_again);
   const auto ends = require_log_ends(directory);
   std::vector<std::string> nodes;
   std::string leftovers;

@@ -323,6 +323,7 @@ std::vector<admin_operation> node_operations() {
       {"remove_member", right::operate, cli, handle_remove_member},
       {"hash", right::read, cli, handle_hash},
       {"log_ends", right::read, cli, handle_log_ends},
+      {"forget_answers", right::operate, cli, handle_forget_answers},
       {"compact", right::operate, cli, handle_compact},
       // This operation writes to any path that the caller names, so it must not be offered remotely.
       {"save_state", right::operate, transport::socket, handle_save_state},

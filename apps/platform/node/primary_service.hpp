@@ -34,6 +34,8 @@ class primary_service {
   [[nodiscard]] virtual std::unique_ptr<consensus::state_machine> make_machine() const = 0;
   /// Returns children for the root supervisor. They start just before the application.
   [[nodiscard]] virtual std::vector<child> children() const { return {}; }
+  /// Returns the command that drops the replies that the machine keeps for resent requests, if it has any.
+  [[nodiscard]] virtual consensus::bytes forget_answers_command() const { return {}; }
 
   // -- clients
 

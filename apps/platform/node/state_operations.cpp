@@ -12,6 +12,7 @@
 #include "bulwark/consensus/replica_actor.hpp"
 #include "bulwark/consensus/saved_state.hpp"
 #include "node/group_json.hpp"
+#include "node/storage_operations.hpp"
 
 namespace bulwark::node {
 
@@ -48,7 +49,8 @@ void ask_state(control_actor& self, const caf::actor& replica, const consensus::
       .then(
           [reply, on_state](const consensus::replica_state& found) {
             if (found.found) return on_state(found);
-            reply(failure("the replica is already past that slot, or the state cannot be saved"));
+            reply(failure(find_damage().value_or(
+                "the replica is already past that slot, or the state cannot be saved")));
           },
           [reply](const caf::error& error) {
             if (const auto problem = consensus::text_of(error)) return reply(failure(*problem));

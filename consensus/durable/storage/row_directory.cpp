@@ -1,10 +1,23 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "row_directory.hpp"
 
+#include <algorithm>
+
 #include "checked_file.hpp"
 #include "log/log_files.hpp"
 
 namespace bulwark::consensus::rows {
+
+namespace {
+
+bool has_entry(file_layer& files, const std::filesystem::path& directory, const std::string& name) try {
+  return std::ranges::count(files.list(directory), name) > 0;
+} catch (const std::system_error& error) {
+  if (error.code() == std::errc::no_such_file_or_directory) return false;
+  throw to_log_failure(error, directory);
+}
+
+}  // namespace
 
 std::optional<std::string> noted_damage(file_layer& files, const std::filesystem::path& path) {
   return read_checked_file(files, path / "damaged");
@@ -18,6 +31,8 @@ row_directory::row_directory(const row_location& location)
       claim_{engine_.claim(path_)} {}
 
 bool row_directory::read_current() {
+  // If the file is lost or damaged, a repair must not take the place of the only database.
+  is_b_current_ = has_entry(files_, path_, "b");
   const auto current = read_checked_file(files_, path_ / "current");
   if (!current) return false;
   const auto name = current->substr(0, 1);

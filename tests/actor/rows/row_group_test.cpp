@@ -235,7 +235,7 @@ void disturb(row_cluster& cluster, random_stream& random) {
     case 4:
     case 5: cluster.cut_power(id, random()); break;
     case 6:
-      if (id == 1) return;  // One copy must stay intact.
+      if (id != 2) return;  // Two damaged nodes may have had the only copies of the latest rows.
       cluster.damage(id);
       break;
     default: cluster.group.kill(id);
@@ -283,7 +283,7 @@ TEST(row_faults, random_faults_lose_no_acknowledged_write) {
     cluster.expect_agreement();
   }
   EXPECT_GE(transfers, seeds / 3);
-  EXPECT_GE(repairs, seeds / 3);
+  EXPECT_GE(repairs, seeds / 5);
   EXPECT_GE(answered_reads, 20 * seeds);
 }
 

@@ -81,6 +81,16 @@ TEST_F(damaged_rows, a_database_that_is_older_than_its_snapshot_is_replaced) {
   expect_agreement();
 }
 
+TEST_F(damaged_rows, a_copy_does_not_overwrite_a_database_whose_name_is_lost) {
+  for (const auto* spare : {"b", "a"}) {
+    cut_power(follower);
+    nodes[follower].disk.put("/rows/current", "damaged name");
+    group.start(follower);
+    expect_agreement();
+    EXPECT_THAT(nodes[follower].disk.list("/rows"), testing::ElementsAre(spare, "current"));
+  }
+}
+
 TEST_F(damaged_rows, an_idle_source_commits_the_changes_that_the_snapshot_of_its_peer_needs) {
   caf::anon_send(group.replica(follower), renew_snapshots{});
   write(3);

@@ -5,7 +5,9 @@ import hashlib
 import shutil
 import unittest
 
-from nodes import until
+import redis
+
+from nodes import CLIENTS, until
 from notes import count_intact
 from notes_case import ON_DISK, NotesCase
 
@@ -45,6 +47,18 @@ class Compact(NotesCase):
     def test_keys_in_memory(self):
         self.launch(3)
         self.check_erasure()
+
+    def test_the_store_and_the_answers_that_it_keeps_for_resent_writes(self):
+        self.launch(3)
+        client = self.enterContext(redis.Redis(host="127.0.0.1", port=self.cluster.base + CLIENTS + 1))
+        client.mset({"replaced": SECRETS[0], SECRETS[1]: "deleted"})
+        client.rpush("queue", SECRETS[2], "kept")
+        client.set("replaced", "new")
+        client.delete(SECRETS[1])
+        self.assertEqual(client.lpop("queue").decode(), SECRETS[2])
+        self.cli("compact")
+        self.assertEqual(self.files_with_secrets(), [])
+        self.assertEqual((client.get("replaced"), client.lpop("queue")), (b"new", b"kept"))
 
     def test_keys_on_disk_that_have_moved_to_partitions(self):
         self.launch(3, *ON_DISK)

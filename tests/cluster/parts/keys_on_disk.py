@@ -20,6 +20,16 @@ class KeysOnDisk(NotesCase):
         pids = [node["pid"] for node in json.loads(self.cli("ps", "-o", "json"))]
         return max(int(re.findall(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[0]) << 10 for pid in pids)
 
+    def damage_a_file(self, node):
+        self.cli("compact")  # Otherwise RocksDB might replace the file from its cache.
+        self.cli("hash", "--timeout", 20_000)  # This fills the caches.
+        largest = max(self.path(node, "log", "rows").glob("*/*.sst"), key=lambda file: file.stat().st_size)
+        with largest.open("r+b") as file:
+            file.seek(largest.stat().st_size // 2)
+            file.write(b"damage")
+        self.cli("hash", "--timeout", 3000, code=None)
+        return largest
+
     def wait_for_repair(self, node):
         until(lambda: re.search(rf'bulwark_storage_repairs_total\{{.*"{node}".*\}} 1', self.cli("metrics", code=None)), "the keys are repaired")
         until(lambda: self.cluster.run("status").returncode == 0, "the cluster is healthy")
@@ -90,18 +100,21 @@ class KeysOnDisk(NotesCase):
         self.launch(3, *ON_DISK)
         self.wait_for_move()
         self.ask("P {} 1 8000", keys)
-        self.cli("hash", "--timeout", 20_000)  # This fills the caches.
-        largest = max(self.path("n2", "log", "rows").glob("*/*.sst"), key=lambda file: file.stat().st_size)
-        with largest.open("r+b") as file:
-            file.seek(largest.stat().st_size // 2)
-            file.write(b"damage")
-        self.cli("hash", "--timeout", 3000, code=None)
+        largest = self.damage_a_file("n2")
         self.ask("P {} 2 8000", keys[::2])
         self.wait_for_repair("n2")
         self.assertIn(largest.name, self.cli("logs", "n2"))
         self.expect(2, keys[::2])
         self.expect(1, keys[1::2])
         self.assertRegex(self.cli("status"), r"KEYS ON DISK +FILES.*\n(n\d +[1-9]\d* [KM]iB .* 32 MiB .*\n){3}")
+
+    def test_commands_name_the_damaged_file_of_a_single_node(self):
+        self.launch(1, *ON_DISK)
+        self.wait_for_move()
+        self.ask("P {} 1 8000", range(100))
+        name = self.damage_a_file("n1").name
+        for command in "status", "hash", "compact":
+            until(lambda: name in self.cli(command, code=None), f"{command} names the file")
 
     def test_missing_files_of_a_partition_are_repaired_from_a_peer(self):
         self.launch(3, "--partitions", 1, *ON_DISK)

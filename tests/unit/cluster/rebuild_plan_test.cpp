@@ -134,5 +134,12 @@ TEST(rebuild_plan, a_damaged_note_is_refused) {
     EXPECT_THROW(parse_rebuild_note(text), failure) << text;
 }
 
+TEST(rebuild_plan, a_node_is_not_rebuilt_while_the_keys_of_another_are_damaged) {
+  auto view = nodes_up({"n1", "n2", "n3"}, {"n1", "n2", "n3"});
+  view.nodes[1].warnings.push_back({"damaged-rows", true, "keys on disk are damaged"});
+  EXPECT_THROW(require_quorum_of_others(view, "n1"), failure);
+  EXPECT_NO_THROW(require_quorum_of_others(view, "n2"));
+}
+
 }  // namespace
 }  // namespace bulwark::cluster

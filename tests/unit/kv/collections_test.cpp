@@ -165,6 +165,9 @@ TEST(answer_cache, does_not_mistake_a_forgotten_batch_for_a_new_one) {
   cache.put({2, 1}, "second", 11, answer_cache::retention_ms);
   EXPECT_EQ(cache.find({1, 5, 9, true}), forgotten_answer);
   EXPECT_EQ(cache.find({1, 6, 10, true}), std::nullopt);
+  cache.clear();
+  EXPECT_EQ(cache.find({2, 1, 10, true}), forgotten_answer);
+  EXPECT_EQ(cache.find({2, 2, 11, true}), std::nullopt);
 }
 
 TEST_F(collections, nothing_new_takes_effect_while_an_earlier_release_is_a_member) {

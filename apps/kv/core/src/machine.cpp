@@ -80,14 +80,18 @@ void prefetch(const keyspace& keys, std::vector<std::string_view> arguments, bat
   keys.prefetch(all);
 }
 
-}  // namespace
+constexpr std::string_view forget_answers_word = "forget-answers";
 
-consensus::bytes machine::tick(std::uint64_t life) {
+consensus::bytes tick_with(std::string_view argument) {
   batch_writer batch{{}, {.is_extended = true}};
-  const auto asker = std::to_string(life);
-  batch.add(command_id::tick, std::array<std::string_view, 1>{asker});
+  batch.add(command_id::tick, std::array{argument});
   return std::move(batch).take();
 }
+
+}  // namespace
+
+consensus::bytes machine::tick(std::uint64_t life) { return tick_with(std::to_string(life)); }
+consensus::bytes machine::forget_answers() { return tick_with(forget_answers_word); }
 
 void machine::stamp(consensus::bytes& batch) {
   if (!around_.now) return;
@@ -153,8 +157,10 @@ consensus::bytes machine::execute_batch(execution& run, batch_reader& in) {
   bool is_first = true;
   return answer_batch(run, in, [&](command_id id, const auto& arguments, reply_builder& reply) {
     if (std::exchange(is_first, false) && !in.complete()) prefetch(run.selected(), arguments, in);
-    if (id == command_id::tick && arguments.size() == 1 && arguments[0] == std::to_string(follower_.life()))
-      follower_.anchor();
+    if (id == command_id::tick && arguments.size() == 1) {
+      if (arguments[0] == std::to_string(follower_.life())) follower_.anchor();
+      if (arguments[0] == forget_answers_word) state_.answers.clear();
+    }
     execute_numbered(run, id, arguments, reply);
   });
 }

@@ -40,6 +40,13 @@ void answer_cache::put(const batch_identity& batch, std::string_view answer, std
   }
 }
 
+void answer_cache::clear() {
+  if (!oldest_first_.empty()) forgotten_through_ = oldest_first_.back().position;
+  oldest_first_.clear();
+  by_connection_.clear();
+  bytes_ = 0;
+}
+
 void answer_cache::save(std::string& out) const {
   wire_writer writer{out};
   writer.write(forgotten_through_, static_cast<std::uint32_t>(oldest_first_.size()));

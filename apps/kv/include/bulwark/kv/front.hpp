@@ -138,6 +138,9 @@ class service {
   /// pauses; if it never does, after a second.
   void drain();
 
+  /// Returns machine::forget_answers(), or nothing if the store keeps no answers.
+  [[nodiscard]] consensus::bytes forget_answers_command() const;
+
   /// Client connections that are open now.
   [[nodiscard]] std::size_t connections() const;
 

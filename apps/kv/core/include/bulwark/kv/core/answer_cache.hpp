@@ -28,6 +28,8 @@ class answer_cache {
   [[nodiscard]] std::optional<std::string_view> find(const batch_identity& batch) const;
   /// `position` is the value of store_state::batches that includes this batch, and `now` is the log time.
   void put(const batch_identity& batch, std::string_view answer, std::uint64_t position, std::int64_t now);
+  /// Evicts all answers. A batch that is resent then gets forgotten_answer, and is not executed again.
+  void clear();
 
   void save(std::string& out) const;
   /// @pre The cache is empty.

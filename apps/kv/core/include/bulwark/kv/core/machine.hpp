@@ -115,6 +115,8 @@ class machine final : public consensus::state_machine {
 
   /// A batch that only lets the time pass, and erases keys that have ended. `life`: of who asks.
   [[nodiscard]] static consensus::bytes tick(std::uint64_t life);
+  /// Returns a tick that also clears the answer_cache. Earlier releases take it for a plain tick.
+  [[nodiscard]] static consensus::bytes forget_answers();
 
   void stamp(consensus::bytes& batch) override;
   consensus::bytes apply(const consensus::bytes& batch) override;
