@@ -6,6 +6,14 @@
 //     G KEY                  returns the version, 0 for a missing key, or -1 if the text is wrong
 //     E KEY                  erases the key
 //     S AFTER                returns the number of keys in a page, how many are wrong, and the next cursor
+//
+// If NOTES_CGROUPS names a control group, each node runs in the subgroup that has its number, and all other
+// commands in the subgroup "commands".
+#include <unistd.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
 #include <sstream>
 
 #include "bulwark/actors/core/random.hpp"
@@ -86,10 +94,26 @@ later<std::string> handle_line(const services& names, const std::string& line) {
   return scan_keys<note>(names, "note", {.after = key, .limit = 1000}).then(describe_page);
 }
 
+/// The launcher starts a node as `node --id NUMBER`, and cannot give it a control group of its own.
+void enter_cgroup(const std::vector<std::string>& arguments) {
+  const char* parent = std::getenv("NOTES_CGROUPS");
+  if (!parent) return;
+  const bool is_node = arguments.size() > 3 && arguments[1] == "node";
+  std::ofstream{std::filesystem::path{parent} / (is_node ? arguments[3] : "commands") / "cgroup.procs"}
+      << ::getpid();
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
+  enter_cgroup({argv, argv + argc});
+  std::int64_t retention_s = keyed_options{}.request_retention / 1s;
+  const auto kind = [&](const services&) {
+    return keyed_kind_of("note", {.request_retention = retention_s * 1s}, keep_note);
+  };
   return run_program(
       argc, argv,
-      {.name = "bulwark-notes", .parts = {keyed_service("note", keep_note), line_front(handle_line)}});
+      {.name = "bulwark-notes",
+       .options = {bind_option("retention-s", retention_s, "time for which idempotency keys are remembered")},
+       .parts = {consensus::keyed_part("note", kind), line_front(handle_line)}});
 }

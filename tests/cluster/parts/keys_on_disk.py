@@ -10,8 +10,9 @@ import tempfile
 import time
 import unittest
 
+from memory_cgroups import MemoryCgroups
 from nodes import Launched, say, sized, until
-from notes import ask_all, count_intact
+from notes import count_intact
 from notes_case import ON_DISK, PATIENT, PROGRAM, NotesCase
 
 
@@ -43,11 +44,15 @@ class KeysOnDisk(NotesCase):
         self.addCleanup(self.cluster.run, "down")
 
     def test_data_larger_than_memory(self):
-        keys, size = range(sized(4000, 200_000)), 8000
+        keys, size = range(sized(4000, 250_000)), 8000
+        limit = max(len(keys) * size // 5, 300 << 20)
+        # The quick tier keeps its files in memory, where they would count towards the limit.
+        cgroups = self.enterContext(MemoryCgroups(limit)) if sized(False, MemoryCgroups.are_available()) else None
+        budget = [] if cgroups else ["--storage-memory-mib", 32]
         some = keys[::sized(7, 31)]
         backup = self.enterContext(tempfile.TemporaryDirectory()) + "/backup"
         with contextlib.ExitStack() as first:
-            self.cluster, self.nodes = Launched(PROGRAM, 3, *PATIENT, *ON_DISK, http=False), 3
+            self.cluster, self.nodes = Launched(PROGRAM, 3, *PATIENT, "--keys-on-disk", *budget, http=False), 3
             first.enter_context(self.cluster)
             self.wait_for_move()
             self.ask(f"P {{}} 1 {size}", keys)
@@ -63,7 +68,7 @@ class KeysOnDisk(NotesCase):
             self.assertRegex(self.cli("metrics"), r'bulwark_storage_file_bytes\{.*group="root".*\} [1-9]')
             peaks.append(self.peak_memory())
 
-        self.launch(1, "--restore", backup, "--storage-memory-mib", 32)
+        self.launch(1, "--restore", backup, *budget)
         self.ask(f"P {{}} 3 {size}", some[:50])
         self.ask(f"O {{}} 2 {size}", some[:50])
         self.expect(3, some[:50])  # The idempotency keys were restored, too.
@@ -71,7 +76,10 @@ class KeysOnDisk(NotesCase):
         self.assertEqual(count_intact(self.cluster), len(keys))
         peaks.append(self.peak_memory())
         print("peak memory in MiB:", [peak >> 20 for peak in peaks])
-        self.assertLess(max(peaks), max(len(keys) * size / 5, 300 << 20))
+        self.assertLess(max(peaks), limit)
+        if cgroups:
+            self.assertEqual(cgroups.kills(), 0)
+            self.assertEqual(json.loads(self.cli("status", "-o", "json"))["storage"]["n1"]["budget_bytes"] >> 20, limit // 6 >> 20)
 
     def test_a_serving_cluster_moves_and_is_partitioned(self):
         keys = range(sized(3000, 50_000))
@@ -106,7 +114,8 @@ class KeysOnDisk(NotesCase):
         self.assertIn(largest.name, self.cli("logs", "n2"))
         self.expect(2, keys[::2])
         self.expect(1, keys[1::2])
-        self.assertRegex(self.cli("status"), r"KEYS ON DISK +FILES.*\n(n\d +[1-9]\d* [KM]iB .* 32 MiB .*\n){3}")
+        table = r"KEYS ON DISK +FILES.*\n(n\d +[1-9]\d* [KM]iB .* 32 MiB .*\n){3}"
+        until(lambda: re.search(table, self.cli("status")), "the nodes have measured their files again")
 
     def test_commands_name_the_damaged_file_of_a_single_node(self):
         self.launch(1, *ON_DISK)
