@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 """Goal: ten times the load that real nodes can carry causes no election, no exit and no unbounded memory, and idle clients block nobody."""
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -7,10 +8,12 @@ import pathlib
 import re
 import resource
 import socket
+import threading
 import time
 import unittest
 
 from nodes import CLIENTS, Launched, say, sized, until
+from notes import ask_all
 from open_loop import Loaded
 
 PROGRAMS = pathlib.Path(os.environ["OPEN_LOOP"]).parent
@@ -26,16 +29,38 @@ def status_line(port, request):
 
 
 class Overload(unittest.TestCase):
-    def overload(self, name):
+    @contextlib.contextmanager
+    def compactions(self, cluster):
+        """Runs one compaction after the other. The last one begins under the load, and must succeed after it."""
+        ask_all(cluster, [f"P cold{key} 1 8000" for key in range(sized(500, 20_000))])
+        has_ended, results = threading.Event(), []
+
+        def compact():
+            while not has_ended.is_set():
+                results.append(cluster.run("compact", seconds=300))
+                has_ended.wait(0.5)
+
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            compacting = pool.submit(compact)
+            try:
+                yield
+            finally:
+                has_ended.set()
+            compacting.result()
+        print("compactions:", [result.stdout.splitlines()[-3:] + [result.stderr] for result in results])
+        self.assertEqual(results[-1].returncode, 0)
+
+    def overload(self, name, *options, meanwhile=contextlib.nullcontext):
         # In the quick tier, other tests take the processors away for longer than a leader may be silent.
-        cluster = self.enterContext(Loaded(PROGRAMS, name, *sized(("--election-timeout-ms", 3000, "--timeout-ms", 3000), ())))
+        cluster = self.enterContext(Loaded(PROGRAMS, name, *options, *sized(("--election-timeout-ms", 3000, "--timeout-ms", 3000), ())))
         capacity = cluster.capacity(1)
 
         def lives():
             return [(node["pid"], node["ballot"]) for node in cluster.nodes()]
 
         before = lives()
-        result = cluster.offer(10 * capacity, sized(4, 60))
+        with meanwhile(cluster):
+            result = cluster.offer(10 * capacity, sized(4, 60))
         peak = max(memory_of(pid, "VmHWM") for pid, _ in before)
         print(f"{name}: capacity {capacity:.0f}, peak memory {peak >> 20} MiB, {result}")
         self.assertEqual(lives(), before)
@@ -48,6 +73,9 @@ class Overload(unittest.TestCase):
 
     def test_keyed_writes(self):
         self.overload("keyed writes")
+
+    def test_keys_on_disk_during_compactions(self):
+        self.overload("notes", "--keys-on-disk", "--storage-memory-mib", 100, meanwhile=self.compactions)
 
     def test_transfers(self):
         self.overload("transfers")
