@@ -2,6 +2,7 @@
 """Measures keys on disk, on three nodes with the budget that a memory limit of 600 MiB gives by default."""
 import argparse
 import concurrent.futures
+import multiprocessing
 import os
 import re
 import time
@@ -32,20 +33,14 @@ def longest_wait_while_filling(cluster: Loaded, keys: int) -> float:
             ask_all(cluster, [f"P {number * 2654435761 % 2**32:08x} 1 {NOTE_BYTES}" for number in range(first, min(first + 300_000, keys))])
 
     # The client that measures must not wait for the interpreter while that builds the requests.
-    filling, longest, version = os.fork(), 0.0, 0
-    if filling == 0:
-        try:
-            fill()
-            os._exit(0)
-        finally:
-            os._exit(1)
-    while not (ended := os.waitpid(filling, os.WNOHANG))[0]:
+    filling, longest, version = multiprocessing.get_context("fork").Process(target=fill, daemon=True), 0.0, 0
+    filling.start()
+    while filling.is_alive():
         began, version = time.monotonic(), version + 1
-        while say(cluster.lines(1), [f"P probe {version} 8"])[0] != [str(version)]:
-            time.sleep(0.01)
+        until(lambda: say(cluster.lines(1), [f"P probe {version} 8"])[0] == [str(version)], "the other client is served")
         longest = max(longest, time.monotonic() - began)
         time.sleep(0.01)
-    if ended[1] != 0:
+    if filling.exitcode != 0:
         raise SystemExit("the keys could not be written")
     return longest
 
