@@ -53,6 +53,7 @@ bulwark_library(consensus_store
     durable/storage/merged_view.cpp
     durable/storage/pending_rows.cpp
     durable/storage/row_directory.cpp
+    durable/storage/row_clone.cpp
     durable/storage/row_engine.cpp
     durable/storage/row_import.cpp
     durable/storage/simulated_engine.cpp
@@ -63,6 +64,7 @@ bulwark_library(consensus_store
     durable/storage/keys/disk_writer.cpp
     durable/storage/keys/row_names.cpp
     durable/storage/keys/row_values.cpp
+    durable/storage/keys/shard_split.cpp
     durable/storage/keys/stored_table.cpp
     durable/storage/keys/table_merger.cpp
     durable/storage/keys/timer_floors.cpp)

@@ -170,6 +170,7 @@ bulwark_library(cluster COLD
     cli/rolling_restart_command.cpp
     cli/schedules_command.cpp
     cli/services_command.cpp
+    cli/restore_options.cpp
     cli/snapshot_command.cpp
     cli/states_command.cpp
     cli/transactions_command.cpp

@@ -4,7 +4,7 @@ find_package(OpenSSL 3.0 REQUIRED)
 
 bulwark_library(durable
   UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/" "hosted_table|large_states"
-    "table_replicas|keyed_service" "^storage/"
+    "table_replicas|keyed_service" "^storage/" "^splits/"
   DEPENDS bulwark::consensus
   PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> bulwark::placement OpenSSL::Crypto spdlog::spdlog
   PCH <caf/all.hpp>
@@ -36,8 +36,10 @@ bulwark_library(durable
     node_partitions.cpp
     backup/backup_run.cpp
     backup/backup_service.cpp
+    backup/first_rows.cpp
     backup/loaded_group.cpp
     backup/partitioned_backup.cpp
+    backup/partitioned_restore.cpp
     backup/restore.cpp
     backup/section_reader.cpp
     migration/disk_mover.cpp
@@ -53,6 +55,12 @@ bulwark_library(durable
     partitions/replica_file.cpp
     partitions/storage_endpoint.cpp
     partitions/storage_monitor.cpp
+    splits/node_splits.cpp
+    splits/seeding.cpp
+    splits/seeds.cpp
+    splits/split_commands.cpp
+    splits/split_driver.cpp
+    splits/split_machine.cpp
     storage/actors/copy_source.cpp
     storage/actors/disk_calls.cpp
     storage/actors/node_storage.cpp

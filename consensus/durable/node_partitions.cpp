@@ -18,6 +18,7 @@
 #include "partitions/partition_messages.hpp"
 #include "partitions/storage_endpoint.hpp"
 #include "partitions/storage_monitor.hpp"
+#include "splits/split_machine.hpp"
 
 namespace bulwark::consensus {
 
@@ -52,7 +53,7 @@ caf::actor route_table(const partitions::partition_context& context, const parti
                       else if (queries)
                         post_letter(queries, std::move(message));
                       else
-                        directory->send_to_leader(directory->count(), name, std::move(message));
+                        directory->send_to_leader(directory->shards().jobs(), name, std::move(message));
                     });
 }
 
@@ -69,12 +70,19 @@ caf::actor make_endpoint(const partitions::partition_context& context) {
   });
 }
 
-std::unique_ptr<state_machine> make_machine_with_rows(const std::shared_ptr<rows::node_storage>& storage,
-                                                      const rows::replica_place& place,
-                                                      const machine_builder& build) {
-  if (!storage) return build({});
-  return storage->make_machine(
-      place, [&](rows::row_access& rows) { return build(keys::hooks_for_tables(rows, storage->status())); });
+auto machine_maker(const partitions::partition_context& context) {
+  return [storage = context.options.storage, directory = context.directory, manager = context.manager](
+             std::uint32_t group, const rows::replica_place& place, const machine_builder& build) {
+    if (!storage) return build({});
+    const auto observe = [=](const splits::split_state& state) {
+      directory->set_splits(group, state);
+      if (state.frozen != 0) caf::anon_send(manager, partitions::partitions_changed{});
+    };
+    return storage->make_machine(place, [&](rows::row_access& rows) {
+      return splits::with_splits(build, keys::hooks_for_tables(rows, storage->status()), rows,
+                                 {group == root_index, observe});
+    });
+  };
 }
 
 /// These children run only once the node uses its disk for keys.
@@ -125,6 +133,11 @@ std::string partition_request::validate() const {
   return {};
 }
 
+/// More partitions than nodes only make the batches smaller.
+std::uint32_t partition_request::count_for(std::size_t nodes) const {
+  return count > 0 ? count : std::bit_ceil(static_cast<std::uint32_t>(std::max<std::size_t>(nodes, 9) - 1));
+}
+
 node_partitions::node_partitions(caf::actor_system& system, node_partitions_options options)
     : system_{system}, context_{std::make_shared<partitions::partition_context>()} {
   context_->options = std::move(options);
@@ -170,9 +183,9 @@ node_branches_options node_partitions::extend(node_branches_options options) {
   options.machine = [make_service = options.machine, observer] {
     return placement::with_layout(make_service ? make_service() : no_service(), observer);
   };
-  context_->make_machine = std::bind_front(make_machine_with_rows, context_->options.storage);
-  options.wrap_machine =
-      std::bind_front(context_->make_machine, rows::root_place(options.log, options.self.cluster));
+  context_->make_machine = machine_maker(*context_);
+  options.wrap_machine = std::bind_front(context_->make_machine, root_index,
+                                         rows::root_place(options.log, options.self.cluster));
   options.partition_exchange = context_->exchange;
   options.route_state = [this](const std::string& name, const caf::actor& proxy) {
     const auto table = partitions::find_movable_table(name);
@@ -251,11 +264,17 @@ std::vector<std::uint32_t> node_partitions::needed_nodes() const {
 later<done> node_partitions::enable(const partition_request& request) const {
   if (const auto problem = request.validate(); !problem.empty())
     return caf::make_error(caf::sec::invalid_argument, problem);
-  return partitions::create_map(context_, request).retry(admin_retries);
+  const auto attempt = [context = context_, request] {
+    if (context->directory->count() == 0) return partitions::create_map(context, request);
+    return partitions::grow_map(context, request.count);
+  };
+  return later<done>{done{}}.reads_only().then(attempt).retry(admin_retries);
 }
 
 later<done> node_partitions::drop_state(const std::string& name) const {
   if (!is_partitioned()) return done{};
+  if (!context_->directory->layout()->map.splits.unfinished.empty())
+    return partitions::temporary_error("a partition is splitting");
   std::vector tasks{context_->control(root_index, placement::set_migrated_command(name, false))};
   for (std::uint32_t partition = 0; partition <= context_->directory->count(); ++partition)
     tasks.push_back(context_->submit_to(partition, drop_state_command(name))

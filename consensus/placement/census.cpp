@@ -32,6 +32,13 @@ const replica_summary* census::find(std::uint32_t node, std::uint32_t partition)
   return &summary->replicas.at(partition);
 }
 
+std::uint32_t census::highest_partition() const {
+  std::uint32_t highest = 0;
+  for (const auto& [node, known] : summaries_)
+    if (!known.summary.replicas.empty()) highest = std::max(highest, known.summary.replicas.rbegin()->first);
+  return highest;
+}
+
 std::uint32_t census::leader_of(std::uint32_t partition) const {
   std::pair<std::uint64_t, std::uint32_t> highest_ballot;
   for (const auto& [node, known] : summaries_)

@@ -45,6 +45,8 @@ class census {
   [[nodiscard]] const node_summary* find(std::uint32_t node) const;
   [[nodiscard]] const replica_summary* find(std::uint32_t node, std::uint32_t partition) const;
 
+  /// Returns the highest partition of which some node runs a replica, or 0.
+  [[nodiscard]] std::uint32_t highest_partition() const;
   /// Returns 0 if no node claims to lead.
   [[nodiscard]] std::uint32_t leader_of(std::uint32_t partition) const;
   /// Returns whether the node votes in the partition and keeps up with its leader.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "placement/control_machine.hpp"
 
+#include "bulwark/consensus/core/saved_header.hpp"
 #include "placement/placement_codec.hpp"
 
 namespace bulwark::consensus::placement {
@@ -11,7 +12,7 @@ constexpr std::string_view control_mark =
     "\xff\xff\xff\xff"
     "bwpt";
 constexpr char saved_control_mark = static_cast<char>(0xfb);
-constexpr std::uint8_t control_version = 1;
+constexpr std::uint8_t control_version = 1, layout_version_with_splits = 2;
 
 enum class control_kind : std::uint8_t { change_map = 1, set_migrated, begin_cut, end_cut };
 
@@ -23,6 +24,17 @@ bytes control_command(control_kind kind, const Fields&... fields) {
 }
 
 bytes control_reply(bool is_applied) { return is_applied ? bytes{control_applied} : bytes{}; }
+
+bytes encode_layout(const cluster_layout& layout) {
+  const bool has_splits = layout.map.splits.first_count > 0;
+  bytes saved;
+  wire_writer out{saved};
+  out.put(has_splits ? layout_version_with_splits : control_version);
+  write(out, layout.map);
+  if (has_splits) write(out, layout.map.splits);
+  for (const auto& table : layout.migrated_tables) out.put_bytes(table);
+  return saved;
+}
 
 class layout_machine final : public state_machine_decorator {
  public:
@@ -67,20 +79,17 @@ class layout_machine final : public state_machine_decorator {
 
   std::optional<bytes> save_own() const override {
     if (layout_.map.partitions.empty()) return std::nullopt;
-    bytes saved;
-    wire_writer out{saved};
-    out.put(control_version);
-    write(out, layout_.map);
-    for (const auto& table : layout_.migrated_tables) out.put_bytes(table);
-    return saved;
+    return encode_layout(layout_);
   }
 
   std::function<void()> read_own(std::optional<std::string_view> saved) override {
     cluster_layout restored;
     if (saved) {
       wire_reader in{*saved};
-      in.require(in.take<std::uint8_t>() == control_version);
+      const auto version = in.take<std::uint8_t>();
+      in.require(version == control_version || version == layout_version_with_splits);
       read(in, restored.map);
+      if (version == layout_version_with_splits) read(in, restored.map.splits);
       while (in.good() && in.left() > 0) restored.migrated_tables.insert(in.take<std::string>());
       if (!in.good()) return nullptr;
     }
@@ -155,6 +164,10 @@ std::unique_ptr<state_machine> with_layout(std::unique_ptr<state_machine> servic
 std::unique_ptr<state_machine> with_pauses(std::unique_ptr<state_machine> tables, bytes paused_reply,
                                            cut_observer on_cut) {
   return std::make_unique<pausing_machine>(std::move(tables), std::move(paused_reply), std::move(on_cut));
+}
+
+bytes layout_header(const cluster_layout& layout) {
+  return saved_header(saved_control_mark, encode_layout(layout));
 }
 
 bytes change_map_command(const map_command& command) {

@@ -28,6 +28,9 @@ struct root_observer {
 [[nodiscard]] std::unique_ptr<state_machine> with_layout(std::unique_ptr<state_machine> service,
                                                          root_observer observer);
 
+/// Returns what that machine saves in front of the service.
+[[nodiscard]] bytes layout_header(const cluster_layout& layout);
+
 /// Makes a partition's state machine answer all commands with `paused_reply` during a cut.
 [[nodiscard]] std::unique_ptr<state_machine> with_pauses(std::unique_ptr<state_machine> tables,
                                                          bytes paused_reply, cut_observer on_cut);

@@ -29,7 +29,7 @@ void settle_move(partition_map& map, partition& entry) {
 
 bool change(partition_map& map, partition& entry, const start_move& command) {
   if (entry.move || !entry.find(command.source) || entry.find(command.target) ||
-      command.target == node_id::none)
+      command.target == node_id::none || map.is_pinned(command.partition))
     return false;
   entry.replicas.push_back({command.target, ++map.version});
   if (entry.is_founded())
@@ -90,6 +90,49 @@ bool execute(partition_map& map, const create_partitions& command) {
   return true;
 }
 
+bool execute(partition_map& map, const split_root& command) {
+  if (command.plan.nodes.size() < 2 || !execute(map, command.plan)) return false;
+  const auto count = map.shards().count;
+  map.splits = {count, count};
+  for (std::uint32_t index = 0; index < count; ++index) map.splits.unfinished.push_back(index);
+  return true;
+}
+
+bool execute(partition_map& map, const want_partitions& command) {
+  const auto shards = map.shards();
+  if (shards.count == 0 || command.count < shards.count || command.count > partitions_max) return false;
+  map.splits.first_count = shards.first_count;
+  map.splits.wanted_count = command.count;
+  return true;
+}
+
+bool execute(partition_map& map, const begin_split& command) {
+  const auto parent = map.next_parent();
+  if (!parent || command.version != map.version) return false;
+  ++map.version;
+  partition child{.preferred_leader = map.partitions[*parent].preferred_leader};
+  for (const auto& replica : map.partitions[*parent].replicas)
+    child.replicas.push_back({replica.node, map.version});
+  map.splits.unfinished.push_back(static_cast<std::uint32_t>(map.partitions.size()));
+  map.partitions.push_back(std::move(child));
+  return true;
+}
+
+bool execute(partition_map& map, const cancel_split& command) {
+  const bool has_child = map.partitions.size() > map.shards().count + 1;
+  if (!has_child || map.partitions.back().is_founded() || command.version != map.version) return false;
+  ++map.version;
+  map.partitions.pop_back();
+  map.splits.unfinished.clear();
+  return true;
+}
+
+bool execute(partition_map& map, const finish_split& command) {
+  if (std::erase(map.splits.unfinished, command.partition) == 0) return false;
+  ++map.version;
+  return true;
+}
+
 template <class Command>
 bool execute(partition_map& map, const Command& command) {
   if constexpr (requires { command.version; }) {
@@ -105,6 +148,33 @@ const replica_move* partition::active_move() const { return move && !move->is_ca
 const assignment* partition::find(node_id node) const {
   const auto found = std::ranges::find(replicas, node, &assignment::node);
   return found == replicas.end() ? nullptr : &*found;
+}
+
+shard_layout partition_map::shards() const {
+  if (partitions.empty()) return {};
+  const auto last = static_cast<std::uint32_t>(partitions.size() - 1);
+  if (splits.first_count == 0) return {last, last};
+  return {splits.first_count, is_unfinished(last) ? last - 1 : last};
+}
+
+bool partition_map::is_unfinished(std::uint32_t index) const {
+  return std::ranges::count(splits.unfinished, index) > 0;
+}
+
+bool partition_map::is_pinned(std::uint32_t index) const {
+  return std::ranges::any_of(splits.unfinished, [&](std::uint32_t child) {
+    const auto parent = shards().parent_of(child);
+    // Every node has the root, so any of them can take the place of a founder.
+    return parent == index || (child == index && (parent != root_index || partitions[child].is_founded()));
+  });
+}
+
+std::optional<std::uint32_t> partition_map::next_parent() const {
+  const auto layout = shards();
+  if (splits.wanted_count <= layout.count || !splits.unfinished.empty()) return std::nullopt;
+  const auto parent = layout.parent_of(layout.count + 1);
+  if (!partitions[parent].is_founded() || partitions[parent].move) return std::nullopt;
+  return parent;
 }
 
 bool partition_map::apply(const map_command& command) {

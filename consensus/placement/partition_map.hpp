@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "bulwark/consensus/core/ids.hpp"
+#include "shard_layout.hpp"
 
 namespace bulwark::consensus::placement {
 
@@ -86,8 +87,44 @@ struct report_configuration {
   reported_configuration configuration{};
 };
 
-using map_command = std::variant<create_partitions, start_move, cancel_move, prefer_leader, register_replica,
-                                 report_configuration>;
+// The following commands need the newest cluster version.
+
+/// Works like create_partitions, but the partitions for keys begin as clones of the root.
+struct split_root {
+  create_partitions plan{};
+};
+
+/// Sets the number of partitions for keys up to which they split.
+struct want_partitions {
+  std::uint32_t count = 0;
+};
+
+/// Adds the next partition, on the nodes of its parent.
+struct begin_split {
+  std::uint64_t version = 0;
+};
+
+/// Removes that partition again, unless it is founded.
+struct cancel_split {
+  std::uint64_t version = 0;
+};
+
+/// States that a majority of a new partition has its data, and that the parent has dropped it.
+struct finish_split {
+  std::uint32_t partition = 0;
+};
+
+using map_command =
+    std::variant<create_partitions, start_move, cancel_move, prefer_leader, register_replica,
+                 report_configuration, split_root, want_partitions, begin_split, cancel_split, finish_split>;
+
+/// All of this is empty in a cluster that has never had a split.
+struct split_progress {
+  std::uint32_t first_count = 0;  ///< See shard_layout.
+  std::uint32_t wanted_count = 0;
+  /// The replicas of these partitions may start only with a clone of their parent.
+  std::vector<std::uint32_t> unfinished{};
+};
 
 /// The deterministic state machine of the root group that says where each partition should be. Only a
 /// partition's own log says who votes in it.
@@ -96,6 +133,15 @@ using map_command = std::variant<create_partitions, start_move, cancel_move, pre
 struct partition_map {
   std::uint64_t version = 0;  ///< Increases with each change that can affect a plan.
   std::vector<partition> partitions{};
+  split_progress splits{};
+
+  /// Leaves out a partition whose split is unfinished, although that may serve already.
+  [[nodiscard]] shard_layout shards() const;
+  [[nodiscard]] bool is_unfinished(std::uint32_t index) const;
+  /// Returns whether a split needs the replicas of this partition to stay where they are.
+  [[nodiscard]] bool is_pinned(std::uint32_t index) const;
+  /// Returns the partition that is to split next, if begin_split would take effect now.
+  [[nodiscard]] std::optional<std::uint32_t> next_parent() const;
 
   /// Returns false, and changes nothing, if the command is outdated or invalid.
   bool apply(const map_command& command);

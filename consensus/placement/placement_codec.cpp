@@ -23,6 +23,14 @@ auto fields_of(start_move& value) {
 auto fields_of(cancel_move& value) { return std::tie(value.version, value.partition); }
 auto fields_of(prefer_leader& value) { return std::tie(value.version, value.partition, value.node); }
 auto fields_of(register_replica& value) { return std::tie(value.partition, value.replica); }
+auto fields_of(split_root& value) { return std::tie(value.plan); }
+auto fields_of(want_partitions& value) { return std::tie(value.count); }
+auto fields_of(begin_split& value) { return std::tie(value.version); }
+auto fields_of(cancel_split& value) { return std::tie(value.version); }
+auto fields_of(finish_split& value) { return std::tie(value.partition); }
+auto fields_of(split_progress& value) {
+  return std::tie(value.first_count, value.wanted_count, value.unfinished);
+}
 auto fields_of(report_configuration& value) { return std::tie(value.partition, value.configuration); }
 
 template <class Value>
@@ -72,6 +80,8 @@ void read_alternative(wire_reader& in, std::size_t index, map_command& command) 
 
 void write(wire_writer& out, const partition_map& map) { write_value(out, map); }
 
+void write(wire_writer& out, const split_progress& splits) { write_value(out, splits); }
+
 void write(wire_writer& out, const replica_record& record) { write_value(out, record); }
 
 void write(wire_writer& out, const map_command& command) {
@@ -80,6 +90,8 @@ void write(wire_writer& out, const map_command& command) {
 }
 
 void read(wire_reader& in, partition_map& map) { read_value(in, map); }
+
+void read(wire_reader& in, split_progress& splits) { read_value(in, splits); }
 
 void read(wire_reader& in, replica_record& record) { read_value(in, record); }
 

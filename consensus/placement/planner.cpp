@@ -30,6 +30,7 @@ class planner {
 
   [[nodiscard]] std::optional<map_command> next(const std::set<std::uint32_t>& overdue) const {
     if (auto command = replace_leader()) return command;
+    if (lacks_founder_for_split()) return cancel_split{map_.version};
     for (std::uint32_t index = 0; index < map_.partitions.size(); ++index) {
       const auto& entry = map_.partitions[index];
       if (!entry.active_move()) continue;
@@ -38,6 +39,7 @@ class planner {
     }
     if (const auto move = next_move())
       return start_move{map_.version, move->partition, move->source, move->target};
+    if (is_splitting()) return std::nullopt;
     const auto transfer = next_handover(led_, [this](const handover& candidate) {
       const auto& entry = map_.partitions[candidate.partition];
       return may_lead(entry, candidate.target) && has_majority(entry);
@@ -83,6 +85,21 @@ class planner {
       return condition != node_condition::down && condition != node_condition::failed;
     });
     return !entry.is_founded() || 2 * running > std::ssize(entry.reported.voters);
+  }
+
+  /// Only the nodes of its parent can found a new partition.
+  [[nodiscard]] bool lacks_founder_for_split() const {
+    if (map_.partitions.size() <= map_.shards().count + 1) return false;
+    const auto& child = map_.partitions.back();
+    return !child.is_founded() && std::ranges::any_of(child.replicas, [this](const assignment& replica) {
+      return !is_up(replica.node);
+    });
+  }
+
+  /// Balancing waits meanwhile, because it would prolong the pause of the keys.
+  [[nodiscard]] bool is_splitting() const {
+    return std::ranges::any_of(map_.splits.unfinished,
+                               [this](std::uint32_t child) { return map_.is_pinned(child); });
   }
 
   [[nodiscard]] bool is_available(std::uint32_t index) const {
@@ -158,7 +175,7 @@ class planner {
     for (const auto index : available_) {
       const auto& entry = map_.partitions[index];
       const auto affected = std::ranges::count_if(entry.replicas, is_affected);
-      if (entry.move || affected <= most_affected) continue;
+      if (entry.move || affected <= most_affected || map_.is_pinned(index)) continue;
       const auto source = std::ranges::find_if(entry.replicas, is_affected)->node;
       const auto target = best_target(index, entry, source, may_use_avoided);
       if (target == node_id::none) continue;
@@ -195,6 +212,7 @@ class planner {
     for (const bool may_use_avoided : {false, true})
       for (const auto condition : {node_condition::failed, node_condition::retiring})
         if (const auto move = evacuate(condition, may_use_avoided)) return move;
+    if (is_splitting()) return std::nullopt;
     if (const auto move = spread_over_zones()) return move;
     return next_handover(stored_, [this](const handover& candidate) {
       const auto& entry = map_.partitions[candidate.partition];

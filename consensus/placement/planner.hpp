@@ -36,12 +36,11 @@ using cluster_view = std::map<node_id, node_info>;
 /// Returns the next change of the map, or none if nothing can be improved now. It keeps no state, so any
 /// leader of the root group can continue.
 ///
-/// In this order, it replaces leaders that are not up, cancels a move that cannot complete, replaces failed
-/// nodes, empties retiring nodes, spreads replicas over zones, and evens out the numbers of replicas and of
-/// leaders. At most one move is active at a time. A partition without a majority is left alone and delays no
-/// other.
-/// The same applies to one that is `leaderless` although its nodes are up. The moves of the partitions in
-/// `overdue` are cancelled.
+/// In this order, it replaces leaders that are not up, cancels a split or a move that cannot complete,
+/// replaces failed nodes, empties retiring nodes, spreads replicas over zones, and evens out the numbers of
+/// replicas and of leaders. At most one move is active at a time. A partition without a majority is left
+/// alone and delays no other. The same applies to one that is `leaderless` although its nodes are up. The
+/// moves of the partitions in `overdue` are cancelled.
 [[nodiscard]] std::optional<map_command> plan_next(const partition_map& map, const cluster_view& nodes,
                                                    const std::set<std::uint32_t>& leaderless = {},
                                                    const std::set<std::uint32_t>& overdue = {});

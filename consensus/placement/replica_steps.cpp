@@ -49,7 +49,9 @@ node_step next_node_step(const partition_map& map, std::uint32_t index, node_id 
   if (!stored->founders.empty()) return node_step::none;
   // The registration proves that the assignment was not taken from an outdated map.
   if (assigned->disk != stored->assigned.disk) return node_step::register_disk;
-  return entry.is_founded() ? node_step::start : node_step::none;
+  if (!entry.is_founded()) return node_step::none;
+  // An empty replica may run only once a majority has the data. Otherwise empty ones could choose slot 1.
+  return map.is_unfinished(index) ? node_step::seed : node_step::start;
 }
 
 replica_options with_identity(replica_options options, const replica_record& stored) {

@@ -26,6 +26,7 @@ enum class node_step : std::uint8_t {
   create,         ///< Store a new_record().
   register_disk,  ///< Send register_replica to the root group.
   start,          ///< Store the map's founders in the record, and then run the replica.
+  seed,           ///< Clone the parent's replica once that has given the shards away, and then start.
   erase,          ///< Stop the replica, and delete its record and then its data.
 };
 

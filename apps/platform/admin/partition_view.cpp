@@ -106,6 +106,8 @@ void judge_partitions(const cluster_view& view, verdict& result) {
   if (partitions.count == 0) return suggest_partitions(view, result);
   std::string unavailable, degraded;
   for (const auto& partition : partitions.list) {
+    // The node that drives a split reports it if keys have to wait for long.
+    if (std::ranges::count(partitions.forming, partition.name) > 0) continue;
     if (partition.leader.empty())
       unavailable += ' ' + partition.name;
     else if (voters_in_sync(partition, {}) < partitions.copies)
@@ -120,8 +122,18 @@ void judge_partitions(const cluster_view& view, verdict& result) {
   }
   if (!degraded.empty())
     result.notes.push_back("these partitions have a replica that is down or catching up:" + degraded);
+  if (const auto splits = describe_splits(partitions); !splits.empty()) result.notes.push_back(splits);
   for (const auto& state : partitions.migrating)
     result.notes.push_back("the state " + state + " is moving to the partitions");
+}
+
+std::string describe_splits(const partition_view& partitions) {
+  if (partitions.count < partitions.wanted)
+    return "the partitions are splitting, and there are " + std::to_string(partitions.count) + " of " +
+           std::to_string(partitions.wanted);
+  std::string names;
+  for (const auto& name : partitions.forming) names += ' ' + name;
+  return names.empty() ? "" : "these partitions are being created:" + names;
 }
 
 std::string find_degraded_partition(const partition_view& partitions) {
@@ -169,7 +181,9 @@ std::string partitions_table(const cluster_view& view, bool colour) {
   columns.push_back({"SIZE", table::align::right});
   columns.push_back({"REQUESTS/S", table::align::right});
   table output{std::move(columns)};
-  for (const auto& partition : partitions_in(view).list) {
+  auto rows = partitions_in(view).list;
+  std::ranges::stable_partition(rows, [](const partition_row& row) { return row.name != "jobs"; });
+  for (const auto& partition : rows) {
     std::vector<table::cell> cells{{partition.name}};
     for (const auto& node : view.nodes) cells.push_back(replica_cell(partition, node.id));
     const bool is_known = !partition.leader.empty();

@@ -30,18 +30,24 @@ struct partition_view {
   bool balanced = false;
   std::vector<std::string> migrating{};
   std::vector<partition_row> list{};
+  std::uint32_t wanted = 0;            ///< The partitions split until `count` has reached this.
+  std::vector<std::string> forming{};  ///< The splits that create these are unfinished.
 };
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(partition_row, name, leader, replicas, moving_from, moving_to,
                                                 moving_for_s, move_is_stuck, critical_zone, bytes,
                                                 requests_per_s)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(partition_view, count, copies, balanced, migrating, list)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(partition_view, count, copies, balanced, migrating, list,
+                                                wanted, forming)
 
 /// Returns the partitions as the best informed node sees them.
 [[nodiscard]] partition_view partitions_in(const cluster_view& view);
 
 /// Adds the problems and notes about partitions, or the suggestion to use them.
 void judge_partitions(const cluster_view& view, verdict& result);
+
+/// Returns a sentence about the splits that are still to come or to finish, or else an empty string.
+[[nodiscard]] std::string describe_splits(const partition_view& partitions);
 
 /// Returns a sentence about a partition that lacks a leader or a replica, or else an empty string.
 [[nodiscard]] std::string find_degraded_partition(const partition_view& partitions);

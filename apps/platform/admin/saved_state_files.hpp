@@ -8,6 +8,7 @@
 #include "bulwark/cluster/cluster_config.hpp"
 #include "bulwark/cluster/directory.hpp"
 #include "bulwark/consensus/core/snapshot.hpp"
+#include "bulwark/consensus/partitioned_backup.hpp"
 #include "store_support.hpp"
 
 namespace bulwark::cluster {
@@ -24,9 +25,11 @@ saved_facts verify_saved(const store_support& store, const std::string& file);
 
 /// Gives every node of a cluster that never ran the same state to begin with, durably. What an earlier
 /// attempt for this cluster left is replaced. Errors: throws failure (unhealthy). @pre verify_saved()
-void begin_with(const std::string& file, const cluster_directory& directory, const cluster_config& config);
+/// With `partitions`, each node gets only its own. Their `nodes` and `self` are taken from `config`.
+void begin_with(const std::string& file, const cluster_directory& directory, const cluster_config& config,
+                std::optional<consensus::restored_partitions> partitions = {});
 /// The same for one node, whose data is `directory`.
 void begin_with(const std::string& file, const std::filesystem::path& directory, const std::string& cluster,
-                std::uint32_t node);
+                std::uint32_t node, const std::optional<consensus::restored_partitions>& partitions = {});
 
 }  // namespace bulwark::cluster

@@ -29,17 +29,19 @@ std::string describe_partitions(const partition_view& partitions) {
 
 std::string describe_delay(const partition_view& partitions) {
   if (partitions.list.empty()) return "no node has reported the partitions";
-  auto text = find_degraded_partition(partitions);
+  auto text = describe_splits(partitions);
+  if (text.empty()) text = find_degraded_partition(partitions);
   for (const auto& table : partitions.migrating)
     text.append(text.empty() ? "" : ", ").append(table).append(" is moving");
   return text;
 }
 
-void require_same_numbers(const partition_view& partitions, const partition_arguments& wanted) {
-  if ((wanted.count != 0 && wanted.count != partitions.count) ||
+void require_reachable_numbers(const partition_view& partitions, const partition_arguments& wanted) {
+  if ((wanted.count != 0 && wanted.count < partitions.count) ||
       (wanted.copies != 0 && wanted.copies != partitions.copies))
     throw failure(exit_code::usage, "the cluster already has " + describe_partitions(partitions),
-                  "to change these numbers, restore a backup into a new cluster and partition that");
+                  "for fewer partitions or another number of copies, restore a backup into a new cluster and "
+                  "partition that");
 }
 
 exit_code run_partition(const common_options& common, const partition_arguments& wanted) {
@@ -47,7 +49,9 @@ exit_code run_partition(const common_options& common, const partition_arguments&
   const auto view =
       observe_after_election(directory, std::max(common.timeout, std::chrono::milliseconds{2000}));
   if (!view.any_answer()) throw nobody_answers(directory);
-  if (partitions_in(view).count == 0) {
+  const auto before = partitions_in(view);
+  if (before.count > 0) require_reachable_numbers(before, wanted);
+  if (before.count == 0 || (wanted.count != 0 && wanted.count != std::max(before.count, before.wanted))) {
     const auto leader = view.leader();
     if (leader.empty())
       throw failure(exit_code::no_quorum, "the cluster has no leader", "see `bulwark status`");
@@ -55,10 +59,12 @@ exit_code run_partition(const common_options& common, const partition_arguments&
         compact({{"do", "partition"}, {"count", wanted.count}, {"copies", std::max(wanted.copies, 3U)}});
     require_answer(ask(to_node(directory, leader, request), partition_request_timeout), leader,
                    "run the command again");
-    if (!common.json) std::cout << "moving the keys and jobs; the cluster keeps serving" << std::endl;
+    if (!common.json)
+      std::cout << (before.count == 0 ? "moving the keys and jobs" : "splitting the partitions")
+                << "; the cluster keeps serving" << std::endl;
   }
-  const auto partitions = await_partitions(common, wanted.wait);
-  require_same_numbers(partitions, wanted);
+  const auto partitions = await_partitions(common, wanted.wait, before.count > 0 ? wanted.count : 0);
+  require_reachable_numbers(partitions, wanted);
   return print_result(
       common, {{"partitions", partitions.count}, {"copies", partitions.copies}},
       "the keys are in " + describe_partitions(partitions) + ", and the jobs are in one more");
@@ -66,12 +72,14 @@ exit_code run_partition(const common_options& common, const partition_arguments&
 
 }  // namespace
 
-partition_view await_partitions(const common_options& common, std::chrono::seconds timeout) {
+partition_view await_partitions(const common_options& common, std::chrono::seconds timeout,
+                                std::uint32_t count_min) {
   const auto directory = resolve_cluster(common);
   for (const auto deadline = std::chrono::steady_clock::now() + timeout;;
        std::this_thread::sleep_for(std::chrono::milliseconds{200})) {
     auto partitions = partitions_in(observe(directory, common.timeout));
-    if (!partitions.list.empty() && partitions.migrating.empty() &&
+    if (!partitions.list.empty() && partitions.migrating.empty() && partitions.count >= count_min &&
+        describe_splits(partitions).empty() &&
         std::ranges::count(partitions.list, std::string{}, &partition_row::leader) == 0)
       return partitions;
     if (std::chrono::steady_clock::now() >= deadline)
@@ -91,6 +99,7 @@ void declare_partition_command(command_registry& commands) {
   set_details(command,
               "The data moves while the cluster serves. All nodes must be up. The key-value store stays on "
               "every node.\n"
+              "With a higher --partitions than the cluster has, its partitions split.\n"
               "This cannot be undone, and earlier releases can no longer run the cluster.");
   command
       .add_option("--partitions", args.count,

@@ -87,7 +87,7 @@ saved_facts verify_saved(const store_support& store, const std::string& file) tr
 }
 
 void begin_with(const std::string& file, const std::filesystem::path& directory, const std::string& cluster,
-                std::uint32_t node) try {
+                std::uint32_t node, const std::optional<consensus::restored_partitions>& partitions) try {
   const consensus::node_id id{node};
   const consensus::data_directory data{directory, {cluster, id}};
   std::filesystem::remove_all(data.log_path());  // an earlier attempt's: this cluster never ran
@@ -96,17 +96,26 @@ void begin_with(const std::string& file, const std::filesystem::path& directory,
   consensus::saved_state_reader saved{file};
   const auto written = log.begin_snapshot(service_group, saved.id().at);
   const auto place = consensus::rows::root_place(data.log_path(), cluster);
-  consensus::restore_backup(
-      checked_reader(saved), *written,
-      {consensus::rows::make_rocks_engine({}), &consensus::system_files(), place.path, place.owner});
+  const consensus::rows::row_location rows{consensus::rows::make_rocks_engine({}), &consensus::system_files(),
+                                           place.path, place.owner};
+  if (partitions) {
+    consensus::restore_into_partitions(checked_reader(saved), *written, rows, *partitions);
+  } else {
+    consensus::restore_backup(checked_reader(saved), *written, rows);
+  }
   log.finish_snapshot(service_group, *written, true);
 } catch (const consensus::log_failure& problem) {
   throw failure(exit_code::unhealthy, problem.what());
 }
 
-void begin_with(const std::string& file, const cluster_directory& directory, const cluster_config& config) {
-  for (const auto& node : config.nodes)
-    begin_with(file, directory.node_data(node.id), config.cluster, node.number);
+void begin_with(const std::string& file, const cluster_directory& directory, const cluster_config& config,
+                std::optional<consensus::restored_partitions> partitions) {
+  if (partitions)
+    for (const auto& node : config.nodes) partitions->nodes.push_back(node.number);
+  for (const auto& node : config.nodes) {
+    if (partitions) partitions->self = node.number;
+    begin_with(file, directory.node_data(node.id), config.cluster, node.number, partitions);
+  }
 }
 
 namespace {

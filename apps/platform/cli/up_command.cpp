@@ -34,6 +34,7 @@
 #include "bulwark/cluster/ports.hpp"
 #include "bulwark/cluster/table.hpp"
 #include "cli/partition_wait.hpp"
+#include "cli/restore_options.hpp"
 #include "command_registry.hpp"
 #include "detached.hpp"
 #include "store_commands.hpp"
@@ -104,7 +105,7 @@ cluster_config settle_config(const store_support& store, const cluster_directory
 
 /// Makes what the nodes find there when they start.
 void provide(const store_support& store, const cluster_directory& directory, const cluster_config& config,
-             const std::string& restore) {
+             const std::string& restore, const std::vector<std::string>& node_arguments = {}) {
   if (!restore.empty()) {
     verify_saved(store, restore);
     // Before the first node has anything: a cluster that was restored in part must never run, and whoever
@@ -113,7 +114,7 @@ void provide(const store_support& store, const cluster_directory& directory, con
   }
   if (config.tls) provide_certificates(directory, config);
   if (!restore.empty()) {
-    begin_with(restore, directory, config);
+    begin_with(restore, directory, config, partitions_to_restore(node_arguments, config.nodes.size()));
     finish_config(directory);
   } else if (const auto stored = load_config(directory); stored != config) {
     if (!stored) make_node_data(directory, config);
@@ -245,7 +246,11 @@ void add_forwarded_options(CLI::App& up, std::vector<std::string>& forwarded, bo
   forward("--copies", "Nodes that store each partition: 3 (default) or 5");
   up.add_flag_callback(
         "--keys-on-disk", [&forwarded] { forwarded.emplace_back("--keys-on-disk"); },
-        "Move keyed services to disk, so that they can outgrow the memory")
+        "Keep keyed services and jobs on disk, so that they can outgrow the memory (default)")
+      ->group(group);
+  up.add_flag_callback(
+        "--keys-in-memory", [&forwarded] { forwarded.emplace_back("--keys-in-memory"); },
+        "Leave them in memory, unless they are on disk already")
       ->group(group);
   forward("--storage-memory-mib", "Memory of each node for the caches of keys on disk");
   forward("--log-level", "Minimum severity to log")->type_name("{trace,debug,info,warn,error,off}");
@@ -302,7 +307,8 @@ exit_code run_up(const store_support& store, const common_options& common, const
   // Longer than a node takes to end by itself, see run_node().
   launch.policy.stop_deadline = drain_time(launch, options.drain_time) * 3 / 2 + std::chrono::seconds{8};
   require_free_ports(launch.config);
-  provide(store, directory, launch.config, backup_source{store, options.restore}.file());
+  provide(store, directory, launch.config, backup_source{store, options.restore}.file(),
+          options.node_arguments);
   if (!options.detach) return run_in_foreground(common, std::move(launch), lock);
 
   const auto background = detach(directory.launcher_log(), [&](starter_pipe& starter) {

@@ -145,8 +145,13 @@ void add_partitions(nlohmann::json& status, const consensus::node_partitions& pa
   if (overview.has_tables) status["has_keys_or_jobs"] = true;
   if (overview.is_recovering) status["ready"] = false;
   if (overview.partitions.empty()) return;
-  cluster::partition_view view{overview.count, overview.copies, overview.is_balanced,
-                               overview.migrating_tables};
+  cluster::partition_view view{overview.count,
+                               overview.copies,
+                               overview.is_balanced,
+                               overview.migrating_tables,
+                               {},
+                               overview.wanted_count,
+                               overview.forming_partitions};
   for (const auto& partition : overview.partitions) {
     view.list.push_back({partition.name,
                          node_name_or_empty(partition.leader),

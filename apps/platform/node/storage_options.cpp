@@ -11,9 +11,8 @@ namespace bulwark::node {
 
 void add_storage_options(CLI::App& parser, node_options& options) {
   if (!parser.get_option_no_throw("--keys-on-disk"))
-    parser.add_flag(
-        "--keys-on-disk", options.moves_keys_to_disk,
-        "move keyed services to disk, so that they can outgrow the memory; this cannot be undone");
+    parser.add_flag("--keys-on-disk,!--keys-in-memory", options.moves_keys_to_disk,
+                    "whether keyed services and jobs move to disk (default), which cannot be undone");
   if (!parser.get_option_no_throw("--storage-memory-mib"))
     parser
         .add_option("--storage-memory-mib", options.storage_memory_mib,

@@ -58,7 +58,9 @@ named_machines::named_machines(std::unique_ptr<state_machine> unnamed, std::map<
       backlog_bytes_max_{backlog_bytes_max},
       claim_changed_{std::move(claim_changed)},
       hooks_{std::move(hooks)},
-      named_{fresh()} {}
+      named_{fresh()} {
+  if (hooks_.on_constructed) hooks_.on_constructed(*this);
+}
 
 named_machines::contents named_machines::fresh() const {
   contents made;

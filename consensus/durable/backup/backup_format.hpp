@@ -11,12 +11,13 @@ namespace bulwark::consensus::partitions {
 ///     mark | version (u8) | number of partitions for keys (u32) | sections: partition (u32), size (u64),
 ///     state
 ///
-/// The root's section comes first. Each state has the format of a backup without partitions, which never
-/// begins with the mark.
+/// Once a partition has split, the version is 2, and two numbers (u16) take the place of the one: `count` and
+/// `first_count` of the shard_layout. The root's section comes first. Each state has the format of a backup
+/// without partitions, which never begins with the mark.
 inline constexpr std::string_view backup_mark =
     "\xfa"
     "bwparts";
-inline constexpr std::uint8_t backup_version = 1;
+inline constexpr std::uint8_t backup_version = 1, backup_version_with_splits = 2;
 inline constexpr std::size_t backup_header_bytes = backup_mark.size() + 5;
 inline constexpr std::size_t section_header_bytes = 12;
 

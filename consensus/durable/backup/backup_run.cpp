@@ -74,7 +74,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     const auto& directory = *context_->directory;
     sources_.push_back({root_index, context_->backups});
     std::string missing;
-    for (std::uint32_t partition = 0; partition <= directory.count(); ++partition) {
+    for (std::uint32_t partition = 0; partition <= shards_.count; ++partition) {
       const auto node =
           options_.is_rescue ? directory.census()->most_advanced(partition) : directory.leader_of(partition);
       const auto receiver =
@@ -84,7 +84,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
       else if (!options_.is_rescue && awaits_founding(partition))
         unfounded_.insert(partition);
       else if (!is_unused(partition))
-        missing += ' ' + partition_name(partition, directory.count());
+        missing += ' ' + directory.name_of(partition);
     }
     if (missing.empty() || options_.skips_lost_partitions) return {};
     if (!options_.is_rescue)
@@ -96,7 +96,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
 
   /// A partition without tables has an empty log, which looks like that of a lost disk.
   [[nodiscard]] bool is_unused(std::uint32_t partition) const {
-    const bool has_keys = partition < context_->directory->count();
+    const bool has_keys = partition != shards_.jobs();
     return options_.is_rescue &&
            std::ranges::count(context_->tables, has_keys, &movable_table::has_keys) == 0;
   }
@@ -113,6 +113,11 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     for (const auto partition : unfounded_)
       if (!awaits_founding(partition) || context_->directory->cuts[root_index] != id_)
         return temporary_error("a partition was founded during the backup");
+    const auto layout = context_->directory->layout();
+    const auto& all = layout->map.partitions;
+    if (context_->directory->cuts[root_index] != id_ ||
+        (all.size() > shards_.count + 1 && all[shards_.count + 1].is_founded()))
+      return temporary_error("a partition was splitting during the backup");
     return done{};
   }
 
@@ -124,7 +129,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
       return done{};
     };
     std::vector<later<done>> tasks;
-    for (std::uint32_t partition = 0; partition <= context_->directory->count(); ++partition)
+    for (std::uint32_t partition = 0; partition <= shards_.count; ++partition)
       if (!unfounded_.contains(partition))
         tasks.push_back(context_->control(partition, command).otherwise(remember).reads_only());
     return when_all(std::move(tasks))
@@ -189,7 +194,11 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     if (!output_) {
       output_ = options_.open(slot{reply.slot});
       header = backup_mark;
-      wire_writer{header}.write(backup_version, context_->directory->count());
+      if (shards_.count == shards_.first_count)
+        wire_writer{header}.write(backup_version, shards_.count);
+      else
+        wire_writer{header}.write(backup_version_with_splits, static_cast<std::uint16_t>(shards_.count),
+                                  static_cast<std::uint16_t>(shards_.first_count));
     }
     if (copied_.size() == 0) wire_writer{header}.write(sources_[next_source_].partition, reply.size);
     output_->append(header + reply.piece);
@@ -208,6 +217,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
 
   const context_ptr context_;
   const backup_options options_;
+  const shard_layout shards_ = context_->directory->shards();
   const std::uint64_t id_ = random_not_zero();
   std::vector<source> sources_;
   std::set<std::uint32_t> unfounded_;  ///< The backup leaves these partitions out.

@@ -12,6 +12,8 @@ namespace {
 /// Keeps the store's part of a backup as it is.
 class opaque_state final : public state_machine {
  public:
+  explicit opaque_state(bytes& saved) : saved_{saved} {}
+
   bytes apply(const bytes& /*command*/) override { return {}; }
   bytes query(const bytes& /*question*/) const override { return {}; }
   std::optional<bytes> save() const override { return saved_; }
@@ -21,7 +23,7 @@ class opaque_state final : public state_machine {
   }
 
  private:
-  bytes saved_;
+  bytes& saved_;
 };
 
 }  // namespace
@@ -34,7 +36,7 @@ void require_readable(bool is_readable) {
 }
 
 loaded_group::loaded_group(std::string_view saved)
-    : machines_{std::make_unique<opaque_state>(), factories_for(saved)} {
+    : machines_{std::make_unique<opaque_state>(unnamed_), factories_for(saved)} {
   require_readable(machines_.restore(saved) && machines_.understands());
 }
 
@@ -52,8 +54,13 @@ std::map<std::string, named_machines::factory> loaded_group::factories_for(std::
     };
   };
   require_readable(
-      named_machines{std::make_unique<opaque_state>(), {}, {}, wire_bytes_max, 0, add}.restore(saved));
+      named_machines{std::make_unique<opaque_state>(unnamed_), {}, {}, wire_bytes_max, 0, add}.restore(
+          saved));
   return factories;
+}
+
+void loaded_group::set_layout(const placement::cluster_layout& layout) {
+  unnamed_.insert(0, placement::layout_header(layout));
 }
 
 void loaded_group::write(const piece_sink& output) {

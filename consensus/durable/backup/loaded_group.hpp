@@ -3,6 +3,7 @@
 
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/partitioned_backup.hpp"
+#include "placement/control_machine.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -18,12 +19,15 @@ class loaded_group {
 
   /// These have a hosted_table or a replicated_job_table.
   [[nodiscard]] const std::map<std::string, state_machine*>& tables() const { return tables_; }
+  /// Makes the state that of a root with this layout.
+  void set_layout(const placement::cluster_layout& layout);
   void write(const piece_sink& output);
 
  private:
   [[nodiscard]] std::map<std::string, named_machines::factory> factories_for(std::string_view saved);
 
   std::map<std::string, state_machine*> tables_;
+  bytes unnamed_;
   named_machines machines_;
 };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/partitioned_backup.hpp"
 
-#include "backup/loaded_group.hpp"
+#include "backup/merged_backup.hpp"
 #include "backup/section_reader.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "core/rows/row_pages.hpp"
@@ -32,14 +32,13 @@ class backup_merger {
   explicit backup_merger(rows::row_batch& rows) : rows_{rows} {}
 
   [[nodiscard]] bool has_root() const { return root_ != nullptr; }
-  [[nodiscard]] bool has_root_rows() const { return has_root_rows_; }
 
   /// Takes each section in the first pass.
-  section_sink merge(std::uint32_t partition, std::uint32_t partition_count) {
+  section_sink merge(std::uint32_t partition, placement::shard_layout shards) {
     const auto state = std::make_shared<std::optional<bytes>>(std::in_place);
     // The state is complete when the rows begin.
     const auto load_once = [=, this] {
-      if (const auto saved = std::exchange(*state, std::nullopt)) load(*saved, partition, partition_count);
+      if (const auto saved = std::exchange(*state, std::nullopt)) load(*saved, partition, shards);
     };
     const auto on_rows = [=, this](std::string_view page) {
       load_once();
@@ -59,7 +58,25 @@ class backup_merger {
     return {{[] {}, [state](std::string_view piece) { state->value() += piece; }, on_rows}, on_end};
   }
 
-  /// Takes each section in the second pass.
+  /// Copies the root's own rows in a second pass, and returns the result.
+  merged_backup finish(const backup_reader& read) {
+    if (has_root_rows_)
+      partitions::read_sections(read, [this](std::uint32_t partition, placement::shard_layout) {
+        return copy_root_rows(partition);
+      });
+    bool has_rows = false;
+    for (auto& [name, merger] : mergers_) {
+      merger.finish();
+      if (!merger.is_on_disk()) continue;
+      has_rows = true;
+      keys::use_newest_layouts(*root_->tables().at(name));
+    }
+    for (const auto& [name, machine] : root_->tables())
+      if (auto* const table = jobs_in(*machine)) table->kept.migration_progress = {};
+    return {std::move(root_), has_rows};
+  }
+
+ private:
   section_sink copy_root_rows(std::uint32_t partition) {
     const auto on_rows = [this, partition](std::string_view page) {
       if (partition != root_index) return;
@@ -73,22 +90,7 @@ class backup_merger {
     return {{[] {}, [](std::string_view) {}, on_rows}, [] {}};
   }
 
-  void finish(const piece_sink& write, const std::function<void()>& on_has_rows) {
-    bool has_rows = false;
-    for (auto& [name, merger] : mergers_) {
-      merger.finish();
-      if (!merger.is_on_disk()) continue;
-      has_rows = true;
-      keys::use_newest_layouts(*root_->tables().at(name));
-    }
-    for (const auto& [name, machine] : root_->tables())
-      if (auto* const table = jobs_in(*machine)) table->kept.migration_progress = {};
-    if (has_rows) on_has_rows();
-    root_->write(write);
-  }
-
- private:
-  void load(std::string_view saved, std::uint32_t partition, std::uint32_t partition_count) {
+  void load(std::string_view saved, std::uint32_t partition, placement::shard_layout layout) {
     auto group = std::make_unique<loaded_group>(saved);
     if (partition == root_index) {
       root_ = std::move(group);
@@ -96,8 +98,7 @@ class backup_merger {
         if (auto* const table = keys::table_in(*machine)) mergers_.try_emplace(name, *table, rows_);
       return;
     }
-    const auto shards = partition == partition_count ? migration::mask_of(0)
-                                                     : partitions::shards_in(partition, partition_count);
+    const auto shards = partition == layout.jobs() ? migration::mask_of(0) : layout.shards_of(partition);
     for (const auto& [name, machine] : group->tables())
       if (root_->tables().contains(name)) take_back(name, *machine, shards);
   }
@@ -121,19 +122,27 @@ class backup_merger {
 
 }  // namespace
 
+merged_backup merge_backup(const backup_reader& read, rows::row_batch& rows) try {
+  backup_merger merger{rows};
+  partitions::read_sections(read, std::bind_front(&backup_merger::merge, &merger));
+  return merger.finish(read);
+} catch (const rows::damaged_row&) {
+  partitions::require_readable(false);
+  throw;
+}
+
 void read_merged_backup(const backup_reader& read, const piece_sink& write, rows::row_batch& rows,
                         const std::function<void()>& on_has_rows) try {
   backup_merger merger{rows};
   partitions::read_sections(
-      read, [&](std::uint32_t partition, std::uint32_t partition_count) -> section_sink {
-        if (partition_count > 0) return merger.merge(partition, partition_count);
+      read, [&](std::uint32_t partition, placement::shard_layout shards) -> section_sink {
+        if (shards.count > 0) return merger.merge(partition, shards);
         return {{on_has_rows, write, [&](std::string_view page) { rows::write_page(page, rows); }}, [] {}};
       });
   if (!merger.has_root()) return;
-  if (merger.has_root_rows())
-    partitions::read_sections(
-        read, [&](std::uint32_t partition, std::uint32_t) { return merger.copy_root_rows(partition); });
-  merger.finish(write, on_has_rows);
+  const auto merged = merger.finish(read);
+  if (merged.has_rows) on_has_rows();
+  merged.root->write(write);
 } catch (const rows::damaged_row&) {
   partitions::require_readable(false);
 }

@@ -19,7 +19,7 @@ class section_reader {
       if (!fill_buffer(header_, backup_header_bytes, piece)) return;
       read_header();
     }
-    if (partition_count_ == 0) return require_readable(section_->take(piece));
+    if (shards_.count == 0) return require_readable(section_->take(piece));
     while (fill_buffer(section_header_, section_header_bytes, piece)) {
       if (!section_) {
         wire_reader in{section_header_};
@@ -37,7 +37,7 @@ class section_reader {
 
   void finish() {
     if (header_.size() < backup_header_bytes) read_header();
-    if (partition_count_ == 0) end_section();
+    if (shards_.count == 0) end_section();
     require_readable(has_root_ && section_header_.empty());
   }
 
@@ -48,14 +48,21 @@ class section_reader {
       return require_readable(section_->take(header_));
     }
     wire_reader in{std::string_view{header_}.substr(backup_mark.size())};
-    require_readable(in.take<std::uint8_t>() == backup_version && in.get(partition_count_));
-    require_readable(partition_count_ > 0 && partition_count_ <= partitions_max);
+    const auto version = in.take<std::uint8_t>();
+    require_readable(version == backup_version || version == backup_version_with_splits);
+    if (version == backup_version) {
+      shards_.first_count = shards_.count = in.take<std::uint32_t>();
+    } else {
+      shards_.count = in.take<std::uint16_t>();
+      shards_.first_count = in.take<std::uint16_t>();
+    }
+    require_readable(shards_.first_count > 0 && shards_.first_count <= shards_.count &&
+                     shards_.count <= partitions_max);
   }
 
   void begin_section(std::uint32_t partition) {
-    require_readable(std::exchange(has_root_, true) ? partition <= partition_count_
-                                                    : partition == root_index);
-    auto sink = make_sink_(partition, partition_count_);
+    require_readable(std::exchange(has_root_, true) ? partition <= shards_.count : partition == root_index);
+    auto sink = make_sink_(partition, shards_);
     section_ = std::make_unique<rows::backup_splitter>(std::move(sink.contents));
     on_end_ = std::move(sink.on_end);
   }
@@ -69,7 +76,7 @@ class section_reader {
 
   const section_sinks make_sink_;
   bytes header_, section_header_;
-  std::uint32_t partition_count_ = 0;
+  shard_layout shards_;
   bool has_root_ = false;
   std::unique_ptr<rows::backup_splitter> section_;
   std::function<void()> on_end_;

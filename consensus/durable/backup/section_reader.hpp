@@ -3,6 +3,7 @@
 
 #include "bulwark/consensus/partitioned_backup.hpp"
 #include "core/rows/backup_frames.hpp"
+#include "placement/shard_layout.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -12,8 +13,8 @@ struct section_sink {
   std::function<void()> on_end;
 };
 
-/// Returns the sink for a partition or root_index. `partition_count` is 0 in a backup without partitions.
-using section_sinks = std::function<section_sink(std::uint32_t partition, std::uint32_t partition_count)>;
+/// Returns the sink for a partition or root_index. The layout is empty in a backup without partitions.
+using section_sinks = std::function<section_sink(std::uint32_t partition, placement::shard_layout shards)>;
 
 /// Takes a backup apart into the sections of its groups, of which the root's comes first. Throws log_failure.
 void read_sections(const backup_reader& read, section_sinks make_sink);

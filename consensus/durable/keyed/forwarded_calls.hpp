@@ -24,7 +24,7 @@ class forwarded_calls {
       : host_{host}, node_{node}, timeout_{timeout}, on_returned_{std::move(on_returned)} {}
 
   void send_alone(pending_ptr pending, const caf::actor& receiver);
-  /// `partition` is 0 without partitions.
+  /// `partition` is the lowest shard of the key's partition, or 0 without partitions.
   void send(pending_ptr pending, const caf::actor& receiver, std::uint32_t partition);
   [[nodiscard]] bool needs_flush() const { return has_unsent_; }
   void flush();

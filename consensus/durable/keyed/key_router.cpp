@@ -84,9 +84,7 @@ void key_router::accept_request(pending_ptr pending) {
     return pending->refuse(
         caf::make_error(caf::sec::invalid_argument,
                         "the key has " + std::to_string(pending->key.size()) + " bytes; expected 1 to 255"));
-  const auto partition = scope_.partition_count() > 0 && !scope_.partition
-                             ? shard_of(pending->key) % scope_.partition_count()
-                             : 0;
+  const auto partition = scope_.partition ? 0 : scope_.partition_of(pending->key);
   while (waiting_.size() <= partition) waiting_.push_back(std::make_shared<bool>());
   // The requests that fill the host may be waiting for a transaction, so that must be able to end.
   if (is_overloaded(partition) && !pending->passes_lock()) return pending->fail(shed());
@@ -176,7 +174,7 @@ void key_router::route(pending_ptr pending) {
 
 /// A partition refuses a shard that it has not opened, so this needs no answer from the root.
 void key_router::route_to_partition(pending_ptr pending, std::uint32_t shard) {
-  const auto partition = shard % scope_.hosts->directory().count();
+  const auto partition = scope_.hosts->directory().shards().partition_of(shard);
   const auto leader = scope_.hosts->directory().leader_of(partition);
   const auto host = scope_.hosts->find(leader, partition);
   const bool is_reachable = host && !is_link_silent(node_, leader);
@@ -235,9 +233,9 @@ std::uint32_t key_router::choose_relay(const pending_request& pending, key_relay
 
 void key_router::send_call(pending_ptr pending, std::uint32_t node, const caf::actor& host, bool is_relayed) {
   if (!host) return wait_for_view(std::move(pending));
-  const auto count = scope_.partition_count();
-  auto& limit = forward_limits_[count > 0 ? key_relays::partition(shard_of(pending->key) % count)
-                                          : key_relays::node(node)];
+  const bool is_partitioned = scope_.partition_count() > 0;
+  const auto partition = scope_.partition_of(pending->key);
+  auto& limit = forward_limits_[is_partitioned ? key_relays::partition(partition) : key_relays::node(node)];
   if (limit.begin_probe(now()))
     ask(host, holder_lease, probe_for(pending->key, is_relayed))
         .start(&host_, [this, &limit](const caf::expected<key_answer>&) {
@@ -252,8 +250,8 @@ void key_router::send_call(pending_ptr pending, std::uint32_t node, const caf::a
   relays_.on_sent(pending->key, is_relayed ? node : 0);
   pending->trip = {node, is_relayed, &limit, now()};
   if (is_relayed) return forwarded_.send_alone(std::move(pending), host);
-  const auto partition = count > 0 ? shard_of(pending->key) % count : 0;
-  forwarded_.send(std::move(pending), host, partition);
+  forwarded_.send(std::move(pending), host,
+                  is_partitioned ? scope_.hosts->directory().shards().number_of(partition) : 0);
 }
 
 void key_router::on_returned(pending_ptr pending, caf::expected<key_answer> reply) {
@@ -321,7 +319,7 @@ bool key_router::is_lost(const pending_request& pending) const {
   const auto node = pending.trip.node;
   if (scope_.partition_count() == 0 || node == node_) return false;
   const auto& directory = scope_.hosts->directory();
-  const auto leader = directory.leader_of(shard_of(pending.key) % directory.count());
+  const auto leader = directory.leader_of(scope_.partition_of(pending.key));
   return leader != 0 && leader != node && directory.has_lost(node);
 }
 

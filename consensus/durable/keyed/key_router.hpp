@@ -83,7 +83,7 @@ class key_router {
   std::list<pending_ptr> parked_;  ///< These requests wait for the next view.
   /// Requests for these are parked. Later ones are parked behind them, to keep their order.
   std::set<std::uint32_t> unreachable_nodes_;
-  std::bitset<partitions::partitions_max> unreachable_partitions_;
+  std::bitset<partitions::root_index> unreachable_partitions_;
   reroute_pace pace_;
   bool is_pausing_ = false;
   bool is_view_due_ = false;

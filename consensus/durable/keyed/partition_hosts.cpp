@@ -12,14 +12,16 @@ std::shared_ptr<partition_hosts> partition_hosts::make(const services& names, st
   if (!directory) return nullptr;
   auto hosts = std::make_shared<partition_hosts>(directory, std::move(table));
   const auto dispatch = [hosts](letter message) {
-    const auto count = hosts->directory().count();
+    const auto host_of = [&](std::uint32_t shard) {
+      const auto shards = hosts->directory().shards();
+      return shards.count > 0 ? hosts->find(hosts->directory().self(), shards.partition_of(shard))
+                              : caf::actor{};
+    };
     caf::actor host;
-    if (count > 0 && message.content.match_elements<key_call>())
-      host =
-          hosts->find(hosts->directory().self(), shard_of(message.content.get_as<key_call>(0).key) % count);
-    if (count > 0 && message.content.match_elements<key_batches::call_batch>())
-      host = hosts->find(hosts->directory().self(),
-                         message.content.get_as<key_batches::call_batch>(0).shard % count);
+    if (message.content.match_elements<key_call>())
+      host = host_of(shard_of(message.content.get_as<key_call>(0).key));
+    if (message.content.match_elements<key_batches::call_batch>())
+      host = host_of(message.content.get_as<key_batches::call_batch>(0).shard);
     if (host) return post_letter(host, std::move(message));
     answer_letter(message, caf::make_message(caf::make_error(service_error::not_handled)));
   };
@@ -34,10 +36,10 @@ caf::actor partition_hosts::reference_to(std::uint32_t partition) const {
 
 void partition_hosts::start_missing(const caf::actor& supervisor, const node_context& node,
                                     const keyed_kind& kind) {
-  const auto count = directory_->count();
+  const auto shards = directory_->shards();
   const auto moved = directory_->moved_shards(table_);
-  for (std::uint32_t partition = 0; partition < count; ++partition) {
-    if (!directory_->leads(partition) || (moved & partitions::shards_in(partition, count)) == 0 ||
+  for (std::uint32_t partition = 0; partition <= shards.count; ++partition) {
+    if (!directory_->leads(partition) || (moved & shards.shards_of(partition)) == 0 ||
         find(node.node, partition))
       continue;
     auto reference = reference_to(partition);
@@ -53,9 +55,8 @@ void partition_hosts::start_missing(const caf::actor& supervisor, const node_con
       return spawn_key_host(system, context, kind, nullptr, scope);
     };
     // The supervisor refuses a child that it is already restarting.
-    caf::anon_send(
-        supervisor,
-        start_child{member_child("host-" + partitions::partition_name(partition, count), reference, start)});
+    caf::anon_send(supervisor,
+                   start_child{member_child("host-" + directory_->name_of(partition), reference, start)});
   }
 }
 

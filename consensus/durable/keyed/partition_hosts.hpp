@@ -41,14 +41,17 @@ class partition_hosts : public std::enable_shared_from_this<partition_hosts> {
   const std::shared_ptr<partitions::partition_directory> directory_;
   const std::string table_;
   mutable std::mutex mutex_;
-  std::array<caf::actor_addr, partitions::partitions_max>
-      references_;  ///< Their supervisor keeps them alive.
+  std::array<caf::actor_addr, partitions::root_index> references_;  ///< Their supervisor keeps them alive.
   std::atomic<instant> saturated_until_{};
 };
 
 /// Says which table a key host serves.
 struct host_scope {
   [[nodiscard]] std::uint32_t partition_count() const { return hosts ? hosts->directory().count() : 0; }
+  /// Returns 0 without partitions.
+  [[nodiscard]] std::uint32_t partition_of(std::string_view key) const {
+    return partition_count() > 0 ? hosts->directory().shards().partition_of(shard_of(key)) : 0;
+  }
 
   std::shared_ptr<partition_hosts> hosts{};  ///< This is null if the node does not support partitions.
   std::optional<std::uint32_t> partition{};  ///< This is empty for the root's table.

@@ -54,10 +54,18 @@ class shared_machine final : public state_machine {
     rows_->commit_soon();
   }
 
+  [[nodiscard]] const hosted_table& table() const { return table_; }
+  void edit(const std::function<void(hosted_table&)>& change) {
+    const std::lock_guard guard{shared_->mutex};
+    change(table_);
+  }
+  void set_foreign_shards(migration::shard_mask shards) { foreign_shards_ = shards; }
+
   bytes apply(const bytes& command) override {
     const std::lock_guard guard{shared_->mutex};
     shared_->table = nullptr;  // The command may throw half-way.
     table_.sink = rows_ ? &rows_->changes() : nullptr;
+    table_.foreign_shards = foreign_shards_;
     auto reply = machine_->apply(command);
     if (!machine_->understands()) {
       if (rows_) rows_->note_skipped_command();
@@ -117,6 +125,7 @@ class shared_machine final : public state_machine {
   hosted_table& table_ = *table_in(*machine_);
   const std::shared_ptr<shared_table> shared_ = std::make_shared<shared_table>();
   rows::row_access* rows_ = nullptr;
+  migration::shard_mask foreign_shards_ = 0;
   shrink_watch shrinking_;
 };
 
@@ -181,6 +190,19 @@ state_hooks hooks_for_tables(rows::row_access& rows, std::shared_ptr<rows::stora
     if (auto* const table = dynamic_cast<shared_machine*>(&machine)) table->drop_rows();
   };
   return {adopt, attach, drop};
+}
+
+const hosted_table* shared_table_in(const state_machine& machine) {
+  const auto* const shared = dynamic_cast<const shared_machine*>(&machine);
+  return shared ? &shared->table() : nullptr;
+}
+
+void edit_shared_table(state_machine& machine, const std::function<void(hosted_table&)>& edit) {
+  if (auto* const shared = dynamic_cast<shared_machine*>(&machine)) shared->edit(edit);
+}
+
+void set_foreign_shards(state_machine& machine, migration::shard_mask shards) {
+  if (auto* const shared = dynamic_cast<shared_machine*>(&machine)) shared->set_foreign_shards(shards);
 }
 
 replica_reader::result replica_reader::read(const read_rows& query) {

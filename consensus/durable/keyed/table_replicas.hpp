@@ -15,6 +15,7 @@ class row_port;
 
 namespace bulwark::consensus::keys {
 
+struct hosted_table;
 struct shared_table;
 
 /// Lets the key hosts of this process read a replica's table. `machine` must have a hosted_table.
@@ -25,6 +26,13 @@ struct shared_table;
 /// same changes of rows, so the hooks also run the tables that the program does not declare.
 [[nodiscard]] state_hooks hooks_for_tables(rows::row_access& rows,
                                            std::shared_ptr<rows::storage_status> status);
+
+/// Returns the table in a result of share_with_hosts(), or null for any other machine.
+[[nodiscard]] const hosted_table* shared_table_in(const state_machine& machine);
+/// These two change such a table, and ignore other machines. @pre The replica is applying a command, or is
+/// being restored.
+void edit_shared_table(state_machine& machine, const std::function<void(hosted_table&)>& edit);
+void set_foreign_shards(state_machine& machine, migration::shard_mask shards);
 
 /// Reads rows for one host from this process's replica of its table.
 class replica_reader {

@@ -44,7 +44,7 @@ class disk_mover final : public system_actor {
             leads_root_ = root && root->leader == context_->directory->self();
             advance_all(root_index);
           });
-      for (std::uint32_t partition = 0; partition < context_->directory->count(); ++partition)
+      for (std::uint32_t partition = 0; partition <= context_->directory->count(); ++partition)
         advance_all(partition);
     }};
   }
@@ -86,14 +86,15 @@ class disk_mover final : public system_actor {
 
   /// Returns whether the next step should follow at once.
   bool goes_on(table_move& move, const keys::move_progress& progress) const {
-    move.is_finished = progress.phase == keys::row_phase::disk || progress.is_leaving;
+    move.is_finished =
+        progress.phase == keys::row_phase::disk || (progress.is_leaving && move.group == root_index);
     if (progress.phase == keys::row_phase::disk && (move.may_begin || move.has_taken_step))
       spdlog::info("the state {} of the group {} has moved to disk", move.table,
-                   partition_name(move.group, context_->directory->count()));
+                   context_->directory->name_of(move.group));
     if (move.is_finished) return false;
     move.has_taken_step = progress.phase != keys::row_phase::memory;
     if (move.has_taken_step) return true;
-    if (!progress.knows_rows || move.may_begin) return false;
+    if (!progress.knows_rows || move.may_begin || progress.is_leaving) return false;
     if (!move.first_hosts) move.first_hosts = progress.hosts;
     move.may_begin = have_hosts_renewed(*move.first_hosts, progress.hosts);
     return move.may_begin;

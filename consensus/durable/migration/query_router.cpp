@@ -66,7 +66,8 @@ class query_router final : public service_actor {
   later<bool> ask_owner(const keys::delete_dead_reminder& command) {
     const auto attempt = [this, command](migration::shard_mask moved) {
       const auto shard = keys::shard_of(command.key);
-      return ask_group(migration::contains(moved, shard) ? shard % directory_->count() : root_index, command);
+      return ask_group(
+          migration::contains(moved, shard) ? directory_->shards().partition_of(shard) : root_index, command);
     };
     return with_moved_shards(attempt).retry(routed_query_retries).within(routed_query_timeout);
   }
@@ -81,8 +82,9 @@ class query_router final : public service_actor {
         if (part.shards != 0) parts.push_back(ask_group(partition, part).reads_only());
       };
       add_part(root_index, ~moved);
-      for (std::uint32_t partition = 0; partition < directory_->count(); ++partition)
-        add_part(partition, moved & shards_in(partition, directory_->count()));
+      const auto layout = directory_->shards();
+      for (std::uint32_t partition = 0; partition <= layout.count; ++partition)
+        add_part(partition, moved & layout.shards_of(partition));
       return when_all(std::move(parts)).then([query](const std::vector<answer_to<Query>>& replies) {
         return keys::merge_replies(query, replies);
       });

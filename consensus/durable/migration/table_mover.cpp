@@ -44,7 +44,7 @@ class table_mover final : public system_actor {
     return directory().proxy_of(system(), partition, table_.name);
   }
   [[nodiscard]] std::uint32_t partition_of(std::uint32_t shard) const {
-    return table_.has_keys ? shard % directory().count() : directory().count();
+    return table_.has_keys ? directory().shards().partition_of(shard) : directory().shards().jobs();
   }
 
   /// Progress only grows, so the reply to one step is as good as a new read for choosing the next.

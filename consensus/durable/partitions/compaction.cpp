@@ -96,8 +96,7 @@ later<log_positions> find_log_ends(const context_ptr& context, const local_repli
   const auto ends = std::make_shared<log_positions>();
   std::vector<later<done>> queries;
   for (const auto& [index, in_log] : replicas.groups())
-    queries.push_back(
-        add_log_end(directory.find_local(index, {}), partition_name(index, directory.count()), ends));
+    queries.push_back(add_log_end(directory.find_local(index, {}), directory.name_of(index), ends));
   return when_all(std::move(queries)).then([ends](const std::vector<done>&) { return *ends; });
 }
 
@@ -106,7 +105,7 @@ later<std::string> compact_step(const context_ptr& context, const local_replicas
   const auto& storage = context->options.storage;
   compaction_stage stages{""};
   for (const auto& [index, in_log] : replicas.groups()) {
-    const auto name = partition_name(index, context->directory->count());
+    const auto name = context->directory->name_of(index);
     if (!up_to.contains(name))
       return temporary_error("the group " + name + " was created after the command began");
     const auto port = storage ? storage->port_of_group(name) : nullptr;

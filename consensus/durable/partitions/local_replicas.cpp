@@ -14,18 +14,13 @@
 #include "log/random_not_zero.hpp"
 #include "node/member_children.hpp"
 #include "partitions/partition_messages.hpp"
+#include "splits/seeding.hpp"
 
 namespace bulwark::consensus::partitions {
 
 namespace {
 
 constexpr duration replica_stop_timeout = std::chrono::seconds{10};
-
-constexpr std::string_view rows_prefix = "rows-";
-
-std::string rows_name(const stored_replica& replica) {
-  return std::string{rows_prefix} + std::to_string(number(replica.log_group()));
-}
 
 /// The replicas of a node share what the root's options allow for one.
 replica_options core_of_partition(replica_options root, std::uint32_t partition, std::uint32_t count) {
@@ -46,7 +41,10 @@ replica_options core_of_partition(replica_options root, std::uint32_t partition,
 
 std::shared_ptr<local_replicas> local_replicas::open(context_ptr context) {
   const auto stored = replica_file::load(context->log_directory());
-  context->directory->set_count(stored.partition_count);
+  context->directory->note_shards({stored.partition_count, stored.partition_count});
+  for (const auto& [partition, replica] : stored.replicas)
+    if (!replica.record.founders.empty())
+      context->directory->note_shards({stored.partition_count, partition});
   context->directory->is_recovering = !stored.replicas.empty();
   auto replicas = std::make_shared<local_replicas>(std::move(context));
   replicas->file_ = stored;
@@ -74,7 +72,7 @@ bool local_replicas::is_prepared() const {
 
 void local_replicas::prepare() {
   data_directory::raise_format(context_->node.log.parent_path());
-  save({context_->directory->count()});
+  save({context_->directory->shards().first_count});
 }
 
 std::vector<child> local_replicas::children() const {
@@ -138,10 +136,11 @@ replica_actor_options local_replicas::replica_settings(std::uint32_t partition, 
   const auto& directory = context_->directory;
   replica_actor_options settings;
   settings.core = placement::with_identity(
-      core_of_partition(context_->node.core, partition, directory->count()), stored.record);
+      core_of_partition(context_->node.core, partition, std::max(directory->count(), partition)),
+      stored.record);
   settings.core.group = stored.log_group();
   settings.wire_group = group_id{partition};
-  settings.name = "partition " + partition_name(partition, directory->count());
+  settings.name = "partition " + directory->name_of(partition);
   settings.log = context_->log;
   settings.exchange = context_->exchange;
   settings.disk = context_->disk;
@@ -164,19 +163,19 @@ replica_actor_options local_replicas::replica_settings(std::uint32_t partition, 
         std::move(tables), bytes(1, static_cast<char>(machine_answer::paused)),
         [directory, partition](std::uint64_t cut) { directory->cuts[partition] = cut; });
   };
-  const rows::replica_place place{partition_name(partition, directory->count()),
-                                  context_->log_directory() / rows_name(stored),
-                                  context_->node.self.cluster + '/' + std::to_string(partition)};
-  settings.machine = [make = context_->make_machine, place, build] { return make(place, build); };
+  settings.machine = [make = context_->make_machine, partition, build,
+                      place = context_->place_of(partition, stored.log_group())] {
+    return make(partition, place, build);
+  };
   return settings;
 }
 
 child local_replicas::add_branch(std::uint32_t partition, const stored_replica& stored) {
-  const auto count = context_->directory->count();
-  const auto name = partition_name(partition, count);
+  const auto name = context_->directory->name_of(partition);
+  const bool has_keys = partition != context_->directory->shards().jobs();
   std::vector<replicated_state> states;
   for (const auto& table : context_->tables)
-    if (table.has_keys == (partition < count)) states.push_back(table.make_state(table.name));
+    if (table.has_keys == has_keys) states.push_back(table.make_state(table.name));
 
   partition_directory::local_actors actors;
   const auto add_reference = [&](const std::string& table) {
@@ -214,11 +213,23 @@ void local_replicas::start(std::uint32_t partition, const std::vector<placement:
   caf::anon_send(context_->replicas, start_child{add_branch(partition, next.replicas.at(partition))});
 }
 
+later<done> local_replicas::seed(std::uint32_t partition, std::vector<placement::assignment> founders) {
+  return splits::seed_replica(context_, partition, file().replicas.at(partition).log_group())
+      .then([self = shared_from_this(), partition, founders = std::move(founders)]() -> later<done> {
+        try {
+          self->start(partition, founders);
+          return done{};
+        } catch (const std::system_error& problem) {
+          return caf::make_error(caf::sec::runtime_error, std::string{problem.what()});
+        }
+      });
+}
+
 std::vector<std::filesystem::path> local_replicas::abandoned_rows() const {
   if (!is_prepared()) return {};
   // A replica is listed before it has rows, so the directory must be read first.
   auto names = system_files().list(context_->log_directory());
-  for (const auto& [partition, replica] : file().replicas) std::erase(names, rows_name(replica));
+  for (const auto& [partition, replica] : file().replicas) std::erase(names, rows_name(replica.log_group()));
   std::vector<std::filesystem::path> paths;
   for (const auto& name : names)
     if (name.starts_with(rows_prefix)) paths.push_back(context_->log_directory() / name);
@@ -226,7 +237,7 @@ std::vector<std::filesystem::path> local_replicas::abandoned_rows() const {
 }
 
 later<done> local_replicas::erase(std::uint32_t partition) {
-  const auto name = partition_name(partition, context_->directory->count());
+  const auto name = context_->directory->name_of(partition);
 
   // The replica must not start again once the log may drop its records.
   branches_->remove(name);

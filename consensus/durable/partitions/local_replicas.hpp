@@ -36,6 +36,8 @@ class local_replicas : public std::enable_shared_from_this<local_replicas> {
 
   void create(std::uint32_t partition, const placement::assignment& assigned);
   void start(std::uint32_t partition, const std::vector<placement::assignment>& founders);
+  /// Starts the replica of a new partition with its parent's data; see splits::seed_replica().
+  [[nodiscard]] later<done> seed(std::uint32_t partition, std::vector<placement::assignment> founders);
   /// Forgets the replica at once. The returned task stops its actors and frees its space.
   [[nodiscard]] later<done> erase(std::uint32_t partition);
   /// Lists the directories with the rows of replicas that have been erased. Throws std::system_error.

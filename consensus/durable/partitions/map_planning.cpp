@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "partitions/map_planning.hpp"
 
-#include <bit>
+#include "bulwark/consensus/cluster_version.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -11,11 +11,6 @@ using placement::node_condition;
 
 constexpr duration endpoint_lookup_time = std::chrono::milliseconds{100};
 constexpr duration leaderless_after = std::chrono::seconds{5};
-
-/// More partitions than nodes only make the batches smaller.
-std::uint32_t default_count(std::size_t nodes) {
-  return std::bit_ceil(std::max(static_cast<std::uint32_t>(nodes) - 1, 8U));
-}
 
 later<done> submit_first_map(const partition_context& context, const partition_request& request) {
   const auto& directory = *context.directory;
@@ -29,14 +24,16 @@ later<done> submit_first_map(const partition_context& context, const partition_r
     if (const auto place = context.options.placement_of(node); !place.is_retiring)
       view[node_id{node}].zone = place.zone;
   }
-  const auto count = request.count > 0 ? request.count : default_count(std::max<std::size_t>(view.size(), 1));
-  const auto command = placement::plan_partitions(view, count + 1, request.copies);
-  if (!command)
+  const auto plan = placement::plan_partitions(view, request.count_for(view.size()) + 1, request.copies);
+  if (!plan)
     return temporary_error(std::to_string(request.copies) +
                            " copies need as many nodes, but the cluster has " + std::to_string(view.size()) +
                            "; add nodes first");
+  const auto& storage = context.options.storage;
+  const bool clones_keys = is_upgrade_finalized() && storage && storage->status()->is_used();
+  const auto command = clones_keys ? placement::map_command{placement::split_root{*plan}} : *plan;
   // The command is void if another node was faster.
-  return context.submit_to(root_index, placement::change_map_command(*command)).then([](const std::string&) {
+  return context.submit_to(root_index, placement::change_map_command(command)).then([](const std::string&) {
   });
 }
 
@@ -68,6 +65,15 @@ later<done> create_map(const context_ptr& context, const partition_request& requ
   return later<done>{done{}}.then(probe_nodes).reads_only().then([=] {
     return submit_first_map(*context, request);
   });
+}
+
+later<done> grow_map(const context_ptr& context, std::uint32_t count) {
+  const auto layout = context->directory->layout();
+  const auto current = context->directory->count();
+  if (count < current || count == std::max(current, layout->map.splits.wanted_count)) return done{};
+  if (!is_upgrade_finalized())
+    return caf::make_error(caf::sec::invalid_argument, unfinalized_text("splitting partitions"));
+  return context->control(root_index, placement::change_map_command(placement::want_partitions{count}));
 }
 
 std::optional<placement::map_command> map_planner::next(const partition_context& context, instant now) {

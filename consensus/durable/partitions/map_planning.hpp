@@ -11,6 +11,8 @@ namespace bulwark::consensus::partitions {
 
 /// Creates the map unless there is one. It fails with an explanation while some node cannot take part.
 [[nodiscard]] later<done> create_map(const context_ptr& context, const partition_request& request);
+/// Lets the partitions split until there are `count` for keys. It does nothing if there are more already.
+[[nodiscard]] later<done> grow_map(const context_ptr& context, std::uint32_t count);
 
 /// Measures how long nodes and partitions have been down, and asks the planner. Each leader of the root group
 /// starts with a new one.

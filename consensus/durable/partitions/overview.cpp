@@ -16,8 +16,9 @@ replica_health health_of(const placement::census& census, std::uint32_t node, st
 }  // namespace
 
 partition_overview overview_of(const partition_context& context) {
+  const auto shards = context.directory->shards();
   partition_overview overview{.has_tables = !context.tables.empty(),
-                              .count = context.directory->count(),
+                              .count = shards.count,
                               .is_recovering = context.directory->is_recovering};
   const auto layout = context.directory->layout();
   const auto& map = layout->map;
@@ -25,10 +26,15 @@ partition_overview overview_of(const partition_context& context) {
   const auto census = context.directory->census();
   const auto view = current_view(context);
   const auto moves = context.directory->moves();
-  overview.is_balanced = !placement::plan_next(map, view);
-  for (std::uint32_t index = 0; index < map.partitions.size(); ++index) {
+  overview.wanted_count = std::max(shards.count, map.splits.wanted_count);
+  for (const auto child : map.splits.unfinished)
+    overview.forming_partitions.push_back(partition_name(child, shards));
+  overview.is_balanced = map.splits.unfinished.empty() && map.shards().count == overview.wanted_count &&
+                         !placement::plan_next(map, view);
+  for (std::uint32_t index = 0; index < map.partitions.size() && index <= shards.count; ++index) {
     const auto& entry = map.partitions[index];
-    partition_status status{partition_name(index, overview.count), census->leader_of(index)};
+    partition_status status{partition_name(index, shards), census->leader_of(index)};
+    status.shards = shards.shards_of(index);
     for (const auto& replica : entry.replicas)
       status.replicas[number(replica.node)] = health_of(*census, number(replica.node), index);
     if (entry.move) {

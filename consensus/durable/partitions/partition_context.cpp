@@ -33,7 +33,7 @@ std::vector<std::uint32_t> partition_context::nodes() const {
 }
 
 later<std::string> partition_context::submit_to(std::uint32_t partition, bytes command) const {
-  const auto group = "the group " + partition_name(partition, directory->count());
+  const auto group = "the group " + directory->name_of(partition);
   return ask<submit_result>(directory->proxy_of(manager->home_system(), partition, {}), submit_timeout,
                             submit{static_cast<std::uint8_t>(request_kind::write), std::move(command)})
       .reads_only()
@@ -45,7 +45,7 @@ later<std::string> partition_context::submit_to(std::uint32_t partition, bytes c
 }
 
 later<done> partition_context::control(std::uint32_t partition, bytes command) const {
-  const auto group = "the group " + partition_name(partition, directory->count());
+  const auto group = "the group " + directory->name_of(partition);
   return submit_to(partition, std::move(command))
       .reads_only()
       .then([group](const std::string& reply) -> later<done> {

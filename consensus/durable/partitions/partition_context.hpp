@@ -5,6 +5,7 @@
 #include "bulwark/actors/peer_directory.hpp"
 #include "bulwark/consensus/node_partitions.hpp"
 #include "partitions/partition_directory.hpp"
+#include "partitions/partition_files.hpp"
 #include "storage/actors/node_storage.hpp"
 
 namespace bulwark::consensus::partitions {
@@ -21,8 +22,9 @@ struct partition_context {
   node_partitions_options options{};
   std::shared_ptr<partition_directory> directory{};
   std::vector<movable_table> tables{};
-  /// Creates the machine of a replica that keeps its rows in this place.
-  std::function<std::unique_ptr<state_machine>(const rows::replica_place&, const machine_builder&)>
+  /// Creates the machine of a group's replica, which keeps its rows in this place.
+  std::function<std::unique_ptr<state_machine>(std::uint32_t, const rows::replica_place&,
+                                               const machine_builder&)>
       make_machine{};
 
   // These come from the node's branches.
@@ -37,8 +39,10 @@ struct partition_context {
   caf::actor manager{}, exchange{}, log{}, replicas{}, backups{};
   std::map<std::string, caf::actor> query_routers{};
 
-  /// It is inside the root's log directory, so that both logs are lost, copied and set aside together.
-  [[nodiscard]] std::filesystem::path log_directory() const { return node.log / "partitions"; }
+  [[nodiscard]] std::filesystem::path log_directory() const { return partition_log_in(node.log); }
+  [[nodiscard]] rows::replica_place place_of(std::uint32_t partition, group_id log_group) const {
+    return partition_place(node.log, node.self.cluster, directory->shards(), partition, log_group);
+  }
   /// Lists this node and its peers, without those that an operator has removed.
   [[nodiscard]] std::vector<std::uint32_t> nodes() const;
 

@@ -9,15 +9,9 @@
 
 namespace bulwark::consensus::partitions {
 
-migration::shard_mask shards_in(std::uint32_t partition, std::uint32_t count) {
-  migration::shard_mask shards = 0;
-  for (auto shard = partition; shard < keys::shard_count; shard += count) shards |= migration::mask_of(shard);
-  return shards;
-}
-
-std::string partition_name(std::uint32_t partition, std::uint32_t count) {
+std::string partition_name(std::uint32_t partition, shard_layout shards) {
   if (partition == root_index) return "root";
-  return partition == count ? "jobs" : 'p' + std::to_string(partition);
+  return partition == shards.jobs() ? "jobs" : 'p' + std::to_string(shards.number_of(partition));
 }
 
 std::shared_ptr<partition_directory> partition_directory::of(const services& names) {
@@ -42,14 +36,19 @@ std::shared_ptr<const placement::cluster_layout> partition_directory::layout() c
   return layout_;
 }
 
+void partition_directory::note_shards(shard_layout seen) {
+  for (auto known = shards(); known.count < seen.count && !shards_.compare_exchange_weak(known, seen);)
+    continue;
+}
+
 void partition_directory::set_layout(const placement::cluster_layout& layout) {
   const std::lock_guard guard{mutex_};
   layout_ = std::make_shared<placement::cluster_layout>(layout);
-  if (!layout.map.partitions.empty()) count_ = static_cast<std::uint32_t>(layout.map.partitions.size() - 1);
+  note_shards(layout.map.shards());
 }
 
 migration::shard_mask partition_directory::moved_shards(const std::string& table) const {
-  if (count_ == 0) return 0;
+  if (count() == 0) return 0;
   const std::lock_guard guard{mutex_};
   if (layout_->migrated_tables.contains(table)) return migration::all_shards;
   return moved_.contains(table) ? moved_.at(table) : 0;
@@ -60,13 +59,26 @@ void partition_directory::note_moved(const std::string& table, migration::shard_
   moved_[table] |= shards;
 }
 
+splits::split_state partition_directory::splits_of(std::uint32_t group) const {
+  const std::lock_guard guard{mutex_};
+  return splits_.contains(group) ? splits_.at(group) : splits::split_state{};
+}
+
+void partition_directory::set_splits(std::uint32_t group, splits::split_state state) {
+  const std::lock_guard guard{mutex_};
+  splits_[group] = std::move(state);
+}
+
 std::shared_ptr<const placement::census> partition_directory::census() const {
   const std::lock_guard guard{mutex_};
   return census_;
 }
 
 void partition_directory::set_census(const placement::census& census) {
-  for (std::uint32_t partition = 0; partition <= count_; ++partition)
+  // A replica starts only once its parent has given the shards away, so routing need not wait for the root.
+  if (const auto known = shards(); known.count > 0)
+    note_shards({known.first_count, std::min(census.highest_partition(), partitions_max)});
+  for (std::uint32_t partition = 0; partition <= count(); ++partition)
     leaders_[partition] = census.leader_of(partition);
   auto copy = std::make_shared<const placement::census>(census);
   const std::lock_guard guard{mutex_};
@@ -74,7 +86,11 @@ void partition_directory::set_census(const placement::census& census) {
 }
 
 std::uint32_t partition_directory::count_led_by(std::uint32_t node) const {
-  return static_cast<std::uint32_t>(std::count(leaders_.begin(), leaders_.begin() + count_, node));
+  const auto known = shards();
+  std::uint32_t led = 0;
+  for (std::uint32_t partition = 0; partition <= known.count; ++partition)
+    if (partition != known.jobs() && leader_of(partition) == node) ++led;
+  return led;
 }
 
 bool partition_directory::has_lost(std::uint32_t node) const {
@@ -116,10 +132,9 @@ caf::actor partition_directory::find_local(std::uint32_t partition, const std::s
 }
 
 void partition_directory::refuse(std::uint32_t partition, const letter& message) const {
-  answer_letter(message,
-                caf::make_message(caf::make_error(
-                    service_error::not_handled,
-                    "the partition " + partition_name(partition, count_) + " has no reachable leader")));
+  answer_letter(message, caf::make_message(caf::make_error(
+                             service_error::not_handled,
+                             "the partition " + name_of(partition) + " has no reachable leader")));
 }
 
 void partition_directory::send_local(std::uint32_t partition, const std::string& table,

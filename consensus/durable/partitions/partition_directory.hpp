@@ -13,20 +13,17 @@
 #include "placement/census.hpp"
 #include "placement/control_machine.hpp"
 #include "placement/move_watch.hpp"
+#include "splits/split_state.hpp"
 
 namespace bulwark::consensus::partitions {
 
-inline constexpr std::uint32_t partitions_max = 64;
-/// Stands for the root group where a partition is expected. The jobs' partition follows those of the keys.
-inline constexpr std::uint32_t root_index = partitions_max + 1;
+using placement::partitions_max, placement::root_index, placement::shard_layout;
 
 /// The name of the node endpoint that takes partition_messages.hpp. The key hosts' endpoints have the names
 /// of their tables.
 inline constexpr const char* partition_endpoint = "bulwark.partitions";
 
-/// Returns the shards of a keyed service that belong to one of `count` partitions.
-[[nodiscard]] migration::shard_mask shards_in(std::uint32_t partition, std::uint32_t count);
-[[nodiscard]] std::string partition_name(std::uint32_t partition, std::uint32_t count);
+[[nodiscard]] std::string partition_name(std::uint32_t partition, shard_layout shards);
 
 /// Tells the actors of a node where the partitions are, and carries their messages there. It is thread-safe.
 class partition_directory : public std::enable_shared_from_this<partition_directory> {
@@ -48,16 +45,24 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
 
   // -- the layout
 
-  /// Returns the number of partitions for keys, which is also the index of the jobs' partition. It is 0
-  /// without partitions, and never changes afterwards.
-  [[nodiscard]] std::uint32_t count() const { return count_; }
-  void set_count(std::uint32_t count) { count_ = count; }
+  /// This may be outdated, but never goes back. A group refuses the shards that it does not have.
+  [[nodiscard]] shard_layout shards() const { return shards_; }
+  /// Ignores a layout that is not newer.
+  void note_shards(shard_layout seen);
+  /// Returns the number of partitions for keys, which is also the highest index. It is 0 without partitions.
+  [[nodiscard]] std::uint32_t count() const { return shards().count; }
+  [[nodiscard]] std::string name_of(std::uint32_t partition) const {
+    return partition_name(partition, shards());
+  }
   /// The layout may be outdated, and goes back in time when the root's log is replayed.
   [[nodiscard]] std::shared_ptr<const placement::cluster_layout> layout() const;
   void set_layout(const placement::cluster_layout& layout);
   /// Returns the shards of a table that are known to have left the root.
   [[nodiscard]] migration::shard_mask moved_shards(const std::string& table) const;
   void note_moved(const std::string& table, migration::shard_mask shards);
+  /// Returns what this node's replica of a group has last applied.
+  [[nodiscard]] splits::split_state splits_of(std::uint32_t group) const;
+  void set_splits(std::uint32_t group, splits::split_state state);
 
   // -- the leaders
 
@@ -109,7 +114,7 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
   const std::uint32_t self_;
   std::shared_ptr<node_endpoints> endpoints_;
   std::weak_ptr<const member_board> board_;
-  std::atomic<std::uint32_t> count_{};
+  std::atomic<shard_layout> shards_{};
   std::array<std::atomic<std::uint32_t>, root_index> leaders_{};
 
   mutable std::mutex mutex_;
@@ -117,6 +122,7 @@ class partition_directory : public std::enable_shared_from_this<partition_direct
   std::shared_ptr<const placement::census> census_ = std::make_shared<placement::census>();
   placement::move_watch moves_;
   std::map<std::string, migration::shard_mask> moved_;
+  std::map<std::uint32_t, splits::split_state> splits_;
   std::map<std::uint32_t, local_actors> local_;
 };
 

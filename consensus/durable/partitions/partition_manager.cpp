@@ -11,6 +11,7 @@
 #include "partitions/map_planning.hpp"
 #include "partitions/overview.hpp"
 #include "partitions/partition_messages.hpp"
+#include "splits/node_splits.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -110,6 +111,7 @@ class partition_manager final : public system_actor {
       if (directory().leads(partition)) lead(partition, replica, layout->map);
     directory().observe_moves(clock().now());
     plan();
+    splits_.update();
     hold_drain();
     if (directory().is_recovering && has_recovered()) directory().is_recovering = false;
   }
@@ -179,7 +181,7 @@ class partition_manager final : public system_actor {
 
   /// The key hosts report the sizes of the other partitions.
   void measure_jobs() {
-    const auto partition = directory().count();
+    const auto partition = directory().shards().jobs();
     if (!directory().leads(partition)) return;
     for (const auto& table : context_->tables)
       if (const auto local = directory().find_local(partition, table.name))
@@ -197,7 +199,8 @@ class partition_manager final : public system_actor {
     if (!replicas_->is_prepared()) replicas_->prepare();
     if (start_children_) std::exchange(start_children_, nullptr)();
     for (std::uint32_t partition = 0; partition < map.partitions.size(); ++partition)
-      if (!running_.contains({task::replica, partition})) maintain_replica(map, partition);
+      if (!running_.contains({task::replica, partition}) && !splits_.is_seeding(partition))
+        maintain_replica(map, partition);
     set_status("partition-storage", {});
   } catch (const std::system_error& problem) {
     set_status("partition-storage",
@@ -214,6 +217,7 @@ class partition_manager final : public system_actor {
       case node_step::register_disk:
         return change_map(task::replica, partition, placement::register_replica{partition, stored->assigned});
       case node_step::start: return replicas_->start(partition, map.partitions[partition].founders);
+      case node_step::seed: return splits_.seed(partition, map.partitions[partition].founders);
       case node_step::erase: return run_once(task::replica, partition, replicas_->erase(partition));
     }
   }
@@ -307,6 +311,7 @@ class partition_manager final : public system_actor {
   instant next_summary_{};
   std::map<std::uint32_t, std::pair<std::uint64_t, instant>> pauses_;
   std::optional<map_planner> planner_;
+  splits::node_splits splits_{*this, context_, replicas_};
   std::shared_ptr<const void> drain_hold_;
   instant needed_until_{};
 };

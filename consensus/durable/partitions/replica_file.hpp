@@ -23,7 +23,7 @@ struct stored_replica {
 
 /// The file `replicas` lists the replicas that are in the partitions' log.
 struct replica_file {
-  std::uint32_t partition_count = 0;
+  std::uint32_t partition_count = 0;  ///< See shard_layout::first_count.
   std::map<std::uint32_t, stored_replica> replicas{};
 
   /// Returns an empty list if there is no file or no log. Throws log_failure.

@@ -72,7 +72,7 @@ class storage_monitor final : public service_actor {
                warning_level::problem);
     std::vector<std::string> groups;
     for (const auto& [group, in_log] : replicas_->groups())
-      groups.push_back(partition_name(group, context_->directory->count()));
+      groups.push_back(context_->directory->name_of(group));
     announce_short_disk(storage_, std::move(groups));
   }
 

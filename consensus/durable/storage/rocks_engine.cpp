@@ -3,8 +3,10 @@
 
 #include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
+#include <rocksdb/utilities/checkpoint.h>
 #include <algorithm>
 #include <atomic>
+#include <limits>
 #include <utility>
 
 #include "log/log_files.hpp"
@@ -164,6 +166,26 @@ class rocks_database final : public row_database {
     options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForce;
     check_write(database.CompactRange(options, nullptr, nullptr));
     renew_manifest(options);
+  }
+
+  void clone_to(const std::filesystem::path& path) const override try {
+    require_space(0);
+    std::filesystem::remove_all(path);
+    std::filesystem::remove_all(path.string() + ".tmp");  // RocksDB builds the clone there.
+    rocksdb::Checkpoint* created = nullptr;
+    handle_->check(rocksdb::Checkpoint::Create(&handle_->database(), &created));
+    const std::unique_ptr<rocksdb::Checkpoint> checkpoint{created};
+    constexpr auto without_flush = std::numeric_limits<std::uint64_t>::max();
+    handle_->check(checkpoint->CreateCheckpoint(path, without_flush));
+    system_files().sync_directory(path.parent_path());
+  } catch (const std::system_error& error) {
+    throw to_log_failure(error, path.parent_path());
+  }
+
+  void discard_files(const row_range& range) override {
+    const rocksdb::Slice from{range.from}, to{range.to};
+    auto& database = handle_->database();
+    check_write(rocksdb::DeleteFilesInRange(&database, database.DefaultColumnFamily(), &from, &to, false));
   }
 
   void set_temporary(bool is_temporary) override { handle_->set_temporary(is_temporary); }

@@ -60,12 +60,16 @@ std::shared_ptr<row_database> row_directory::open() try {
   throw;
 }
 
-std::shared_ptr<row_database> row_directory::create(std::string_view name) try {
+void row_directory::create_directory() try {
   files_.create_directories(path_);
   files_.sync_directory(path_.parent_path());
-  return engine_.create(path_ / name);
 } catch (const std::system_error& error) {
   throw to_log_failure(error, path_);
+}
+
+std::shared_ptr<row_database> row_directory::create(std::string_view name) {
+  create_directory();
+  return engine_.create(path_ / name);
 }
 
 void row_directory::write_current(std::string_view name) try {
@@ -79,6 +83,18 @@ std::shared_ptr<row_database> row_directory::create_first() {
   auto database = create("a");
   write_current("a");
   return database;
+}
+
+void row_directory::clone_first(const row_database& source,
+                                const std::function<void(row_database&)>& prepare) {
+  if (read_current()) return;
+  create_directory();
+  if (const auto claimed = engine_.claim(path_ / "a")) source.clone_to(path_ / "a");
+  const auto database = engine_.open(path_ / "a");
+  database->set_temporary(true);
+  prepare(*database);
+  database->set_temporary(false);
+  write_current("a");
 }
 
 std::shared_ptr<row_database> row_directory::create_spare() {
@@ -100,7 +116,7 @@ void row_directory::make_current(row_database& spare) try {
 void row_directory::remove_spare() { engine_.remove(path_ / spare_name()); }
 
 void row_directory::remove_files() try {
-  for (const auto* database : {"a", "b"}) engine_.remove(path_ / database);
+  for (const auto* database : {"a", "a.tmp", "b"}) engine_.remove(path_ / database);
   for (const auto& name : files_.list(path_)) files_.remove(path_ / name);
   files_.remove(path_);
 } catch (const std::system_error& error) {

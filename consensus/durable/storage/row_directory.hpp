@@ -47,6 +47,8 @@ class row_directory {
   /// Returns null if there is no database yet.
   [[nodiscard]] std::shared_ptr<row_database> open();
   [[nodiscard]] std::shared_ptr<row_database> create_first();
+  /// Makes a clone of `source` the first database, once `prepare` has returned. Does nothing if there is one.
+  void clone_first(const row_database& source, const std::function<void(row_database&)>& prepare);
   /// Returns a temporary database.
   [[nodiscard]] std::shared_ptr<row_database> create_spare();
   /// If this throws, either database may be the current one, so the directory must be opened again.
@@ -61,6 +63,7 @@ class row_directory {
 
  private:
   [[nodiscard]] std::string_view spare_name() const { return is_b_current_ ? "a" : "b"; }
+  void create_directory();
   [[nodiscard]] std::shared_ptr<row_database> create(std::string_view name);
   /// Returns false if no database is the current one.
   [[nodiscard]] bool read_current();

@@ -34,6 +34,12 @@ class row_database {
   /// Removes erased and replaced values from all files, unless a view still shows them. It may run beside a
   /// commit, and fails soon after `is_cancelled` is set.
   virtual void compact(std::atomic<bool>& is_cancelled) = 0;
+  /// Creates a durable database with the rows of some commit so far, instead of whatever is at the path. The
+  /// two share their files until those are rewritten. @pre The caller has claimed the path.
+  virtual void clone_to(const std::filesystem::path& path) const = 0;
+  /// Deletes the files that lie wholly in this range, so its rows may vanish or get earlier values. This
+  /// takes no time to speak of. @pre There is no view.
+  virtual void discard_files(const row_range& range) = 0;
   /// The files of a temporary database are removed when it closes.
   virtual void set_temporary(bool is_temporary) = 0;
   [[nodiscard]] virtual database_usage usage() const = 0;

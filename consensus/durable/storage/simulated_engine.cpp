@@ -19,6 +19,12 @@ void remove_simulated_files(file_layer& files, std::filesystem::path path) {
   files.remove(path += ".tmp");
 }
 
+std::string encode_rows(const map_view& content) {
+  std::string saved;
+  for (const auto& [name, value] : content.rows) wire_writer{saved}.write(name, value);
+  return saved;
+}
+
 /// A database and its views share this.
 struct simulated_file {
   ~simulated_file() {
@@ -72,8 +78,7 @@ class simulated_database final : public row_database {
   void commit(const std::function<void(row_batch&)>& fill) override {
     const auto next = std::make_shared<simulated_view>(*current_);
     fill(next->content);
-    std::string saved;
-    for (const auto& [name, value] : next->content.rows) wire_writer{saved}.write(name, value);
+    const auto saved = encode_rows(next->content);
     const std::lock_guard guard{mutex_};
     current_ = next;  // As in RocksDB, the changes are visible even if they fail to become durable.
     file_bytes_ = saved.size();
@@ -81,6 +86,12 @@ class simulated_database final : public row_database {
   }
 
   void compact(std::atomic<bool>& /*is_cancelled*/) override {}  // The file never has old values.
+
+  void clone_to(const std::filesystem::path& path) const override {
+    const std::lock_guard guard{mutex_};
+    write_checked_file(current_->source->files, path, encode_rows(current_->content));
+  }
+  void discard_files(const row_range& /*range*/) override {}  // The only file also has the reserved rows.
 
   void set_temporary(bool is_temporary) override {
     const std::lock_guard guard{mutex_};

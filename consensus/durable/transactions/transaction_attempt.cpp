@@ -88,8 +88,8 @@ void transaction_attempt::choose_protocol() {
   const auto directory = consensus::partitions::partition_directory::of(plan_->names);
   if (!directory || !consensus::is_upgrade_finalized()) return;
   // While shards move to the partitions, this may be wrong. The group then lacks the guards of the offers.
-  const auto group_of = [count = directory->count()](const std::string& key) {
-    return count == 0 ? consensus::partitions::root_index : consensus::keys::shard_of(key) % count;
+  const auto group_of = [shards = directory->shards()](const std::string& key) {
+    return shards.partition_of(consensus::keys::shard_of(key));
   };
   group_ = group_of(id_.name);
   if (std::ranges::all_of(participants_,

@@ -153,7 +153,8 @@ void placement_world::maintain_replica(node_id id, std::uint32_t index) {
   const auto& own_map = nodes_.at(id).map;
   auto& stored = nodes_.at(id).records[index];
   switch (next_node_step(own_map, index, id, stored)) {
-    case node_step::none: return;
+    case node_step::none:
+    case node_step::seed: return;
     case node_step::register_disk: return submit(id, register_replica{index, stored->assigned});
     case node_step::create:
       stored = new_record(*own_map.partitions[index].find(id), disk_id{network.random()});

@@ -3,9 +3,12 @@
 #include <fstream>
 #include <thread>
 
+#include "core/rows/row_pages.hpp"
 #include "row_workload.hpp"
 #include "storage/rocks_engine.hpp"
+#include "storage/row_clone.hpp"
 #include "storage/simulated_engine.hpp"
+#include "storage/stored_rows.hpp"
 #include "tier.hpp"
 
 namespace bulwark::consensus::rows::workload {
@@ -76,6 +79,33 @@ struct engine_contract : testing::TestWithParam<std::string> {
 
 INSTANTIATE_TEST_SUITE_P(, engine_contract, testing::Values("rocksdb", "simulated"),
                          [](const auto& test) { return test.param; });
+
+TEST_P(engine_contract, a_clone_shows_only_its_prefixes_and_is_independent_of_its_source) {
+  auto kept = fill();
+  std::erase_if(kept,
+                [](const auto& row) { return !row.first.starts_with('2') && !row.first.starts_with('7'); });
+  const row_location target{engine, &system_files(), home.path / "clone", "child"};
+  for (int repetition = 0; repetition < 2; ++repetition) {
+    clone_rows(*database, {"2", "7"}, target);
+    put({{"2", "later"}});
+  }
+  database->commit([](row_batch& batch) { drop_range(batch, names_with("7")); });
+  EXPECT_THROW(clone_rows(*database, {"2", "7"}, {engine, &system_files(), home.path / "late", "child"}),
+               log_failure);
+  database.reset();
+  engine->remove(path);
+
+  const auto pending = std::make_shared<pending_rows>(std::make_shared<change_budget>(1u << 20));
+  stored_rows clone{target, pending};
+  EXPECT_EQ(pending->stored().at, first_rows_slot);
+  map_view shown;
+  write_page(read_page(*pending->stored().rows, {"", std::string{ordinary_names_end}}, 1u << 30).data, shown);
+  EXPECT_TRUE(shown.rows == kept);
+  while (clone.write_next()) continue;
+  EXPECT_FALSE(pending->stored().rows->get("31"));
+  for (const auto& range : dropped_ranges(*pending->stored().rows))
+    EXPECT_FALSE(range.from <= "a" && "a" < range.to) << "a later table may get such a name";
+}
 
 TEST_P(engine_contract, a_read_that_must_not_wait_never_takes_a_cold_row_for_a_missing_one) {
   const auto rows = fill();

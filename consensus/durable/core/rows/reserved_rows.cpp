@@ -15,6 +15,8 @@ constexpr std::string_view dropped_names_begin = "\xff/dropped/", dropped_names_
 
 }  // namespace
 
+void touch_rows(row_batch& batch) { batch.erase("\xff/none"); }
+
 void write_slot(row_batch& batch, slot at) {
   std::string value;
   wire_writer{value}.write(at);
@@ -26,6 +28,12 @@ slot read_slot(const row_view& view) {
   if (!value) return slot::none;
   if (value->size() != sizeof(slot)) throw damaged_row{"the slot of the rows has an unknown format"};
   return wire_reader{*value}.take<slot>();
+}
+
+row_range names_with(const std::string& prefix) {
+  row_range range{prefix, prefix.substr(0, prefix.find_last_not_of('\xff') + 1)};
+  range.to.back() = static_cast<char>(static_cast<unsigned char>(range.to.back()) + 1);
+  return range;
 }
 
 void drop_range(row_batch& batch, const row_range& range) {

@@ -12,9 +12,19 @@ namespace bulwark::consensus::rows {
 /// The names of a state machine's rows are below the first of these, and all names are below the second.
 inline constexpr std::string_view ordinary_names_end = "\xff", all_names_end = "\xff\xff";
 
+/// The first database of a restored or cloned replica records this slot. No command of its group comes
+/// before.
+inline constexpr slot first_rows_slot{1};
+
+/// Makes the current command count as a change of rows, although it leaves them as they are.
+void touch_rows(row_batch& batch);
+
 /// A database records the last slot whose changes it has. That is slot::none for an empty one.
 void write_slot(row_batch& batch, slot at);
 [[nodiscard]] slot read_slot(const row_view& view);
+
+/// Returns the names that begin with this prefix. @pre It is not empty, and does not begin with 0xff.
+[[nodiscard]] row_range names_with(const std::string& prefix);
 
 /// Gives up a range, whose names must never be read or written again. This only leaves a note, so it takes
 /// the same time for any number of rows. Each replica erases them later.

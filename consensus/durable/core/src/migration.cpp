@@ -41,7 +41,9 @@ void progress::note_erased(const position& to, bool is_last) {
   if (is_last) erased |= mask_of(to.shard);
 }
 
-void progress::require_served(std::uint32_t shard) const { require_available(contains(served(), shard)); }
+void progress::require_served(std::uint32_t shard) const {
+  require_available(contains(served() & ~frozen, shard));
+}
 
 void progress::require_not_moved(shard_mask shards) const { require_available((shards & moved) == 0); }
 

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/core/key_table.hpp"
 
+#include <algorithm>
+
 #include "earlier_rules.hpp"
 #include "exchanges.hpp"
 #include "host_reads.hpp"
+#include "shard_grants.hpp"
 #include "shard_pages.hpp"
 #include "table_queries.hpp"
 
@@ -56,7 +59,12 @@ dead_reminder_page key_table::answer(const list_dead_reminders& query) const {
 key_listing::key_page key_table::answer(const key_listing::list_keys& query) const {
   kept.migration_progress.require_not_moved(query.shards);
   key_listing::key_page page{find_listed_keys(row_reader{kept, index()}, query)};
-  for (const auto& [label, keys] : index().by_label) page.label_counts[label] = keys.size();
+  // The shards that have left may still have rows here.
+  const auto left = kept.migration_progress.frozen & kept.migration_progress.moved;
+  const auto stays = [left](const std::string& key) { return !migration::contains(left, shard_of(key)); };
+  for (const auto& [label, keys] : index().by_label)
+    page.label_counts[label] =
+        left == 0 ? keys.size() : static_cast<std::size_t>(std::ranges::count_if(keys, stays));
   return page;
 }
 
@@ -74,11 +82,7 @@ migration::progress key_table::apply(const migration::step& command) {
   if (command.shard >= shard_count) return progress;
   if (progress.apply(command.requested, command.shard, kept.shards[command.shard].owner.host != 0))
     erase_page(kept, {kept, index_to_change()}, command.shard);
-  if (progress.moved == migration::all_shards) {
-    kept.roll = {};
-    kept.hosts.clear();
-    kept.draining.clear();
-  }
+  if (progress.moved == migration::all_shards) remove_all_hosts(kept);
   return progress;
 }
 
@@ -94,7 +98,7 @@ shard_page key_table::answer(const migration::read_page& query) const {
 
 void key_table::take_back(const key_table& partition, std::uint32_t shard) {
   const row_writer rows{kept, index_to_change()};
-  while (!migration::contains(kept.migration_progress.erased, shard)) erase_page(kept, rows, shard);
+  erase_shards(kept, rows, migration::mask_of(shard));
   for (shard_page page{.to = {shard}}; !page.is_last;) {
     page = page_at(partition.kept, page.to);
     import_page(kept, rows, page);

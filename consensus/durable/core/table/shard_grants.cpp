@@ -67,13 +67,22 @@ void remove_host(records& kept, std::uint64_t host) {
     if (kept.shards[shard_id].owner.host == host) free_shard(kept, shard_id);
 }
 
+void remove_all_hosts(records& kept) {
+  for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id)
+    if (kept.shards[shard_id].owner.host != 0) free_shard(kept, shard_id);
+  kept.roll = {};
+  kept.hosts.clear();
+  kept.draining.clear();
+}
+
 void grant_free_shards(records& kept, std::uint64_t token_floor) {
   if (std::ranges::none_of(kept.shards, [](const shard& rows) { return rows.owner.host == 0; })) return;
+  const auto& progress = kept.migration_progress;
   auto shard_counts = host_loads(kept);
   for (std::uint32_t shard_id = 0; shard_id < shard_count; ++shard_id) {
     auto& shard_state = kept.shards[shard_id];
     if (shard_state.owner.host != 0 || shard_counts.empty()) continue;
-    if (!migration::contains(kept.migration_progress.served(), shard_id)) continue;
+    if (!migration::contains(progress.served() & ~progress.frozen, shard_id)) continue;
     auto& [host, owned] = *least_loaded(shard_counts);
     kept.version = std::max(kept.version, token_floor);
     shard_state.owner = {host, kept.roll.holders.at(host).node, ++kept.version};

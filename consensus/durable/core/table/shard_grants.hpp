@@ -14,6 +14,7 @@ namespace bulwark::consensus::keys {
 void free_shard(records& kept, std::uint32_t shard_id);
 /// Forgets a host that has left the lease table, and frees its shards.
 void remove_host(records& kept, std::uint64_t host);
+void remove_all_hosts(records& kept);
 void grant_free_shards(records& kept, std::uint64_t token_floor);
 /// Gives new tokens to the shards that the host has had since before there was a floor.
 void raise_early_tokens(records& kept, const exchange& command);

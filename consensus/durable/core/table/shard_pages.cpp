@@ -135,4 +135,20 @@ void erase_page(records& kept, row_writer rows, std::uint32_t shard) {
   kept.migration_progress.note_erased(page.to, page.is_last);
 }
 
+void erase_shards(records& kept, row_writer rows, migration::shard_mask shards) {
+  const auto erase_from = [&](const auto& stored, auto shard_of_name, const auto& blank) {
+    for (auto next = stored.begin(); next != stored.end();)
+      if (const auto& name = (next++)->first; migration::contains(shards, shard_of_name(name)))
+        rows.read_and_write(std::string{name}, blank);
+  };
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    if (migration::contains(shards, shard)) erase_from(kept.shards[shard].keys, shard_of, kept_key{});
+  erase_from(kept.defaults.reset_keys, shard_of, kept_key{});
+  erase_from(kept.requests.entries, shard_of_record, request_record{});
+  erase_from(kept.receipts.entries, shard_of_record, request_record{});
+  std::erase_if(kept.dead_reminders, [shards](const auto& entry) {
+    return migration::contains(shards, shard_of_record(entry.first));
+  });
+}
+
 }  // namespace bulwark::consensus::keys

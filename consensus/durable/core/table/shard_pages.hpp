@@ -16,5 +16,7 @@ void import_page(records& kept, row_writer rows, const shard_page& page);
 /// Does the same without reading. @pre The table has none of the page's rows.
 void import_new_rows(records& kept, table_writer& rows, const shard_page& page);
 void erase_page(records& kept, row_writer rows, std::uint32_t shard);
+/// Erases all that these shards have in memory at once.
+void erase_shards(records& kept, row_writer rows, migration::shard_mask shards);
 
 }  // namespace bulwark::consensus::keys

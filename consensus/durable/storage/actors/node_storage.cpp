@@ -9,9 +9,8 @@ node_storage::node_storage(storage_options options) : options_{std::move(options
 
 std::unique_ptr<state_machine> node_storage::make_machine(const replica_place& place,
                                                           const row_service_factory& make_service) {
-  row_settings settings{.location = {options_.engine, &system_files(), place.path, place.owner},
-                        .budget = changes_,
-                        .simulated_delay = options_.simulated_delay};
+  row_settings settings{
+      .location = location_of(place), .budget = changes_, .simulated_delay = options_.simulated_delay};
   settings.retained_log_bytes = [status = status_](std::uint64_t row_bytes) {
     // A longer log would take a peer more time than the rows, and would delay this node's own restart.
     return status->is_disk_short ? 0 : std::min(row_bytes / 2, std::uint64_t{1} << 30);
@@ -28,6 +27,10 @@ std::unique_ptr<state_machine> node_storage::make_machine(const replica_place& p
     known.port = rows.port();
     return service;
   });
+}
+
+row_location node_storage::location_of(const replica_place& place) const {
+  return {options_.engine, &system_files(), place.path, place.owner};
 }
 
 std::shared_ptr<const row_port> node_storage::port_of_group(const std::string& group) const {

@@ -24,6 +24,7 @@ class node_storage {
   /// Works like make_row_machine().
   [[nodiscard]] std::unique_ptr<state_machine> make_machine(const replica_place& place,
                                                             const row_service_factory& make_service);
+  [[nodiscard]] row_location location_of(const replica_place& place) const;
   /// Deletes the rows of a replica that no longer exists. Throws log_failure, with `locked` while they are in
   /// use.
   void remove_rows(const std::filesystem::path& path) const;

@@ -68,10 +68,11 @@ class row_machine final : public disk_machine, public row_access {
   bool may_take_long(std::string_view payload) const override { return service_->may_take_long(payload); }
   bool understands() const override { return service_->understands() && !(context_ && pending().has_gap()); }
   row_sink& changes() override { return pending(); }
+  slot current_slot() const override { return current_slot_; }
   void commit_soon() override { pending().commit_soon(); }
   void note_skipped_command() override { pending().stop_recording(); }
 
-  void begin_slot(slot at) override { pending().begin_slot(at); }
+  void begin_slot(slot at) override { pending().begin_slot(current_slot_ = at); }
   bytes apply(const bytes& command) override {
     context_->applied_bytes += command.size();
     return service_->apply(command);
@@ -161,6 +162,7 @@ class row_machine final : public disk_machine, public row_access {
   const std::shared_ptr<row_port> port_ = std::make_shared<row_port>();
   const std::unique_ptr<state_machine> service_;
   caf::actor actor_;
+  slot current_slot_{};
   std::atomic<slot> announced_{};
   disk_read deferred_, pieces_;
 };

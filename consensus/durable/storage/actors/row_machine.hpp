@@ -38,6 +38,8 @@ class row_access {
 
   /// @pre The caller is state_machine::apply().
   [[nodiscard]] virtual row_sink& changes() = 0;
+  /// @pre The caller is state_machine::apply().
+  [[nodiscard]] virtual slot current_slot() const = 0;
   /// Lets the changes so far go to the database without waiting for more.
   virtual void commit_soon() = 0;
   /// The machine must call this when it skips a command that may change rows on other replicas.

@@ -30,6 +30,11 @@ caf::actor row_port::disk_actor() const {
   return actor_;
 }
 
+stored_view row_port::stored() const {
+  const auto source = rows();
+  return source && source->loss().empty() ? source->stored() : stored_view{};
+}
+
 std::optional<database_usage> row_port::usage() const {
   const auto source = rows();
   const auto database = source ? source->stored().database : nullptr;

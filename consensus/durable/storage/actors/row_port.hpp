@@ -22,6 +22,8 @@ class row_port {
   [[nodiscard]] std::shared_ptr<const row_view> view() const;
   /// Returns the actor that takes a disk_read, or null. A read that fails there ends the replica.
   [[nodiscard]] caf::actor disk_actor() const;
+  /// Shows what is durable. The result is empty if the replica has ended, or if its rows are damaged.
+  [[nodiscard]] stored_view stored() const;
   /// Returns nullopt if the replica has no database.
   [[nodiscard]] std::optional<database_usage> usage() const;
 

@@ -2,6 +2,7 @@
 #include "row_names.hpp"
 
 #include "bulwark/actors/core/wire.hpp"
+#include "core/rows/reserved_rows.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -60,9 +61,8 @@ std::string timer_entry::encode() const {
 }
 
 rows::row_range names_from(const std::string& prefix, std::string_view from) {
-  rows::row_range range{prefix, prefix.substr(0, prefix.find_last_not_of('\xff') + 1)};
+  auto range = rows::names_with(prefix);
   range.from += from;
-  range.to.back() = static_cast<char>(static_cast<unsigned char>(range.to.back()) + 1);
   return range;
 }
 

@@ -22,6 +22,7 @@ class shard_names {
   shard_names(std::uint64_t table, std::uint32_t shard);
 
   [[nodiscard]] std::string of(row_kind kind, std::string_view rest = {}) const;
+  [[nodiscard]] const std::string& prefix() const { return prefix_; }
   [[nodiscard]] rows::row_range all() const;
   /// These two return what the names of a list begin with.
   [[nodiscard]] std::string timers(timer_list list) const;
@@ -30,6 +31,8 @@ class shard_names {
  private:
   std::string prefix_;
 };
+
+[[nodiscard]] inline bool is_key_row(std::string_view name) { return name.starts_with('k'); }
 
 /// Has the parts of a row's name.
 struct row_name {

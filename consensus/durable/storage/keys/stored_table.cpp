@@ -93,7 +93,9 @@ void stored_table::drop_shard(std::uint32_t shard) {
 
 void stored_table::drop_rows() {
   if (placement.phase == row_phase::memory) return;
-  for (std::uint32_t shard = 0; shard < shard_count; ++shard) drop_shard(shard);
+  // The other shards are dropped already, or their split still needs the rows and drops them at its end.
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    if (!migration::contains(kept.migration_progress.erased, shard)) drop_shard(shard);
 }
 
 // -- migration
@@ -102,6 +104,8 @@ migration::progress stored_table::apply(const migration::step& command) {
   const auto& progress = kept.migration_progress;
   const bool is_moving = placement.phase == row_phase::copying || placement.phase == row_phase::erasing;
   if (is_moving && command.requested == migration::action::freeze) return progress;
+  if (command.requested == migration::action::open && migration::contains(foreign_shards, command.shard))
+    return progress;
   const bool was_erased = migration::contains(progress.erased, command.shard);
   key_table::apply(command);
   if (is_on_disk() && !was_erased && migration::contains(progress.erased, command.shard))
@@ -110,6 +114,7 @@ migration::progress stored_table::apply(const migration::step& command) {
 }
 
 migration::progress stored_table::apply(const shard_page& page) {
+  if (migration::contains(foreign_shards, page.from.shard)) return kept.migration_progress;
   if (placement.phase == row_phase::memory) return key_table::apply(page);
   if (accept_page(kept, page)) with_writer([&](table_writer& rows) { import_new_rows(kept, rows, page); });
   return kept.migration_progress;
@@ -145,8 +150,10 @@ row_query<found_rows> stored_table::plan(const read_rows& query) const {
 row_query<key_listing::key_page> stored_table::plan(const key_listing::list_keys& query) const {
   kept.migration_progress.require_not_moved(query.shards);
   std::map<std::string, std::uint64_t> label_counts;
-  for (const auto& totals : placement.disk.shards)
-    for (const auto& [label, keys] : totals.labels) label_counts[label] += keys;
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
+    if (migration::contains(kept.migration_progress.moved, shard)) continue;
+    for (const auto& [label, keys] : placement.disk.shards[shard].labels) label_counts[label] += keys;
+  }
   return on_disk([query, label_counts = std::move(label_counts)](const table_reader& rows) {
     return key_listing::key_page{find_listed_keys(rows, query), label_counts};
   });

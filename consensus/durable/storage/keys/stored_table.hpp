@@ -3,6 +3,7 @@
 
 #include "bulwark/consensus/core/key_table.hpp"
 #include "copying_writer.hpp"
+#include "core/table/row_writer.hpp"
 #include "disk_writer.hpp"
 
 // These came with version 8. They are stored in logs and snapshots, so fields may only be appended.
@@ -74,6 +75,7 @@ class stored_table : public key_table {
   [[nodiscard]] row_query<key_scan::scan_reply> plan(const key_scan::scan_query& query) const;
   [[nodiscard]] row_query<shard_page> plan(const migration::read_page& query) const;
 
+  [[nodiscard]] row_writer memory_rows() { return {kept, index_to_change()}; }
   /// Erases about this many bytes of rows from memory, and returns whether none is left.
   bool erase_from_memory(std::size_t bytes_min);
   /// Moves all rows that are in memory to disk at once. @pre The disk has none of them, and there is a sink.
@@ -82,6 +84,8 @@ class stored_table : public key_table {
   row_placement placement{};  ///< This is persistent, like `kept`.
   /// This takes the changes on disk. A restore replaces the table, so set it before each command.
   rows::row_sink* sink = nullptr;
+  /// These have left the table's group in splits, so it ignores their pages. Set this like `sink`.
+  migration::shard_mask foreign_shards = 0;
 
  private:
   /// Calls `use` with the writer for the current phase. @pre The phase is not `memory`.

@@ -44,11 +44,10 @@ std::string find_moving_partitions(const cluster_state& cluster, const node_proc
   for (const auto& [path, state] : observer.children()) {
     if (!path.starts_with("app/keyed-") || !path.ends_with("/host") || !overview.migrating_tables.empty())
       continue;
-    for (std::uint32_t index = 0; index < overview.count; ++index) {
-      const auto host = path + '-' + overview.partitions[index].name;
-      if (overview.partitions[index].leader == observer.id() &&
-          consensus::keys::served_shards(observer.find(host)).count() * overview.count !=
-              consensus::keys::shard_count)
+    for (const auto& partition : overview.partitions) {
+      const auto host = path + '-' + partition.name;
+      if (partition.leader == observer.id() &&
+          consensus::keys::served_shards(observer.find(host)) != partition.shards)
         return "the keys of " + host + " are moving";
     }
   }
@@ -122,8 +121,8 @@ std::uint32_t find_key_host(const cluster_state& cluster, const std::string& ser
       return consensus::keys::served_shards(process->find(("app/keyed-" + service + '/').append(host)))
           .test(shard);
     };
-    const auto count = process->partitions().overview().count;
-    if (serves("host") || (count > 0 && serves("host-p" + std::to_string(shard % count))))
+    const auto has_key = [&](const auto& partition) { return serves("host-" + partition.name); };
+    if (serves("host") || std::ranges::any_of(process->partitions().overview().partitions, has_key))
       return process->id();
   }
   return 0;

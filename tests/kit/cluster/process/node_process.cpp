@@ -108,9 +108,16 @@ void node_process::restore_backup(const std::filesystem::path& log_directory) co
       consensus::log_options_of_node(log_directory, options_.cluster, consensus::node_id{id()})};
   const auto snapshot = log.begin_snapshot({}, consensus::slot{1});
   const auto place = consensus::rows::root_place(log_directory, options_.cluster);
-  consensus::restore_backup(
-      [this](const consensus::piece_sink& take) { take(environment_.options.backup); }, *snapshot,
-      {consensus::rows::make_simulated_engine(*disk_), disk_.get(), place.path, place.owner});
+  const auto read = [this](const consensus::piece_sink& take) { take(environment_.options.backup); };
+  const consensus::rows::row_location rows{consensus::rows::make_simulated_engine(*disk_), disk_.get(),
+                                           place.path, place.owner};
+  consensus::restored_partitions partitions{environment_.options.partitions, 3, {id()}, id()};
+  for (const auto& [peer, address] : options_.peers) partitions.nodes.push_back(peer);
+  if (partitions.count > 0 && partitions.nodes.size() >= partitions.copies) {
+    consensus::restore_into_partitions(read, *snapshot, rows, partitions);
+  } else {
+    consensus::restore_backup(read, *snapshot, rows);
+  }
   log.finish_snapshot({}, *snapshot, true);
   consensus::disk_identity_store::open(log_directory)->note_standing(consensus::disk_standing::sound);
 }

@@ -36,6 +36,8 @@ struct partition_request {
 
   /// Returns an empty string if the numbers are valid, and otherwise describes the problem.
   [[nodiscard]] std::string validate() const;
+  /// Returns `count`, or else the default for this many nodes.
+  [[nodiscard]] std::uint32_t count_for(std::size_t nodes) const;
 };
 
 /// What the node registry says about a node.
@@ -66,6 +68,7 @@ struct partition_status {
   std::string critical_zone{};  ///< The partition stops if this zone is lost.
   std::uint64_t data_bytes = 0;
   std::uint64_t requests_per_second = 0;
+  std::uint64_t shards = 0;  ///< This has a bit for each of its shards of the keyed services.
 };
 
 /// Describes the partitions as one node sees them.
@@ -73,8 +76,10 @@ struct partition_overview {
   bool has_tables = false;  ///< The program has keyed services or jobs.
   std::uint32_t count =
       0;  ///< This does not count the jobs' partition. It is 0 in a cluster without partitions.
+  std::uint32_t wanted_count = 0;  ///< The partitions split until there are this many.
   std::uint32_t copies = 0;
   std::vector<partition_status> partitions{};
+  std::vector<std::string> forming_partitions{};  ///< The splits that create these are unfinished.
   std::vector<std::string> migrating_tables{};
   bool is_balanced = false;    ///< No replica and no leadership is about to move.
   bool is_recovering = false;  ///< This node's replicas have not caught up since it started.
@@ -114,7 +119,7 @@ class node_partitions {
   /// Lists the nodes that must not be retired yet, because replicas still have to move away from them.
   [[nodiscard]] std::vector<std::uint32_t> needed_nodes() const;
 
-  /// Creates the partitions unless there are some.
+  /// Creates the partitions. If there are some, and fewer than the request names, they begin to split.
   [[nodiscard]] later<done> enable(const partition_request& request) const;
   /// Deletes a state from all partitions, before it is dropped from the root.
   [[nodiscard]] later<done> drop_state(const std::string& name) const;

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <string_view>
+#include <vector>
 
 #include "bulwark/consensus/log_store.hpp"
 
@@ -29,5 +30,19 @@ void read_merged_backup(const backup_reader& read, const piece_sink& write, rows
 /// Writes a backup as the first snapshot and the rows of a new node. The snapshot is sealed only once the
 /// rows are durable. Throws log_failure.
 void restore_backup(const backup_reader& read, snapshot_writer& snapshot, const rows::row_location& location);
+
+/// Describes the partitions that a restored cluster begins with.
+struct restored_partitions {
+  std::uint32_t count = 0;
+  std::uint32_t copies = 0;
+  std::vector<std::uint32_t> nodes{};  ///< All of them must restore the same backup with the same numbers.
+  std::uint32_t self = 0;
+};
+
+/// Works like restore_backup(), but the node gets only the keys of its own partitions. Tables that cannot be
+/// split stay in the root, and move once the cluster runs. `location` is that of the root's rows.
+/// @pre There are at least as many nodes as copies, and the root's log is open.
+void restore_into_partitions(const backup_reader& read, snapshot_writer& snapshot,
+                             const rows::row_location& location, const restored_partitions& wanted);
 
 }  // namespace bulwark::consensus

@@ -86,7 +86,7 @@ struct node_options {
   std::chrono::milliseconds queue_time{400};
   std::uint32_t partition_copies = 3;
   /// The node moves the cluster's keys to disk, once its upgrade is finalized. They never move back.
-  bool moves_keys_to_disk = false;
+  bool moves_keys_to_disk = true;
   /// Keys on disk may use this many MiB for caches and unwritten changes. With 0, it follows from the memory.
   std::uint64_t storage_memory_mib = 0;
 

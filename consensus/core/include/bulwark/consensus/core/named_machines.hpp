@@ -22,6 +22,7 @@ namespace bulwark::consensus {
 /// The payload of a command that deletes the state of this name. A program that declares it starts it empty.
 [[nodiscard]] bytes drop_state_command(std::string_view name);
 
+class named_machines;
 class unclaimed_state;
 
 /// Lets the states of named_machines keep data outside their snapshots. Each function may be empty.
@@ -33,6 +34,8 @@ struct state_hooks {
   std::function<void(state_machine&)> on_created{};
   /// Gets a named machine while the command that deletes its state is applied.
   std::function<void(state_machine&)> on_dropped{};
+  /// Gets the owner of the machines, so that an outer machine can change several of them in one command.
+  std::function<void(named_machines&)> on_constructed{};
 };
 
 /// Several state machines as one, in one log: one without a name, which gets all that is not addressed to
@@ -85,6 +88,11 @@ class named_machines final : public state_machine {
   /// All that are declared do. A command for a name that is not declared changes nothing that this program
   /// serves.
   [[nodiscard]] bool understands() const override;
+
+  /// Has the states that are declared or adopted. The result is valid until the next command or restore.
+  [[nodiscard]] const std::map<std::string, std::shared_ptr<state_machine>>& machines() const {
+    return named_.known;
+  }
 
  private:
   struct contents {

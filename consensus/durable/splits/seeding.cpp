@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "splits/seeding.hpp"
+
+#include "core/rows/reserved_rows.hpp"
+#include "log/random_not_zero.hpp"
+#include "replica/disk_machine.hpp"
+#include "splits/seeds.hpp"
+#include "storage/row_clone.hpp"
+
+namespace bulwark::consensus::splits {
+
+namespace {
+
+using partitions::context_ptr, partitions::temporary_error;
+
+constexpr duration seeding_timeout = std::chrono::seconds{60};
+/// The parent commits its rows as soon as it has stored the seed.
+constexpr retry_options commit_polls{
+    .tries = 20, .delays = {.initial = std::chrono::milliseconds{2}, .max = std::chrono::milliseconds{20}}};
+
+caf::error seeding_failure(const std::string& cause) {
+  return caf::make_error(caf::sec::runtime_error, cause);
+}
+
+/// Returns the cause of a failure, which must not end the parent's replica.
+bytes try_clone(const rows::row_database& source, const seed& planted, const rows::row_location& target) try {
+  rows::clone_rows(source, planted.prefixes, target);
+  return {};
+} catch (const log_failure& failure) {
+  return failure.what();
+} catch (const rows::damaged_row& damage) {
+  return damage.what();
+}
+
+later<done> clone_parent(const context_ptr& context, std::uint32_t parent,
+                         const std::shared_ptr<const seed>& planted, const rows::replica_place& place) {
+  const auto& storage = *context->options.storage;
+  const auto port = storage.port_of_group(context->directory->name_of(parent));
+  const auto stored = port ? port->stored() : rows::stored_view{};
+  const auto disk = port ? port->disk_actor() : caf::actor{};
+  if (stored.at < planted->rows_at || !disk) return temporary_error("the parent has not stored its rows yet");
+  disk_read work{[source = stored.database, planted, target = storage.location_of(place)] {
+    return try_clone(*source, *planted, target);
+  }};
+  return ask<disk_read_result>(disk, seeding_timeout, std::move(work))
+      .then([](const disk_read_result& result) -> later<done> {
+        if (result.data.empty()) return done{};
+        return seeding_failure(result.data);
+      });
+}
+
+later<done> store_snapshot(const caf::actor& log, group_id group, const bytes& snapshot) {
+  const auto writer = random_not_zero();
+  constexpr auto at = rows::first_rows_slot;
+  const auto publish = [=, size = snapshot.size()](const log_snapshot_written& written) -> later<done> {
+    if (written.size != size) return seeding_failure("the disk is full");
+    return ask<log_snapshot_saved>(log, seeding_timeout, log_finish_snapshot{group, at, true, writer})
+        .then([](const log_snapshot_saved& result) -> later<done> {
+          if (result.saved) return done{};
+          return seeding_failure("the first snapshot cannot be saved");
+        });
+  };
+  return ask<log_recovered>(log, seeding_timeout, log_recover{group, writer})
+      .then([=](const log_recovered& found) -> later<done> {
+        if (found.state.snapshot >= at) return done{};
+        return ask<log_snapshot_written>(log, seeding_timeout,
+                                         log_write_snapshot{group, at, true, 0, snapshot, writer})
+            .then(publish);
+      });
+}
+
+}  // namespace
+
+later<done> seed_replica(const context_ptr& context, std::uint32_t child, group_id log_group) {
+  const auto parent = context->directory->shards().parent_of(child);
+  const auto seeds = context->directory->splits_of(parent).seeds;
+  if (!seeds.contains(child)) return temporary_error("the parent has not given the shards away yet");
+  const auto planted = seeds.at(child);
+  // The rows come first, because they may be ahead of the snapshot but never behind it.
+  const auto clone = [=]() -> later<done> {
+    if (planted->prefixes.empty()) return done{};
+    return clone_parent(context, parent, planted, context->place_of(child, log_group));
+  };
+  return later<done>{done{}}.reads_only().then(clone).reads_only().retry(commit_polls).then([=] {
+    return store_snapshot(context->log, log_group, first_snapshot(*planted));
+  });
+}
+
+}  // namespace bulwark::consensus::splits
