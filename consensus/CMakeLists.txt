@@ -58,6 +58,7 @@ bulwark_library(consensus_store
     durable/storage/row_import.cpp
     durable/storage/simulated_engine.cpp
     durable/storage/stored_rows.cpp
+    durable/storage/jobs/stored_jobs.cpp
     durable/storage/keys/copying_writer.cpp
     durable/storage/keys/disk_pages.cpp
     durable/storage/keys/disk_reader.cpp

@@ -346,6 +346,7 @@ add_custom_command(OUTPUT "${embedded}"
 set_source_files_properties("${embedded}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_sources(bulwark_platform PRIVATE "${embedded}")
 
+target_include_directories(bulwark_parts PRIVATE "${PROJECT_SOURCE_DIR}/consensus" "${PROJECT_SOURCE_DIR}/consensus/durable")  # For stored responses.
 foreach(target IN ITEMS bulwark_cluster bulwark_platform)
   target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")  # Both open the rows on disk.
   target_compile_definitions(${target} PRIVATE "BULWARK_VERSION=\"${PROJECT_VERSION}\"")

@@ -4,7 +4,7 @@ find_package(OpenSSL 3.0 REQUIRED)
 
 bulwark_library(durable
   UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/" "hosted_table|large_states"
-    "table_replicas|keyed_service" "^storage/" "^splits/"
+    "table_replicas|keyed_service" "^storage/" "^(splits|responses)/"
   DEPENDS bulwark::consensus
   PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> bulwark::placement OpenSSL::Crypto spdlog::spdlog
   PCH <caf/all.hpp>
@@ -55,6 +55,8 @@ bulwark_library(durable
     partitions/replica_file.cpp
     partitions/storage_endpoint.cpp
     partitions/storage_monitor.cpp
+    responses/response_archive.cpp
+    responses/response_table.cpp
     splits/node_splits.cpp
     splits/seeding.cpp
     splits/seeds.cpp
@@ -71,10 +73,14 @@ bulwark_library(durable
     storage/actors/row_receiver.cpp
     storage/actors/row_repair.cpp
     storage/actors/row_sender.cpp
+    storage/actors/table_hooks.cpp
+    storage/actors/table_machine.cpp
     lease/holder_identity.cpp
     lease/large_states.cpp
     lease/lease_holder.cpp
     jobs/attempt_reports.cpp
+    jobs/attempt_start.cpp
+    jobs/hosted_jobs.cpp
     jobs/job_kind_names.cpp
     jobs/job_queue.cpp
     jobs/job_runner.cpp

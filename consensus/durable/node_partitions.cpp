@@ -9,7 +9,6 @@
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
 #include "keyed/group_writer.hpp"
-#include "keyed/table_replicas.hpp"
 #include "migration/movable_tables.hpp"
 #include "partitions/compaction.hpp"
 #include "partitions/map_planning.hpp"
@@ -19,6 +18,7 @@
 #include "partitions/storage_endpoint.hpp"
 #include "partitions/storage_monitor.hpp"
 #include "splits/split_machine.hpp"
+#include "storage/actors/table_hooks.hpp"
 
 namespace bulwark::consensus {
 
@@ -79,7 +79,7 @@ auto machine_maker(const partitions::partition_context& context) {
       if (state.frozen != 0) caf::anon_send(manager, partitions::partitions_changed{});
     };
     return storage->make_machine(place, [&](rows::row_access& rows) {
-      return splits::with_splits(build, keys::hooks_for_tables(rows, storage->status()), rows,
+      return splits::with_splits(build, rows::hooks_for_tables(rows, storage->status()), rows,
                                  {group == root_index, observe});
     });
   };
@@ -163,6 +163,8 @@ node_branches_options node_partitions::extend(node_branches_options options) {
   directory->writer = make_stable_ref(system_, {.name = "writer", .hold_max = group_mail_max});
   context_->node = options;
   for (const auto& state : options.states) {
+    const auto& storage = context_->options.storage;
+    if (storage && storage->moves_keys() && rows::may_have_rows(state.name)) storage->status()->note_used();
     const auto table = partitions::find_movable_table(state.name);
     if (table) context_->tables.push_back(*table);
     if (table && table->has_keys)

@@ -9,39 +9,48 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/cluster_version.hpp"
-#include "bulwark/consensus/large_state.hpp"
-#include "bulwark/consensus/replicated.hpp"
 #include "bulwark/consensus/status_notes.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "client_errors.hpp"
+#include "storage/disk_notice.hpp"
 
 namespace bulwark::fronts {
 
 namespace {
 
 [[maybe_unused]] const bool are_frontend_messages_declared =
-    detail::declare_block<bulwark_messages>("bulwark's fronts");
-
-constexpr std::size_t swept_per_request = 8, swept_when_full = 1024;
-/// The other half of a state's sessions is reserved for the application.
-constexpr std::uint64_t sessions_trusted = consensus::session_limits{}.sessions_max / 2;
-
-void forget_answer(stored_responses& state, std::map<std::string, given_answer>::iterator entry) {
-  state.by_key.before_change(entry->first);
-  state.by_place.before_change(entry->second.place);
-  state.bytes -= entry->second.body.size();
-  state.by_place.erase(entry->second.place);
-  state.by_key.erase(entry);
-}
-
-void evict_oldest_answers(stored_responses& state) {
-  while (state.by_key.size() > stored_responses::count_max || state.bytes > stored_responses::bytes_max)
-    forget_answer(state, state.by_key.find(state.by_place.begin()->second));
-}
+    detail::declare_block<consensus::responses::bulwark_messages>("bulwark's fronts");
 
 template <class Message>
 auto submit_to_stored_responses(const caf::actor& state, Message command) {
   return ask(state, std::chrono::seconds{10}, std::move(command)).retry({.is_repeatable = true});
+}
+
+/// Once the table has asked for that, the requests of a node look for their keys first.
+struct lookup_hint {
+  std::atomic<bool> is_needed{};
+};
+
+/// Yields the entry of the key, as begin_once does, but also if that is on disk.
+later<given_answer> claim_key(const caf::actor& state, const begin_once& request, int tries_left = 4) {
+  auto& hint = process_local<lookup_hint>();
+  const auto begin = [=, &hint](const given_answer& found) -> later<given_answer> {
+    if (found.status != 0)
+      return found.route == request.route ? found : given_answer{.verdict = key_verdict::other_route};
+    auto command = request;
+    command.seen = found.position;
+    return submit_to_stored_responses(state, std::move(command))
+        .then([=, &hint](const given_answer& known) -> later<given_answer> {
+          if (known.verdict != key_verdict::look_first) return known;
+          hint.is_needed = true;
+          if (tries_left == 0) return given_answer{.verdict = key_verdict::no_room};
+          return claim_key(state, request, tries_left - 1);
+        });
+  };
+  if (!hint.is_needed) return begin({});
+  return submit_to_stored_responses(state, consensus::responses::find_response{request.id, request.now_ms})
+      .reads_only()
+      .then(begin);
 }
 
 http_answer unknown_outcome_answer(const std::string& reason) {
@@ -72,49 +81,6 @@ given_answer to_stored_answer(std::uint64_t attempt, http_answer stored, const r
   return {.attempt = attempt, .status = stored.status, .body = stored.body, .headers = stored.headers};
 }
 
-given_answer begin_in_version_1(stored_responses& state, const begin_once& request) {
-  given_answer begun{.attempt = request.attempt,
-                     .place = state.by_place.empty() ? 0 : state.by_place.rbegin()->first + 1};
-  state.by_key.before_change(request.key);
-  state.by_place.before_change(begun.place);
-  state.by_key[request.key] = begun;
-  state.by_place[begun.place] = request.key;
-  evict_oldest_answers(state);
-  return begun;
-}
-
-void expire_answers(stored_responses& state, const begin_once& request, std::int64_t now_ms) {
-  state.by_id.sweep(now_ms, state.by_id.bytes >= request.bytes_max ? swept_when_full : swept_per_request);
-  if (state.version_1_expires_ms == 0) state.version_1_expires_ms = request.now_ms + request.retention_ms;
-  for (auto left = swept_per_request;
-       left > 0 && now_ms >= state.version_1_expires_ms && !state.by_key.empty(); --left)
-    forget_answer(state, state.by_key.begin());
-}
-
-given_answer begin_in_version_2(stored_responses& state, const begin_once& request, std::int64_t now_ms,
-                                std::int64_t expires_ms) {
-  const auto* known = state.by_id.find(request.id, now_ms);
-  if (!known && state.by_id.bytes >= request.bytes_max) return {.verdict = key_verdict::no_room};
-  if (!known) {
-    if (request.uses_session) ++state.sessions_begun;
-    given_answer begun{.attempt = request.attempt,
-                       .place = state.sessions_begun,
-                       .route = request.route,
-                       .expires_ms = expires_ms};
-    state.by_id.put(request.id, begun);
-    return begun;
-  }
-  if (known->route != request.route) return {.verdict = key_verdict::other_route};
-  auto entry = *known;
-  const bool has_session = request.uses_session && state.sessions_begun - entry.place < sessions_trusted;
-  if (entry.status == 0 && entry.attempt != request.attempt && has_session) {
-    entry.attempt = request.attempt;
-    entry.verdict = key_verdict::run_again;
-    state.by_id.put(request.id, entry);
-  }
-  return entry;
-}
-
 later<http_answer> run_and_store(const caf::actor& state, const begin_once& request, bool is_first_attempt,
                                  const later<http_answer>& work, const response_seal& seal) {
   return work.then(flattened).then([=](const http_answer& answer) -> later<http_answer> {
@@ -131,63 +97,22 @@ later<http_answer> run_and_store(const caf::actor& state, const begin_once& requ
 
 }  // namespace
 
-given_answer stored_responses::apply(const begin_once& command, const consensus::apply_context& context) {
-  // Log time advances in small steps, so one wrong clock does not expire all keys at once.
-  const std::int64_t log_ms = context.log_time.count();
-  const auto now_ms = std::min(command.now_ms, log_ms);
-  if (!command.id.empty()) expire_answers(*this, command, now_ms);
-  if (const auto known = by_key.find(command.key); known != by_key.end()) return known->second;
-  if (command.id.empty()) return begin_in_version_1(*this, command);
-  auto reply =
-      begin_in_version_2(*this, command, now_ms, std::max(command.now_ms, log_ms) + command.retention_ms);
-  reply.table_bytes = by_id.bytes;
-  return reply;
-}
-
-bool stored_responses::apply(const end_once& command) {
-  const auto is_running = [&](const given_answer& entry) {
-    return entry.attempt == command.with.attempt && entry.status == 0;
-  };
-  if (const auto* entry = by_id.find(command.id, 0); entry && is_running(*entry)) {
-    if (command.with.status == 0)
-      by_id.erase(command.id);
-    else
-      by_id.put(command.id, {entry->attempt, command.with.status, command.with.body, entry->place,
-                             entry->route, entry->expires_ms, key_verdict::none, 0, command.with.headers});
-    return true;
-  }
-  const auto known = by_key.find(command.key);
-  if (known == by_key.end() || !is_running(known->second)) return false;
-  if (command.with.status == 0) {
-    forget_answer(*this, known);
-    return true;
-  }
-  by_key.before_change(command.key);
-  known->second.status = command.with.status;
-  known->second.body = command.with.body;
-  bytes += command.with.body.size();
-  evict_oldest_answers(*this);
-  return true;
-}
-
-std::unique_ptr<consensus::state_cursor> stored_responses::begin_save(const form_part& schema) {
-  return consensus::detail::save_large_state(*this, schema);
-}
-
-std::unique_ptr<consensus::state_restorer> stored_responses::begin_restore(const form_part& schema) {
-  return consensus::detail::restore_large_state(*this, schema);
-}
-
 later<http_answer> answer_once(const caf::actor& state, begin_once request, const later<http_answer>& work,
                                const response_seal& seal) {
   request.attempt = random_bits();
   const auto time = cluster_time(state->home_system());
   request.now_ms = time.earliest_ms;
   request.retention_ms += time.width_ms();
+  const auto& disks = consensus::rows::disk_notice::of_this_node();
+  if (disks.is_disk_used && consensus::is_upgrade_finalized()) request.table = request.attempt;
+  auto claim = request;
+  if (steady_now() < disks.root_short_until.load()) claim.bytes_max = 0;
   const auto proceed = [=](const given_answer& known) -> later<http_answer> {
-    consensus::set_status("http-capacity", consensus::capacity_warning(
-                                               "the idempotency keys of the HTTP frontend", known.table_bytes,
-                                               request.bytes_max, "front_options::idempotency.bytes_max"));
+    if (known.table_bytes > 0)
+      consensus::set_status(
+          "http-capacity",
+          consensus::capacity_warning("the idempotency keys of the HTTP frontend", known.table_bytes,
+                                      request.bytes_max, "front_options::idempotency.bytes_max"));
     if (known.verdict == key_verdict::other_route)
       return http_routes::refusal(400, "this idempotency key was already used for another route",
                                   "Idempotency-Key");
@@ -203,11 +128,11 @@ later<http_answer> answer_once(const caf::actor& state, begin_once request, cons
     return unknown_outcome_answer(
         "a request with this idempotency key is still in progress, or its node has failed");
   };
-  return submit_to_stored_responses(state, request).then(proceed).otherwise(http_routes::failure);
+  return claim_key(state, claim).then(proceed).otherwise(http_routes::failure);
 }
 
 }  // namespace bulwark::fronts
 
 bulwark::consensus::replicated_state bulwark::given_answers_state() {
-  return consensus::replicate<fronts::stored_responses>(fronts::stored_responses::state_name);
+  return consensus::responses::table_state();
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "backup/loaded_group.hpp"
 
-#include "bulwark/consensus/replicated_jobs.hpp"
+#include "jobs/hosted_jobs.hpp"
 #include "keyed/hosted_table.hpp"
 #include "migration/movable_tables.hpp"
 
@@ -47,8 +47,7 @@ std::map<std::string, named_machines::factory> loaded_group::factories_for(std::
     const auto table = find_movable_table(name);
     if (!table) return;
     factories[name] = [this, name, has_keys = table->has_keys] {
-      auto machine = has_keys ? keys::make_table_machine()
-                              : std::make_unique<replicated_machine<jobs::replicated_job_table>>();
+      auto machine = has_keys ? keys::make_table_machine() : jobs::make_job_machine();
       tables_[name] = machine.get();
       return machine;
     };

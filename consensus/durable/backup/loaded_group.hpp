@@ -17,7 +17,7 @@ class loaded_group {
   /// Throws log_failure.
   explicit loaded_group(std::string_view saved);
 
-  /// These have a hosted_table or a replicated_job_table.
+  /// These have a hosted_table or hosted_jobs.
   [[nodiscard]] const std::map<std::string, state_machine*>& tables() const { return tables_; }
   /// Makes the state that of a root with this layout.
   void set_layout(const placement::cluster_layout& layout);

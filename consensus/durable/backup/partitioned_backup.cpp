@@ -3,8 +3,8 @@
 
 #include "backup/merged_backup.hpp"
 #include "backup/section_reader.hpp"
-#include "bulwark/consensus/replicated_jobs.hpp"
 #include "core/rows/row_pages.hpp"
+#include "jobs/hosted_jobs.hpp"
 #include "keyed/hosted_table.hpp"
 #include "partitions/partition_directory.hpp"
 #include "storage/keys/table_merger.hpp"
@@ -13,7 +13,8 @@ namespace bulwark::consensus {
 
 namespace {
 
-using partitions::loaded_group, partitions::root_index, partitions::section_sink;
+using jobs::jobs_in, jobs::stored_jobs, partitions::loaded_group, partitions::root_index,
+    partitions::section_sink;
 
 void for_each_row(std::string_view page,
                   const std::function<void(std::string_view name, std::string_view value)>& visit) {
@@ -21,9 +22,11 @@ void for_each_row(std::string_view page,
   for (std::string_view name, value; in.read(name, value);) visit(name, value);
 }
 
-jobs::job_table* jobs_in(state_machine& machine) {
-  auto* const typed = dynamic_cast<replicated_machine<jobs::replicated_job_table>*>(&machine);
-  return typed ? &typed->state_to_edit() : nullptr;
+/// Makes the machine of a table save all fields, as if its members had agreed on this program's layouts.
+template <class Table>
+void use_newest_layouts(state_machine& machine) {
+  const forms_agreement agreement{.number = 1, .forms = consensus::detail::forms_of<Table>().text()};
+  machine.apply(make_command(agreement, 0));
 }
 
 /// Merges the groups of a partitioned backup into its root.
@@ -47,6 +50,7 @@ class backup_merger {
         return;
       }
       for_each_row(page, [this](std::string_view name, std::string_view value) {
+        if (!keys::is_key_row(name)) return copy_job_row(name, value, true);
         const auto parts = keys::row_name::decode(name);
         for (auto& [table, merger] : mergers_) merger.add_partition_row(parts, value);
       });
@@ -64,23 +68,41 @@ class backup_merger {
       partitions::read_sections(read, [this](std::uint32_t partition, placement::shard_layout) {
         return copy_root_rows(partition);
       });
-    bool has_rows = false;
     for (auto& [name, merger] : mergers_) {
       merger.finish();
       if (!merger.is_on_disk()) continue;
-      has_rows = true;
-      keys::use_newest_layouts(*root_->tables().at(name));
+      has_rows_ = true;
+      use_newest_layouts<keys::hosted_table>(*root_->tables().at(name));
     }
-    for (const auto& [name, machine] : root_->tables())
-      if (auto* const table = jobs_in(*machine)) table->kept.migration_progress = {};
-    return {std::move(root_), has_rows};
+    for (const auto& [name, machine] : root_->tables()) {
+      auto* const table = jobs_in(*machine);
+      if (table) table->kept.migration_progress = {};
+      if (table && table->disk_bytes()) use_newest_layouts<jobs::hosted_jobs>(*machine);
+    }
+    return {std::move(root_), has_rows_};
   }
 
  private:
+  void copy_row(std::string_view name, std::string_view value) {
+    has_rows_ = true;
+    rows_.put(name, value);
+  }
+
+  /// A job table keeps its rows as they are, from the group that it was taken from.
+  void copy_job_row(std::string_view name, std::string_view value, bool is_from_partition) {
+    for (const auto& [table_name, machine] : root_->tables())
+      if (const auto* const table = jobs_in(*machine);
+          table && jobs_taken_back_.contains(table_name) == is_from_partition &&
+          name.starts_with(stored_jobs::prefix_of(table->placement.table)))
+        copy_row(name, value);
+  }
+
   section_sink copy_root_rows(std::uint32_t partition) {
     const auto on_rows = [this, partition](std::string_view page) {
       if (partition != root_index) return;
       for_each_row(page, [this](std::string_view name, std::string_view value) {
+        if (stored_jobs::is_job_row(name)) return copy_job_row(name, value, false);
+        if (!keys::is_key_row(name)) return copy_row(name, value);
         const auto keeps = [parts = keys::row_name::decode(name)](const auto& entry) {
           return entry.second.keeps_root_row(parts);
         };
@@ -111,13 +133,17 @@ class backup_merger {
     auto& target = *root_->tables().at(name);
     if (auto* const table = keys::table_in(source))
       return mergers_.at(name).take_back(*table, moved(*keys::table_in(target), *table));
-    if (moved(*jobs_in(target), *jobs_in(source)) != 0) jobs_in(target)->take_back(*jobs_in(source), 0);
+    if (moved(*jobs_in(target), *jobs_in(source)) == 0) return;
+    jobs_in(target)->take_back(*jobs_in(source), 0);
+    jobs_in(target)->placement = jobs_in(source)->placement;
+    jobs_taken_back_.insert(name);
   }
 
   rows::row_batch& rows_;
   std::unique_ptr<loaded_group> root_;
   std::map<std::string, keys::table_merger> mergers_;
-  bool has_root_rows_ = false;
+  std::set<std::string> jobs_taken_back_;
+  bool has_root_rows_ = false, has_rows_ = false;
 };
 
 }  // namespace

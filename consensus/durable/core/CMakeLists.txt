@@ -47,6 +47,7 @@ target_sources(bulwark_consensus_core
     keys/turns.cpp
     src/attempt_limit.cpp
     src/job_table.cpp
+    src/job_table_index.cpp
     src/job_table_migration.cpp
     src/job_table_queries.cpp
     src/key_lock.cpp

@@ -9,8 +9,10 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/replicated_error.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
+#include "core/src/job_values.hpp"
 #include "job_runner.hpp"
 #include "lease/lease_holder.hpp"
+#include "storage/disk_notice.hpp"
 
 namespace bulwark {
 
@@ -91,10 +93,15 @@ later<jobs::submitted> submit_under_any_name(const caf::actor& table, const jobs
 }
 
 /// A key host submits the jobs of outboxes. They are stored already, and workflows need them to finish.
-later<done> require_memory() {
-  const auto check = [](const asking& context, const later<done>::taker& callback) {
-    if (!is_memory_short() || dynamic_cast<consensus::lease_holder*>(context.self)) return callback(done{});
-    callback(caf::make_error(service_error::overloaded, std::string{memory_shortage_text}));
+later<done> require_room(bool needs_disk) {
+  const auto check = [needs_disk](const asking& context, const later<done>::taker& callback) {
+    const auto& disks = consensus::rows::disk_notice::of_this_node();
+    const bool lacks_disk = needs_disk && steady_now() < disks.jobs_short_until.load();
+    if ((!lacks_disk && !is_memory_short()) || dynamic_cast<consensus::lease_holder*>(context.self))
+      return callback(done{});
+    const std::string_view cause =
+        lacks_disk ? "the disk of a node that stores the jobs is almost full" : memory_shortage_text;
+    callback(caf::make_error(service_error::overloaded, std::string{cause}));
   };
   return later<done>{check, false};
 }
@@ -121,7 +128,7 @@ void await_result(const later<jobs::job>& find, const asking& context, duration 
 later<bool> consensus::jobs::submit_to(const caf::actor& table, const jobs::submit& command,
                                        const caf::actor& runner) {
   // A submission only ensures that the job exists, so a rejected one is never reported as partly done.
-  return require_memory()
+  return require_room(command.input.bytes.size() > inline_value_bytes_max)
       .then([table, command] { return submit_under_any_name(table, command); })
       .reads_only()
       .then([id = command.id, runner](jobs::submitted reply) -> caf::expected<bool> {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "attempt_reports.hpp"
+#include "attempt_start.hpp"
 #include "bulwark/actors/cluster_time.hpp"
 #include "bulwark/actors/complaints.hpp"
 #include "bulwark/actors/error_names.hpp"
@@ -301,9 +302,9 @@ class job_runner final : public lease_holder {
     const job_attempt attempt{std::move(assigned.id), assigned.tries, assigned.token,
                               running.stop.get_token()};
     const request_tracing::scope traced{running.span.context()};
-    const auto work = ask<attempt_result>(
+    const auto work = run_on_worker(
         worker, pool.options.time_limit + (pool.options.isolated ? process_slack : worker_slack),
-        attempt_request{std::move(assigned.input), attempt});
+        node_context_.state, attempt_request{std::move(assigned.input), attempt});
     under_policy(pool.options.policy, work, attempt.stop)
         .start(this,
                [this, &pool, worker, attempt, began = clock().now()](caf::expected<attempt_result> answer) {

@@ -194,10 +194,6 @@ child jobs_child(const services& names, const std::vector<job_kind>& kinds, job_
                     storage);
 }
 
-replicated_state jobs::table_state(std::string name) {
-  return replicate<replicated_job_table>(std::move(name));
-}
-
 replicated_state jobs_state() { return jobs::table_state(jobs::state_name); }
 
 }  // namespace consensus

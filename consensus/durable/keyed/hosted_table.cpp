@@ -26,21 +26,11 @@ constexpr std::string_view version_5_layouts =
 }  // namespace
 
 std::unique_ptr<state_cursor> hosted_table::begin_save(const form_part& schema) {
-  auto sections = std::make_unique<cursor_chain>();
-  sections->add(consensus::detail::save_large_state(kept, *schema.parts.front()));
-  if (schema.parts.size() > 1) {
-    bytes encoded;
-    consensus::detail::write_section(encoded, placement, *schema.parts[1]);
-    sections->add(std::move(encoded));
-  }
-  return sections;
+  return consensus::detail::save_with_placement(kept, placement, schema);
 }
 
 std::unique_ptr<state_restorer> hosted_table::begin_restore(const form_part& schema) {
-  auto restorer = std::make_unique<consensus::detail::section_restorer>();
-  consensus::detail::visit_sections(kept, *schema.parts.front(), *restorer);
-  if (schema.parts.size() > 1) restorer->small(placement, *schema.parts[1]);
-  return restorer;
+  return consensus::detail::restore_with_placement(kept, placement, schema);
 }
 
 std::unique_ptr<state_machine> make_table_machine() {
@@ -50,11 +40,6 @@ std::unique_ptr<state_machine> make_table_machine() {
 hosted_table* table_in(state_machine& machine) {
   auto* const typed = dynamic_cast<replicated_machine<hosted_table>*>(&machine);
   return typed ? &typed->state_to_edit() : nullptr;
-}
-
-void use_newest_layouts(state_machine& machine) {
-  const forms_agreement agreement{.number = 1, .forms = consensus::detail::forms_of<hosted_table>().text()};
-  machine.apply(make_command(agreement, 0));
 }
 
 replicated_state table_state(std::string name) {

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "bulwark/consensus/replicated_keys.hpp"
+#include "migration/move_messages.hpp"
+#include "storage/actors/table_machine.hpp"
 #include "storage/keys/stored_table.hpp"
-
-BULWARK_MESSAGES_UNREGISTERED(bulwark::consensus::disk_move, 98, move_rows, move_progress)
 
 namespace bulwark::consensus::keys {
 
@@ -12,10 +12,6 @@ BULWARK_FIELDS(shard_totals)
 BULWARK_FIELDS(disk_table)
 BULWARK_FIELDS(copy_position)
 BULWARK_FIELDS(row_placement)
-
-/// Appends the reply to a query to `out`, in a layout that may be null.
-using deferred_reply =
-    std::function<void(const rows::row_view& source, const form_part* layout, std::string& out)>;
 
 /// The key table that nodes replicate. It extends replicated_table by version 8, with which rows can be on
 /// disk.
@@ -30,10 +26,7 @@ struct hosted_table : stored_table {
   [[nodiscard]] auto answer(const Query& query) const {
     if constexpr (requires { plan(query); }) {
       if (is_on_disk()) {
-        deferred = [read = plan(query)](const rows::row_view& source, const form_part* layout,
-                                        std::string& out) {
-          consensus::detail::append_inspected(out, read(source), layout);
-        };
+        deferred = rows::reply_from_disk(plan(query));
         return decltype(stored_table::answer(query)){};
       }
     }
@@ -43,7 +36,7 @@ struct hosted_table : stored_table {
   std::unique_ptr<state_cursor> begin_save(const form_part& schema);
   std::unique_ptr<state_restorer> begin_restore(const form_part& schema);
 
-  mutable deferred_reply deferred{};
+  mutable rows::deferred_reply deferred{};
 };
 BULWARK_OBJECT(hosted_table, BULWARK_FIELD(kept), BULWARK_FIELD(placement))
 
@@ -51,7 +44,5 @@ BULWARK_OBJECT(hosted_table, BULWARK_FIELD(kept), BULWARK_FIELD(placement))
 [[nodiscard]] std::unique_ptr<state_machine> make_table_machine();
 /// Returns the table of a replicated_machine, or null if the machine has no hosted_table.
 [[nodiscard]] hosted_table* table_in(state_machine& machine);
-/// Makes the machine of a table save all fields, as if its members had agreed on this program's layouts.
-void use_newest_layouts(state_machine& machine);
 
 }  // namespace bulwark::consensus::keys

@@ -4,12 +4,9 @@
 #include <mutex>
 
 #include "bulwark/actors/ask.hpp"
-#include "bulwark/actors/core/wire.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "hosted_table.hpp"
 #include "replica/disk_machine.hpp"
-#include "storage/actors/row_machine.hpp"
-#include "storage/keys/shrink_watch.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -31,9 +28,10 @@ struct shared_tables {
 };
 
 /// Saving only reads the table, and so needs no lock.
-class shared_machine final : public state_machine {
+class shared_machine final : public rows::typed_table_machine<hosted_table> {
  public:
-  shared_machine(std::string name, std::unique_ptr<state_machine> machine) : machine_{std::move(machine)} {
+  shared_machine(std::string name, std::unique_ptr<state_machine> machine)
+      : typed_table_machine{std::move(machine)} {
     auto& all = process_local<shared_tables>();
     const std::lock_guard guard{all.mutex};
     std::erase_if(all.by_name, [](const auto& entry) { return entry.second.expired(); });
@@ -41,17 +39,15 @@ class shared_machine final : public state_machine {
   }
   ~shared_machine() override { hide(); }
 
-  void attach(rows::row_access& rows, std::shared_ptr<rows::storage_status> status) {
-    rows_ = &rows;
+  void attach(rows::row_access& rows, std::shared_ptr<rows::storage_status> status) override {
     shared_->port = rows.port();
-    shared_->status = std::move(status);
+    shared_->status = status;
+    table_machine::attach(rows, std::move(status));
   }
 
-  void drop_rows() {
+  void drop_rows() override {
     hide();
-    table_.sink = &rows_->changes();
-    table_.drop_rows();
-    rows_->commit_soon();
+    table_machine::drop_rows();
   }
 
   [[nodiscard]] const hosted_table& table() const { return table_; }
@@ -64,40 +60,22 @@ class shared_machine final : public state_machine {
   bytes apply(const bytes& command) override {
     const std::lock_guard guard{shared_->mutex};
     shared_->table = nullptr;  // The command may throw half-way.
-    table_.sink = rows_ ? &rows_->changes() : nullptr;
     table_.foreign_shards = foreign_shards_;
-    auto reply = machine_->apply(command);
-    if (!machine_->understands()) {
-      if (rows_) rows_->note_skipped_command();
-      return reply;
-    }
+    auto reply = table_machine::apply(command);
+    if (!understands()) return reply;
     static_cast<void>(table_.index());  // After a restore, this takes too long for a host.
     shared_->table = &table_;
     shared_->is_on_disk = table_.is_on_disk();
-    if (table_.placement.phase == row_phase::memory) return reply;
-    shared_->status->note_used();
-    if (shrinking_.needs_commit(table_.placement.disk, shared_->status->is_disk_short)) rows_->commit_soon();
     return reply;
   }
 
-  bytes query(const bytes& question) const override {
-    auto reply = machine_->query(question);
-    auto deferred = std::exchange(table_.deferred, nullptr);
-    if (!deferred || defer(reply, std::move(deferred))) return reply;
-    return static_cast<char>(machine_answer::unavailable) +
-           bytes{"the node cannot read its disk yet, or has too many reads waiting"};
-  }
-
-  bool understands() const override { return machine_->understands(); }
-  std::optional<bytes> save() const override { return machine_->save(); }
-  std::unique_ptr<state_cursor> begin_save() override { return machine_->begin_save(); }
   bool restore(std::string_view saved) override {
     hide();
-    return machine_->restore(saved);
+    return table_machine::restore(saved);
   }
   std::unique_ptr<state_restorer> begin_restore() override {
     hide();
-    return machine_->begin_restore();
+    return table_machine::begin_restore();
   }
 
  private:
@@ -106,27 +84,8 @@ class shared_machine final : public state_machine {
     shared_->table = nullptr;
   }
 
-  /// The real reply begins as the empty one does, with its status and its layout.
-  [[nodiscard]] bool defer(std::string_view empty_reply, deferred_reply append_reply) const {
-    const auto [status, rest] = split_reply(empty_reply);
-    if (status != machine_answer::formed_reply) return false;
-    wire_reader in{rest};
-    auto layout = in.take<std::string>();
-    bytes header{empty_reply.substr(0, empty_reply.size() - in.left())};
-    return rows_->defer([header = std::move(header), layout = std::move(layout),
-                         append_reply = std::move(append_reply)](const rows::row_view& source) {
-      auto reply = header;
-      append_reply(source, &object_form::parse(layout)->root(), reply);
-      return reply;
-    });
-  }
-
-  const std::unique_ptr<state_machine> machine_;
-  hosted_table& table_ = *table_in(*machine_);
   const std::shared_ptr<shared_table> shared_ = std::make_shared<shared_table>();
-  rows::row_access* rows_ = nullptr;
   migration::shard_mask foreign_shards_ = 0;
-  shrink_watch shrinking_;
 };
 
 /// Returns nullopt if the read has to wait for the disk. So does one that fails, because only the disk's
@@ -177,19 +136,6 @@ std::optional<replica_reader::result> read_from(shared_table& shared, const read
 
 std::unique_ptr<state_machine> share_with_hosts(std::string name, std::unique_ptr<state_machine> machine) {
   return std::make_unique<shared_machine>(std::move(name), std::move(machine));
-}
-
-state_hooks hooks_for_tables(rows::row_access& rows, std::shared_ptr<rows::storage_status> status) {
-  const auto adopt = [](const std::string& name) {
-    return name.starts_with(state_name({})) ? share_with_hosts(name, make_table_machine()) : nullptr;
-  };
-  const auto attach = [&rows, status = std::move(status)](state_machine& machine) {
-    if (auto* const table = dynamic_cast<shared_machine*>(&machine)) table->attach(rows, status);
-  };
-  const auto drop = [](state_machine& machine) {
-    if (auto* const table = dynamic_cast<shared_machine*>(&machine)) table->drop_rows();
-  };
-  return {adopt, attach, drop};
 }
 
 const hosted_table* shared_table_in(const state_machine& machine) {

@@ -4,12 +4,10 @@
 #include <variant>
 
 #include "bulwark/actors/later.hpp"
-#include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "storage/storage_status.hpp"
 
 namespace bulwark::consensus::rows {
-class row_access;
 class row_port;
 }  // namespace bulwark::consensus::rows
 
@@ -21,11 +19,6 @@ struct shared_table;
 /// Lets the key hosts of this process read a replica's table. `machine` must have a hosted_table.
 [[nodiscard]] std::unique_ptr<state_machine> share_with_hosts(std::string name,
                                                               std::unique_ptr<state_machine> machine);
-
-/// Returns the hooks that give the key tables of a replica their rows on disk. All replicas must apply the
-/// same changes of rows, so the hooks also run the tables that the program does not declare.
-[[nodiscard]] state_hooks hooks_for_tables(rows::row_access& rows,
-                                           std::shared_ptr<rows::storage_status> status);
 
 /// Returns the table in a result of share_with_hosts(), or null for any other machine.
 [[nodiscard]] const hosted_table* shared_table_in(const state_machine& machine);

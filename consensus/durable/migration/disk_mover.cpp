@@ -60,7 +60,6 @@ class disk_mover final : public system_actor {
 
   void advance_all(std::uint32_t group) {
     for (const auto& table : context_->tables) {
-      if (!table.has_keys) continue;
       auto& move = moves_.try_emplace({group, table.name}, table_move{group, table.name}).first->second;
       if (!move.is_running) advance(move);
     }

@@ -12,8 +12,8 @@ namespace bulwark::consensus::partitions {
 [[nodiscard]] caf::actor spawn_table_mover(caf::actor_system& system, context_ptr context,
                                            movable_table table);
 
-/// Spawns the actor that moves key tables to disk, in the groups that its node leads. @pre The node has
-/// storage for rows.
+/// Spawns the actor that moves key tables and job tables to disk, in the groups that its node leads. @pre The
+/// node has storage for rows.
 [[nodiscard]] caf::actor spawn_disk_mover(caf::actor_system& system, context_ptr context);
 
 /// Spawns the actor that answers the queries of a key table from all groups that have its shards.

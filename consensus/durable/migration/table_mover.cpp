@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/actors/spdlog.hpp"
 #include "bulwark/actors/system_actor.hpp"
+#include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "keyed/hosted_table.hpp"
@@ -109,7 +110,7 @@ class table_mover final : public system_actor {
       return wait_for(release_poll_period);
     }
     if (next == action::copy && table_.has_keys) return copy_keys(target.next_in(shard));
-    if (next == action::copy) return copy_page<jobs::job_page>(target.next_in(shard));
+    if (next == action::copy) return copy_jobs(target.next_in(shard));
     if (next == action::freeze) return freeze(shard);
     return apply_in(next == action::open ? partition_of(shard) : root_index, migration::step{next, shard});
   }
@@ -129,9 +130,21 @@ class table_mover final : public system_actor {
   /// Rows that come from disk must not arrive in memory.
   later<bulwark::done> copy_keys(const migration::position& from) {
     if (from.section != keys::disk_section || !from.key.empty()) return copy_page<keys::shard_page>(from);
+    return copy_to_disk<keys::shard_page>(from);
+  }
+
+  later<bulwark::done> copy_jobs(const migration::position& from) {
+    const auto& storage = context_->options.storage;
+    const bool uses_disk = storage && storage->status()->is_used() && is_upgrade_finalized();
+    return uses_disk && from.key.empty() ? copy_to_disk<jobs::job_page>(from)
+                                         : copy_page<jobs::job_page>(from);
+  }
+
+  template <class Page>
+  later<bulwark::done> copy_to_disk(const migration::position& from) {
     return ask(table_in(partition_of(from.shard)), migration_step_timeout,
                keys::move_rows{random_not_zero(), 1})
-        .then([this, from](const keys::move_progress&) { return copy_page<keys::shard_page>(from); });
+        .then([this, from](const keys::move_progress&) { return copy_page<Page>(from); });
   }
 
   template <class Page>

@@ -3,6 +3,7 @@
 
 #include "bulwark/actors/simulated_process.hpp"
 #include "storage/actors/storage_messages.hpp"
+#include "storage/disk_notice.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -15,14 +16,25 @@ constexpr duration short_disk_lifetime = std::chrono::seconds{3};
 [[maybe_unused]] const bool knows_storage_messages =
     bulwark::detail::declare_block<storage_wire::bulwark_messages>("bulwark's storage");
 
-void receive_for_storage(const rows::node_storage& storage, letter message) {
+void note_short_disk(const partition_directory& directory, const std::vector<std::string>& groups) {
+  const auto until = steady_now() + short_disk_lifetime;
+  const auto jobs = directory.count() > 0 ? directory.shards().jobs() : root_index;
+  auto& notice = rows::disk_notice::of_this_node();
+  notice.root_short_until = until;  // Every node has a replica of the root.
+  if (std::ranges::count(groups, directory.name_of(jobs)) > 0) notice.jobs_short_until = until;
+}
+
+void receive_for_storage(const partition_context& context, letter message) {
+  const auto& storage = *context.options.storage;
   if (message.content.match_elements<storage_wire::read_copy>()) {
     const auto port = storage.port_of_owner(message.content.get_as<storage_wire::read_copy>(0).owner);
     if (const auto source = port ? port->disk_actor() : caf::actor{})
       return post_letter(source, std::move(message));
     answer_letter(message, caf::make_message(storage_wire::copy_page{}));
   } else if (message.content.match_elements<storage_wire::short_disk>()) {
-    for (const auto& group : message.content.get_as<storage_wire::short_disk>(0).groups)
+    const auto& groups = message.content.get_as<storage_wire::short_disk>(0).groups;
+    note_short_disk(*context.directory, groups);
+    for (const auto& group : groups)
       if (const auto port = storage.port_of_group(group))
         port->peer_short_until = steady_now() + short_disk_lifetime;
   }
@@ -47,16 +59,17 @@ void connect_storage(const context_ptr& context) {
     const auto alive = weak.lock();
     return alive ? find_storage_peers(*alive) : rows::storage_peers{};
   });
-  const auto receive = [weak = std::weak_ptr{storage}](letter message) {
+  const auto receive = [weak = std::weak_ptr{context}](letter message) {
     if (const auto alive = weak.lock()) receive_for_storage(*alive, std::move(message));
   };
   context->directory->endpoints().offer(storage_endpoint,
                                         make_relay(context->manager->home_system(), receive));
 }
 
-void announce_short_disk(const rows::node_storage& storage, std::vector<std::string> groups) {
+void announce_short_disk(const partition_context& context, std::vector<std::string> groups) {
+  note_short_disk(*context.directory, groups);
   const storage_wire::short_disk report{std::move(groups)};
-  for (const auto& [node, gate] : storage.find_peers()) caf::anon_send(gate, report);
+  for (const auto& [node, gate] : context.options.storage->find_peers()) caf::anon_send(gate, report);
 }
 
 }  // namespace bulwark::consensus::partitions

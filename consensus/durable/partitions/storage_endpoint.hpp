@@ -10,6 +10,6 @@ namespace bulwark::consensus::partitions {
 void connect_storage(const context_ptr& context);
 
 /// Makes the other replicas of these groups refuse growth for a few seconds.
-void announce_short_disk(const rows::node_storage& storage, std::vector<std::string> groups);
+void announce_short_disk(const partition_context& context, std::vector<std::string> groups);
 
 }  // namespace bulwark::consensus::partitions

@@ -8,6 +8,7 @@
 #include "log/disk_watch.hpp"
 #include "partitions/partition_messages.hpp"
 #include "partitions/storage_endpoint.hpp"
+#include "storage/disk_notice.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -26,6 +27,7 @@ class storage_monitor final : public service_actor {
   const char* name() const override { return "bulwark.storage_monitor"; }
 
   caf::behavior make_behavior() override {
+    rows::disk_notice::of_this_node().is_disk_used = true;
     send(this, partitions_changed{});
     return {[this](partitions_changed) {
       delayed_send(this, storage_check_period, partitions_changed{});
@@ -73,7 +75,7 @@ class storage_monitor final : public service_actor {
     std::vector<std::string> groups;
     for (const auto& [group, in_log] : replicas_->groups())
       groups.push_back(context_->directory->name_of(group));
-    announce_short_disk(storage_, std::move(groups));
+    announce_short_disk(*context_, std::move(groups));
   }
 
   void publish(const usage_by_group& usage) const {

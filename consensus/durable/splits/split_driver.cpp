@@ -48,7 +48,16 @@ std::optional<later<done>> split_driver::next(instant now) {
   }
   if (!waiting) obstacle_.clear();
   if (!waiting || is_pausing || now < next_attempt_) return std::nullopt;
+  if (waits_for_space(now)) return std::nullopt;
   return seal(*waiting);
+}
+
+bool split_driver::waits_for_space(instant now) {
+  const auto& storage = *context_->options.storage;
+  const auto port = storage.port_of_group(context_->directory->name_of(group_));
+  const bool is_short = storage.status()->is_disk_short || (port && now < port->peer_short_until.load());
+  if (is_short) obstacle_ = "the disk of one of its replicas is almost full";
+  return is_short;
 }
 
 /// The replicas of the group cannot move during its split, so that does not begin while it would have to
@@ -56,16 +65,11 @@ std::optional<later<done>> split_driver::next(instant now) {
 std::optional<later<done>> split_driver::begin(const placement::partition_map& map, instant now) {
   if (now < next_attempt_) return std::nullopt;
   next_attempt_ = now + obstacle_poll_pause;
-  const auto& storage = *context_->options.storage;
-  const auto port = storage.port_of_group(context_->directory->name_of(group_));
   if (count_ready(map.partitions[group_]) < map.partitions[group_].replicas.size()) {
     obstacle_ = "one of its replicas is down, draining or catching up";
     return std::nullopt;
   }
-  if (storage.status()->is_disk_short || (port && now < port->peer_short_until.load())) {
-    obstacle_ = "the disk of one of its replicas is almost full";
-    return std::nullopt;
-  }
+  if (waits_for_space(now)) return std::nullopt;
   return submit(split_step::check, map.shards().count + 1)
       .then([this, version = map.version](const split_reply& reply) -> later<done> {
         obstacle_ = reply.obstacle;

@@ -22,6 +22,7 @@ class split_driver {
 
  private:
   [[nodiscard]] std::optional<later<done>> begin(const placement::partition_map& map, instant now);
+  [[nodiscard]] bool waits_for_space(instant now);
   [[nodiscard]] later<done> seal(std::uint32_t child);
   [[nodiscard]] later<done> drop(std::uint32_t child);
   [[nodiscard]] later<split_reply> submit(split_step step, std::uint32_t child) const;

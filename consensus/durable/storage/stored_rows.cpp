@@ -58,7 +58,8 @@ bool stored_rows::erase_dropped() {
   constexpr std::size_t step_rows_max = 16'384, step_bytes_max = 16u << 20;
   const auto view = pending_->stored().rows;
   for (const auto& [from, to] : dropped_ranges(*view)) {
-    auto& position = erased_up_to_.try_emplace({from, to}, from).first->second;
+    auto& position = erased_up_to_.try_emplace(from, from).first->second;
+    if (position >= to) continue;
     std::vector<std::string> names;
     const auto rest = view->scan({position, to});
     for (std::size_t read_bytes = 0;
@@ -108,8 +109,7 @@ void stored_rows::replace_database(std::shared_ptr<row_database> spare) {
 std::optional<stored_rows::view_list> stored_rows::earlier_views() {
   const std::lock_guard guard{mutex_};
   for (const auto& [from, to] : dropped_ranges(*pending_->stored().rows))
-    if (const auto erased = erased_up_to_.find({from, to});
-        erased == erased_up_to_.end() || erased->second != to)
+    if (const auto erased = erased_up_to_.find(from); erased == erased_up_to_.end() || erased->second < to)
       return std::nullopt;
   return view_list{views_.begin(), views_.end() - (views_.empty() ? 0 : 1)};
 }

@@ -48,8 +48,9 @@ class stored_rows {
   std::mutex mutex_;
   std::shared_ptr<row_database> database_;
   view_list views_;
-  /// Has the first name of each dropped range that may still exist. Passing erased rows again would be slow.
-  std::map<std::pair<std::string, std::string>, std::string> erased_up_to_;
+  /// Maps the beginning of each dropped range to its first name that may still exist. Passing erased rows
+  /// again would be slow.
+  std::map<std::string, std::string> erased_up_to_;
 };
 
 }  // namespace bulwark::consensus::rows

@@ -9,9 +9,9 @@ bulwark_use_jemalloc(partitions_test)  # Simulated clusters spend much of their 
 target_include_directories(partitions_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")
 
 bulwark_test(keys_on_disk_test LABELS fast TIMEOUT 3000
-  SLOW_CASES *disk_faults*
+  SLOW_CASES *disk_faults* *split_faults*
   DEPENDS bulwark::test_cluster bulwark::placement
-  SOURCES keys_on_disk_test.cpp
+  SOURCES jobs_on_disk_test.cpp keys_on_disk_test.cpp splits_test.cpp
   PCH <caf/all.hpp>)
 bulwark_use_jemalloc(keys_on_disk_test)
 target_include_directories(keys_on_disk_test PRIVATE "${PROJECT_SOURCE_DIR}/consensus/durable")

@@ -1,79 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "bulwark/consensus/key_scan.hpp"
-#include "bulwark/consensus/replica_actor.hpp"
-#include "keyed/hosted_table.hpp"
-#include "partitioned_bank.hpp"
+#include "disk_bank.hpp"
 
 // Goal: keys move to disk while they serve, and then behave as in memory. Method: whole nodes in a test
 // cluster, under a checked load.
 namespace bank {
 
 namespace {
-
-using consensus::keys::row_phase;
-using consensus::partitions::root_index;
-
-constexpr int filler_keys = 60;
-
-test_cluster_options on_disk(test_cluster_options options = {}) {
-  options.moves_keys_to_disk = true;
-  return options;
-}
-
-row_phase phase_of(test_cluster& cluster, std::uint32_t group = root_index) {
-  const auto node = cluster.any_live_node();
-  const auto table =
-      directory_on(node)->proxy_of(node.system(), group, consensus::keys::state_name("account"));
-  return node.await(ask(table, 10s, consensus::keys::move_rows{}).retry({.tries = 20, .is_repeatable = true}))
-      .phase;
-}
-
-void wait_for_disk(test_cluster& cluster, std::uint32_t group = root_index) {
-  for (int wait = 0; wait < 100 && phase_of(cluster, group) != row_phase::disk; ++wait)
-    cluster.advance(200ms);
-  ASSERT_EQ(phase_of(cluster, group), row_phase::disk) << cluster;
-}
-
-/// Each key gets a long name, an idempotency key and a balance of its own.
-later<int> deposit_once(const services& names, int key) {
-  return ask_once(account_of(names, std::string(200, 'f') + std::to_string(key)), 10s, "filler",
-                  change{key + 1});
-}
-
-void fill(test_cluster& cluster) {
-  for (int key = 0; key < filler_keys; ++key)
-    ASSERT_EQ(cluster.await_with_retries([key](const services& names) { return deposit_once(names, key); }),
-              101 + key);
-}
-
-void expect_filled(test_cluster& cluster) {
-  fill(cluster);
-  const auto page = cluster.await_with_retries(
-      [](const services& names) { return scan_keys<account>(names, "account", {.prefix = "ff"}); });
-  ASSERT_EQ(page.entries.size(), std::size_t{filler_keys});
-  for (const auto& [key, state] : page.entries) EXPECT_EQ(state.balance, 101 + std::stoi(key.substr(200)));
-}
-
-/// The hashes include all rows.
-void expect_equal_roots(test_cluster& cluster) {
-  const auto state_on = [&](std::uint32_t id, consensus::slot at) {
-    const auto node = cluster.node(id);
-    return node.start(ask<consensus::replica_state>(directory_on(node)->find_local(root_index, {}), 30s,
-                                                    consensus::get_state{at}));
-  };
-  const auto now = state_on(cluster.leader(), {});
-  cluster.wait_for_calls();
-  std::vector<decltype(state_on(0, {}))> states;
-  for (const auto id : cluster.nodes())
-    states.push_back(state_on(id, consensus::slot{number((*now->value).at) + 5}));
-  // The root of a partitioned cluster is idle, and would not reach that slot.
-  for (int command = 0; command < 5; ++command) phase_of(cluster);
-  cluster.wait_for_calls();
-  for (const auto& state : states) {
-    EXPECT_TRUE((*state->value).found);
-    EXPECT_EQ((*state->value).hash, (*states.front()->value).hash);
-  }
-}
 
 TEST(keys_on_disk, they_stay_in_memory_unless_a_node_is_told_to_move_them) {
   test_cluster cluster{3, partitioned_bank()};
@@ -93,7 +25,7 @@ TEST(keys_on_disk, no_request_fails_while_they_move_after_an_upgrade) {
   cluster.advance(1s);
   load.finish();
   expect_filled(cluster);
-  expect_equal_roots(cluster);
+  expect_equal_replicas(cluster);
 }
 
 TEST(keys_on_disk, a_lost_disk_is_filled_from_a_peer_and_all_nodes_may_lose_power) {
@@ -103,7 +35,7 @@ TEST(keys_on_disk, a_lost_disk_is_filled_from_a_peer_and_all_nodes_may_lose_powe
   cluster.lose_disk(2);
   cluster.advance(10s);
   cluster.recover();
-  expect_equal_roots(cluster);
+  expect_equal_replicas(cluster);
   cluster.call(account_of(cluster.node(1).services(), "saver"), add_interest_soon{});
   for (const auto node : cluster.nodes()) cluster.power_cut(node);
   cluster.recover();
@@ -127,7 +59,7 @@ TEST(keys_on_disk, a_node_keeps_the_rows_of_a_service_that_its_program_lacks) {
   cluster.upgrade(3, both);
   cluster.wait_until_stable();
   expect_filled(cluster);
-  expect_equal_roots(cluster);
+  expect_equal_replicas(cluster);
 }
 
 TEST(keys_on_disk, a_quota_still_applies) {
@@ -185,7 +117,7 @@ TEST(disk_faults, transfers_and_counters_survive_random_faults) {
       wait_for_disk(cluster, partitions == 0 ? root_index : 0);
       EXPECT_EQ(checked_load::check_books(cluster), committed);
       expect_filled(cluster);
-      expect_equal_roots(cluster);
+      expect_equal_replicas(cluster);
     });
   }
 }

@@ -3,7 +3,9 @@
 // Method: routes that count their calls, with the real table, in virtual time.
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/parts/http_front.hpp"
+#include "core/rows/reserved_rows.hpp"
 #include "frontends/stored_responses.hpp"
+#include "storage/map_view.hpp"
 #include "virtual_nodes.hpp"
 
 namespace bulwark::test::idempotency {
@@ -61,6 +63,57 @@ TEST_F(http_idempotency_test, an_unknown_outcome_is_only_run_again_under_a_sessi
   EXPECT_THAT(post("/a", "plain"), StartsWith("504"));
   EXPECT_EQ(post("/state", "session"), "200 3");
   EXPECT_EQ(post("/state", "session"), "200 3");
+}
+
+/// A stored_responses whose rows go to a map.
+struct archiving_table : consensus::rows::row_sink {
+  archiving_table() { table.sink = this; }
+  void put(std::string_view name, std::string_view value) override { disk.put(name, value); }
+  void erase(std::string_view name) override { disk.erase(name); }
+  void patch(std::string_view /*name*/, std::string_view /*difference*/) override { FAIL(); }
+
+  fronts::given_answer begin(const std::string& id, std::uint64_t seen) {
+    return table.apply(fronts::begin_once{id, ++attempts, id, 1, false, 80'000, bytes_max, now_ms, 7, seen},
+                       {std::chrono::milliseconds{now_ms}});
+  }
+  void answer(const std::string& id) {
+    const auto begun = begin(id, table.archive.position);
+    ASSERT_TRUE(table.apply(fronts::end_once{id, {begun.attempt, 200, id + std::string(100'000, '.')}, id}));
+  }
+
+  fronts::stored_responses table;
+  consensus::rows::map_view disk;
+  std::uint64_t attempts = 0, bytes_max = fronts::stored_responses::memory_bytes_max;
+  std::int64_t now_ms = 1;
+};
+
+TEST(http_idempotency, a_key_that_went_to_disk_after_its_lookup_is_not_run_again) {
+  archiving_table stored;
+  stored.begin("open", 0);
+  const auto seen = stored.table.answer(consensus::responses::find_response{"twice", 1}).position;
+  stored.answer("twice");
+  for (int id = 0; id < 300; ++id) stored.answer(std::to_string(id));
+  EXPECT_LT(stored.table.by_id.bytes, 2 * consensus::responses::response_archive::recent_bytes);
+  EXPECT_EQ(stored.begin("twice", seen).verdict, fronts::key_verdict::look_first);
+  EXPECT_EQ(stored.begin("twice", 0).verdict, fronts::key_verdict::look_first);
+  EXPECT_THAT(stored.table.archive.find("twice", stored.disk).value().body, StartsWith("twice."));
+  EXPECT_EQ(stored.begin("open", 0).attempt, 1U) << "a request without a response stays in memory";
+  stored.bytes_max = 25u << 20;
+  EXPECT_EQ(stored.begin("new", stored.table.archive.position).verdict, fronts::key_verdict::no_room);
+}
+
+TEST(http_idempotency, the_disk_keeps_each_response_for_its_retention_and_reaches_a_steady_state) {
+  archiving_table stored;
+  for (int id = 0; id < 1000; ++id, stored.now_ms += 250) {
+    stored.answer(std::to_string(id));
+    const auto oldest = std::to_string(std::max(id - 319, 0));
+    ASSERT_TRUE(stored.table.by_id.find(oldest, stored.now_ms) ||
+                stored.table.archive.find(oldest, stored.disk));
+    ASSERT_LE(stored.table.archive.generations.size(), 12U);
+    ASSERT_LT(stored.table.archive.stored_bytes(), 320U * 100'000);
+  }
+  EXPECT_FALSE(stored.table.archive.find("0", stored.disk));
+  EXPECT_EQ(consensus::rows::dropped_ranges(stored.disk).size(), 1U);
 }
 
 TEST(http_idempotency, answers_outlast_the_sessions_and_an_open_request_is_then_not_run_again) {

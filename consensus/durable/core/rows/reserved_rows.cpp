@@ -13,6 +13,12 @@ namespace {
 constexpr std::string_view slot_name = "\xff/slot";
 constexpr std::string_view dropped_names_begin = "\xff/dropped/", dropped_names_end = "\xff/dropped0";
 
+std::string note_name(const row_range& dropped) {
+  std::string name{dropped_names_begin};
+  wire_writer{name}.write(dropped.from, dropped.to);
+  return name;
+}
+
 }  // namespace
 
 void touch_rows(row_batch& batch) { batch.erase("\xff/none"); }
@@ -30,6 +36,12 @@ slot read_slot(const row_view& view) {
   return wire_reader{*value}.take<slot>();
 }
 
+std::string sortable_number(std::uint64_t value) {
+  std::string encoded;
+  for (int shift = 56; shift >= 0; shift -= 8) encoded += static_cast<char>(value >> shift & 0xff);
+  return encoded;
+}
+
 row_range names_with(const std::string& prefix) {
   row_range range{prefix, prefix.substr(0, prefix.find_last_not_of('\xff') + 1)};
   range.to.back() = static_cast<char>(static_cast<unsigned char>(range.to.back()) + 1);
@@ -38,9 +50,12 @@ row_range names_with(const std::string& prefix) {
 
 void drop_range(row_batch& batch, const row_range& range) {
   BULWARK_INVARIANT(range.from < range.to && range.to <= ordinary_names_end);
-  std::string name{dropped_names_begin};
-  wire_writer{name}.write(range.from, range.to);
-  batch.put(name, {});
+  batch.put(note_name(range), {});
+}
+
+void extend_dropped_range(row_batch& batch, const row_range& dropped, const std::string& to) {
+  batch.erase(note_name(dropped));
+  drop_range(batch, {dropped.from, to});
 }
 
 std::vector<row_range> dropped_ranges(const row_view& view) {

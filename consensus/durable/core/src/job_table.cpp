@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "bulwark/consensus/core/crash_policy.hpp"
+#include "job_values.hpp"
 
 namespace bulwark::consensus::jobs {
 
@@ -17,16 +18,7 @@ constexpr std::int64_t exit_margin_ms = 2000;
 /// This time is after the year 30 000, and the sum of two such times cannot overflow.
 constexpr std::int64_t time_ms_max = 1'000'000'000'000'000;
 
-constexpr std::size_t failure_overhead_bytes = 64;
-
 bool is_time(std::int64_t ms) { return ms >= 0 && ms <= time_ms_max; }
-
-auto queue_key_of(const job& stored) {
-  std::int64_t rank = 0;
-  if (stored.state == job_state::ready) rank = -std::int64_t{stored.priority};
-  if (stored.state == job_state::put_aside) rank = -std::int64_t{stored.crashes};
-  return std::tuple{rank, stored.due_ms, stored.number};
-}
 
 /// Runs that were missed are skipped.
 std::int64_t next_run_after(const job& recurring, std::int64_t now_ms) {
@@ -35,13 +27,6 @@ std::int64_t next_run_after(const job& recurring, std::int64_t now_ms) {
 }
 
 }  // namespace
-
-std::size_t job_table::weight_of(const std::string& id, const job& stored) {
-  auto bytes = overhead_bytes + id.size() + stored.input.size() + stored.output.size() +
-               stored.problem.size() + stored.trace.size();
-  for (const auto& failure : stored.failures) bytes += failure_overhead_bytes + failure.problem.size();
-  return bytes;
-}
 
 job job_table::with_id(const entry& stored) {
   auto copy = stored.second;
@@ -60,58 +45,25 @@ const char* to_string(job_state state) noexcept {
   return "put_aside";
 }
 
-// -- the index ----------------------------------------------------------------------------------------------
-
-job_table::queue& job_table::index::queue_of(const job& stored) {
-  switch (stored.state) {
-    case job_state::waiting:
-      if (crash_policy::is_suspect(stored.crashes)) return kinds[stored.kind].suspects;
-      return kinds[stored.kind].waiting;
-    case job_state::ready: return kinds[stored.kind].ready;
-    case job_state::running: return held[stored.runner.id];
-    case job_state::done: return done;
-    case job_state::put_aside: break;
-  }
-  return kinds[stored.kind].put_aside;
-}
-
-void job_table::index::add(entry& stored) {
-  queue_of(stored.second).emplace(queue_key_of(stored.second), &stored);
-  bytes += weight_of(stored.first, stored.second);
-  if (stored.second.state == job_state::done) done_bytes += weight_of(stored.first, stored.second);
-  if (stored.second.state == job_state::running) ++kinds[stored.second.kind].running;
-}
-
-void job_table::index::remove(entry& stored) {
-  auto& source = queue_of(stored.second);
-  source.erase(queue_key_of(stored.second));
-  bytes -= weight_of(stored.first, stored.second);
-  if (stored.second.state == job_state::done) done_bytes -= weight_of(stored.first, stored.second);
-  if (stored.second.state != job_state::running) return;
-  --kinds[stored.second.kind].running;
-  if (source.empty()) held.erase(stored.second.runner.id);
-}
-
-job_table::index& job_table::indexed() const {
-  if (!index_) {
-    index_ = index{};
-    for (const auto& stored : kept.jobs) index_->add(const_cast<entry&>(stored));
-  }
-  return *index_;
-}
-
 template <class Change>
 void job_table::change(entry& stored, Change modify) {
   kept.jobs.before_change(stored.first);
   indexed().remove(stored);
-  modify(stored.second);
+  auto& changed = stored.second;
+  const bool had_message = is_placeholder(changed.input), had_result = is_placeholder(changed.output);
+  modify(changed);
+  store_value(changed, job_value::message, had_message);
+  store_value(changed, job_value::result, had_result);
   indexed().add(stored);
 }
 
-void job_table::erase(entry& stored) {
-  kept.jobs.before_change(stored.first);
-  indexed().remove(stored);
-  kept.jobs.erase(kept.jobs.find(stored.first));
+std::string job_table::store_values_from(const std::string& id, std::size_t bytes) {
+  auto next = kept.jobs.lower_bound(id);
+  for (std::size_t visited = 0; next != kept.jobs.end() && visited <= bytes; ++next) {
+    visited += weight_of(next->first, next->second);
+    change(*next, [](job&) {});
+  }
+  return next == kept.jobs.end() ? std::string{} : next->first;
 }
 
 // -- commands -----------------------------------------------------------------------------------------------
@@ -119,7 +71,7 @@ void job_table::erase(entry& stored) {
 submitted job_table::apply(const submit& command) {
   require_served();
   if (command.id.empty() || command.id.size() > id_bytes_max || command.input.size() > value_bytes_max ||
-      !is_time(command.due_ms) || !is_time(command.every_ms))
+      is_placeholder(command.input) || !is_time(command.due_ms) || !is_time(command.every_ms))
     return {admission::invalid};
   kept.schemas.add(command.schemas);
   if (const auto known = kept.jobs.find(command.id); known != kept.jobs.end())
@@ -137,14 +89,13 @@ submitted job_table::apply(const submit& command) {
   if (command.update == job_update::after_crash) created.crashes = 1;
   created.number = ++kept.numbers;
   kept.kinds.try_emplace(command.kind);
-  kept.jobs.before_change(command.id);
-  indexed().add(*kept.jobs.emplace(command.id, std::move(created)).first);
+  insert(command.id, std::move(created));
   return {admission::taken};
 }
 
 bool job_table::make_room(std::size_t bytes, std::int64_t now_ms) {
   const auto& usage = indexed();
-  while (usage.bytes + bytes > limit()) {
+  while (used_bytes() + bytes > limit()) {
     if (usage.done.empty()) return false;
     if (is_version_2() && !is_due(usage.done, now_ms)) kept.last_eviction_ms = now_ms;
     erase(*usage.done.begin()->second);
@@ -155,7 +106,7 @@ bool job_table::make_room(std::size_t bytes, std::int64_t now_ms) {
 admission job_table::update_recurring(entry& known, const submit& command) {
   if (command.update == job_update::none || command.every_ms == 0 || known.second.every_ms == 0)
     return admission::known;
-  const auto old_size = known.second.input.size();
+  const auto old_size = known.second.input.size() + stored_size(known.second.input);
   if (command.input.size() > old_size && !make_room(command.input.size() - old_size, command.now_ms))
     return admission::full;
   change(known, [&](job& recurring) {
@@ -239,12 +190,12 @@ void job_table::finish_attempt(job& stored, const report& result, std::int64_t n
   if (result.how == attempt_outcome::succeeded) {
     ++totals.done;
     stored.state = job_state::done;
-    stored.output = result.output;
+    stored.output = is_placeholder(result.output) ? packed{} : result.output;
   } else {
     stored.problem = result.problem.substr(0, problem_bytes_max);
     stored.failures.push_back({stored.tries, stored.runner.node, now_ms, stored.problem});
     // The history of failures must not push a full table further over its limit.
-    if (stored.failures.size() > kept.failures_max || indexed().bytes - indexed().done_bytes >= limit())
+    if (stored.failures.size() > kept.failures_max || unfinished_bytes() >= limit())
       stored.failures.erase(stored.failures.begin());
     const bool is_last = result.how == attempt_outcome::failed_for_good || stored.tries >= stored.tries_max;
     stored.state = is_last ? job_state::put_aside : job_state::waiting;
@@ -260,8 +211,9 @@ void job_table::finish_attempt(job& stored, const report& result, std::int64_t n
     stored.due_ms = next_run_after(stored, is_version_2() ? now_ms : std::max(now_ms, stored.first_ms));
     stored.tries = 0;
   } else if (stored.state == job_state::done &&
-             (!is_version_2() || stored.input.bytes.size() > done_input_bytes_max)) {
-    std::string{}.swap(stored.input.bytes);
+             (!is_version_2() ||
+              std::max(stored.input.bytes.size(), stored_size(stored.input)) > done_input_bytes_max)) {
+    set_bytes(stored.input, {});
   }
 }
 
@@ -328,7 +280,7 @@ void job_table::assign_jobs(const want& wanted, const exchange& command, std::si
     }
     for (; room > 0 && !queues->ready.empty() && bytes < batch_bytes_max; --room) {
       auto& next = *queues->ready.begin()->second;
-      bytes += weight_of(next.first, next.second);
+      bytes += weight_of(next.first, next.second) + stored_size(next.second);
       start_attempt(next, wanted, command.runner);
     }
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/core/job_table.hpp"
+#include "job_values.hpp"
 #include "page_walker.hpp"
 
 // Moves a job table to another group.
@@ -44,7 +45,7 @@ job_page job_table::page_at(const migration::position& from) const {
   migration::page_walker walker{from};
   walker.walk(kept.jobs, [&](const std::string& id, const job& stored) {
     page.content.jobs.emplace_hint(page.content.jobs.end(), id, stored);
-    return weight_of(id, stored);
+    return weight_of(id, stored) + stored_size(stored);
   });
   page.to = walker.next();
   page.is_last = walker.is_finished();
@@ -53,11 +54,8 @@ job_page job_table::page_at(const migration::position& from) const {
 }
 
 void job_table::import_page(const job_page& page) {
-  auto& queues = indexed();
-  for (const auto& [id, stored] : page.content.jobs) {
-    kept.jobs.before_change(id);
-    if (const auto [added, is_new] = kept.jobs.emplace(id, stored); is_new) queues.add(*added);
-  }
+  for (const auto& [id, stored] : page.content.jobs)
+    if (!kept.jobs.contains(id)) insert(id, stored);
   if (page.is_last) copy_all_but_jobs(page.content, kept);
 }
 

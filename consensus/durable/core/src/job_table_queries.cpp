@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "bulwark/consensus/core/job_table.hpp"
+#include "job_values.hpp"
 
 namespace bulwark::consensus::jobs {
 namespace {
@@ -101,7 +102,7 @@ listing job_table::answer(const list& query) const {
     }
     if (!query.kind.empty() && stored->second.kind != query.kind) continue;
     if (query.states != 0 && (query.states & bit_of(stored->second.state)) == 0) continue;
-    bytes += weight_of(stored->first, stored->second);
+    bytes += weight_of(stored->first, stored->second) + stored_size(stored->second);
     found.jobs.push_back(with_id(*stored));
   }
   found.schemas = schemas_of(found.jobs);
@@ -110,7 +111,7 @@ listing job_table::answer(const list& query) const {
 
 counts job_table::answer(const count&) const {
   require_served();
-  counts reply{{}, indexed().bytes - indexed().done_bytes, limit(), kept.last_eviction_ms};
+  counts reply{{}, unfinished_bytes(), limit(), kept.last_eviction_ms};
   for (const auto& [kind, so_far] : kept.kinds) {
     const auto& queues = indexed().kinds[kind];
     auto& totals = reply.kinds[kind];

@@ -3,10 +3,6 @@
 
 namespace bulwark::consensus::rows {
 
-node_storage::node_storage(storage_options options) : options_{std::move(options)} {
-  if (options_.moves_keys) status_->note_used();
-}
-
 std::unique_ptr<state_machine> node_storage::make_machine(const replica_place& place,
                                                           const row_service_factory& make_service) {
   row_settings settings{

@@ -19,7 +19,7 @@ struct storage_options {
 /// Has what the replicas of a node share for their rows. It is thread-safe.
 class node_storage {
  public:
-  explicit node_storage(storage_options options);
+  explicit node_storage(storage_options options) : options_{std::move(options)} {}
 
   /// Works like make_row_machine().
   [[nodiscard]] std::unique_ptr<state_machine> make_machine(const replica_place& place,
@@ -38,6 +38,7 @@ class node_storage {
   void find_peers_with(std::function<storage_peers()> find) { find_peers_ = std::move(find); }
   [[nodiscard]] storage_peers find_peers() const { return find_peers_(); }
 
+  [[nodiscard]] bool moves_keys() const { return options_.moves_keys; }
   [[nodiscard]] const memory_budget& memory() const { return options_.memory; }
   [[nodiscard]] const change_budget& changes() const { return *changes_; }
   [[nodiscard]] const std::shared_ptr<storage_status>& status() const { return status_; }

@@ -53,9 +53,7 @@ timer_entry timer_entry::decode(std::string_view encoded) {
 }
 
 std::string timer_entry::encode() const {
-  const auto bits = static_cast<std::uint64_t>(due_ms) ^ time_sign_bit;
-  std::string encoded;
-  for (int shift = 56; shift >= 0; shift -= 8) encoded += static_cast<char>(bits >> shift & 0xff);
+  auto encoded = rows::sortable_number(static_cast<std::uint64_t>(due_ms) ^ time_sign_bit);
   encoded += name;
   return encoded;
 }

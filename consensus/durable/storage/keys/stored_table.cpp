@@ -98,6 +98,14 @@ void stored_table::drop_rows() {
     if (!migration::contains(kept.migration_progress.erased, shard)) drop_shard(shard);
 }
 
+std::optional<std::uint64_t> stored_table::disk_bytes() const {
+  if (placement.phase == row_phase::memory) return std::nullopt;
+  std::uint64_t bytes = 0;
+  for (const auto& totals : placement.disk.shards)
+    bytes += totals.key_bytes + totals.request_bytes + totals.receipt_bytes;
+  return bytes;
+}
+
 // -- migration
 
 migration::progress stored_table::apply(const migration::step& command) {

@@ -172,4 +172,27 @@ std::unique_ptr<state_restorer> restore_large_state(T& state, const form_part& s
   return restorer;
 }
 
+/// These two serve a state with the fields `kept` and `placement`, whose earlier versions lack the second.
+template <class Kept, class Placement>
+std::unique_ptr<state_cursor> save_with_placement(Kept& kept, const Placement& placement,
+                                                  const form_part& schema) {
+  auto sections = std::make_unique<cursor_chain>();
+  sections->add(save_large_state(kept, *schema.parts.front()));
+  if (schema.parts.size() > 1) {
+    bytes encoded;
+    write_section(encoded, placement, *schema.parts[1]);
+    sections->add(std::move(encoded));
+  }
+  return sections;
+}
+
+template <class Kept, class Placement>
+std::unique_ptr<state_restorer> restore_with_placement(Kept& kept, Placement& placement,
+                                                       const form_part& schema) {
+  auto restorer = std::make_unique<section_restorer>();
+  visit_sections(kept, *schema.parts.front(), *restorer);
+  if (schema.parts.size() > 1) restorer->small(placement, *schema.parts[1]);
+  return restorer;
+}
+
 }  // namespace bulwark::consensus::detail

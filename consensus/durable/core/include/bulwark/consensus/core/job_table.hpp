@@ -6,12 +6,24 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
 #include "bulwark/consensus/core/job_messages.hpp"
 
 namespace bulwark::consensus::jobs {
+
+enum class job_value : char { message = 'm', result = 'r' };
+
+/// Keeps large messages and results outside a job_table. It cannot be read, so a command never waits for it.
+class value_store {
+ public:
+  virtual ~value_store() = default;
+
+  virtual void put(std::uint64_t job_number, job_value which, std::string_view bytes) = 0;
+  virtual void erase(std::uint64_t job_number, job_value which) = 0;
+};
 
 /// The state machine that stores the jobs of a cluster, assigns them to runners and records their results.
 ///
@@ -32,9 +44,12 @@ class job_table {
   /// The approximate memory overhead of a job, which is counted in addition to its strings.
   static constexpr std::size_t overhead_bytes = 512;
 
+  /// This limit applies only to what is in memory. Any other also counts what is in a value_store.
+  static constexpr std::size_t default_bytes_max = 512u << 20;
+
   /// `bytes_max` must be the same on all replicas.
   explicit job_table(std::size_t bytes_max) : bytes_max_{bytes_max} {}
-  job_table() : job_table{512u << 20} {}
+  job_table() : job_table{default_bytes_max} {}
   job_table(job_table&&) = default;
   job_table& operator=(job_table&&) = default;
 
@@ -60,6 +75,13 @@ class job_table {
   /// The persistent state. Callers may set it only before the first command or query.
   records kept;
 
+ protected:
+  /// From now on, the large values of the jobs that change go to this store, which may be null.
+  void use_store(value_store* store) { store_ = store; }
+  /// Sends them there for about `bytes` of jobs. Returns the ID to continue with, which is empty at the end.
+  [[nodiscard]] std::string store_values_from(const std::string& id, std::size_t bytes);
+  [[nodiscard]] std::size_t stored_bytes() const { return indexed().stored_bytes; }
+
  private:
   using entry = std::pair<const std::string, job>;
   /// Holds jobs in the order in which they are taken. The key is the job's rank, due time and number.
@@ -76,6 +98,7 @@ class job_table {
     std::map<std::uint64_t, queue> held;  ///< Maps the id of each busy runner to its jobs.
     queue done;
     std::size_t bytes = 0, done_bytes = 0;
+    std::size_t stored_bytes = 0, done_stored_bytes = 0;  ///< These are in the value_store.
 
     void add(entry& stored);
     void remove(entry& stored);
@@ -86,6 +109,9 @@ class job_table {
   template <class Change>
   void change(entry& stored, Change modify);
   void erase(entry& stored);
+  void insert(const std::string& id, job added);
+  /// Updates the store after a change of the value.
+  void store_value(job& changed, job_value which, bool was_stored);
   [[nodiscard]] job_page page_at(const migration::position& from) const;
   void import_page(const job_page& page);
   void erase_page();
@@ -96,6 +122,9 @@ class job_table {
   void finish_attempt(job& stored, const report& result, std::int64_t now_ms);
   [[nodiscard]] bool is_version_2() const { return kept.bytes_max > 0; }
   [[nodiscard]] std::size_t limit() const { return is_version_2() ? kept.bytes_max : bytes_max_; }
+  /// These two return what counts towards limit().
+  [[nodiscard]] std::size_t used_bytes() const;
+  [[nodiscard]] std::size_t unfinished_bytes() const;
   [[nodiscard]] bool make_room(std::size_t bytes, std::int64_t now_ms);
   [[nodiscard]] admission update_recurring(entry& known, const submit& command);
   void execute(const exchange& command);
@@ -119,6 +148,7 @@ class job_table {
 
   std::size_t bytes_max_;
   mutable std::optional<index> index_;
+  value_store* store_ = nullptr;
 };
 using job_board = job_table;  ///< Release 0.2.0 used this name.
 

@@ -2,21 +2,17 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 
-#include "disk_writer.hpp"
-
-namespace bulwark::consensus::keys {
+namespace bulwark::consensus::rows {
 
 /// Decides when a table has shrunk enough for an early commit. Deletions take so little memory that they
 /// might otherwise never reach the database, which would keep their space. Each commit causes a compaction,
 /// so it must free a share of the table.
 class shrink_watch {
  public:
-  [[nodiscard]] bool needs_commit(const disk_table& table, bool is_disk_short) {
+  [[nodiscard]] bool needs_commit(std::uint64_t bytes, bool is_disk_short) {
     constexpr std::uint64_t freed_bytes_min = 1u << 20;
-    std::uint64_t bytes = 0;
-    for (const auto& shard : table.shards)
-      bytes += shard.key_bytes + shard.request_bytes + shard.receipt_bytes;
     peak_bytes_ = std::max(peak_bytes_, bytes);
     if (peak_bytes_ - bytes < std::max(freed_bytes_min, peak_bytes_ / (is_disk_short ? 100 : 10)))
       return false;
@@ -28,4 +24,4 @@ class shrink_watch {
   std::uint64_t peak_bytes_ = 0;  ///< The table has not been larger since the last early commit.
 };
 
-}  // namespace bulwark::consensus::keys
+}  // namespace bulwark::consensus::rows

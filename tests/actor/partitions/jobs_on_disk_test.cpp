@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/replicated_jobs.hpp"
+#include "bulwark/parts/rest.hpp"
+#include "disk_bank.hpp"
+
+// Goal: the large messages and results of jobs, and stored HTTP responses, are on disk and behave as in
+// memory. Method: whole nodes in a test cluster.
+namespace letters {
+struct letter_text {
+  using answer = std::string;
+  std::string text{};
+};
+}  // namespace letters
+BULWARK_MESSAGES(letters, 1100, letter_text)
+
+namespace bank {
+
+namespace {
+
+using letters::letter_text;
+
+constexpr int letter_count = 12;
+
+application post_office(const job_storage_options& storage = {}) {
+  const auto reverse = [](const letter_text& job) { return std::string{job.text.rbegin(), job.text.rend()}; };
+  return {.parts = {durable_jobs({worker_for<letter_text>(reverse)}, storage)}};
+}
+
+/// Every third one is small enough to stay in memory.
+std::string text_of_letter(int number) {
+  return std::string(number % 3 == 0 ? 10 : 3000 * static_cast<std::size_t>(number % 3), 'x') +
+         std::to_string(number);
+}
+
+void submit_letters(test_cluster& cluster, duration after) {
+  for (int number = 0; number < letter_count; ++number)
+    cluster.await_with_retries([=](const services& names) {
+      return job_queue{names}.submit(std::to_string(number), letter_text{text_of_letter(number)},
+                                     {.after = after});
+    });
+}
+
+void expect_reversed_letters(test_cluster& cluster) {
+  for (int number = 0; number < letter_count; ++number) {
+    auto result = cluster.await_with_retries([=](const services& names) {
+      return job_queue{names}.result<letter_text>(std::to_string(number), 50s);
+    });
+    std::ranges::reverse(result);
+    EXPECT_TRUE(result == text_of_letter(number)) << number;
+  }
+}
+
+std::uint64_t unfinished_bytes(test_cluster& cluster) {
+  return cluster.await_with_retries([](const services& names) { return job_queue{names}.counts(); })
+      .unfinished_bytes;
+}
+
+TEST(jobs_on_disk, waiting_jobs_move_after_an_upgrade_and_survive_power_cuts_and_a_lost_disk) {
+  test_cluster cluster{3, post_office(), on_disk({.starts_unfinalized = true})};
+  submit_letters(cluster, 25s);
+  EXPECT_GT(unfinished_bytes(cluster), 36'000U);
+  cluster.finalize_upgrade();
+  cluster.advance(4s);
+  EXPECT_LT(unfinished_bytes(cluster), 8000U);
+  const auto listed =
+      cluster.await_with_retries([](const services& names) { return job_queue{names}.list({}); });
+  ASSERT_EQ(listed.jobs.size(), std::size_t{letter_count});
+  for (const auto& job : listed.jobs)
+    EXPECT_EQ(job.input, pack(letter_text{text_of_letter(std::stoi(job.id))}));
+  cluster.lose_disk(2);
+  cluster.recover();
+  for (const auto node : cluster.nodes()) cluster.power_cut(node);
+  cluster.recover();
+  expect_reversed_letters(cluster);
+}
+
+TEST(jobs_on_disk, they_move_to_their_partition_and_come_back_from_each_backup) {
+  std::vector<std::string> backups;
+  {
+    test_cluster cluster{3, post_office(), on_disk()};
+    cluster.advance(2s);
+    submit_letters(cluster, 15s);
+    cluster.enable_partitions(1);
+    ASSERT_TRUE(cluster.run_until([&] { return directory_on(cluster.node(1))->count() > 0; }));
+    backups.push_back(cluster.node(1).await(cluster.node(1).backup()));
+    cluster.wait_until_stable();
+    EXPECT_LT(unfinished_bytes(cluster), 8000U);
+    expect_reversed_letters(cluster);
+    backups.push_back(cluster.node(1).await(cluster.node(1).backup()));
+  }
+  for (const auto& backup : backups)
+    for (const std::uint32_t partitions : {0, 1}) {
+      test_cluster restored{3, post_office(), {.partitions = partitions, .backup = backup}};
+      expect_reversed_letters(restored);
+    }
+}
+
+TEST(jobs_on_disk, a_limit_that_is_set_counts_the_disk_too) {
+  test_cluster cluster{1, post_office({.bytes_max = 1u << 20}), on_disk()};
+  cluster.advance(2s);
+  const job_queue jobs{cluster.node(1).services()};
+  const auto submit = [&](int id) {
+    return cluster.node(1).try_await(
+        jobs.submit(std::to_string(id), letter_text{std::string(250'000, 'x')}, {.after = 1h}));
+  };
+  for (int id = 0; id < 4; ++id) ASSERT_TRUE(submit(id));
+  EXPECT_EQ(submit(4).error(), service_error::overloaded);
+  cluster.node(1).await(jobs.steer(consensus::jobs::order::cancel, "0"));
+  EXPECT_TRUE(submit(4));
+}
+
+TEST(responses_on_disk, a_retry_gets_its_response_from_any_node_and_from_a_backup_until_it_expires) {
+  constexpr int requests = 48;
+  int calls = 0;
+  const auto count = [&] { return std::to_string(++calls) + std::string(250'000, '.'); };
+  const application app{
+      .parts = {http_front({rest::route("POST /count", count), rest::route("PUT /count", count)},
+                           {.idempotency = {.retention = 20s}})}};
+  const auto call_number = [](const test_node& node, int key) {
+    const auto answer = node.post("/count", {}, std::to_string(key));
+    EXPECT_EQ(answer.status, 200U) << answer.body.substr(0, 200);
+    return std::atoi(answer.body.c_str() + 1);
+  };
+  std::optional<test_cluster> running{std::in_place, 3, app, on_disk({.snapshot_bytes = 4u << 20})};
+  auto& cluster = *running;
+  cluster.advance(2s);
+  for (int key = 1; key <= requests; ++key) ASSERT_EQ(call_number(cluster.node(1), key), key);
+  cluster.power_cut(2);
+  cluster.recover();
+  for (int key = 1; key <= requests; key += 5) EXPECT_EQ(call_number(cluster.node(2), key), key);
+  EXPECT_EQ(cluster.node(3).await(cluster.node(3).http({"PUT", "/count", "", "1"})).status, 400U);
+  EXPECT_EQ(call_number(cluster.node(3), 0), requests + 1);
+  cluster.enable_partitions(1);
+  cluster.advance(1s);
+  const auto backup = cluster.node(1).await(cluster.node(1).backup());
+  EXPECT_NE(backup.find("bwrows1"), std::string::npos) << "no response has gone to disk";
+  cluster.advance(25s);
+  EXPECT_EQ(call_number(cluster.node(1), 1), requests + 2);
+  running.emplace(1, app, test_cluster_options{.backup = backup});
+  for (int key = 1; key <= requests; key += 5) EXPECT_EQ(call_number(running->node(1), key), key);
+}
+
+}  // namespace
+
+}  // namespace bank
