@@ -2,12 +2,12 @@
 """Goal: keys on disk outgrow the memory, and survive what keys in memory survive. Method: real nodes with RocksDB."""
 import concurrent.futures
 import contextlib
+import itertools
 import json
 import pathlib
 import re
 import subprocess
 import tempfile
-import time
 import unittest
 
 from memory_cgroups import MemoryCgroups
@@ -52,7 +52,7 @@ class KeysOnDisk(NotesCase):
         some = keys[::sized(7, 31)]
         backup = self.enterContext(tempfile.TemporaryDirectory()) + "/backup"
         with contextlib.ExitStack() as first:
-            self.cluster, self.nodes = Launched(PROGRAM, 3, *PATIENT, "--keys-on-disk", *budget, http=False), 3
+            self.cluster, self.nodes = Launched(PROGRAM, 3, *PATIENT, *budget, http=False), 3
             first.enter_context(self.cluster)
             self.wait_for_move()
             self.ask(f"P {{}} 1 {size}", keys)
@@ -63,9 +63,12 @@ class KeysOnDisk(NotesCase):
             self.expect(2, some)
             until(lambda: self.cluster.run("status").returncode == 0, "n2 is back", sized(60, 300))
             self.cli("rebuild", "n3", "--force", "--wait", sized(110, 300))
+            self.assertRegex(self.cli("metrics"), r'bulwark_storage_file_bytes\{.*group="root".*\} [1-9]')
+            for count in 1, 2:
+                self.cli("partition", "--partitions", count, "--wait", 110)
+            self.expect(2, some)
             self.cli("hash", "--timeout", sized(100_000, 250_000))
             self.cli("snapshot save", backup)
-            self.assertRegex(self.cli("metrics"), r'bulwark_storage_file_bytes\{.*group="root".*\} [1-9]')
             peaks.append(self.peak_memory())
 
         self.launch(1, "--restore", backup, *budget)
@@ -81,16 +84,18 @@ class KeysOnDisk(NotesCase):
             self.assertEqual(cgroups.kills(), 0)
             self.assertEqual(json.loads(self.cli("status", "-o", "json"))["storage"]["n1"]["budget_bytes"] >> 20, limit // 6 >> 20)
 
-    def test_a_serving_cluster_moves_and_is_partitioned(self):
+    def test_a_serving_cluster_moves_and_is_partitioned_and_splits(self):
         keys = range(sized(3000, 50_000))
-        self.launch(3)
+        self.launch(3, "--keys-in-memory")
         self.ask("P {} 1 2000", keys)
+        self.assertNotIn("KEYS ON DISK", self.cli("status"))
         self.cli("down")
-        self.cli("up", *self.cluster.up, *ON_DISK)
+        self.cli("up", *self.cluster.up[1:])
         with concurrent.futures.ThreadPoolExecutor(1) as pool:
             writing = pool.submit(lambda: [self.ask(f"O {{}} {version} 2000", keys[::3]) for version in range(2, 6)])
             self.wait_for_move()
-            self.cli("partition", "--partitions", 2, "--wait", 110)
+            for count in 2, 4:
+                self.assertIn(f"in {count} partitions", self.cli("partition", "--partitions", count, "--wait", 110))
             writing.result()
         self.expect(5, keys[::3])
         self.expect(1, keys[1::3])
@@ -98,10 +103,31 @@ class KeysOnDisk(NotesCase):
         backup = self.path("..", "backup")
         self.cli("snapshot save", backup)
         self.cli("down")
-        self.launch(1, "--restore", backup)
+        self.launch(4, "--restore", backup, "--partitions", 2)
         self.expect(5, keys[::3])
         self.assertEqual(count_intact(self.cluster), len(keys))
-        self.assertTrue(self.path("n1", "log", "rows", "current").exists())
+        self.assertEqual(len(list(self.path().glob("n*/log/partitions/rows-*/current"))), 6)
+        self.assertFalse(list(self.path().glob("n*/log/rows")), "the keys have not passed through the root")
+
+    def test_the_space_of_the_shards_that_have_split_off_comes_back(self):
+        def file_bytes():
+            return sum(file.stat().st_size for file in self.path("n1", "log").glob("**/*.sst"))
+
+        keys = range(3000)
+        self.launch(3, *ON_DISK)
+        self.wait_for_move()
+        self.ask("P {} 1 8000", keys)
+        self.cli("compact")
+        before = file_bytes()
+        self.cli("partition", "--partitions", 4, "--wait", 110)
+        self.assertEqual(count_intact(self.cluster), len(keys))
+
+        def has_shrunk():
+            with contextlib.suppress(FileNotFoundError):
+                return file_bytes() < 1.5 * before
+            return False
+
+        until(has_shrunk, "each key is in the files of one group")
 
     def test_a_damaged_file_is_repaired_from_a_peer(self):
         keys = range(1000)
@@ -146,14 +172,13 @@ class KeysOnDisk(NotesCase):
         self.mount_small_disk(data)
         subprocess.run(["cp", "-a", f"{saved}/.", data], check=True)
         self.cli("up", *self.cluster.up)
-        keys = iter(range(5000))
+        keys = itertools.count()
 
         def refusals(size):
             return sum("disk is almost full" in reply for reply in say(self.cluster.lines(1), [f"P k{next(keys)} 1 {size}" for _ in range(20)])[0])
 
-        while not refusals(50_000):
-            time.sleep(0.05)
-        until(lambda: refusals(10) == 20, "the keys of all nodes refuse to grow")
+        # Truncating the log may free enough space for a while, so the writes go on until the refusal lasts.
+        until(lambda: refusals(50_000) == 20 and refusals(10) == 20, "the keys of all nodes refuse to grow")
         self.cli("drain", "n3", "--force")
         until(lambda: refusals(10) == 0, "the other nodes grow again")
 

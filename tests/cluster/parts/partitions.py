@@ -48,7 +48,7 @@ class Partitions(unittest.TestCase):
         self.assertIn("5 copies need as many nodes", self.cli("partition", "--copies", 5, code=1))
         self.assertIn("4 partitions", self.cli("partition", "--partitions", 4))
         self.assertIn("4 partitions", self.cli("partition"))
-        self.assertIn("already has 4", self.cli("partition", "--partitions", 8, code=2))
+        self.assertIn("already has 4", self.cli("partition", "--partitions", 2, code=2))
         self.assertEqual([row["name"] for row in self.rows()], ["p0", "p1", "p2", "p3", "jobs"])
         self.assertRegex(self.cli("ps"), r"PARTITIONS +LEADS")
         self.assertRegex(self.cli("keys"), r"account +16")
