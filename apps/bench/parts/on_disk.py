@@ -13,7 +13,7 @@ from notes import ask_all
 from open_loop import Loaded
 from scale import usage_of
 
-ON_DISK = ("--keys-on-disk", "--storage-memory-mib", 100)
+ON_DISK = ("--storage-memory-mib", 100)
 NOTE_BYTES, WRITE_SECONDS = 500, 20
 REQUEST_RATE, RETENTION_SECONDS = 2000, 15
 
@@ -72,9 +72,41 @@ def disk_growth(options: argparse.Namespace) -> Figures:
                    "files in MiB": largest_metric(cluster, "bulwark_storage_file_bytes") / 2**20}
         on_disk, figures["bytes written per byte"] = write_to_active_keys(cluster)
         figures["CPU seconds of a restart"] = restart_cpu_seconds(cluster)
-    with Loaded(options.bin, "notes") as cluster:
+    with Loaded(options.bin, "notes", "--keys-in-memory") as cluster:
         in_memory, figures["bytes written per byte, in memory"] = write_to_active_keys(cluster)
     return figures | {"writes a second": on_disk, "writes, on disk to in memory": on_disk / in_memory}
+
+
+def longest_wait_while_partitioning(cluster: Loaded, count: int) -> tuple[float, float]:
+    """Returns the longest wait of clients that change 16 keys each, and the time that the command takes."""
+    def change_keys(client: int) -> float:
+        longest, version = 0.0, 0
+        while not command.done():
+            began, version = time.monotonic(), version + 1
+            ask_all(cluster, [f"P probe-{client}-{key} {version} 8" for key in range(16)], connections=1)
+            longest = max(longest, time.monotonic() - began)
+            time.sleep(0.01)
+        return longest
+
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        started = time.monotonic()
+        command = pool.submit(cluster.run, "partition", "--partitions", count)
+        longest = max(pool.map(change_keys, range(2)))
+        command.result().check_returncode()
+        return longest, time.monotonic() - started
+
+
+def disk_split(options: argparse.Namespace) -> Figures:
+    """Gives a cluster one partition and then splits that, once without data and once with a tenth of the keys at ten times their size."""
+    figures = {}
+    for label, keys in ("empty", 0), ("filled", options.keys // 10):
+        with Loaded(options.bin, "notes", *ON_DISK) as cluster:
+            until(lambda: re.search(r"bulwark_keyed_on_disk\{.*\} 1", cluster.run("metrics").stdout), "the keys are on disk")
+            ask_all(cluster, [f"P {number * 2654435761 % 2**32:08x} 1 {10 * NOTE_BYTES}" for number in range(keys)])
+            for step, count in ("first partition", 1), ("split", 2):
+                longest, figures[f"{label}, {step}: seconds"] = longest_wait_while_partitioning(cluster, count)
+                figures[f"{label}, {step}: longest wait in ms"] = longest * 1000
+    return figures
 
 
 def disk_requests(options: argparse.Namespace) -> Figures:
