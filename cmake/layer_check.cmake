@@ -80,7 +80,7 @@ check_topics(apps ROOTS platform
   ORDER platform/os platform/net platform/admin platform/launcher platform/node platform/enrollment platform/dashboard platform/frontends
     platform/cli platform/parts kv load bulwark bench examples)
 check_topics(consensus ROOTS durable SHARED replica/actor_base.hpp
-  ORDER core placement include log replica replicated membership node groups durable/core durable/storage durable/include durable/lease durable/partitions durable/jobs durable/topics durable/keyed
+  ORDER core placement include log replica replicated membership node groups durable/core durable/storage durable/include durable/responses durable/lease durable/partitions durable/jobs durable/topics durable/keyed
     durable/transactions durable/workflows durable/migration durable/backup durable)
 
 if(broken)

@@ -4,7 +4,7 @@ find_package(OpenSSL 3.0 REQUIRED)
 
 bulwark_library(durable
   UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/" "hosted_table|large_states"
-    "table_replicas|keyed_service" "^storage/" "^(splits|responses)/"
+    "table_replicas|keyed_service" "^storage/" "splits/|^responses/"
   DEPENDS bulwark::consensus
   PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> bulwark::placement OpenSSL::Crypto spdlog::spdlog
   PCH <caf/all.hpp>
@@ -44,6 +44,9 @@ bulwark_library(durable
     backup/section_reader.cpp
     migration/disk_mover.cpp
     migration/query_router.cpp
+    migration/seeds.cpp
+    migration/split_machine.cpp
+    migration/table_hooks.cpp
     migration/table_mover.cpp
     partitions/compaction.cpp
     partitions/local_replicas.cpp
@@ -53,16 +56,14 @@ bulwark_library(durable
     partitions/partition_directory.cpp
     partitions/partition_manager.cpp
     partitions/replica_file.cpp
+    partitions/splits/node_splits.cpp
+    partitions/splits/seeding.cpp
+    partitions/splits/split_commands.cpp
+    partitions/splits/split_driver.cpp
     partitions/storage_endpoint.cpp
     partitions/storage_monitor.cpp
     responses/response_archive.cpp
     responses/response_table.cpp
-    splits/node_splits.cpp
-    splits/seeding.cpp
-    splits/seeds.cpp
-    splits/split_commands.cpp
-    splits/split_driver.cpp
-    splits/split_machine.cpp
     storage/actors/copy_source.cpp
     storage/actors/disk_calls.cpp
     storage/actors/node_storage.cpp
@@ -73,7 +74,6 @@ bulwark_library(durable
     storage/actors/row_receiver.cpp
     storage/actors/row_repair.cpp
     storage/actors/row_sender.cpp
-    storage/actors/table_hooks.cpp
     storage/actors/table_machine.cpp
     lease/holder_identity.cpp
     lease/large_states.cpp

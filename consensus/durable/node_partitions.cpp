@@ -10,6 +10,8 @@
 #include "bulwark/consensus/group_machine.hpp"
 #include "keyed/group_writer.hpp"
 #include "migration/movable_tables.hpp"
+#include "migration/split_machine.hpp"
+#include "migration/table_hooks.hpp"
 #include "partitions/compaction.hpp"
 #include "partitions/map_planning.hpp"
 #include "partitions/overview.hpp"
@@ -17,8 +19,6 @@
 #include "partitions/partition_messages.hpp"
 #include "partitions/storage_endpoint.hpp"
 #include "partitions/storage_monitor.hpp"
-#include "splits/split_machine.hpp"
-#include "storage/actors/table_hooks.hpp"
 
 namespace bulwark::consensus {
 

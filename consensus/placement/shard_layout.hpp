@@ -4,8 +4,6 @@
 #include <bit>
 #include <cstdint>
 
-#include "bulwark/consensus/core/migration.hpp"
-
 namespace bulwark::consensus::placement {
 
 inline constexpr std::uint32_t partitions_max = 64;
@@ -34,10 +32,11 @@ struct alignas(std::uint64_t) shard_layout {
     return number < jobs() ? number : number + 1;
   }
 
-  [[nodiscard]] constexpr migration::shard_mask shards_of(std::uint32_t index) const {
-    migration::shard_mask shards = 0;
+  /// Returns a bit for each shard.
+  [[nodiscard]] constexpr std::uint64_t shards_of(std::uint32_t index) const {
+    std::uint64_t shards = 0;
     for (std::uint32_t shard = 0; shard < partitions_max; ++shard)
-      if (partition_of(shard) == index) shards |= migration::mask_of(shard);
+      if (partition_of(shard) == index) shards |= std::uint64_t{1} << shard;
     return shards;
   }
 
@@ -46,7 +45,7 @@ struct alignas(std::uint64_t) shard_layout {
   [[nodiscard]] constexpr std::uint32_t parent_of(std::uint32_t index) const {
     return index < jobs() ? root_index : shard_layout{first_count, index - 1}.partition_of(number_of(index));
   }
-  [[nodiscard]] constexpr migration::shard_mask first_shards_of(std::uint32_t index) const {
+  [[nodiscard]] constexpr std::uint64_t first_shards_of(std::uint32_t index) const {
     return shard_layout{first_count, index < jobs() ? first_count : index}.shards_of(index);
   }
 };

@@ -7,11 +7,12 @@
 #include "keyed/hosted_table.hpp"
 #include "log/disk_identity_store.hpp"
 #include "log/log_files.hpp"
+#include "migration/seeds.hpp"
 #include "node/member_children.hpp"
 #include "partitions/partition_files.hpp"
 #include "partitions/replica_file.hpp"
+#include "partitions/splits/split_commands.hpp"
 #include "placement/planner.hpp"
-#include "splits/seeds.hpp"
 #include "storage/keys/shard_split.hpp"
 
 namespace bulwark::consensus {

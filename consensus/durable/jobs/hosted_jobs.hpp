@@ -2,7 +2,7 @@
 #pragma once
 
 #include "bulwark/consensus/replicated_jobs.hpp"
-#include "migration/move_messages.hpp"
+#include "partitions/move_messages.hpp"
 #include "storage/actors/table_machine.hpp"
 #include "storage/jobs/stored_jobs.hpp"
 

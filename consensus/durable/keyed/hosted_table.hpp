@@ -2,7 +2,7 @@
 #pragma once
 
 #include "bulwark/consensus/replicated_keys.hpp"
-#include "migration/move_messages.hpp"
+#include "partitions/move_messages.hpp"
 #include "storage/actors/table_machine.hpp"
 #include "storage/keys/stored_table.hpp"
 

@@ -14,7 +14,7 @@
 #include "log/random_not_zero.hpp"
 #include "node/member_children.hpp"
 #include "partitions/partition_messages.hpp"
-#include "splits/seeding.hpp"
+#include "partitions/splits/seeding.hpp"
 
 namespace bulwark::consensus::partitions {
 

@@ -10,10 +10,10 @@
 #include "bulwark/consensus/member_board.hpp"
 #include "bulwark/supervision/node_endpoints.hpp"
 #include "partitions/partition_loads.hpp"
+#include "partitions/splits/split_state.hpp"
 #include "placement/census.hpp"
 #include "placement/control_machine.hpp"
 #include "placement/move_watch.hpp"
-#include "splits/split_state.hpp"
 
 namespace bulwark::consensus::partitions {
 

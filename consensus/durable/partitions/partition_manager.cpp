@@ -11,7 +11,7 @@
 #include "partitions/map_planning.hpp"
 #include "partitions/overview.hpp"
 #include "partitions/partition_messages.hpp"
-#include "splits/node_splits.hpp"
+#include "partitions/splits/node_splits.hpp"
 
 namespace bulwark::consensus::partitions {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "bulwark/consensus/node_branches.hpp"
-#include "split_state.hpp"
+#include "partitions/splits/split_state.hpp"
 #include "storage/actors/row_machine.hpp"
 
 namespace bulwark::consensus::splits {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "splits/node_splits.hpp"
+#include "partitions/splits/node_splits.hpp"
 
 #include "bulwark/consensus/status_notes.hpp"
 #include "partitions/partition_messages.hpp"

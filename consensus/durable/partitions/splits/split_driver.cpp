@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "splits/split_driver.hpp"
+#include "partitions/splits/split_driver.hpp"
 
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"

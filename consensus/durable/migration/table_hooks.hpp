@@ -2,7 +2,7 @@
 #pragma once
 
 #include "bulwark/consensus/core/named_machines.hpp"
-#include "row_machine.hpp"
+#include "storage/actors/row_machine.hpp"
 #include "storage/storage_status.hpp"
 
 namespace bulwark::consensus::rows {

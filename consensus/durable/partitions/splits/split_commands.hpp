@@ -42,4 +42,7 @@ struct split_reply {
 [[nodiscard]] std::optional<split_reply> decode_reply(std::string_view encoded);
 [[nodiscard]] std::optional<split_state> decode_state(std::string_view encoded);
 
+/// Returns the snapshot of slot rows::first_rows_slot with which the replicas begin.
+[[nodiscard]] bytes first_snapshot(const seed& planted);
+
 }  // namespace bulwark::consensus::splits

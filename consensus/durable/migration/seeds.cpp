@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "splits/seeds.hpp"
+#include "migration/seeds.hpp"
 
 #include "bulwark/actors/core/invariant.hpp"
 #include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/group_machine.hpp"
-#include "core/rows/reserved_rows.hpp"
-#include "core/rows/row_snapshot.hpp"
 #include "keyed/hosted_table.hpp"
 #include "placement/control_machine.hpp"
 #include "storage/keys/shard_split.hpp"
@@ -38,11 +36,6 @@ seed make_seed(const table_machines& tables, migration::shard_mask shards) {
       std::make_unique<named_machines>(no_service(), std::move(copies)), {}, [](std::uint64_t) {});
   planted.state = partition->save().value();
   return planted;
-}
-
-bytes first_snapshot(const seed& planted) {
-  if (planted.prefixes.empty()) return planted.state;
-  return rows::row_snapshot_header(rows::first_rows_slot) + planted.state;
 }
 
 }  // namespace bulwark::consensus::splits

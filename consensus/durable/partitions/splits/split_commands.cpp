@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "splits/split_commands.hpp"
+#include "partitions/splits/split_commands.hpp"
 
 #include "bulwark/consensus/core/wire.hpp"
+#include "core/rows/reserved_rows.hpp"
+#include "core/rows/row_snapshot.hpp"
 
 namespace bulwark::consensus::splits {
 
@@ -77,6 +79,11 @@ std::optional<split_state> decode_state(std::string_view encoded) {
       planted->prefixes.insert(in.take<std::string>());
   }
   return in.good() ? std::optional{state} : std::nullopt;
+}
+
+bytes first_snapshot(const seed& planted) {
+  if (planted.prefixes.empty()) return planted.state;
+  return rows::row_snapshot_header(rows::first_rows_slot) + planted.state;
 }
 
 }  // namespace bulwark::consensus::splits

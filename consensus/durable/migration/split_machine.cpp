@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "splits/split_machine.hpp"
+#include "migration/split_machine.hpp"
 
 #include "bulwark/consensus/core/commit_offer.hpp"
 #include "bulwark/consensus/core/state_machine_decorator.hpp"
 #include "core/rows/reserved_rows.hpp"
 #include "keyed/hosted_table.hpp"
 #include "keyed/table_replicas.hpp"
-#include "splits/seeds.hpp"
-#include "splits/split_commands.hpp"
+#include "migration/seeds.hpp"
+#include "partitions/splits/split_commands.hpp"
 #include "storage/keys/shard_split.hpp"
 
 namespace bulwark::consensus::splits {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "splits/seeding.hpp"
+#include "partitions/splits/seeding.hpp"
 
 #include "core/rows/reserved_rows.hpp"
 #include "log/random_not_zero.hpp"
+#include "partitions/splits/split_commands.hpp"
 #include "replica/disk_machine.hpp"
-#include "splits/seeds.hpp"
 #include "storage/row_clone.hpp"
 
 namespace bulwark::consensus::splits {
