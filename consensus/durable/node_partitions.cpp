@@ -275,8 +275,14 @@ later<done> node_partitions::enable(const partition_request& request) const {
 
 later<done> node_partitions::drop_state(const std::string& name) const {
   if (!is_partitioned()) return done{};
-  if (!context_->directory->layout()->map.splits.unfinished.empty())
-    return partitions::temporary_error("a partition is splitting");
+  // A new partition would keep the state if it had been cloned before its parent dropped that.
+  const auto require_no_split = [directory = context_->directory,
+                                 count = context_->directory->count()]() -> later<done> {
+    const auto splits = directory->layout()->map.splits;
+    if (directory->count() == count && splits.wanted_count <= count && splits.unfinished.empty())
+      return done{};
+    return partitions::temporary_error("the partitions are splitting");
+  };
   std::vector tasks{context_->control(root_index, placement::set_migrated_command(name, false))};
   for (std::uint32_t partition = 0; partition <= context_->directory->count(); ++partition)
     tasks.push_back(context_->submit_to(partition, drop_state_command(name))
@@ -284,7 +290,8 @@ later<done> node_partitions::drop_state(const std::string& name) const {
                           if (reply.empty()) return done{};
                           return partitions::temporary_error("a backup is being taken");
                         }));
-  return when_all(std::move(tasks)).then([](const std::vector<done>&) {}).retry(admin_retries);
+  const auto drop_all = when_all(std::move(tasks)).then([](const std::vector<done>&) {}).retry(admin_retries);
+  return require_no_split().then([drop_all] { return later<done>{drop_all}; }).then(require_no_split);
 }
 
 later<snapshot_id> node_partitions::save_backup(backup_options options) const {

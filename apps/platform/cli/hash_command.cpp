@@ -167,15 +167,25 @@ exit_code run_hash(const common_options& common) {
                   "see `bulwark ps`");
   bool is_complete = true;
   auto out = report_hashes(common, {}, all, is_complete);
-  const auto partitions = partitions_in(observe(directory, std::max(common.timeout, 1000ms))).list;
-  for (std::size_t index = 0; index < partitions.size(); ++index) {
-    const auto& partition = partitions[index];
+  const auto list_partitions = [&] {
+    return partitions_in(observe(directory, std::max(common.timeout, 1000ms))).list;
+  };
+  const auto compare_replicas = [&](const partition_row& partition, std::size_t index) {
     auto members = config;
     std::erase_if(members.nodes, [&](const auto& node) {
       return !partition.replicas.contains(node.id) || node.id == partition.moving_to;
     });
-    const auto hashes =
-        compare(directory, members, partition.name, {{"do", "hash"}, {"partition", index}}, common.timeout);
+    return compare(directory, members, partition.name, {{"do", "hash"}, {"partition", index}},
+                   common.timeout);
+  };
+  const auto partitions = list_partitions();
+  for (std::size_t index = 0; index < partitions.size(); ++index) {
+    const auto& partition = partitions[index];
+    auto hashes = compare_replicas(partition, index);
+    // A replica may have moved since the partitions were listed.
+    const auto newer = count_missing(hashes) > 0 ? list_partitions() : std::vector<partition_row>{};
+    if (index < newer.size() && newer[index].replicas != partition.replicas)
+      hashes = compare_replicas(newer[index], index);
     const auto result = report_hashes(common, "partition " + partition.name + ", ", hashes, is_complete);
     out["partitions"][partition.name] = result;
     if (result["equal"] == false) out["equal"] = false;

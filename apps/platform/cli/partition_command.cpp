@@ -39,9 +39,23 @@ std::string describe_delay(const partition_view& partitions) {
 void require_reachable_numbers(const partition_view& partitions, const partition_arguments& wanted) {
   if ((wanted.count != 0 && wanted.count < partitions.count) ||
       (wanted.copies != 0 && wanted.copies != partitions.copies))
-    throw failure(exit_code::usage, "the cluster already has " + describe_partitions(partitions),
-                  "for fewer partitions or another number of copies, restore a backup into a new cluster and "
-                  "partition that");
+    throw failure(
+        exit_code::usage, "the cluster already has " + describe_partitions(partitions),
+        partitions.count < partitions.wanted
+            ? "to end the splits early, name the next power of two"
+            : "for fewer partitions or another number of copies, restore a backup into a new cluster and "
+              "partition that");
+}
+
+/// A node creates no partitions while a service is moving to disk, as it does after a restore or an upgrade.
+control_answer ask_after_move(const control_question& request, std::chrono::seconds timeout) {
+  for (const auto deadline = std::chrono::steady_clock::now() + timeout;;) {
+    auto answer = ask(request, partition_request_timeout);
+    if (answer.line.find("is moving to disk") == std::string::npos ||
+        std::chrono::steady_clock::now() >= deadline)
+      return answer;
+    std::this_thread::sleep_for(std::chrono::milliseconds{500});
+  }
 }
 
 exit_code run_partition(const common_options& common, const partition_arguments& wanted) {
@@ -57,7 +71,7 @@ exit_code run_partition(const common_options& common, const partition_arguments&
       throw failure(exit_code::no_quorum, "the cluster has no leader", "see `bulwark status`");
     const auto request =
         compact({{"do", "partition"}, {"count", wanted.count}, {"copies", std::max(wanted.copies, 3U)}});
-    require_answer(ask(to_node(directory, leader, request), partition_request_timeout), leader,
+    require_answer(ask_after_move(to_node(directory, leader, request), wanted.wait), leader,
                    "run the command again");
     if (!common.json)
       std::cout << (before.count == 0 ? "moving the keys and jobs" : "splitting the partitions")

@@ -12,6 +12,7 @@
 
 #include "admin/cluster_contact.hpp"
 #include "admin/json_fields.hpp"
+#include "admin/partition_view.hpp"
 #include "bulwark/cluster/cluster_view.hpp"
 #include "bulwark/cluster/commands.hpp"
 #include "bulwark/cluster/control_client.hpp"
@@ -90,6 +91,7 @@ class rebuild {
     take_back();
     note_.ended = true;
     save_note();
+    await_partitions();
     conclude();
   }
 
@@ -266,6 +268,19 @@ class rebuild {
                   answer.ok() ? field<std::string>(told, "error").value_or("the launcher refused")
                               : "the launcher does not answer: " + answer.error,
                   "fix the cause and run the command again; it resumes where it stopped");
+  }
+
+  /// Otherwise a script might rebuild the next node while a partition has only one other copy.
+  void await_partitions() const {
+    const auto is_behind = [this](const partition_row& partition) {
+      return !partition.leader.empty() && partition.replicas.contains(node_) &&
+             partition.replicas.at(node_) != "in_sync";
+    };
+    const auto until = clock::now() + patience_;
+    while (std::ranges::any_of(partitions_in(observe_cluster()).list, is_behind)) {
+      if (clock::now() >= until) return say("is still copying its partitions; see `bulwark partitions`");
+      std::this_thread::sleep_for(step_pause);
+    }
   }
 
   // -- what is told

@@ -10,15 +10,17 @@ namespace bulwark::cluster {
 std::optional<consensus::restored_partitions> partitions_to_restore(
     const std::vector<std::string>& node_arguments, std::size_t nodes) try {
   consensus::partition_request request;
+  bool moves_keys = true;
   CLI::App parser;
   parser.allow_extras()->set_help_flag();
+  parser.add_flag("--keys-on-disk,!--keys-in-memory", moves_keys);
   parser.add_flag("--partition");
   parser.add_option("--partitions", request.count);
   parser.add_option("--copies", request.copies);
   parser.parse(std::vector(node_arguments.rbegin(), node_arguments.rend()));
   const bool is_wanted = parser.count("--partition") + parser.count("--partitions") > 0;
   if (!is_wanted || !request.validate().empty() || nodes < request.copies) return std::nullopt;
-  return consensus::restored_partitions{request.count_for(nodes), request.copies};
+  return consensus::restored_partitions{request.count_for(nodes), request.copies, {}, 0, moves_keys};
 } catch (const CLI::ParseError&) {
   return std::nullopt;
 }

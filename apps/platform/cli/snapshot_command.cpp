@@ -180,7 +180,8 @@ exit_code run_snapshot_verify(const store_support& store, const common_options& 
                          {"keys", or_null(found.keys)}});
   else
     std::cout << file << " is intact: the state of slot " << number(found.id.at) << ", " << found.id.total
-              << " bytes" << (found.keys ? ", " + std::to_string(*found.keys) + " keys" : "") << std::endl;
+              << " bytes" << (found.keys ? ", " + std::to_string(*found.keys) + " keys in the store" : "")
+              << std::endl;
   return exit_code::ok;
 }
 

@@ -35,10 +35,11 @@ struct lookup_hint {
 later<given_answer> claim_key(const caf::actor& state, const begin_once& request, int tries_left = 4) {
   auto& hint = process_local<lookup_hint>();
   const auto begin = [=, &hint](const given_answer& found) -> later<given_answer> {
-    if (found.status != 0)
+    // Only commands advance the time of the table, which decides whether a response has expired.
+    if (found.status != 0 && (found.expires_ms > request.now_ms || tries_left == 0))
       return found.route == request.route ? found : given_answer{.verdict = key_verdict::other_route};
     auto command = request;
-    command.seen = found.position;
+    command.seen = found.status == 0 ? found.position : 0;
     return submit_to_stored_responses(state, std::move(command))
         .then([=, &hint](const given_answer& known) -> later<given_answer> {
           if (known.verdict != key_verdict::look_first) return known;

@@ -7,6 +7,7 @@
 #include "bulwark/consensus/core/wire.hpp"
 #include "log/random_not_zero.hpp"
 #include "partitions/partition_messages.hpp"
+#include "partitions/splits/split_driver.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -81,11 +82,13 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
           node == directory.self() ? context_->backups : directory.endpoints().find(node, partition_endpoint);
       if (receiver)
         sources_.push_back({partition, receiver});
-      else if (!options_.is_rescue && awaits_founding(partition))
-        unfounded_.insert(partition);
+      else if (!options_.is_rescue && (!is_founded(partition) || map_.is_unfinished(partition)))
+        left_out_.insert(partition);
       else if (!is_unused(partition))
         missing += ' ' + directory.name_of(partition);
     }
+    if (const auto child = shards_.count + 1; options_.is_rescue && is_founded(child) && !is_unused(child))
+      missing += ' ' + directory.name_of(child);
     if (missing.empty() || options_.skips_lost_partitions) return {};
     if (!options_.is_rescue)
       return temporary_error("these partitions have no leader:" + missing +
@@ -94,31 +97,49 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
                            "; start their nodes, or give up their data with --skip-lost-partitions");
   }
 
-  /// A partition without tables has an empty log, which looks like that of a lost disk.
+  /// A partition without tables has an empty log, which looks like that of a lost disk. So does one whose
+  /// parent still has its shards.
   [[nodiscard]] bool is_unused(std::uint32_t partition) const {
-    const bool has_keys = partition != shards_.jobs();
-    return options_.is_rescue &&
-           std::ranges::count(context_->tables, has_keys, &movable_table::has_keys) == 0;
+    if (!options_.is_rescue) return false;
+    const auto& directory = *context_->directory;
+    if (map_.is_unfinished(partition)) {
+      const auto parent = shards_.parent_of(partition);
+      return directory.find_local(parent, {}) &&
+             (directory.splits_of(parent).sealed & shards_.first_shards_of(partition)) == 0;
+    }
+    return std::ranges::count(context_->tables, partition != shards_.jobs(), &movable_table::has_keys) == 0;
   }
 
-  /// A partition is founded only once all of its first nodes are up. Until then, its data is in the root.
-  [[nodiscard]] bool awaits_founding(std::uint32_t partition) const {
-    const auto layout = context_->directory->layout();
-    return partition < layout->map.partitions.size() && !layout->map.partitions[partition].is_founded();
+  /// A partition is founded only once all of its first nodes are up. One that the map does not have counts as
+  /// founded if the node has heard of it.
+  [[nodiscard]] bool is_founded(std::uint32_t partition) const {
+    return partition < map_.partitions.size() ? map_.partitions[partition].is_founded()
+                                              : partition <= shards_.count;
   }
 
-  /// The layout comes from the replica whose capture has begun, so it is no older than that capture, unless
-  /// the replica has restarted and forgotten the cut.
-  [[nodiscard]] later<done> confirm_unfounded() const {
-    for (const auto partition : unfounded_)
-      if (!awaits_founding(partition) || context_->directory->cuts[root_index] != id_)
-        return temporary_error("a partition was founded during the backup");
+  /// Fails unless the partitions that are left out have had no data so far. The layout comes from the replica
+  /// whose capture has begun, so it is no older than that capture, unless the replica has restarted and
+  /// forgotten the cut.
+  [[nodiscard]] later<done> confirm_left_out() const {
     const auto layout = context_->directory->layout();
-    const auto& all = layout->map.partitions;
-    if (context_->directory->cuts[root_index] != id_ ||
-        (all.size() > shards_.count + 1 && all[shards_.count + 1].is_founded()))
-      return temporary_error("a partition was splitting during the backup");
-    return done{};
+    const auto& map = layout->map;
+    const auto too_late = temporary_error("a partition was created during the backup");
+    if (context_->directory->cuts[root_index] != id_) return too_late;
+    const auto require_unsealed = [too_late](const splits::split_reply& parent) -> later<done> {
+      if (parent.is_sealed) return too_late;
+      return done{};
+    };
+    std::vector<later<done>> checks;
+    for (std::uint32_t index = 0; index < map.partitions.size(); ++index) {
+      if ((index <= shards_.count && !left_out_.contains(index)) || !map.partitions[index].is_founded())
+        continue;
+      if (!map.is_unfinished(index)) return too_late;
+      const splits::split_command check{splits::split_step::check, index, shards_.first_shards_of(index)};
+      checks.push_back(splits::submit_split(*context_, shards_.parent_of(index), check)
+                           .reads_only()
+                           .then(require_unsealed));
+    }
+    return when_all(std::move(checks)).then([](const std::vector<done>&) {}).reads_only();
   }
 
   /// Waits for all partitions, and then fails if any of them has failed.
@@ -130,7 +151,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     };
     std::vector<later<done>> tasks;
     for (std::uint32_t partition = 0; partition <= shards_.count; ++partition)
-      if (!unfounded_.contains(partition))
+      if (!left_out_.contains(partition))
         tasks.push_back(context_->control(partition, command).otherwise(remember).reads_only());
     return when_all(std::move(tasks))
         .then([failure](const std::vector<done>&) -> later<done> {
@@ -152,7 +173,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     return control_partitions(placement::begin_cut_command(id_))
         .then([self] { return self->context_->control(root_index, placement::begin_cut_command(self->id_)); })
         .then([self] { return self->begin_captures(); })
-        .then([self] { return self->confirm_unfounded(); })
+        .then([self] { return self->confirm_left_out(); })
         .within(cut_timeout)
         .otherwise(resume_and_fail)
         .then([resume] { return later<done>{resume}; });
@@ -218,9 +239,10 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
   const context_ptr context_;
   const backup_options options_;
   const shard_layout shards_ = context_->directory->shards();
+  const placement::partition_map map_ = context_->directory->layout()->map;
   const std::uint64_t id_ = random_not_zero();
   std::vector<source> sources_;
-  std::set<std::uint32_t> unfounded_;  ///< The backup leaves these partitions out.
+  std::set<std::uint32_t> left_out_;  ///< These partitions have not begun yet.
   std::shared_ptr<snapshot_writer> output_;
   std::size_t next_source_ = 0;
   snapshot_hasher copied_;  ///< Covers the section that is being copied.

@@ -12,6 +12,7 @@ struct merged_backup {
 };
 
 /// Works like read_merged_backup(), but always loads the state.
-[[nodiscard]] merged_backup merge_backup(const backup_reader& read, rows::row_batch& rows);
+[[nodiscard]] merged_backup merge_backup(const backup_reader& read, rows::row_batch& rows,
+                                         bool moves_keys_to_disk);
 
 }  // namespace bulwark::consensus

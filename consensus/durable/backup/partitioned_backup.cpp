@@ -3,6 +3,7 @@
 
 #include "backup/merged_backup.hpp"
 #include "backup/section_reader.hpp"
+#include "bulwark/actors/core/stable_hash.hpp"
 #include "core/rows/row_pages.hpp"
 #include "jobs/hosted_jobs.hpp"
 #include "keyed/hosted_table.hpp"
@@ -63,13 +64,14 @@ class backup_merger {
   }
 
   /// Copies the root's own rows in a second pass, and returns the result.
-  merged_backup finish(const backup_reader& read) {
+  merged_backup finish(const backup_reader& read, bool moves_keys_to_disk) {
     if (has_root_rows_)
       partitions::read_sections(read, [this](std::uint32_t partition, placement::shard_layout) {
         return copy_root_rows(partition);
       });
     for (auto& [name, merger] : mergers_) {
-      merger.finish();
+      // Every node must choose the same ID for the table.
+      merger.finish(moves_keys_to_disk ? stable_hash_of(name) | 1 : 0);
       if (!merger.is_on_disk()) continue;
       has_rows_ = true;
       use_newest_layouts<keys::hosted_table>(*root_->tables().at(name));
@@ -148,10 +150,10 @@ class backup_merger {
 
 }  // namespace
 
-merged_backup merge_backup(const backup_reader& read, rows::row_batch& rows) try {
+merged_backup merge_backup(const backup_reader& read, rows::row_batch& rows, bool moves_keys_to_disk) try {
   backup_merger merger{rows};
   partitions::read_sections(read, std::bind_front(&backup_merger::merge, &merger));
-  return merger.finish(read);
+  return merger.finish(read, moves_keys_to_disk);
 } catch (const rows::damaged_row&) {
   partitions::require_readable(false);
   throw;
@@ -166,7 +168,7 @@ void read_merged_backup(const backup_reader& read, const piece_sink& write, rows
         return {{on_has_rows, write, [&](std::string_view page) { rows::write_page(page, rows); }}, [] {}};
       });
   if (!merger.has_root()) return;
-  const auto merged = merger.finish(read);
+  const auto merged = merger.finish(read, false);
   if (merged.has_rows) on_has_rows();
   merged.root->write(write);
 } catch (const rows::damaged_row&) {

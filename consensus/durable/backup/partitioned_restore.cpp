@@ -99,7 +99,7 @@ void restore_into_partitions(const backup_reader& read, snapshot_writer& snapsho
   file_log_store log{log_options_of_node(directory, location.owner, self)};
 
   row_router rows{location, shards, own};
-  const auto root = merge_backup(read, rows).root;
+  const auto root = merge_backup(read, rows, wanted.moves_keys_to_disk).root;
   const auto tables = tables_to_split(*root);
   for (const auto& [index, replica] : own.replicas) {
     if (index == shards.jobs()) continue;

@@ -147,6 +147,8 @@ void key_router::route(pending_ptr pending) {
   const auto shard = shard_of(pending->key);
   const auto& owner = activations_.shards().grants()[shard];
   const bool may_forward = !pending->is_forwarded || pending->may_relay;
+  // The host of a partition gets such requests from itself, such as the outcome of a transaction.
+  const bool is_elsewhere_in_partition = scope_.partition && owner.node != node_;
   const auto& core = activations_.core();
   if (core.accepts(*pending)) {
     if (pending->is_new_work &&
@@ -157,7 +159,7 @@ void key_router::route(pending_ptr pending) {
   } else if (scope_.partition && scope_.hosts->is_handing_over(owner.node, *scope_.partition)) {
     // The previous leader keeps a shard until the handlers in it have finished.
     send_call(std::move(pending), owner.node, scope_.hosts->find(owner.node, *scope_.partition));
-  } else if (owner.host == 0 && may_forward && scope_.partition_count() > 0) {
+  } else if ((owner.host == 0 || is_elsewhere_in_partition) && may_forward && scope_.partition_count() > 0) {
     route_to_partition(std::move(pending), shard);
   } else if (!may_forward || owner.host == 0 || owner.node == node_) {
     if (owner.host != 0 && !core.shards().owns(shard) && !pending->is_forwarded) {
@@ -204,7 +206,7 @@ void key_router::forward(pending_ptr pending, std::uint32_t node) {
 }
 
 caf::actor key_router::reachable_host(std::uint32_t node) const {
-  if (is_link_silent(node_, node)) return {};
+  if (!host_on_ || is_link_silent(node_, node)) return {};
   const auto host = host_on_(node);
   return host ? *host : caf::actor{};
 }

@@ -25,7 +25,8 @@ struct group_contents {
 std::string describe_obstacle(const std::string& table, split_fitness fitness) {
   const auto subject = "the state " + table;
   if (fitness == split_fitness::moving_to_disk) return subject + " is moving to disk";
-  if (fitness == split_fitness::too_large) return subject + " is too large to split until it is on disk";
+  if (fitness == split_fitness::too_large)
+    return subject + " is too large to split until it is on disk; start the nodes without --keys-in-memory";
   return subject + " has not run since the upgrade was finalized; deploy its service, or drop it";
 }
 
@@ -51,8 +52,10 @@ class split_machine final : public state_machine_decorator {
       return {};
     }
     if (command->step == split_step::seal) return encode(seal(*command));
-    if (command->step == split_step::drop) drop(command->child);
-    return encode(split_reply{command->step == split_step::check ? find_obstacle() : ""});
+    if (command->step == split_step::check)
+      return encode(split_reply{find_obstacle(false), {}, (state_.sealed & command->shards) != 0});
+    drop(command->child);
+    return encode(split_reply{});
   }
 
   [[nodiscard]] table_machines tables() const {
@@ -67,10 +70,18 @@ class split_machine final : public state_machine_decorator {
     return settings_.is_root || table.kept.migration_progress.is_partition;
   }
 
-  [[nodiscard]] std::string find_obstacle() const {
+  /// The split of a partition cannot be cancelled once its child is founded. So a table that has grown too
+  /// large since the check takes part nevertheless.
+  [[nodiscard]] split_fitness fitness_of(const keys::stored_table& table, bool is_sealing) const {
+    const auto fitness = keys::fitness_for_split(table);
+    const bool has_grown = is_sealing && !settings_.is_root && fitness == split_fitness::too_large;
+    return has_grown ? split_fitness::fit : fitness;
+  }
+
+  [[nodiscard]] std::string find_obstacle(bool is_sealing) const {
     for (const auto& [name, machine] : tables()) {
       const auto& table = *keys::shared_table_in(*machine);
-      const auto fitness = has_shards(table) ? keys::fitness_for_split(table) : split_fitness::fit;
+      const auto fitness = has_shards(table) ? fitness_of(table, is_sealing) : split_fitness::fit;
       if (settings_.is_root ? fitness == split_fitness::moving_to_disk : fitness != split_fitness::fit)
         return describe_obstacle(name, fitness);
     }
@@ -80,7 +91,7 @@ class split_machine final : public state_machine_decorator {
   split_reply seal(const split_command& command) {
     if ((state_.sealed & command.shards) != 0) return {};
     if ((state_.frozen & command.shards) == 0) {
-      if (auto obstacle = find_obstacle(); !obstacle.empty()) return {std::move(obstacle)};
+      if (auto obstacle = find_obstacle(true); !obstacle.empty()) return {std::move(obstacle)};
       freeze(command.shards);
     }
     auto giving = tables();
@@ -99,7 +110,7 @@ class split_machine final : public state_machine_decorator {
   void freeze(migration::shard_mask shards) {
     for (const auto& [name, machine] : tables())
       keys::edit_shared_table(*machine, [&](keys::hosted_table& table) {
-        if (has_shards(table) && keys::fitness_for_split(table) == split_fitness::fit)
+        if (has_shards(table) && fitness_of(table, true) == split_fitness::fit)
           keys::freeze_shards(table, shards);
       });
     state_.frozen |= shards;

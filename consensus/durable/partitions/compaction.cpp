@@ -107,7 +107,8 @@ later<std::string> compact_step(const context_ptr& context, const local_replicas
   for (const auto& [index, in_log] : replicas.groups()) {
     const auto name = context->directory->name_of(index);
     if (!up_to.contains(name))
-      return temporary_error("the group " + name + " was created after the command began");
+      return temporary_error("the group " + name +
+                             " was created after the command began; run it again when no split is left");
     const auto port = storage ? storage->port_of_group(name) : nullptr;
     const compacted_group group{index, name, in_log, slot{up_to.at(name)},
                                 port ? port->disk_actor() : caf::actor{}};

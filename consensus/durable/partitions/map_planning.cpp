@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "partitions/map_planning.hpp"
 
+#include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/cluster_version.hpp"
+#include "partitions/splits/split_driver.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -12,7 +14,27 @@ using placement::node_condition;
 constexpr duration endpoint_lookup_time = std::chrono::milliseconds{100};
 constexpr duration leaderless_after = std::chrono::seconds{5};
 
-later<done> submit_first_map(const partition_context& context, const partition_request& request) {
+/// The command is void if another node was faster.
+later<done> submit_map(const partition_context& context, const placement::map_command& command) {
+  return context.submit_to(root_index, placement::change_map_command(command)).then([](const std::string&) {
+  });
+}
+
+/// The partitions cannot be taken back, so they are not created while their splits would have to wait.
+later<done> split_root_if_ready(const context_ptr& context, const placement::create_partitions& plan) {
+  if (splits::lacks_space(*context, root_index, steady_now()))
+    return temporary_error("the disk of a node is almost full; give it more space first");
+  return splits::submit_split(*context, root_index, {splits::split_step::check, 0, migration::all_shards})
+      .reads_only()
+      .then([context, plan](const splits::split_reply& reply) -> later<done> {
+        if (!reply.obstacle.empty())
+          return temporary_error(reply.obstacle + "; wait until that has finished");
+        return submit_map(*context, placement::split_root{plan});
+      });
+}
+
+later<done> submit_first_map(const context_ptr& shared, const partition_request& request) {
+  const auto& context = *shared;
   const auto& directory = *context.directory;
   if (directory.count() > 0) return done{};
   placement::cluster_view view;
@@ -31,10 +53,7 @@ later<done> submit_first_map(const partition_context& context, const partition_r
                            "; add nodes first");
   const auto& storage = context.options.storage;
   const bool clones_keys = is_upgrade_finalized() && storage && storage->status()->is_used();
-  const auto command = clones_keys ? placement::map_command{placement::split_root{*plan}} : *plan;
-  // The command is void if another node was faster.
-  return context.submit_to(root_index, placement::change_map_command(command)).then([](const std::string&) {
-  });
+  return clones_keys ? split_root_if_ready(shared, *plan) : submit_map(context, *plan);
 }
 
 }  // namespace
@@ -63,7 +82,7 @@ later<done> create_map(const context_ptr& context, const partition_request& requ
     return wait_for(endpoint_lookup_time);
   };
   return later<done>{done{}}.then(probe_nodes).reads_only().then([=] {
-    return submit_first_map(*context, request);
+    return submit_first_map(context, request);
   });
 }
 

@@ -56,8 +56,8 @@ void response_archive::open(std::uint64_t id) {
 }
 
 void response_archive::add(const std::string& id, const given_answer& entry, std::int64_t now_ms,
-                           rows::row_batch& output) {
-  const auto span_ms = std::max((entry.expires_ms - now_ms) / generations_per_retention, generation_ms_min);
+                           std::int64_t retention_ms, rows::row_batch& output) {
+  const auto span_ms = std::max(retention_ms / generations_per_retention, generation_ms_min);
   if (generations.empty() ||
       (now_ms - generations.back().began_ms >= span_ms && generations.size() < generations_max))
     generations.push_back({dropped + generations.size(), now_ms});

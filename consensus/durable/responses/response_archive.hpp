@@ -35,7 +35,8 @@ struct response_archive {
   [[nodiscard]] bool takes(const given_answer& entry) const {
     return entry.status != 0 && entry.position + recent_bytes < position;
   }
-  void add(const std::string& id, const given_answer& entry, std::int64_t now_ms, rows::row_batch& output);
+  void add(const std::string& id, const given_answer& entry, std::int64_t now_ms, std::int64_t retention_ms,
+           rows::row_batch& output);
   void expire(std::int64_t now_ms, rows::row_batch& output);
   void drop_rows(rows::row_batch& output) const;
 

@@ -55,7 +55,8 @@ std::uint64_t used_bytes(const stored_responses& state, const begin_once& reques
 }
 
 /// Examines the entries that the next sweep will pass.
-void archive_answers(stored_responses& state, std::size_t steps, std::int64_t now_ms) {
+void archive_answers(stored_responses& state, std::size_t steps, std::int64_t now_ms,
+                     std::int64_t retention_ms) {
   state.archive.expire(now_ms, *state.sink);
   auto& recent = state.by_id;
   const auto bytes_before = recent.bytes;
@@ -64,14 +65,14 @@ void archive_answers(stored_responses& state, std::size_t steps, std::int64_t no
        --steps) {
     const auto& [id, entry] = *next++;
     if (entry.expires_ms <= now_ms || !state.archive.takes(entry)) continue;
-    state.archive.add(id, entry, now_ms, *state.sink);
+    state.archive.add(id, entry, now_ms, retention_ms, *state.sink);
     recent.erase(id);
   }
 }
 
 void expire_answers(stored_responses& state, const begin_once& request, std::int64_t now_ms) {
   const auto steps = state.by_id.bytes >= request.bytes_max ? swept_when_full : swept_per_request;
-  if (state.archive.is_open()) archive_answers(state, steps, now_ms);
+  if (state.archive.is_open()) archive_answers(state, steps, now_ms, request.retention_ms);
   state.by_id.sweep(now_ms, steps);
   if (state.version_1_expires_ms == 0) state.version_1_expires_ms = request.now_ms + request.retention_ms;
   for (auto left = swept_per_request;

@@ -141,7 +141,15 @@ class rocks_database final : public row_database {
   rocks_database(std::shared_ptr<rocks_handle> handle, std::uint64_t free_bytes_min)
       : handle_{std::move(handle)}, free_bytes_min_{free_bytes_min} {}
 
-  std::shared_ptr<const row_view> pin() override { return std::make_shared<rocks_view>(handle_); }
+  /// A compaction that has run while an older view existed has kept the erased rows. RocksDB rewrites its
+  /// files only when a view ends, and all others are newer than the files. So a view begins with an empty
+  /// change.
+  std::shared_ptr<const row_view> pin() override {
+    rocksdb::WriteOptions options;
+    options.disableWAL = options.no_slowdown = true;
+    static_cast<void>(handle_->database().Delete(options, "\xff/none"));
+    return std::make_shared<rocks_view>(handle_);
+  }
 
   void commit(const std::function<void(row_batch&)>& fill) override {
     const std::lock_guard guard{commit_mutex_};
@@ -194,6 +202,7 @@ class rocks_database final : public row_database {
     using properties = rocksdb::DB::Properties;
     database_usage measured;
     auto& database = handle_->database();
+    database.ReleaseSnapshot(database.GetSnapshot());  // The older view may have ended too early; see pin().
     database.GetIntProperty(properties::kTotalSstFilesSize, &measured.file_bytes);
     database.GetIntProperty(properties::kEstimatePendingCompactionBytes, &measured.compaction_bytes);
     return measured;

@@ -49,6 +49,7 @@ bool row_directory::read_current() {
 std::shared_ptr<row_database> row_directory::open() try {
   // If the file `current` is lost, the databases must stay. The snapshot then shows that rows are missing.
   const bool has_database = read_current();
+  if (has_entry(files_, path_, "a.tmp")) engine_.remove(path_ / "a.tmp");  // A clone was interrupted.
   if (has_database) remove_spare();  // Opening needs space, which an interrupted transfer may have taken.
   if (const auto damage = noted_damage(files_, path_)) {
     is_marked_ = true;

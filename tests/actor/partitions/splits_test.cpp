@@ -70,6 +70,26 @@ TEST(splits, no_request_fails_and_no_key_waits_for_long) {
   for (const std::uint32_t partition : {0, 1, 3, 4}) expect_equal_replicas(cluster, partition);
 }
 
+/// A host sends the outcome of a transaction to itself, and may have lost the key by then.
+TEST(splits, the_host_of_a_former_leader_passes_its_own_messages_on) {
+  test_cluster cluster{3, {.parts = {keyed_service("account", banking)}}, {.partitions = 4}};
+  cluster.drain(1);
+  cluster.advance(1s);
+  cluster.set_network({.delay = 2ms});
+  cluster.restart(1);
+  std::vector<call_handle<account>> calls;
+  for (int round = 0; round < 500; ++round, cluster.advance(4ms))
+    for (std::uint32_t partition = 0; partition < 4; ++partition)
+      for (const std::uint32_t node : {2, 3})
+        if (const auto host = cluster.find('n' + std::to_string(node) + "/app/keyed-account/host-p" +
+                                           std::to_string(partition)))
+          calls.push_back(
+              cluster.node(node).start(ask(keyed_ref{host}[key_in_shard(partition)], 10s, look{})));
+  cluster.wait_for_calls();
+  EXPECT_GT(directory_on(cluster.node(1))->count_led_by(1), 0U);
+  EXPECT_TRUE(std::ranges::all_of(calls, [](const auto& call) { return call->value.has_value(); }));
+}
+
 TEST(splits, reminders_fire_and_tokens_increase_in_the_new_partition) {
   const auto reporting = +[](keyed_actor<account>* self, const services&) {
     return handlers(
@@ -145,6 +165,53 @@ TEST(split_faults, a_service_that_is_added_meanwhile_ends_up_in_the_right_partit
     grow_to(cluster, 4);
     expect_filled(cluster);
   }
+}
+
+TEST(split_faults, a_backup_does_not_wait_for_a_split_that_waits_for_a_handler) {
+  const auto slow = +[](keyed_actor<account>* self, const services&) {
+    return handlers(
+        self, [](const append&) { return wait_for(8s).then([] { return 0; }); },
+        [self](const change& request) { return self->kept().balance += request.cents; },
+        [self](look) { return self->kept(); });
+  };
+  const application app{.parts = {keyed_service("account", slow)}};
+  for (const std::uint32_t before : {0, 1}) {
+    std::string backup;
+    {
+      test_cluster cluster{3, app, on_disk({.partitions = before})};
+      fill(cluster);
+      wait_for_disk(cluster, before == 0 ? root_index : 0);
+      const auto node = cluster.node(1);
+      const auto holding = node.start(ask(account_of(node.services(), key_in_shard(before)), 20s, append{}));
+      cluster.enable_partitions(2);
+      run_to(cluster, split_stage::frozen, before == 0 ? root_index : 0, 2 * before);
+      cluster.advance(1s);
+      backup = node.await(node.backup());
+      EXPECT_TRUE(holding->pending());
+      cluster.wait_for_calls();
+    }
+    test_cluster restored{1, app, {.backup = backup}};
+    expect_filled(restored);
+  }
+}
+
+TEST(splits, a_backup_from_memory_is_restored_straight_into_partitions_on_disk) {
+  std::string backup;
+  {
+    test_cluster cluster{3, partitioned_bank(), {.partitions = 1, .starts_unfinalized = true}};
+    fill(cluster);
+    checked_load load{cluster, 1, false};
+    cluster.advance(1s);
+    backup = cluster.node(1).await(cluster.node(1).backup());
+    load.finish();
+  }
+  test_cluster restored{4, partitioned_bank(), on_disk({.partitions = 2, .backup = backup})};
+  EXPECT_THAT(restored.log(), testing::Not(testing::HasSubstr("keyed.account of the group p0 has moved")));
+  EXPECT_EQ(phase_of(restored, 0), row_phase::disk);
+  expect_filled(restored);
+  checked_load::check_counters(restored);
+  checked_load::check_books(restored);
+  expect_equal_replicas(restored, 1);
 }
 
 TEST(split_faults, a_replica_that_misses_its_parents_seed_gets_the_rows_from_its_peers) {

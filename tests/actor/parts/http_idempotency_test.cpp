@@ -116,6 +116,16 @@ TEST(http_idempotency, the_disk_keeps_each_response_for_its_retention_and_reache
   EXPECT_EQ(consensus::rows::dropped_ranges(stored.disk).size(), 1U);
 }
 
+TEST(http_idempotency, responses_of_all_ages_move_to_disk_in_few_generations) {
+  consensus::responses::response_archive archive;
+  consensus::rows::map_view disk;
+  archive.open(7);
+  for (std::int64_t now_ms = 0; now_ms < 100'000; now_ms += 100)
+    archive.add(std::to_string(now_ms), {.status = 200, .expires_ms = now_ms + 500}, now_ms, 86'400'000,
+                disk);
+  EXPECT_EQ(archive.generations.size(), 1U);
+}
+
 TEST(http_idempotency, answers_outlast_the_sessions_and_an_open_request_is_then_not_run_again) {
   fronts::stored_responses table;
   const auto begin = [&](const std::string& id, std::uint64_t attempt) {

@@ -193,10 +193,13 @@ class Deploys(unittest.TestCase):
     def test_a_backup_of_release_f0f0d71_can_be_partitioned(self):
         self.check_old_backup(3, "partition")
 
-    def check_old_backup(self, nodes, *commands):
+    def test_a_backup_of_release_f0f0d71_is_restored_straight_into_partitions(self):
+        self.check_old_backup(3, options=["--partitions", "2"])
+
+    def check_old_backup(self, nodes, *commands, options=()):
         backup = pathlib.Path(__file__).with_name("f0f0d71.backup")  # earlier_release.py writes it.
         saved_at = 1798630531  # Its idempotency keys and finished jobs expire a day later, so the nodes' clocks are set back.
-        cluster = Deployed(os.environ["PARTS"], nodes, backup=backup)
+        cluster = Deployed(os.environ["PARTS"], nodes, *options, backup=backup)
         (cluster.home / "clock").write_bytes(struct.pack("q", saved_at * 10**9 - time.time_ns()))
         with unittest.mock.patch.dict(os.environ, LD_PRELOAD=os.environ["CLOCK_SHIM"], MOVED_CLOCK=str(cluster.home / "clock")):
             self.enterContext(cluster)

@@ -95,8 +95,11 @@ TEST_P(engine_contract, a_clone_shows_only_its_prefixes_and_is_independent_of_it
   database.reset();
   engine->remove(path);
 
+  static_cast<void>(engine->create(target.path / "a.tmp"));
   const auto pending = std::make_shared<pending_rows>(std::make_shared<change_budget>(1u << 20));
   stored_rows clone{target, pending};
+  EXPECT_FALSE(fs::exists(target.path / "a.tmp"))
+      << "an interrupted clone would keep the files of its source";
   EXPECT_EQ(pending->stored().at, first_rows_slot);
   map_view shown;
   write_page(read_page(*pending->stored().rows, {"", std::string{ordinary_names_end}}, 1u << 30).data, shown);
@@ -235,8 +238,10 @@ TEST_P(engine_contract, the_space_of_erased_rows_comes_back_without_further_writ
   });
   std::this_thread::sleep_for(std::chrono::milliseconds{200});
   view = database->pin();
-  for (int waits = 0; waits < 1000 && all_bytes().size() > full_size / 5; ++waits)
+  for (int waits = 0;
+       waits < 1000 && (database->usage().file_bytes > 10'000 || all_bytes().size() > full_size / 5); ++waits)
     std::this_thread::sleep_for(std::chrono::milliseconds{20});
+  EXPECT_LE(database->usage().file_bytes, 10'000U) << "the file with the last erasure must shrink, too";
   EXPECT_LE(all_bytes().size(), full_size / 5);
 }
 

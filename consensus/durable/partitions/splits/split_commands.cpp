@@ -44,13 +44,15 @@ std::optional<split_command> decode_command(std::string_view encoded) {
 
 bytes encode(const split_reply& reply) {
   bytes encoded;
-  wire_writer{encoded}.write(reply.obstacle);
+  wire_writer{encoded}.write(reply.obstacle, std::uint8_t{reply.is_sealed});
   return with_hosts(std::move(encoded), reply.holding);
 }
 
 std::optional<split_reply> decode_reply(std::string_view encoded) {
   wire_reader in{encoded};
-  const split_reply reply{in.take<std::string>(), read_hosts(in)};
+  split_reply reply{in.take<std::string>()};
+  reply.is_sealed = in.take_flag();
+  reply.holding = read_hosts(in);
   return in.good() ? std::optional{reply} : std::nullopt;
 }
 

@@ -17,7 +17,7 @@ inline constexpr char saved_split_mark = static_cast<char>(0xf8);
 
 /// Each step may be repeated, also after later ones.
 enum class split_step : std::uint8_t {
-  check = 1,  ///< This only reports what keeps the group from splitting.
+  check = 1,  ///< This only reports what keeps the group from splitting, and whether it has.
   seal,       ///< This freezes the shards, and stores their seed if no host has any of them.
   drop,       ///< This gives up the seed and the rows.
 };
@@ -32,6 +32,7 @@ struct split_command {
 struct split_reply {
   std::string obstacle{};         ///< If this is not empty, it says why the shards are not frozen.
   std::vector<holder> holding{};  ///< These hosts have yet to release a shard.
+  bool is_sealed = false;         ///< Only `check` sets this.
 };
 
 /// The command begins with split_mark, which decode_command() does not expect.

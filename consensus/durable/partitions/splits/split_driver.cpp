@@ -12,10 +12,25 @@ constexpr duration release_poll_pause = std::chrono::milliseconds{10};
 constexpr duration obstacle_poll_pause = std::chrono::milliseconds{500};
 /// A replica that has not cloned its parent within this time gets the rows over the network.
 constexpr duration late_clone_time = std::chrono::seconds{30};
-/// After this time, a pause is reported, and no longer delays the other partitions of a first split.
+/// After this time, a pause is reported. A child of the root that does not start then no longer delays the
+/// others.
 constexpr duration long_pause = std::chrono::seconds{10};
 
 }  // namespace
+
+later<split_reply> submit_split(const partitions::partition_context& context, std::uint32_t group,
+                                const split_command& command) {
+  return context.submit_to(group, encode(command)).then([](const std::string& encoded) -> later<split_reply> {
+    if (auto reply = decode_reply(encoded)) return *std::move(reply);
+    return partitions::temporary_error("the replica cannot split");
+  });
+}
+
+bool lacks_space(const partitions::partition_context& context, std::uint32_t group, instant now) {
+  const auto& storage = *context.options.storage;
+  const auto port = storage.port_of_group(context.directory->name_of(group));
+  return storage.status()->is_disk_short || (port && now < port->peer_short_until.load());
+}
 
 std::optional<later<done>> split_driver::next(instant now) {
   const auto& directory = *context_->directory;
@@ -27,7 +42,7 @@ std::optional<later<done>> split_driver::next(instant now) {
   if (map.next_parent() == group_) return begin(map, now);
 
   const auto state = directory.splits_of(group_);
-  std::optional<std::uint32_t> waiting;
+  std::optional<std::uint32_t> waiting, releasing;
   bool is_pausing = false;
   for (const auto child : map.splits.unfinished) {
     const auto& entry = map.partitions[child];
@@ -40,22 +55,25 @@ std::optional<later<done>> split_driver::next(instant now) {
     if (directory.leader_of(child) == 0 &&
         now - paused_since_.try_emplace(child, now).first->second < long_pause)
       is_pausing = true;
-    if ((state.sealed & shards) == 0) return seal(child);
+    if ((state.sealed & shards) == 0) {
+      releasing = child;
+      continue;
+    }
     if (!state.seeds.contains(child))
       return context_->control(partitions::root_index,
                                placement::change_map_command(placement::finish_split{child}));
     if (may_drop(entry, child, now)) return drop(child);
   }
+  if (releasing) return seal(*releasing);
   if (!waiting) obstacle_.clear();
   if (!waiting || is_pausing || now < next_attempt_) return std::nullopt;
-  if (waits_for_space(now)) return std::nullopt;
+  // A partition has been checked when its split began, and must not keep its replicas in place for long.
+  if (group_ == partitions::root_index && waits_for_space(now)) return std::nullopt;
   return seal(*waiting);
 }
 
 bool split_driver::waits_for_space(instant now) {
-  const auto& storage = *context_->options.storage;
-  const auto port = storage.port_of_group(context_->directory->name_of(group_));
-  const bool is_short = storage.status()->is_disk_short || (port && now < port->peer_short_until.load());
+  const bool is_short = lacks_space(*context_, group_, now);
   if (is_short) obstacle_ = "the disk of one of its replicas is almost full";
   return is_short;
 }
@@ -101,13 +119,8 @@ later<done> split_driver::drop(std::uint32_t child) {
 }
 
 later<split_reply> split_driver::submit(split_step step, std::uint32_t child) const {
-  const split_command command{step, child, context_->directory->shards().first_shards_of(child),
-                              silence_.silent()};
-  return context_->submit_to(group_, encode(command))
-      .then([](const std::string& encoded) -> later<split_reply> {
-        if (auto reply = decode_reply(encoded)) return *std::move(reply);
-        return partitions::temporary_error("the replica cannot split");
-      });
+  return submit_split(*context_, group_,
+                      {step, child, context_->directory->shards().first_shards_of(child), silence_.silent()});
 }
 
 std::size_t split_driver::count_ready(const placement::partition& entry) const {

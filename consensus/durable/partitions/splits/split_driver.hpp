@@ -6,6 +6,12 @@
 
 namespace bulwark::consensus::splits {
 
+[[nodiscard]] later<split_reply> submit_split(const partitions::partition_context& context,
+                                              std::uint32_t group, const split_command& command);
+/// Returns whether the disk of some replica of the group is almost full. @pre This node has one.
+[[nodiscard]] bool lacks_space(const partitions::partition_context& context, std::uint32_t group,
+                               instant now);
+
 /// Takes the splits of one group forward while this node leads it. The map and the group's own state
 /// determine each step, so any later leader can continue. Both may be outdated.
 class split_driver {

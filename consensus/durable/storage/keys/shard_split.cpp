@@ -54,6 +54,10 @@ bool evict_silent(stored_table& table, const holder& silent) {
 }
 
 void keep_only(stored_table& copy, migration::shard_mask shards) {
+  // A table from the backup of an early release may lack the note of register_host().
+  if (copy.kept.defaults.states.empty() && copy.kept.version > 1 &&
+      !copy.kept.migration_progress.is_partition)
+    copy.kept.defaults.untracked = 1;
   remove_all_hosts(copy.kept);
   erase_with_totals(copy, ~shards);
   auto& progress = copy.kept.migration_progress;

@@ -73,7 +73,8 @@ bool table_merger::keeps_root_row(const row_name& name) const {
   return name.table == root_.placement.disk.id && migration::contains(kept_on_disk_, name.shard);
 }
 
-void table_merger::finish() {
+void table_merger::finish(std::uint64_t new_table) {
+  if (!is_on_disk()) root_.placement.disk.id = new_table;
   root_.kept.migration_progress = {};
   if (!is_on_disk()) return;
   root_.sink = &sink_;

@@ -23,7 +23,8 @@ class table_merger {
   /// Returns whether a row from the root's backup belongs to this table and is still valid. @pre All
   /// partitions have been taken back.
   [[nodiscard]] bool keeps_root_row(const row_name& name) const;
-  void finish();
+  /// With an ID other than 0, a table that is in memory moves to disk, too.
+  void finish(std::uint64_t new_table = 0);
 
   [[nodiscard]] bool is_on_disk() const { return root_.placement.disk.id != 0; }
 

@@ -111,7 +111,8 @@ void node_process::restore_backup(const std::filesystem::path& log_directory) co
   const auto read = [this](const consensus::piece_sink& take) { take(environment_.options.backup); };
   const consensus::rows::row_location rows{consensus::rows::make_simulated_engine(*disk_), disk_.get(),
                                            place.path, place.owner};
-  consensus::restored_partitions partitions{environment_.options.partitions, 3, {id()}, id()};
+  consensus::restored_partitions partitions{
+      environment_.options.partitions, 3, {id()}, id(), environment_.options.moves_keys_to_disk};
   for (const auto& [peer, address] : options_.peers) partitions.nodes.push_back(peer);
   if (partitions.count > 0 && partitions.nodes.size() >= partitions.copies) {
     consensus::restore_into_partitions(read, *snapshot, rows, partitions);

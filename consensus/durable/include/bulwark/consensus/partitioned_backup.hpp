@@ -37,6 +37,7 @@ struct restored_partitions {
   std::uint32_t copies = 0;
   std::vector<std::uint32_t> nodes{};  ///< All of them must restore the same backup with the same numbers.
   std::uint32_t self = 0;
+  bool moves_keys_to_disk = true;  ///< Otherwise only small tables that were in memory can be split.
 };
 
 /// Works like restore_backup(), but the node gets only the keys of its own partitions. Tables that cannot be
