@@ -12,7 +12,7 @@
 #include "bulwark/consensus/status_notes.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
 #include "client_errors.hpp"
-#include "storage/disk_notice.hpp"
+#include "storage/actors/disk_notice.hpp"
 
 namespace bulwark::fronts {
 

@@ -12,7 +12,7 @@
 #include "core/src/job_values.hpp"
 #include "job_runner.hpp"
 #include "lease/lease_holder.hpp"
-#include "storage/disk_notice.hpp"
+#include "storage/actors/disk_notice.hpp"
 
 namespace bulwark {
 

@@ -3,7 +3,7 @@
 
 #include "bulwark/actors/simulated_process.hpp"
 #include "storage/actors/storage_messages.hpp"
-#include "storage/disk_notice.hpp"
+#include "storage/actors/disk_notice.hpp"
 
 namespace bulwark::consensus::partitions {
 

@@ -8,7 +8,7 @@
 #include "log/disk_watch.hpp"
 #include "partitions/partition_messages.hpp"
 #include "partitions/storage_endpoint.hpp"
-#include "storage/disk_notice.hpp"
+#include "storage/actors/disk_notice.hpp"
 
 namespace bulwark::consensus::partitions {
 

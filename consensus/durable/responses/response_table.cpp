@@ -151,7 +151,7 @@ bool stored_responses::apply(const end_once& command) {
 
 given_answer stored_responses::answer(const find_response& query) const {
   const auto now_ms = std::min(query.now_ms, log_time_ms + log_time_step_ms);
-  const given_answer none{.position = archive.position};
+  given_answer none{.position = archive.position};
   if (const auto* const recent = by_id.find(query.id, now_ms)) return recent->status == 0 ? none : *recent;
   if (archive.generations.empty()) return none;
   deferred =

@@ -123,6 +123,7 @@ TEST(splits, they_need_a_finalized_upgrade_and_a_large_table_on_disk) {
 
   const auto node = cluster.node(1);
   std::vector<later<int>> deposits;
+  deposits.reserve(2400);
   for (int key = 0; key < 2400; ++key)
     deposits.push_back(
         ask_once(account_of(node.services(), key_in_shard(0) + std::string(240, 'x') + std::to_string(key)),

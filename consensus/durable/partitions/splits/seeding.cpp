@@ -75,7 +75,7 @@ later<done> seed_replica(const context_ptr& context, std::uint32_t child, group_
   const auto parent = context->directory->shards().parent_of(child);
   const auto seeds = context->directory->splits_of(parent).seeds;
   if (!seeds.contains(child)) return temporary_error("the parent has not given the shards away yet");
-  const auto planted = seeds.at(child);
+  const auto& planted = seeds.at(child);
   // The rows come first, because they may be ahead of the snapshot but never behind it.
   const auto clone = [=]() -> later<done> {
     if (planted->prefixes.empty()) return done{};
