@@ -182,7 +182,8 @@ std::string partitions_table(const cluster_view& view, bool colour) {
   columns.push_back({"REQUESTS/S", table::align::right});
   table output{std::move(columns)};
   auto rows = partitions_in(view).list;
-  std::stable_partition(rows.begin(), rows.end(), [](const partition_row& row) { return row.name != "jobs"; });
+  std::stable_partition(rows.begin(), rows.end(),
+                        [](const partition_row& row) { return row.name != "jobs"; });
   for (const auto& partition : rows) {
     std::vector<table::cell> cells{{partition.name}};
     for (const auto& node : view.nodes) cells.push_back(replica_cell(partition, node.id));

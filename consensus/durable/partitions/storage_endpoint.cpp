@@ -2,8 +2,8 @@
 #include "partitions/storage_endpoint.hpp"
 
 #include "bulwark/actors/simulated_process.hpp"
-#include "storage/actors/storage_messages.hpp"
 #include "storage/actors/disk_notice.hpp"
+#include "storage/actors/storage_messages.hpp"
 
 namespace bulwark::consensus::partitions {
 
