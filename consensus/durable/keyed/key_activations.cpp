@@ -181,21 +181,21 @@ void key_activations::take(delegated_answer& late) {
     caf::anon_send(actor.mapped(), turn_over{std::move(late.answer)});
 }
 
-void key_activations::read_from_replica() {
-  const auto query = core_.begin_read(row_source::replica, batch_bytes_max);
-  auto result = replica_.read(query);
-  if (auto* const found = std::get_if<found_rows>(&result))
-    return core().end_read(row_source::replica, std::move(*found));
-  std::get<later<found_rows>>(result).start(
-      &host_, [this, number = core_.postpone_read(query)](caf::expected<found_rows> reply) {
-        defer([this, number, found = reply ? std::move(*reply) : found_rows{}]() mutable {
-          core().end_postponed_read(number, std::move(found));
-        });
-      });
+void key_activations::read_from_disk() {
+  const auto read = core_.begin_cold_read(batch_bytes_max);
+  replica_.read_cold(read.query).start(&host_, [this, number = read.number](caf::expected<found_rows> reply) {
+    defer([this, number, found = reply ? std::move(*reply) : found_rows{}]() mutable {
+      core().end_cold_read(number, std::move(found));
+    });
+  });
 }
 
 void key_activations::read_rows_for_core(std::size_t remote_bytes_max) {
-  while (core_.needs_read(row_source::replica)) read_from_replica();
+  while (core_.needs_read(row_source::replica)) {
+    auto cached = replica_.read_cached(core_.begin_read(row_source::replica, batch_bytes_max));
+    core().end_cached_read(std::move(cached));
+  }
+  while (core_.needs_cold_read()) read_from_disk();
   if (!core_.needs_read(row_source::leader)) return;
   ask(node_.state, holder_lease, core_.begin_read(row_source::leader, remote_bytes_max))
       .start(&host_, [this](caf::expected<found_rows> reply) {

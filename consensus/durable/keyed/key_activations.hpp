@@ -27,7 +27,8 @@ class key_activations final : private host_effects {
   [[nodiscard]] std::vector<std::int64_t> take_near_reminders() { return core_.take_near_reminders(); }
   [[nodiscard]] bool needs_exchange() const { return core_.needs_exchange(); }
   [[nodiscard]] bool needs_read() const {
-    return core_.needs_read(row_source::replica) || core_.needs_read(row_source::leader);
+    return core_.needs_read(row_source::replica) || core_.needs_cold_read() ||
+           core_.needs_read(row_source::leader);
   }
   [[nodiscard]] const keyed_kind& kind() const { return kind_; }
   /// Returns how many actors the node may keep for this service. On disk, they count towards its memory
@@ -77,7 +78,7 @@ class key_activations final : private host_effects {
   [[nodiscard]] caf::error prepare_to_store(const pending_request& turn, const kept_key& before,
                                             turn_result& result);
   [[nodiscard]] caf::error note_schema_problem(const schema_error& problem);
-  void read_from_replica();
+  void read_from_disk();
   void list_unfinished(const key_listing::list_keys& query);
   /// The result of an effect may be known at once, but must not reach the core during another event.
   void defer(std::function<void()> event) { host_.send(&host_, host_task{std::move(event)}); }

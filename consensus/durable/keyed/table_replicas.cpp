@@ -88,16 +88,6 @@ class shared_machine final : public rows::typed_table_machine<hosted_table> {
   migration::shard_mask foreign_shards_ = 0;
 };
 
-/// Returns nullopt if the read has to wait for the disk. So does one that fails, because only the disk's
-/// actor can report that.
-std::optional<found_rows> read_cached(const row_query<found_rows>& read, const rows::row_view& view) try {
-  return read(rows::cached_view{view});
-} catch (const rows::not_cached&) {
-  return std::nullopt;
-} catch (const std::runtime_error&) {
-  return std::nullopt;
-}
-
 later<found_rows> read_disk(const caf::actor& disk, row_query<found_rows> read,
                             std::shared_ptr<const rows::row_view> view) {
   const auto found = std::make_shared<found_rows>();
@@ -110,26 +100,13 @@ later<found_rows> read_disk(const caf::actor& disk, row_query<found_rows> read,
   });
 }
 
-/// Returns nullopt if this replica cannot answer.
-std::optional<replica_reader::result> read_from(shared_table& shared, const read_rows& query,
-                                                duration wait_max) {
+std::unique_lock<std::timed_mutex> lock_if_known(shared_table& shared, std::uint64_t host,
+                                                 duration wait_max) {
   std::unique_lock guard{shared.mutex, std::try_to_lock};
-  if (!guard && !guard.try_lock_for(wait_max)) return std::nullopt;
+  if (!guard && !guard.try_lock_for(wait_max)) return {};
   const auto* const table = shared.table;
-  if (!table || table->kept.revision == 0 || !table->kept.roll.holders.contains(query.host))
-    return std::nullopt;
-  if (!table->is_on_disk()) return table->key_table::answer(query);
-
-  auto read = table->plan(query);
-  auto view = shared.port->view();
-  guard.unlock();
-  const auto disk = shared.port->disk_actor();
-  if (!view || !disk) return std::nullopt;
-  auto found = read_cached(read, *view);
-  (found ? shared.status->cached_reads : shared.status->disk_reads) +=
-      query.keys.size() + query.requests.size();
-  if (found) return *std::move(found);
-  return read_disk(disk, std::move(read), std::move(view));
+  if (!table || table->kept.revision == 0 || !table->kept.roll.holders.contains(host)) return {};
+  return guard;
 }
 
 }  // namespace
@@ -151,19 +128,45 @@ void set_foreign_shards(state_machine& machine, migration::shard_mask shards) {
   if (auto* const shared = dynamic_cast<shared_machine*>(&machine)) shared->set_foreign_shards(shards);
 }
 
-replica_reader::result replica_reader::read(const read_rows& query) {
+std::unique_lock<std::timed_mutex> replica_reader::lock_table_of(std::uint64_t host) {
   constexpr duration wait_max = std::chrono::milliseconds{2};
   if (last_used_)
-    if (auto found = read_from(*last_used_, query, wait_max)) return *std::move(found);
+    if (auto guard = lock_if_known(*last_used_, host, wait_max)) return guard;
   auto& all = process_local<shared_tables>();
-  const std::lock_guard guard{all.mutex};
+  const std::lock_guard all_guard{all.mutex};
   for (auto [next, end] = all.by_name.equal_range(name_); next != end; ++next) {
     last_used_ = next->second.lock();
     if (!last_used_) continue;
-    if (auto found = read_from(*last_used_, query, {})) return *std::move(found);
+    if (auto guard = lock_if_known(*last_used_, host, {})) return guard;
   }
   last_used_.reset();
-  return found_rows{};
+  return {};
+}
+
+cached_rows replica_reader::read_cached(const read_rows& query) {
+  auto guard = lock_table_of(query.host);
+  if (!guard) return {};
+  const auto& table = *last_used_->table;
+  if (!table.is_on_disk()) return {table.key_table::answer(query)};
+  const auto read = table.plan_cached(query);
+  const auto view = last_used_->port->view();
+  guard.unlock();
+  if (!view) return {};
+  auto cached = read(*view);
+  last_used_->status->cached_reads += cached.found.records.size() + cached.found.requests.size();
+  last_used_->status->disk_reads += cached.cold_keys.size() + cached.cold_requests.size();
+  return cached;
+}
+
+later<found_rows> replica_reader::read_cold(const read_rows& query) {
+  auto guard = lock_table_of(query.host);
+  if (!guard || !last_used_->table->is_on_disk()) return found_rows{};
+  auto read = last_used_->table->plan(query);
+  auto view = last_used_->port->view();
+  guard.unlock();
+  const auto disk = last_used_->port->disk_actor();
+  if (!view || !disk) return found_rows{};
+  return read_disk(disk, std::move(read), std::move(view));
 }
 
 bool replica_reader::is_disk_short(instant now) const {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
-#include <variant>
+#include <mutex>
 
 #include "bulwark/actors/later.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
+#include "core/table/cached_rows.hpp"
 #include "storage/storage_status.hpp"
 
 namespace bulwark::consensus::rows {
@@ -30,13 +31,13 @@ void set_foreign_shards(state_machine& machine, migration::shard_mask shards);
 /// Reads rows for one host from this process's replica of its table.
 class replica_reader {
  public:
-  using result = std::variant<found_rows, later<found_rows>>;
-
   explicit replica_reader(std::string table) : name_{std::move(table)} {}
 
-  /// Reads in the caller's thread, and returns a future only if the disk must be waited for. The reply is
-  /// empty if no replica knows the host, or if it is busy for long.
-  [[nodiscard]] result read(const read_rows& query);
+  /// Reads what needs no disk, in the caller's thread. The reply is empty if no replica knows the host, or if
+  /// it is busy for long.
+  [[nodiscard]] cached_rows read_cached(const read_rows& query);
+  /// Does the same for cold rows, in another thread.
+  [[nodiscard]] later<found_rows> read_cold(const read_rows& query);
   /// Notices whether the table has moved to disk.
   void update_storage();
   /// Returns null unless the table is on disk.
@@ -45,6 +46,9 @@ class replica_reader {
   [[nodiscard]] bool is_disk_short(instant now) const;
 
  private:
+  /// Makes `last_used_` the table that knows this host, and locks it. The result owns no lock if that fails.
+  [[nodiscard]] std::unique_lock<std::timed_mutex> lock_table_of(std::uint64_t host);
+
   const std::string name_;
   std::shared_ptr<shared_table> last_used_;
   std::shared_ptr<const rows::storage_status> storage_;

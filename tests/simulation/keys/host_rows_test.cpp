@@ -25,27 +25,38 @@ TEST_F(host_rows, a_read_that_waits_for_the_disk_delays_no_other_key) {
   start();
   call("cold", {.state = state_of_size(3)});
   deactivate_all();
-  const auto postpone = [this](const std::string& key) {
+  // These arrive together, and only the second of them is not in the cache.
+  const auto read_together = [this](const std::vector<std::string>& keys) {
     delays_reads = true;
-    send(key);
+    for (const auto& key : keys) send(key);
     delays_reads = false;
-    const auto query = core().begin_read(row_source::replica, batch_bytes_max);
-    return std::pair{core().postpone_read(query), table.answer(query)};
+    auto query = core().begin_read(row_source::replica, batch_bytes_max);
+    query.keys.erase(query.keys.begin() + 1);
+    core().end_cached_read({.found = table.answer(query), .cold_keys = {1}});
   };
-  const auto cold = postpone("cold"), failing = postpone("failing");
-  send("cached");
-  EXPECT_EQ(effects(), "run cached");
+  read_together({"a", "cold", "b"});
+  EXPECT_EQ(effects(), "run a; run b");
+  const auto cold = core().begin_cold_read(batch_bytes_max);
+  read_together({"c", "failing"});
+  EXPECT_EQ(effects(), "run c");
+  const auto failing = core().begin_cold_read(batch_bytes_max);
   EXPECT_EQ(core().waiting_for_storage(), 2u);
-  core().end_postponed_read(failing.first, {});
+  core().end_cold_read(failing.number, {});
   EXPECT_EQ(effects(), "") << "a failed read does not stand for a missing key";
   read_from_leader();
-  core().end_postponed_read(cold.first, cold.second);
+  core().end_cold_read(cold.number, table.answer(cold.query));
   EXPECT_EQ(effects(), "run failing; run cold");
   EXPECT_EQ(core().find("cold")->stored().state, state_of_size(3));
 
-  for (char key = '1'; key <= '8'; ++key) postpone({key});
-  send("ninth");
-  EXPECT_EQ(effects(), "") << "the number of reads is bounded";
+  std::vector<cold_read> in_flight;
+  for (char key = 'A'; key <= 'Z'; ++key) {
+    read_together({{key}, {key, key}});
+    EXPECT_EQ(effects(), std::string{"run "} + key) << "a disk that hangs delays no cached key";
+    if (core().needs_cold_read()) in_flight.push_back(core().begin_cold_read(batch_bytes_max));
+  }
+  ASSERT_EQ(in_flight.size(), 8u) << "the number of reads is bounded";
+  core().end_cold_read(in_flight[0].number, table.answer(in_flight[0].query));
+  EXPECT_EQ(core().begin_cold_read(batch_bytes_max).query.keys.size(), 18u);
 }
 
 TEST_F(host_rows, a_change_from_before_version_7_is_saved_once_the_host_has_read_what_it_replaces) {

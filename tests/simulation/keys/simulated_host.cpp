@@ -80,19 +80,45 @@ void simulated_host::read(row_source source) {
   const bool is_local = source == row_source::replica;
   if (!query.keys.empty() || !query.requests.empty())
     ++world_.seen[is_local ? "local reads" : "remote reads"];
-  const auto found =
-      world_.fault(3) ? found_rows{} : (is_local ? world_.replica : world_.table).answer(query);
-  if (is_local && world_.fault(25)) {
-    ++world_.seen["reads from disk"];
-    return post(world_.up_to(30ms), [this, number = core_.postpone_read(query), found] {
-      core_.end_postponed_read(number, found);
-    });
-  }
-  post(is_local ? world_.up_to(1ms) : link_delay(), [this, source, found] { core_.end_read(source, found); });
+  if (is_local)
+    return post(world_.up_to(1ms), [this, cached = read_cache(query)] { core_.end_cached_read(cached); });
+  post(link_delay(), [this, found = world_.fault(3) ? found_rows{} : world_.table.answer(query)] {
+    core_.end_read(row_source::leader, found);
+  });
+}
+
+cached_rows simulated_host::read_cache(read_rows query) {
+  if (world_.fault(3)) return {};
+  const auto take_cold = [this](std::vector<std::string>& names) {
+    std::vector<std::size_t> cold;
+    auto all = std::exchange(names, {});
+    for (std::size_t position = 0; position < all.size(); ++position) {
+      if (world_.fault(25)) {
+        cold.push_back(position);
+      } else {
+        names.push_back(std::move(all[position]));
+      }
+    }
+    return cold;
+  };
+  cached_rows cached{.cold_keys = take_cold(query.keys), .cold_requests = take_cold(query.requests)};
+  cached.are_timers_cold = query.finds_reminders && world_.fault(25);
+  if (cached.are_timers_cold) query.finds_reminders = query.finds_expired = false;
+  cached.found = world_.replica.answer(query);
+  return cached;
+}
+
+void simulated_host::read_disk() {
+  if (!is_alive_ || !core_.needs_cold_read()) return;
+  ++world_.seen["reads from disk"];
+  const auto read = core_.begin_cold_read(world_.fault(30) ? 1 : batch_bytes_max);
+  const auto found = world_.fault(3) ? found_rows{} : world_.replica.answer(read.query);
+  post(world_.up_to(30ms), [this, number = read.number, found] { core_.end_cold_read(number, found); });
 }
 
 void simulated_host::flush() {
   read(row_source::replica);
+  read_disk();
   read(row_source::leader);
   if (!is_alive_ || is_exchanging_) return;
   if (!core_.needs_exchange() && core_.shards().ready_to_give_up().empty() &&

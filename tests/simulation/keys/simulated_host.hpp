@@ -55,6 +55,8 @@ class simulated_host final : private host_effects {
   void post(duration delay, const std::function<void()>& event);
   void tick();
   void read(row_source source);
+  [[nodiscard]] cached_rows read_cache(read_rows query);
+  void read_disk();
   void flush();
   void on_view(view table);
   [[nodiscard]] duration link_delay();

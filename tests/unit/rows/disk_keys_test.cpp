@@ -264,6 +264,24 @@ TEST_F(disk_keys, exchanges_read_nothing_and_a_failed_read_is_not_a_missing_key)
   EXPECT_THAT(due_in(disk->now(), -5000), ElementsAre("cold"));
 }
 
+TEST_F(disk_keys, a_read_from_the_cache_leaves_out_only_its_cold_parts) {
+  remind("cold", -5000);
+  move_at_once();
+  disk->commit();
+  remind("fresh", 5000);
+  do_reads_fail = true;
+  const auto moment = disk->now();
+  const rows::cached_view cache{*moment.source};
+  timer_floors floors;
+  const auto cached = find_cached_rows(disk_reader{disk->table().id, cache, floors, 0}, {1, all_shards},
+                                       {.keys = {"missing", "cold", "fresh"}, .finds_reminders = true});
+  EXPECT_THAT(cached.cold_keys, ElementsAre(1u));
+  EXPECT_TRUE(cached.are_timers_cold);
+  ASSERT_EQ(cached.found.records.size(), 2u);
+  EXPECT_TRUE(cached.found.records[0].alarms.empty());
+  EXPECT_EQ(cached.found.records[1].alarms.size(), 1u);
+}
+
 TEST_F(disk_keys, an_exchange_that_would_have_to_read_is_not_acknowledged) {
   move_at_once();
   auto command = next_exchange({.records = {{"a", {draw.value()}}}});

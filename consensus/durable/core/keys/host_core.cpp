@@ -81,8 +81,19 @@ void host_core::end_read(row_source source, found_rows found) {
   parts_.saves.on_rows_read();
 }
 
-void host_core::end_postponed_read(std::uint64_t number, found_rows found) {
-  go_on(parts_.reads.end_postponed(number, found));
+void host_core::end_cached_read(cached_rows cached) {
+  go_on(parts_.reads.end_cached_read(cached));
+  parts_.saves.on_rows_read();
+}
+
+cold_read host_core::begin_cold_read(std::size_t bytes_max) {
+  auto read = parts_.reads.begin_cold_read(bytes_max);
+  read.query.host = parts_.shards.host();
+  return read;
+}
+
+void host_core::end_cold_read(std::uint64_t number, found_rows found) {
+  go_on(parts_.reads.end_cold_read(number, found));
   parts_.saves.on_rows_read();
 }
 

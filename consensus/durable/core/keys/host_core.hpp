@@ -52,8 +52,10 @@ class host_core {
   [[nodiscard]] bool needs_read(row_source source) const { return parts_.reads.needs_read(source); }
   [[nodiscard]] read_rows begin_read(row_source source, std::size_t bytes_max);
   void end_read(row_source source, found_rows found);
-  [[nodiscard]] std::uint64_t postpone_read(const read_rows& query) { return parts_.reads.postpone(query); }
-  void end_postponed_read(std::uint64_t number, found_rows found);
+  void end_cached_read(cached_rows cached);
+  [[nodiscard]] bool needs_cold_read() const { return parts_.reads.needs_cold_read(); }
+  [[nodiscard]] cold_read begin_cold_read(std::size_t bytes_max);
+  void end_cold_read(std::uint64_t number, found_rows found);
 
   // -- exchanges with the table, of which one is in flight at a time
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "core/table/key_records.hpp"
 #include "key_activation.hpp"
@@ -11,8 +12,8 @@ namespace bulwark::consensus::keys {
 
 namespace {
 
-/// Further reads wait for one of these, and then go together.
-constexpr std::size_t postponed_reads_max = 8;
+/// Further cold rows wait for one of these, and then go together.
+constexpr std::size_t cold_reads_max = 8;
 
 template <class Element>
 void move_first(std::deque<Element>& source, std::size_t count, std::deque<Element>& target) {
@@ -21,26 +22,35 @@ void move_first(std::deque<Element>& source, std::size_t count, std::deque<Eleme
   source.erase(source.begin(), end);
 }
 
+/// `positions` must ascend. The other elements keep their order.
+template <class Element>
+void move_some(std::deque<Element>& source, const std::vector<std::size_t>& positions,
+               std::deque<Element>& target) {
+  if (positions.empty()) return;
+  for (const auto position : positions) target.push_back(std::exchange(source[position], nullptr));
+  const auto end = source.begin() + static_cast<std::ptrdiff_t>(positions.back() + 1);
+  source.erase(std::remove(source.begin(), end, nullptr), end);
+}
+
 }  // namespace
 
 std::size_t row_reads::slow_loads() const {
   if (!context_.table.has_rows()) return from_replica_.keys.size();
-  auto loads = from_leader_.keys.size() + (postponed_.empty() ? 0 : from_replica_.keys.size());
-  for (const auto& [number, waiting] : postponed_) loads += waiting.keys.size();
+  auto loads = from_leader_.keys.size() + from_disk_.keys.size();
+  for (const auto& [number, waiting] : cold_reads_) loads += waiting.keys.size();
   return loads;
 }
 
 /// The replica is searched by one read at a time.
 bool row_reads::wants_timers(const lane& waiting) const {
   const auto is_searching = [](const auto& entry) { return entry.second.is_reading_timers; };
-  return waiting.wants_timers &&
-         (&waiting == &from_leader_ || std::ranges::none_of(postponed_, is_searching));
+  if (!waiting.wants_timers || &waiting != &from_replica_) return waiting.wants_timers;
+  return !from_disk_.wants_timers && std::ranges::none_of(cold_reads_, is_searching);
 }
 
 bool row_reads::needs_read(row_source source) const {
   if (!context_.table.has_rows() || (source == row_source::leader && has_leader_failed_)) return false;
   const auto& waiting = source == row_source::replica ? from_replica_ : from_leader_;
-  if (source == row_source::replica && postponed_.size() >= postponed_reads_max) return false;
   return !waiting.is_reading && (waiting.has_rows() || wants_timers(waiting));
 }
 
@@ -55,7 +65,10 @@ read_rows row_reads::query_for(const lane& waiting, std::size_t bytes_max) const
 }
 
 read_rows row_reads::begin_read(row_source source, std::size_t bytes_max) {
-  auto& waiting = source == row_source::replica ? from_replica_ : from_leader_;
+  return begin(source == row_source::replica ? from_replica_ : from_leader_, bytes_max);
+}
+
+read_rows row_reads::begin(lane& waiting, std::size_t bytes_max) {
   waiting.is_reading = true;
   waiting.is_reading_timers = wants_timers(waiting);
   if (waiting.is_reading_timers) waiting.wants_timers = false;
@@ -70,22 +83,34 @@ row_reads::progress row_reads::end_read(row_source source, found_rows& found) {
   return take(source == row_source::replica ? from_replica_ : from_leader_, found);
 }
 
-std::uint64_t row_reads::postpone(const read_rows& query) {
-  auto& waiting = postponed_[++last_postponed_];
-  move_first(from_replica_.keys, query.keys.size(), waiting.keys);
-  move_first(from_replica_.lookups, query.requests.size(), waiting.lookups);
-  waiting.is_reading_timers = query.finds_reminders;
-  waiting.is_reading_expired = query.finds_expired;
-  from_replica_.is_reading = false;
-  return last_postponed_;
+row_reads::progress row_reads::end_cached_read(cached_rows& cached) {
+  move_some(from_replica_.keys, cached.cold_keys, from_disk_.keys);
+  move_some(from_replica_.lookups, cached.cold_requests, from_disk_.lookups);
+  if (cached.are_timers_cold && std::exchange(from_replica_.is_reading_timers, false))
+    from_disk_.wants_timers = true;
+  return take(from_replica_, cached.found);
 }
 
-row_reads::progress row_reads::end_postponed(std::uint64_t number, found_rows& found) {
-  auto waiting = std::move(postponed_.extract(number).mapped());
+bool row_reads::needs_cold_read() const {
+  return cold_reads_.size() < cold_reads_max && (from_disk_.has_rows() || from_disk_.wants_timers);
+}
+
+cold_read row_reads::begin_cold_read(std::size_t bytes_max) {
+  auto query = begin(from_disk_, bytes_max);
+  auto& waiting = cold_reads_[++last_cold_read_];
+  move_first(from_disk_.keys, query.keys.size(), waiting.keys);
+  move_first(from_disk_.lookups, query.requests.size(), waiting.lookups);
+  waiting.is_reading_timers = query.finds_reminders;
+  waiting.is_reading_expired = query.finds_expired;
+  return {last_cold_read_, std::move(query)};
+}
+
+row_reads::progress row_reads::end_cold_read(std::uint64_t number, found_rows& found) {
+  auto waiting = std::move(cold_reads_.extract(number).mapped());
   auto made = take(waiting, found);
   // A reply may have room for only the first rows.
-  std::ranges::move(waiting.keys, std::back_inserter(from_replica_.keys));
-  std::ranges::move(waiting.lookups, std::back_inserter(from_replica_.lookups));
+  move_first(waiting.keys, waiting.keys.size(), from_disk_.keys);
+  move_first(waiting.lookups, waiting.lookups.size(), from_disk_.lookups);
   return made;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bulwark/consensus/core/key_rows.hpp"
+#include "core/table/cached_rows.hpp"
 #include "host_context.hpp"
 #include "row_revisions.hpp"
 
@@ -16,6 +17,11 @@ namespace bulwark::consensus::keys {
 enum class row_source : std::uint8_t {
   replica,  ///< The node's own replica may lag, or be missing.
   leader,   ///< A linearizable query has everything that the host knows to be saved.
+};
+
+struct cold_read {
+  std::uint64_t number = 0;
+  read_rows query;
 };
 
 /// Owns the reads of a host: keys that wait for their records, lookups, and the search for due timers. Each
@@ -47,10 +53,14 @@ class row_reads {
   [[nodiscard]] read_rows begin_read(row_source source, std::size_t bytes_max);
   /// An empty `found` stands for a failure.
   [[nodiscard]] progress end_read(row_source source, found_rows& found);
-  /// The read of this query, which has just begun at the replica, has to wait for the disk. It then no longer
-  /// counts as in flight, so that it delays no other key. Returns its number.
-  [[nodiscard]] std::uint64_t postpone(const read_rows& query);
-  [[nodiscard]] progress end_postponed(std::uint64_t number, found_rows& found);
+  /// Ends a read at the replica. Its cold rows wait for the disk apart from the others, and so delay none of
+  /// them.
+  [[nodiscard]] progress end_cached_read(cached_rows& cached);
+
+  /// Several reads from the replica's disk may be in flight.
+  [[nodiscard]] bool needs_cold_read() const;
+  [[nodiscard]] cold_read begin_cold_read(std::size_t bytes_max);
+  [[nodiscard]] progress end_cold_read(std::uint64_t number, found_rows& found);
 
   [[nodiscard]] bool needs_exchange() const { return !context_.table.has_rows() && from_replica_.has_rows(); }
   void fill(exchange& command, std::size_t bytes_max);
@@ -68,15 +78,16 @@ class row_reads {
   };
 
   [[nodiscard]] read_rows query_for(const lane& waiting, std::size_t bytes_max) const;
+  [[nodiscard]] read_rows begin(lane& waiting, std::size_t bytes_max);
   [[nodiscard]] progress take(lane& waiting, found_rows& found);
   [[nodiscard]] bool wants_timers(const lane& waiting) const;
   void on_failed(lane& waiting);
 
   const host_context& context_;
   row_revisions& revisions_;
-  lane from_replica_, from_leader_;
-  std::map<std::uint64_t, lane> postponed_;
-  std::uint64_t last_postponed_ = 0;
+  lane from_replica_, from_disk_, from_leader_;
+  std::map<std::uint64_t, lane> cold_reads_;
+  std::uint64_t last_cold_read_ = 0;
   bool has_leader_failed_ = false;  ///< The leader is asked again after the next view.
   std::size_t recent_slow_loads_ = 0;
   std::size_t record_bytes_ = 0;  ///< The records that came through the log last had this size on average.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "core/rows/row_view.hpp"
 #include "key_records.hpp"
 #include "shard_grants.hpp"
 
@@ -21,6 +22,32 @@ void find_expired(const table_reader& rows, const read_scope& scope, std::int64_
       std::max(found.expired_keys.size(), found.expired_requests.size()) >= table_reader::timers_max;
 }
 
+due_timers find_timers(const table_reader& rows, const read_scope& scope, const read_rows& query) {
+  due_timers found;
+  if (query.finds_reminders) {
+    found.reminders = rows.due(timer_list::reminders, scope.shards, query.now_ms);
+    found.suspects = rows.due(timer_list::suspects, scope.shards, query.now_ms);
+  }
+  if (query.finds_expired) find_expired(rows, scope, query.now_ms, found);
+  return found;
+}
+
+/// `attempt` runs each single read, and returns whether that has a result.
+template <class Attempt>
+cached_rows find_each(const table_reader& rows, const read_scope& scope, const read_rows& query,
+                      const Attempt& attempt) {
+  cached_rows result{.found = {scope.revision}};
+  auto& found = result.found;
+  for (std::size_t at = 0, bytes = 0; at < query.keys.size() && bytes < query.bytes_max; ++at)
+    if (!attempt([&] { bytes += found.records.emplace_back(rows.record(query.keys[at])).size(); }))
+      result.cold_keys.push_back(at);
+  for (std::size_t at = 0, bytes = 0; at < query.requests.size() && bytes < query.bytes_max; ++at)
+    if (!attempt([&] { bytes += found.requests.emplace_back(rows.request(query.requests[at])).size(); }))
+      result.cold_requests.push_back(at);
+  result.are_timers_cold = !attempt([&] { found.timers = find_timers(rows, scope, query); });
+  return result;
+}
+
 }  // namespace
 
 read_scope scope_of(const records& kept, const read_rows& query) {
@@ -31,19 +58,24 @@ read_scope scope_of(const records& kept, const read_rows& query) {
 }
 
 found_rows find_rows(const table_reader& rows, const read_scope& scope, const read_rows& query) {
-  found_rows found{scope.revision};
-  std::size_t bytes = 0;
-  for (auto key = query.keys.begin(); key != query.keys.end() && bytes < query.bytes_max; ++key)
-    bytes += found.records.emplace_back(rows.record(*key)).size();
-  bytes = 0;
-  for (auto id = query.requests.begin(); id != query.requests.end() && bytes < query.bytes_max; ++id)
-    bytes += found.requests.emplace_back(rows.request(*id)).size();
-  if (query.finds_reminders) {
-    found.timers.reminders = rows.due(timer_list::reminders, scope.shards, query.now_ms);
-    found.timers.suspects = rows.due(timer_list::suspects, scope.shards, query.now_ms);
-  }
-  if (query.finds_expired) find_expired(rows, scope, query.now_ms, found.timers);
-  return found;
+  const auto insist = [](const auto& read) {
+    read();
+    return true;
+  };
+  return find_each(rows, scope, query, insist).found;
+}
+
+cached_rows find_cached_rows(const table_reader& rows, const read_scope& scope, const read_rows& query) {
+  return find_each(rows, scope, query, [](const auto& read) {
+    try {
+      read();
+      return true;
+    } catch (const rows::not_cached&) {
+      return false;
+    } catch (const std::runtime_error&) {
+      return false;
+    }
+  });
 }
 
 }  // namespace bulwark::consensus::keys

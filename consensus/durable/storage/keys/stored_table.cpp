@@ -155,6 +155,13 @@ row_query<found_rows> stored_table::plan(const read_rows& query) const {
   });
 }
 
+row_query<cached_rows> stored_table::plan_cached(const read_rows& query) const {
+  auto read = on_disk([query, scope = scope_of(kept, query)](const table_reader& rows) {
+    return find_cached_rows(rows, scope, query);
+  });
+  return [read = std::move(read)](const rows::row_view& source) { return read(rows::cached_view{source}); };
+}
+
 row_query<key_listing::key_page> stored_table::plan(const key_listing::list_keys& query) const {
   kept.migration_progress.require_not_moved(query.shards);
   std::map<std::string, std::uint64_t> label_counts;

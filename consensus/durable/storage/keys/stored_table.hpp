@@ -3,6 +3,7 @@
 
 #include "bulwark/consensus/core/key_table.hpp"
 #include "copying_writer.hpp"
+#include "core/table/cached_rows.hpp"
 #include "core/table/row_writer.hpp"
 #include "disk_writer.hpp"
 #include "storage/table_move.hpp"
@@ -49,6 +50,8 @@ class stored_table : public key_table {
   [[nodiscard]] row_query<key_listing::key_page> plan(const key_listing::list_keys& query) const;
   [[nodiscard]] row_query<key_scan::scan_reply> plan(const key_scan::scan_query& query) const;
   [[nodiscard]] row_query<shard_page> plan(const migration::read_page& query) const;
+  /// This one never waits for the disk. @pre is_on_disk(), and the table knows the host.
+  [[nodiscard]] row_query<cached_rows> plan_cached(const read_rows& query) const;
 
   [[nodiscard]] row_writer memory_rows() { return {kept, index_to_change()}; }
   /// Erases about this many bytes of rows from memory, and returns whether none is left.
