@@ -2,6 +2,7 @@
 #include "migration/split_machine.hpp"
 
 #include "bulwark/consensus/core/commit_offer.hpp"
+#include "bulwark/consensus/core/named_machines.hpp"
 #include "bulwark/consensus/core/state_machine_decorator.hpp"
 #include "core/rows/reserved_rows.hpp"
 #include "keyed/hosted_table.hpp"

@@ -96,15 +96,17 @@ TEST(splits, reminders_fire_and_tokens_increase_in_the_new_partition) {
         self, [self](add_interest_soon) { self->remind("interest", 5s); },
         [self](const reminder&) { ++self->kept().balance; },
         [self](look) {
-          return account{self->kept().balance, {static_cast<int>(self->token() % 1'000'000'000)}};
+          // The two halves compare as the whole token does.
+          const auto high = self->token() / 1'000'000'000, low = self->token() % 1'000'000'000;
+          return account{self->kept().balance, {static_cast<int>(high), static_cast<int>(low)}};
         });
   };
   test_cluster cluster{3, {.parts = {keyed_service("account", reporting)}}, on_disk({.partitions = 1})};
   cluster.call(account_of(cluster.node(1).services(), key_in_shard(1)), add_interest_soon{});
-  const auto token = state_of(cluster, key_in_shard(1)).log.at(0);
+  const auto token = state_of(cluster, key_in_shard(1)).log;
   for (const auto node : cluster.nodes()) cluster.skew_clock(node, -20s);
   grow_to(cluster, 2);
-  EXPECT_GT(state_of(cluster, key_in_shard(1)).log.at(0), token);
+  EXPECT_GT(state_of(cluster, key_in_shard(1)).log, token);
   cluster.recover();
   cluster.advance(30s);
   EXPECT_EQ(state_of(cluster, key_in_shard(1)).balance, 101);
