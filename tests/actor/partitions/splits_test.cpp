@@ -105,6 +105,7 @@ TEST(splits, reminders_fire_and_tokens_increase_in_the_new_partition) {
   cluster.call(account_of(cluster.node(1).services(), key_in_shard(1)), add_interest_soon{});
   const auto token = state_of(cluster, key_in_shard(1)).log;
   for (const auto node : cluster.nodes()) cluster.skew_clock(node, -20s);
+  cluster.advance(3s);  // The cluster's time follows a step back only after a while.
   grow_to(cluster, 2);
   EXPECT_GT(state_of(cluster, key_in_shard(1)).log, token);
   cluster.recover();
