@@ -48,13 +48,12 @@ function(bulwark_library name)
   if(arg_PRIVATE_DEPENDS)
     target_link_libraries(${target} PRIVATE ${arg_PRIVATE_DEPENDS})
   endif()
+  if(arg_COLD)
+    # No lower level is safe: the linker may pick this library's copy of a template for the whole program.
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+  endif()
   if(arg_PCH)
     bulwark_precompile(${target} ${arg_PCH})
-  endif()
-  if(arg_COLD)
-    # No lower level is safe: the linker may pick this library's copy of a template for the whole program. The option is set last so
-    # that the library shares the precompiled headers of the others, which are valid for both levels.
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
   endif()
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name} VERIFY_INTERFACE_HEADER_SETS ${PROJECT_IS_TOP_LEVEL})
 endfunction()
