@@ -9,7 +9,7 @@ from stores import NODES, LONG_TIMEOUTS, Bare, Launched, StoreTest, main, others
 
 def subscriber(client, *channels):
     """Returns a raw connection, because redis-py's PubSub would reconnect silently."""
-    connection = client.connection_pool.get_connection("SUBSCRIBE")
+    connection = client.connection_pool.make_connection()  # One from the pool may be closed together with the client.
     connection.send_command("SUBSCRIBE", *channels)
     for count, channel in enumerate(channels, 1):
         assert connection.read_response() == ["subscribe", channel, count]
@@ -100,7 +100,7 @@ class Messages(StoreTest):
         self.expect_closed(denied)
         self.assertEqual(admin.client_kill_filter(_type="pubsub"), 1)
         self.expect_closed(killed)
-        subscriber(admin, "large")  # the pool keeps it open
+        self.addCleanup(subscriber(admin, "large").disconnect)
         counts = [admin.publish("large", "x" * 1_000_000) for _ in range(100)]
         self.assertEqual(counts[0], 1)
         until(lambda: admin.pubsub_numsub("large") == [("large", 0)], "the subscriber that does not read is gone")

@@ -15,6 +15,8 @@ from nodes import CLIENTS, free_base, until
 
 try:
     import redis
+    from redis.backoff import NoBackoff
+    from redis.retry import Retry
 except ImportError:
     print("skipped: install python3-redis")
     sys.exit(77)
@@ -23,6 +25,10 @@ PROGRAM = os.environ["BULWARK"]
 NODES = (1, 2, 3)
 LONG_TIMEOUTS = ("--election-timeout-ms", 5000, "--timeout-ms", 5000)  # A busy machine must not be mistaken for a dead one.
 NOT_DONE = ("CLUSTERDOWN", "TRYAGAIN", "BUSY")
+
+# The tests check these error codes, which newer versions of redis-py would remove from the text.
+for error_code in (*NOT_DONE, "OOM", "WRONGPASS"):
+    redis.connection.DefaultParser.EXCEPTION_CLASSES.pop(error_code, None)
 
 
 def is_caused_by_fault(problem):
@@ -71,7 +77,9 @@ class Store(contextlib.AbstractContextManager):
         return self.base + CLIENTS + node
 
     def client(self, node, **options):
-        return redis.Redis("127.0.0.1", self.port(node), **{"socket_timeout": 20, "decode_responses": True, **self.login, **options})
+        # From version 6 on, redis-py would repeat a command whose outcome is unknown.
+        defaults = {"socket_timeout": 20, "decode_responses": True, "retry": Retry(NoBackoff(), 0)}
+        return redis.Redis("127.0.0.1", self.port(node), **{**defaults, **self.login, **options})
 
     def await_serving(self, *nodes):
         for node in nodes or NODES:

@@ -51,8 +51,9 @@ class Monitor(StoreTest):
         self.client.execute_command("SESSION", "s", 1, "DBSIZE")
         self.store.client(others(self.node)[0]).get("elsewhere")
         self.client.echo("end")
+        added_by_library = '"UNWATCH"', '"CLIENT" "SETINFO"'
         for watcher in watchers:
-            self.assertEqual([line for line in shown_until(watcher, '"ECHO" "end"') if line != '"UNWATCH"'], [
+            self.assertEqual([line for line in shown_until(watcher, '"ECHO" "end"') if not line.startswith(added_by_library)], [
                 r'"SET" "a\"\\" "\r\n+OK\x00\xff"', '"GET" "p"', '"PING"', '"EXPIRE" "p" "5"', '"WATCH" "n"', '"MULTI"', '"INCRBY" "n" "1"',
                 '"EXEC"', '"SESSION" "s" "1" "DBSIZE"'])
         self.assertEqual([entry["flags"] for entry in self.client.client_list()].count("O"), 2)
