@@ -62,6 +62,7 @@ void admission_control::advance_periods(instant now) {
 void admission_control::on_served(std::size_t count, std::size_t length, instant now) {
   advance_periods(now);
   served_.front() += count;
+  if (count > 0) last_served_at_ = now;
   if (turnover_) turnover_->entries_left -= std::min(count, turnover_->entries_left);
   observe(length, now);
 }
@@ -76,13 +77,15 @@ bool admission_control::fits(std::size_t length, duration wait, instant now) {
   if (is_overloaded(now))
     return length <= served_within(std::max({served_[0], served_[1], served_[2]}), period);
   if (length <= served_within(std::ranges::max(served_), period)) return true;
-  // A burst has not had a whole period yet to show what the queue can do.
-  const auto age = now - *slow_since_;
-  if (age < period && *slow_since_ < period_began_ &&
-      length <= served_within(served_[0] + served_[1], std::max(age, quick_wait_max)))
+  // A burst has not had a whole period yet to show what the queue can do. The time since the last batch does
+  // not count, because the entries that are being served meanwhile do not count either.
+  const auto measured_since = [this](instant began) {
+    return std::max(last_served_at_ - began, quick_wait_max);
+  };
+  if (now - *slow_since_ < period && *slow_since_ < period_began_ &&
+      length <= served_within(served_[0] + served_[1], measured_since(*slow_since_)))
     return true;
-  const auto measured = std::max(std::min(age, now - period_began_), quick_wait_max);
-  return length <= served_within(served_.front(), measured);
+  return length <= served_within(served_.front(), measured_since(std::max(*slow_since_, period_began_)));
 }
 
 bool admission_control::admits(std::size_t length, duration queue_time, instant now) {

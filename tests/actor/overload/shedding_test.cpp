@@ -2,6 +2,7 @@
 // Goal: at ten times its capacity, a cluster refuses the excess at once and completes about as much as it
 // can. Method: test clusters in which each message takes processor time. The clients cost nothing, and do not
 // wait for their answers.
+#include "bulwark/testkit/explore.hpp"
 #include "loaded_cluster.hpp"
 
 namespace bank {
@@ -178,16 +179,15 @@ TEST_P(shedding, more_clients_of_one_key_do_not_commit_fewer_transactions) {
   EXPECT_GE(closed_loop_rate(cluster, pay_shop, 600, 1s * sized(6, 20)), few * 7 / 10);
 }
 
-/// This does not hold for every seed: a partition that was idle may not have shown its rate in time.
 TEST_P(shedding, a_burst_that_takes_a_second_is_not_refused) {
-  auto options = limited(GetParam(), {.message_time = 100us});
-  options.seed = 2;
-  test_cluster cluster{3, loaded_application(), options};
-  std::vector<later<int>> writes;
-  writes.reserve(1000);
-  for (int key = 0; key < 1000; ++key)
-    writes.push_back(ask(account_of(cluster.node(1).services(), std::to_string(key)), 10s, change{1}));
-  EXPECT_TRUE(cluster.node(1).try_await(when_all(writes)));
+  explore({.seeds = sized(4U, 20U)}, [] {
+    test_cluster cluster{3, loaded_application(), limited(GetParam(), {.message_time = 100us})};
+    std::vector<later<int>> writes;
+    writes.reserve(1000);
+    for (int key = 0; key < 1000; ++key)
+      writes.push_back(ask(account_of(cluster.node(1).services(), std::to_string(key)), 10s, change{1}));
+    EXPECT_TRUE(cluster.node(1).try_await(when_all(writes)));
+  });
 }
 
 TEST(shedding_of_commands, a_command_whose_deadline_has_passed_is_not_written) {

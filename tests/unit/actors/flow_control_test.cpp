@@ -70,6 +70,18 @@ TEST(admission_control, a_burst_that_is_served_in_batches_is_admitted_whenever_i
   }
 }
 
+TEST(admission_control, a_burst_is_admitted_while_its_second_batch_takes_long) {
+  for (auto calm = 0ms; calm < 500ms; calm += 10ms) {
+    served_queue queue;
+    queue.run(1, 1, 1ms);
+    queue.run(0, 0, 1s + calm);
+    queue.run(5, 0, 29ms);
+    queue.run(5, 60, 1ms);
+    queue.run(3, 0, 300ms);
+    EXPECT_EQ(queue.refused, 0U) << calm.count();
+  }
+}
+
 TEST(admission_control, an_election_under_moderate_load_refuses_nothing) {
   served_queue queue;
   queue.run(5, 10, 2s);

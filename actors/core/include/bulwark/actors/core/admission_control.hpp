@@ -67,6 +67,7 @@ class admission_control {
   duration service_time_{};
   std::array<std::uint64_t, periods> served_{};  ///< The current period comes first.
   instant period_began_{};
+  instant last_served_at_{};
 };
 
 }  // namespace bulwark
