@@ -43,6 +43,8 @@ bulwark_library(durable
     backup/restore.cpp
     backup/section_reader.cpp
     migration/disk_mover.cpp
+    migration/first_snapshot.cpp
+    migration/job_handover.cpp
     migration/query_router.cpp
     migration/seeds.cpp
     migration/split_machine.cpp
@@ -55,6 +57,7 @@ bulwark_library(durable
     partitions/partition_context.cpp
     partitions/partition_directory.cpp
     partitions/partition_manager.cpp
+    partitions/repetition.cpp
     partitions/replica_file.cpp
     partitions/splits/node_splits.cpp
     partitions/splits/seeding.cpp

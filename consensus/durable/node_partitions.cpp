@@ -75,8 +75,11 @@ auto machine_maker(const partitions::partition_context& context) {
              std::uint32_t group, const rows::replica_place& place, const machine_builder& build) {
     if (!storage) return build({});
     const auto observe = [=](const splits::split_state& state) {
+      // Otherwise the root's snapshots would keep the jobs, and hand them to every new node.
+      if (directory->splits_of(group).keeps_jobs() && !state.keeps_jobs())
+        directory->send_local(group, {}, {.content = caf::make_message(renew_snapshots{})});
       directory->set_splits(group, state);
-      if (state.frozen != 0) caf::anon_send(manager, partitions::partitions_changed{});
+      if (state.has_begun()) caf::anon_send(manager, partitions::partitions_changed{});
     };
     return storage->make_machine(place, [&](rows::row_access& rows) {
       return splits::with_splits(build, rows::hooks_for_tables(rows, storage->status()), rows,

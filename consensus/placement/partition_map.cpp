@@ -90,11 +90,17 @@ bool execute(partition_map& map, const create_partitions& command) {
   return true;
 }
 
-bool execute(partition_map& map, const split_root& command) {
+bool execute(partition_map& map, const split_root_keys& command) {
   if (command.plan.nodes.size() < 2 || !execute(map, command.plan)) return false;
   const auto count = map.shards().count;
   map.splits = {count, count};
   for (std::uint32_t index = 0; index < count; ++index) map.splits.unfinished.push_back(index);
+  return true;
+}
+
+bool execute(partition_map& map, const split_root& command) {
+  if (!execute(map, split_root_keys{command.plan})) return false;
+  map.splits.unfinished.push_back(map.shards().jobs());
   return true;
 }
 
@@ -154,7 +160,7 @@ shard_layout partition_map::shards() const {
   if (partitions.empty()) return {};
   const auto last = static_cast<std::uint32_t>(partitions.size() - 1);
   if (splits.first_count == 0) return {last, last};
-  return {splits.first_count, is_unfinished(last) ? last - 1 : last};
+  return {splits.first_count, last > splits.first_count && is_unfinished(last) ? last - 1 : last};
 }
 
 bool partition_map::is_unfinished(std::uint32_t index) const {

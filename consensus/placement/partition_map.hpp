@@ -89,8 +89,8 @@ struct report_configuration {
 
 // The following commands need the newest cluster version.
 
-/// Works like create_partitions, but the partitions for keys begin as clones of the root.
-struct split_root {
+/// Works like split_root, but the partition for jobs begins empty. It is only read from logs.
+struct split_root_keys {
   create_partitions plan{};
 };
 
@@ -114,9 +114,14 @@ struct finish_split {
   std::uint32_t partition = 0;
 };
 
-using map_command =
-    std::variant<create_partitions, start_move, cancel_move, prefer_leader, register_replica,
-                 report_configuration, split_root, want_partitions, begin_split, cancel_split, finish_split>;
+/// Works like create_partitions, but the partitions begin as clones of the root.
+struct split_root {
+  create_partitions plan{};
+};
+
+using map_command = std::variant<create_partitions, start_move, cancel_move, prefer_leader, register_replica,
+                                 report_configuration, split_root_keys, want_partitions, begin_split,
+                                 cancel_split, finish_split, split_root>;
 
 /// All of this is empty in a cluster that has never had a split.
 struct split_progress {

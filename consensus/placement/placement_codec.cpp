@@ -23,6 +23,7 @@ auto fields_of(start_move& value) {
 auto fields_of(cancel_move& value) { return std::tie(value.version, value.partition); }
 auto fields_of(prefer_leader& value) { return std::tie(value.version, value.partition, value.node); }
 auto fields_of(register_replica& value) { return std::tie(value.partition, value.replica); }
+auto fields_of(split_root_keys& value) { return std::tie(value.plan); }
 auto fields_of(split_root& value) { return std::tie(value.plan); }
 auto fields_of(want_partitions& value) { return std::tie(value.count); }
 auto fields_of(begin_split& value) { return std::tie(value.version); }

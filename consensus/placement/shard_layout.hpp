@@ -40,10 +40,10 @@ struct alignas(std::uint64_t) shard_layout {
     return shards;
   }
 
-  /// These two describe how a partition for keys comes about: the group that it is cloned from, and the
-  /// shards that it takes from there. They do not depend on `count`.
+  /// These two describe how a partition comes about: the group that it is cloned from, and the shards that
+  /// it takes from there, which are none for the jobs. They do not depend on `count`.
   [[nodiscard]] constexpr std::uint32_t parent_of(std::uint32_t index) const {
-    return index < jobs() ? root_index : shard_layout{first_count, index - 1}.partition_of(number_of(index));
+    return index <= jobs() ? root_index : shard_layout{first_count, index - 1}.partition_of(number_of(index));
   }
   [[nodiscard]] constexpr std::uint64_t first_shards_of(std::uint32_t index) const {
     return shard_layout{first_count, index < jobs() ? first_count : index}.shards_of(index);

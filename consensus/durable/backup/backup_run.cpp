@@ -7,6 +7,7 @@
 #include "bulwark/consensus/core/wire.hpp"
 #include "log/random_not_zero.hpp"
 #include "partitions/partition_messages.hpp"
+#include "partitions/repetition.hpp"
 #include "partitions/splits/split_driver.hpp"
 
 namespace bulwark::consensus::partitions {
@@ -21,23 +22,6 @@ constexpr duration cut_timeout = 2s;
 constexpr std::uint32_t backup_piece_bytes = 1U << 20;
 constexpr retry_options backup_retries{
     .tries = 8, .delays = {.initial = 200ms, .max = 2s}, .is_repeatable = true};
-
-/// Starts each repetition separately, so that they do not build a long chain of futures.
-void repeat_from(const std::function<later<bool>()>& step, const asking& context,
-                 const later<done>::taker& callback) {
-  step().start(context, [=](caf::expected<bool> is_done) {
-    if (!is_done) return callback(std::move(is_done.error()));
-    if (*is_done) return callback(done{});
-    repeat_from(step, context, callback);
-  });
-}
-
-later<done> repeat_until_done(std::function<later<bool>()> step) {
-  return later<done>{[step = std::move(step)](const asking& context, const later<done>::taker& callback) {
-                       repeat_from(step, context, callback);
-                     },
-                     false};
-}
 
 later<bool> poll_again() {
   return wait_for(capture_poll_period).then([] { return false; });
@@ -105,7 +89,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     if (map_.is_unfinished(partition)) {
       const auto parent = shards_.parent_of(partition);
       return directory.find_local(parent, {}) &&
-             (directory.splits_of(parent).sealed & shards_.first_shards_of(partition)) == 0;
+             !directory.splits_of(parent).has_sealed(shards_.first_shards_of(partition));
     }
     return std::ranges::count(context_->tables, partition != shards_.jobs(), &movable_table::has_keys) == 0;
   }

@@ -69,22 +69,37 @@ class backup_merger {
       partitions::read_sections(read, [this](std::uint32_t partition, placement::shard_layout) {
         return copy_root_rows(partition);
       });
+    // Every node must choose the same ID for a table.
+    const auto new_table_id = [=](const std::string& name) {
+      return moves_keys_to_disk ? stable_hash_of(name) | 1 : 0;
+    };
     for (auto& [name, merger] : mergers_) {
-      // Every node must choose the same ID for the table.
-      merger.finish(moves_keys_to_disk ? stable_hash_of(name) | 1 : 0);
+      merger.finish(new_table_id(name));
       if (!merger.is_on_disk()) continue;
       has_rows_ = true;
       use_newest_layouts<keys::hosted_table>(*root_->tables().at(name));
     }
-    for (const auto& [name, machine] : root_->tables()) {
-      auto* const table = jobs_in(*machine);
-      if (table) table->kept.migration_progress = {};
-      if (table && table->disk_bytes()) use_newest_layouts<jobs::hosted_jobs>(*machine);
-    }
+    for (const auto& [name, machine] : root_->tables())
+      if (jobs_in(*machine)) finish_jobs(*machine, new_table_id(name));
     return {std::move(root_), has_rows_};
   }
 
  private:
+  /// Completes a move to disk, which begins here if `new_table` is not 0.
+  void finish_jobs(state_machine& machine, std::uint64_t new_table) {
+    auto& table = *jobs_in(machine);
+    table.kept.migration_progress = {};
+    rows::new_rows sink{rows_};
+    table.sink = &sink;
+    while (table.apply(disk_move::move_rows{new_table, batch_bytes_max}).phase ==
+           disk_move::row_phase::copying)
+      continue;
+    table.sink = nullptr;
+    if (!table.disk_bytes()) return;
+    has_rows_ = has_rows_ || *table.disk_bytes() > 0;
+    use_newest_layouts<jobs::hosted_jobs>(machine);
+  }
+
   void copy_row(std::string_view name, std::string_view value) {
     has_rows_ = true;
     rows_.put(name, value);

@@ -4,14 +4,15 @@
 #include "bulwark/consensus/data_directory.hpp"
 #include "core/rows/reserved_rows.hpp"
 #include "core/rows/row_snapshot.hpp"
+#include "jobs/hosted_jobs.hpp"
 #include "keyed/hosted_table.hpp"
 #include "log/disk_identity_store.hpp"
 #include "log/log_files.hpp"
-#include "migration/seeds.hpp"
+#include "migration/first_snapshot.hpp"
+#include "migration/job_handover.hpp"
 #include "node/member_children.hpp"
 #include "partitions/partition_files.hpp"
 #include "partitions/replica_file.hpp"
-#include "partitions/splits/split_commands.hpp"
 #include "placement/planner.hpp"
 #include "storage/keys/shard_split.hpp"
 
@@ -57,8 +58,7 @@ class row_router final : public rows::row_batch {
   }
 
   void put(std::string_view name, std::string_view value) override {
-    const auto group = keys::is_key_row(name) ? shards_.partition_of(keys::row_name::decode(name).shard)
-                                              : placement::root_index;
+    const auto group = group_of(name);
     if (!databases_.contains(group)) return;
     databases_.at(group).put(name, value);
     std::size_t waiting_bytes = 0;
@@ -72,6 +72,11 @@ class row_router final : public rows::row_batch {
   [[nodiscard]] first_rows& database_of(std::uint32_t group) { return databases_.at(group); }
 
  private:
+  [[nodiscard]] std::uint32_t group_of(std::string_view name) const {
+    if (keys::is_key_row(name)) return shards_.partition_of(keys::row_name::decode(name).shard);
+    return jobs::stored_jobs::is_job_row(name) ? shards_.jobs() : placement::root_index;
+  }
+
   const placement::shard_layout shards_;
   std::map<std::uint32_t, first_rows> databases_;
 };
@@ -82,6 +87,29 @@ splits::table_machines tables_to_split(const partitions::loaded_group& root) {
     if (const auto* const table = keys::table_in(*machine))
       if (keys::fitness_for_split(*table) == keys::split_fitness::fit) tables.emplace(name, machine);
   return tables;
+}
+
+/// Removes the jobs that are on disk from the root, and returns them as the beginning of their partition.
+std::unique_ptr<splits::first_snapshot> take_jobs(const partitions::loaded_group& root) {
+  auto tables = root.tables();
+  std::erase_if(tables, [](const auto& entry) { return !jobs::jobs_in(*entry.second); });
+  const auto planted = splits::seal_jobs(tables);
+  auto snapshot = std::make_unique<splits::first_snapshot>(planted);
+  for (const auto& [name, count] : planted.job_counts)
+    snapshot->jobs_of(name) = std::exchange(jobs::jobs_in(*tables.at(name))->kept.jobs, {});
+  return snapshot;
+}
+
+void save_first(splits::first_snapshot& first, first_rows& database, log_store& log, group_id group) {
+  if (first.has_rows()) database.finish();
+  const auto written = log.begin_snapshot(group, rows::first_rows_slot);
+  for (bool has_more = true; has_more;) {
+    bytes piece;
+    has_more = first.next(piece);
+    written->append(piece);
+  }
+  written->seal();
+  log.finish_snapshot(group, *written, true);
 }
 
 }  // namespace
@@ -101,11 +129,14 @@ void restore_into_partitions(const backup_reader& read, snapshot_writer& snapsho
   row_router rows{location, shards, own};
   const auto root = merge_backup(read, rows, wanted.moves_keys_to_disk).root;
   const auto tables = tables_to_split(*root);
+  const auto first_jobs = take_jobs(*root);
   for (const auto& [index, replica] : own.replicas) {
-    if (index == shards.jobs()) continue;
-    const auto planted = splits::make_seed(tables, shards.shards_of(index));
-    if (!planted.prefixes.empty()) rows.database_of(index).finish();
-    log.save_snapshot(replica.log_group(), rows::first_rows_slot, splits::first_snapshot(planted), true);
+    if (index == shards.jobs()) {
+      save_first(*first_jobs, rows.database_of(index), log, replica.log_group());
+    } else {
+      splits::first_snapshot first_keys{splits::make_seed(tables, shards.shards_of(index))};
+      save_first(first_keys, rows.database_of(index), log, replica.log_group());
+    }
   }
   for (const auto& [name, machine] : tables) {
     keys::give_away(*keys::table_in(*machine), migration::all_shards);

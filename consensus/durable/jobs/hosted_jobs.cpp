@@ -28,6 +28,13 @@ Reply with_values(const hosted_jobs& table, Reply reply) {
   return {};
 }
 
+class job_machine final : public rows::typed_table_machine<hosted_jobs> {
+ public:
+  using typed_table_machine::typed_table_machine;
+
+  [[nodiscard]] hosted_jobs& table() { return table_; }
+};
+
 }  // namespace
 
 listing hosted_jobs::answer(const find& query) const { return with_values(*this, job_table::answer(query)); }
@@ -51,12 +58,13 @@ std::unique_ptr<state_machine> make_job_machine() {
 }
 
 hosted_jobs* jobs_in(state_machine& machine) {
+  if (auto* const wrapped = dynamic_cast<job_machine*>(&machine)) return &wrapped->table();
   auto* const typed = dynamic_cast<replicated_machine<hosted_jobs>*>(&machine);
   return typed ? &typed->state_to_edit() : nullptr;
 }
 
 std::unique_ptr<state_machine> with_job_rows(std::unique_ptr<state_machine> machine) {
-  return std::make_unique<rows::typed_table_machine<hosted_jobs>>(std::move(machine));
+  return std::make_unique<job_machine>(std::move(machine));
 }
 
 replicated_state table_state(std::string name) {

@@ -32,7 +32,7 @@ BULWARK_OBJECT(hosted_jobs, BULWARK_FIELD(kept), BULWARK_FIELD(placement))
 
 /// Returns a machine for the table that takes no part in negotiations.
 [[nodiscard]] std::unique_ptr<state_machine> make_job_machine();
-/// Returns the table of a replicated_machine, or null if the machine has no hosted_jobs.
+/// Returns the table of such a machine, also after with_job_rows(), or null if it has no hosted_jobs.
 [[nodiscard]] hosted_jobs* jobs_in(state_machine& machine);
 /// Lets such a machine use the rows of its replica.
 [[nodiscard]] std::unique_ptr<state_machine> with_job_rows(std::unique_ptr<state_machine> machine);

@@ -7,7 +7,7 @@
 #include "core/rows/reserved_rows.hpp"
 #include "keyed/hosted_table.hpp"
 #include "keyed/table_replicas.hpp"
-#include "migration/seeds.hpp"
+#include "migration/job_handover.hpp"
 #include "partitions/splits/split_commands.hpp"
 #include "storage/keys/shard_split.hpp"
 
@@ -45,16 +45,22 @@ class split_machine final : public state_machine_decorator {
  private:
   bytes apply_own(std::string_view encoded) override {
     const auto command = decode_command(encoded);
-    if (!command || command->shards == 0) return {};
-    if (!std::ranges::all_of(tables(), [](const auto& entry) { return entry.second->understands(); })) {
+    if (!command) return {};
+    const bool is_for_jobs = command->shards == job_tables;
+    if (!std::ranges::all_of(is_for_jobs ? job_tables_in(*group_->states) : tables(),
+                             [](const auto& entry) { return entry.second->understands(); })) {
       // The other replicas may decide otherwise. This keeps the replica from serving and saving its state.
       rows::touch_rows(rows_.changes());
       rows_.note_skipped_command();
       return {};
     }
-    if (command->step == split_step::seal) return encode(seal(*command));
-    if (command->step == split_step::check)
-      return encode(split_reply{find_obstacle(false), {}, (state_.sealed & command->shards) != 0});
+    if (command->step == split_step::seal)
+      return encode(is_for_jobs ? seal_job_tables(command->child) : seal(*command));
+    if (command->step == split_step::check) {
+      const auto obstacle = find_obstacle(false);
+      return encode(split_reply{
+          obstacle.empty() ? find_job_obstacle() : obstacle, {}, state_.has_sealed(command->shards)});
+    }
     drop(command->child);
     return encode(split_reply{});
   }
@@ -89,6 +95,19 @@ class split_machine final : public state_machine_decorator {
     return {};
   }
 
+  [[nodiscard]] std::string find_job_obstacle() const {
+    const auto moving = find_moving_table(job_tables_in(*group_->states));
+    return moving.empty() ? "" : describe_obstacle(moving, split_fitness::moving_to_disk);
+  }
+
+  split_reply seal_job_tables(std::uint32_t child) {
+    if (state_.has_sealed_jobs) return {};
+    if (auto obstacle = find_job_obstacle(); !obstacle.empty()) return {std::move(obstacle)};
+    state_.has_sealed_jobs = true;
+    store_seed(child, seal_jobs(job_tables_in(*group_->states)));
+    return {};
+  }
+
   split_reply seal(const split_command& command) {
     if ((state_.sealed & command.shards) != 0) return {};
     if ((state_.frozen & command.shards) == 0) {
@@ -104,7 +123,7 @@ class split_machine final : public state_machine_decorator {
     for (const auto& [name, machine] : giving)
       std::ranges::copy(keys::hosts_holding(*keys::shared_table_in(*machine), command.shards),
                         std::back_inserter(reply.holding));
-    if (reply.holding.empty()) store_seed(giving, command);
+    if (reply.holding.empty()) seal_shards(giving, command);
     return reply;
   }
 
@@ -129,24 +148,30 @@ class split_machine final : public state_machine_decorator {
     if (!revocation.revoked.empty()) group_->states->apply(joint_payload(revocation));
   }
 
-  void store_seed(const table_machines& giving, const split_command& command) {
+  void seal_shards(const table_machines& giving, const split_command& command) {
     auto planted = make_seed(giving, command.shards);
     for (const auto& [name, machine] : giving)
       keys::edit_shared_table(*machine,
                               [&](keys::hosted_table& table) { keys::give_away(table, command.shards); });
+    state_.sealed |= command.shards;
+    store_seed(command.child, std::move(planted));
+  }
+
+  void store_seed(std::uint32_t child, seed planted) {
     if (!planted.prefixes.empty()) {
       planted.rows_at = rows_.current_slot();
       rows::touch_rows(rows_.changes());
       rows_.commit_soon();
     }
-    state_.sealed |= command.shards;
-    state_.seeds[command.child] = std::make_shared<const seed>(std::move(planted));
+    state_.seeds[child] = std::make_shared<const seed>(std::move(planted));
     publish();
   }
 
   void drop(std::uint32_t child) {
+    if (!state_.seeds.contains(child) ||
+        !forget_jobs(job_tables_in(*group_->states), *state_.seeds.at(child)))
+      return;
     const auto entry = state_.seeds.extract(child);
-    if (!entry) return;
     const auto& planted = *entry.mapped();
     for (const auto& [name, machine] : tables())
       keys::edit_shared_table(*machine,
@@ -161,10 +186,16 @@ class split_machine final : public state_machine_decorator {
     settings_.observe(state_);
   }
 
-  bytes query_own(std::string_view /*question*/) const override { return {}; }
+  /// A replica that replays its log must not show the jobs of an earlier time.
+  bytes query_own(std::string_view question) const override {
+    const auto query = decode_query(question);
+    const auto sealed = job_tables_in(*group_->states);
+    if (!query || !state_.keeps_jobs() || !sealed.contains(query->table)) return {};
+    return encode_jobs_from(*sealed.at(query->table), query->from);
+  }
 
   std::optional<bytes> save_own() const override {
-    if (state_.frozen == 0) return std::nullopt;
+    if (!state_.has_begun()) return std::nullopt;
     return encode(state_);
   }
 

@@ -14,8 +14,8 @@ struct split_settings {
   std::function<void(const split_state&)> observe;
 };
 
-/// Returns the machine of `build`, with the commands of split_commands.hpp added. Those change all key tables
-/// of the group at once. It saves nothing until the first split.
+/// Returns the machine of `build`, with the commands of split_commands.hpp added. Those change all key
+/// tables, or all job tables, of the group at once. It saves nothing until the first split.
 [[nodiscard]] std::unique_ptr<state_machine> with_splits(const machine_builder& build, state_hooks hooks,
                                                          rows::row_access& rows, split_settings settings);
 

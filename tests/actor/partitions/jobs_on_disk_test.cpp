@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/parts/rest.hpp"
-#include "disk_bank.hpp"
+#include "partitions/splits/split_commands.hpp"
+#include "split_stages.hpp"
 
 // Goal: the large messages and results of jobs, and stored HTTP responses, are on disk and behave as in
 // memory. Method: whole nodes in a test cluster.
@@ -93,6 +94,149 @@ TEST(jobs_on_disk, they_move_to_their_partition_and_come_back_from_each_backup) 
       test_cluster restored{3, post_office(), {.partitions = partitions, .backup = backup}};
       expect_reversed_letters(restored);
     }
+}
+
+constexpr std::uint32_t jobs_partition = 1;
+constexpr std::uint64_t parcel_bytes = 250'000, parcel_count = 16;
+/// These take several pages to read, and several commands to drop.
+constexpr int postcard_count = 9000;
+
+void submit_parcels(test_cluster& cluster) {
+  for (std::uint64_t number = 0; number < parcel_count; ++number)
+    cluster.await_with_retries([=](const services& names) {
+      return job_queue{names}.submit("parcel " + std::to_string(number),
+                                     letter_text{std::string(parcel_bytes, 'p')}, {.after = 1h});
+    });
+}
+
+void submit_postcards(test_cluster& cluster) {
+  const job_queue jobs{cluster.node(1).services()};
+  for (int number = 0; number < postcard_count; ++number) {
+    cluster.node(1).start(jobs.submit("postcard " + std::to_string(number), letter_text{}, {.after = 1h}));
+    if (number % 300 == 299) cluster.wait_for_calls();
+  }
+}
+
+std::uint64_t waiting_jobs(test_cluster& cluster) {
+  const auto counted =
+      cluster.await_with_retries([](const services& names) { return job_queue{names}.counts(); });
+  return counted.kinds.begin()->second.waiting;
+}
+
+std::size_t snapshot_bytes_of_root(test_cluster& cluster) {
+  const auto node = cluster.node(cluster.leader());
+  return node
+      .await(ask<consensus::replica_state>(directory_on(node)->find_local(root_index, {}), 30s,
+                                           consensus::get_state{}))
+      .size;
+}
+
+TEST(job_splits, no_value_crosses_the_network_in_a_split_or_after_a_restore) {
+  std::vector<std::string> backups;
+  for (const bool is_in_memory : {false, true}) {
+    test_cluster cluster{3, post_office(),
+                         on_disk({.partitions = is_in_memory ? 1U : 0U, .starts_unfinalized = is_in_memory})};
+    cluster.advance(2s);
+    submit_parcels(cluster);
+    submit_letters(cluster, 15s);
+    const auto before = cluster.traffic().bytes_sent;
+    if (!is_in_memory) {
+      cluster.enable_partitions(1);
+      run_to(cluster, split_stage::dropped, root_index, jobs_partition);
+    }
+    cluster.wait_until_stable();
+    EXPECT_LT(cluster.traffic().bytes_sent - before, parcel_count * parcel_bytes / 4);
+    backups.push_back(cluster.node(1).await(cluster.node(1).backup()));
+    expect_reversed_letters(cluster);
+  }
+  for (const auto& backup : backups) {
+    test_cluster restored{4, post_office(), on_disk({.partitions = 1, .backup = backup})};
+    restored.wait_until_stable();
+    EXPECT_LT(restored.traffic().bytes_sent, parcel_count * parcel_bytes / 4);
+    expect_reversed_letters(restored);
+    EXPECT_EQ(waiting_jobs(restored), parcel_count);
+    EXPECT_LT(snapshot_bytes_of_root(restored), 10'000U);
+    for (const auto node : restored.nodes()) restored.power_cut(node);
+    restored.recover();
+    expect_reversed_letters(restored);
+  }
+}
+
+TEST(job_splits, a_running_attempt_goes_on_and_completes_once) {
+  int attempts = 0;
+  const auto slow = [&attempts](const letter_text& job) {
+    ++attempts;
+    return wait_for(6s).then([text = job.text] { return text; });
+  };
+  test_cluster cluster{3, {.parts = {durable_jobs({worker_for<letter_text>(slow)})}}, on_disk()};
+  cluster.advance(2s);
+  const job_queue jobs{cluster.node(1).services()};
+  cluster.node(1).await(jobs.submit("slow", letter_text{text_of_letter(1)}));
+  cluster.advance(1s);
+  cluster.enable_partitions(1);
+  run_to(cluster, split_stage::dropped, root_index, jobs_partition);
+  EXPECT_EQ(cluster.node(1).await(jobs.result<letter_text>("slow", 20s)), text_of_letter(1));
+  EXPECT_EQ(attempts, 1);
+}
+
+TEST(job_split_faults, a_node_or_all_lose_power_at_each_stage_and_each_backup_is_whole) {
+  constexpr int stages = 6, victims = 4;
+  for (int scenario = test::sized(4, 0); scenario < stages * victims && !HasFailure();
+       scenario += test::sized(5, 1)) {
+    SCOPED_TRACE("scenario " + std::to_string(scenario));
+    const auto victim = static_cast<std::uint32_t>(scenario % victims);
+    std::string backup;
+    {
+      test_cluster cluster{3, post_office(), on_disk()};
+      cluster.advance(2s);
+      submit_letters(cluster, 15s);
+      cluster.enable_partitions(1);
+      run_to(cluster, static_cast<split_stage>(scenario / victims), root_index, jobs_partition);
+      for (const auto node : cluster.nodes())
+        if (victim == 0 || node == victim) cluster.power_cut(node);
+      if (victim == 0) cluster.recover();
+      const auto node = cluster.node(victim % 3 + 1);
+      ASSERT_TRUE(cluster.run_until([&] { return directory_on(node)->count() > 0; }));
+      backup = node.await(node.backup().retry({.tries = 10, .is_repeatable = true}));
+      cluster.recover();
+      expect_reversed_letters(cluster);
+    }
+    test_cluster restored{1, post_office(), {.backup = backup}};
+    expect_reversed_letters(restored);
+  }
+}
+
+TEST(job_split_faults, many_jobs_arrive_whole_although_a_late_founder_finds_some_dropped) {
+  test_cluster cluster{3, post_office(), on_disk()};
+  cluster.advance(2s);
+  submit_letters(cluster, 50s);
+  submit_postcards(cluster);
+  cluster.enable_partitions(1);
+  const auto late = cluster.leader() % 3 + 1;
+  const auto hidden = directory_on(cluster.node(late));
+  run_to(cluster, split_stage::begun, root_index, jobs_partition);
+  // The late node hears of the seed only when the root has dropped some jobs, and cannot go on for a while.
+  consensus::splits::split_state sealed;
+  const auto hide_seed = [&] {
+    if (const auto state = hidden->splits_of(root_index); state.keeps_jobs()) sealed = state;
+    if (sealed.keeps_jobs()) hidden->set_splits(root_index, {});
+    return directory_on(cluster.node(cluster.leader()))->leader_of(jobs_partition) != 0;
+  };
+  ASSERT_TRUE(cluster.run_until(hide_seed));
+  const auto node = cluster.node(late);
+  const consensus::splits::split_command drop{consensus::splits::split_step::drop, jobs_partition, 0};
+  node.await(ask<consensus::submit_result>(hidden->find_local(root_index, {}), 5s,
+                                           consensus::submit{1, encode(drop)}));
+  cluster.advance(50ms);
+  hidden->set_splits(root_index, sealed);
+  cluster.advance(2s);
+  EXPECT_TRUE(is_warned(cluster, "the root has begun to drop the sealed jobs"));
+  run_to(cluster, split_stage::dropped, root_index, jobs_partition);
+  cluster.wait_until_stable();
+  EXPECT_LT(snapshot_bytes_of_root(cluster), 10'000U);
+  cluster.kill(cluster.leader());
+  expect_reversed_letters(cluster);
+  EXPECT_EQ(waiting_jobs(cluster), std::uint64_t{postcard_count});
 }
 
 TEST(jobs_on_disk, a_limit_that_is_set_counts_the_disk_too) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "disk_bank.hpp"
+#include "split_stages.hpp"
 
 // Goal: partitions split while they serve, and no fault during a split loses or doubles anything. Method:
 // whole nodes in a test cluster, under a checked load.
@@ -7,41 +7,11 @@ namespace bank {
 
 namespace {
 
-bool is_warned(test_cluster& cluster, const std::string& text) {
-  return std::ranges::any_of(cluster.nodes(), [&](std::uint32_t node) {
-    return cluster.node(node).is_running() &&
-           std::ranges::any_of(cluster.node(node).warnings(), [&](const node_warning& warning) {
-             return warning.text.find(text) != std::string::npos;
-           });
-  });
-}
-
 void grow_to(test_cluster& cluster, std::uint32_t count) {
   cluster.enable_partitions(count);
   cluster.advance(50ms);
   cluster.wait_until_stable();
   for (const auto node : cluster.nodes()) EXPECT_EQ(directory_on(cluster.node(node))->count(), count);
-}
-
-enum class split_stage : std::uint8_t { begun, frozen, sealed, running, served, dropped };
-
-void run_to(test_cluster& cluster, split_stage stage, std::uint32_t parent, std::uint32_t child) {
-  const auto has_reached = [&](std::uint32_t node) {
-    if (!cluster.node(node).is_running()) return false;
-    const auto directory = directory_on(cluster.node(node));
-    const auto state = directory->splits_of(parent);
-    switch (stage) {
-      case split_stage::begun: return directory->layout()->map.is_unfinished(child);
-      case split_stage::frozen: return state.frozen != 0;
-      case split_stage::sealed: return state.sealed != 0;
-      case split_stage::running: return bool{directory->find_local(child, {})};
-      case split_stage::served: return directory->leader_of(child) != 0;
-      case split_stage::dropped: break;
-    }
-    return state.sealed != 0 && state.seeds.empty();
-  };
-  ASSERT_TRUE(cluster.run_until([&] { return std::ranges::any_of(cluster.nodes(), has_reached); }))
-      << cluster;
 }
 
 TEST(splits, no_request_fails_and_no_key_waits_for_long) {

@@ -65,6 +65,10 @@ void job_table::erase_page() {
   kept.migration_progress.note_erased({}, page.is_last);
 }
 
+void job_table::erase_first(std::size_t count) {
+  for (; count > 0 && !kept.jobs.empty(); --count) erase(*kept.jobs.begin());
+}
+
 void job_table::take_back(const job_table& partition, std::uint32_t /*shard*/) {
   while (!kept.jobs.empty()) erase_page();
   for (job_page page; !page.is_last;) {

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "partitions/splits/seeding.hpp"
 
+#include "bulwark/consensus/messages.hpp"
 #include "core/rows/reserved_rows.hpp"
 #include "log/random_not_zero.hpp"
+#include "migration/first_snapshot.hpp"
+#include "migration/job_handover.hpp"
+#include "partitions/repetition.hpp"
 #include "partitions/splits/split_commands.hpp"
 #include "replica/disk_machine.hpp"
 #include "storage/row_clone.hpp"
@@ -49,11 +53,57 @@ later<done> clone_parent(const context_ptr& context, std::uint32_t parent,
       });
 }
 
-later<done> store_snapshot(const caf::actor& log, group_id group, const bytes& snapshot) {
+using snapshot_ptr = std::shared_ptr<first_snapshot>;
+
+later<done> read_jobs(const caf::actor& root, const std::string& table, const snapshot_ptr& snapshot) {
+  const auto query = std::make_shared<job_query>(job_query{table});
+  const auto take_page = [query, snapshot](const submit_result& result) -> later<bool> {
+    auto page = outcome{result.outcome} == outcome::done ? decode_jobs(result.reply) : std::nullopt;
+    if (!page) return seeding_failure("the root does not have the sealed jobs");
+    snapshot->jobs_of(query->table).merge(page->content.jobs);
+    query->from = page->to.key;
+    return page->is_last;
+  };
+  return partitions::repeat_until_done([=] {
+    return ask<submit_result>(root, seeding_timeout,
+                              submit{static_cast<std::uint8_t>(request_kind::stale_read), encode(*query),
+                                     static_cast<std::uint64_t>(age_limit_max.count())})
+        .reads_only()
+        .then(take_page);
+  });
+}
+
+later<snapshot_ptr> build_snapshot(const context_ptr& context, const seed& planted) try {
+  const auto snapshot = std::make_shared<first_snapshot>(planted);
+  const auto root = context->directory->find_local(partitions::root_index, {});
+  std::vector<later<done>> reads;
+  reads.reserve(planted.job_counts.size());
+  for (const auto& [table, count] : planted.job_counts)
+    reads.push_back(read_jobs(root, table, snapshot).reads_only());
+  return when_all(std::move(reads))
+      .reads_only()
+      .then([snapshot](const std::vector<done>&) -> later<snapshot_ptr> {
+        if (snapshot->is_complete()) return snapshot;
+        return seeding_failure("the root has begun to drop the sealed jobs");
+      });
+} catch (const log_failure& failure) {
+  return seeding_failure(failure.what());
+}
+
+later<done> store_snapshot(const caf::actor& log, group_id group, const snapshot_ptr& snapshot) {
   const auto writer = random_not_zero();
   constexpr auto at = rows::first_rows_slot;
-  const auto publish = [=, size = snapshot.size()](const log_snapshot_written& written) -> later<done> {
-    if (written.size != size) return seeding_failure("the disk is full");
+  const auto write_piece = [=, size = std::make_shared<std::uint64_t>()] {
+    log_write_snapshot write{group, at, true, *size, {}, writer};
+    const bool is_last = !snapshot->next(write.piece);
+    *size += write.piece.size();
+    return ask<log_snapshot_written>(log, seeding_timeout, std::move(write))
+        .then([=](const log_snapshot_written& written) -> later<bool> {
+          if (written.size != *size) return seeding_failure("the disk is full");
+          return is_last;
+        });
+  };
+  const auto publish = [=] {
     return ask<log_snapshot_saved>(log, seeding_timeout, log_finish_snapshot{group, at, true, writer})
         .then([](const log_snapshot_saved& result) -> later<done> {
           if (result.saved) return done{};
@@ -63,9 +113,7 @@ later<done> store_snapshot(const caf::actor& log, group_id group, const bytes& s
   return ask<log_recovered>(log, seeding_timeout, log_recover{group, writer})
       .then([=](const log_recovered& found) -> later<done> {
         if (found.state.snapshot >= at) return done{};
-        return ask<log_snapshot_written>(log, seeding_timeout,
-                                         log_write_snapshot{group, at, true, 0, snapshot, writer})
-            .then(publish);
+        return partitions::repeat_until_done(write_piece).then(publish);
       });
 }
 
@@ -81,9 +129,13 @@ later<done> seed_replica(const context_ptr& context, std::uint32_t child, group_
     if (planted->prefixes.empty()) return done{};
     return clone_parent(context, parent, planted, context->place_of(child, log_group));
   };
-  return later<done>{done{}}.reads_only().then(clone).reads_only().retry(commit_polls).then([=] {
-    return store_snapshot(context->log, log_group, first_snapshot(*planted));
-  });
+  return later<done>{done{}}
+      .reads_only()
+      .then(clone)
+      .reads_only()
+      .retry(commit_polls)
+      .then([=] { return build_snapshot(context, *planted); })
+      .then([=](const snapshot_ptr& snapshot) { return store_snapshot(context->log, log_group, snapshot); });
 }
 
 }  // namespace bulwark::consensus::splits

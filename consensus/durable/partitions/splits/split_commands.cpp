@@ -2,14 +2,13 @@
 #include "partitions/splits/split_commands.hpp"
 
 #include "bulwark/consensus/core/wire.hpp"
-#include "core/rows/reserved_rows.hpp"
-#include "core/rows/row_snapshot.hpp"
 
 namespace bulwark::consensus::splits {
 
 namespace {
 
-constexpr std::uint8_t split_state_version = 1;
+/// The second version says that the jobs are sealed, and has their counts in each seed.
+constexpr std::uint8_t split_state_version = 1, version_with_jobs = 2;
 
 /// The list of hosts comes last, and so needs no count.
 bytes with_hosts(bytes encoded, const std::vector<holder>& hosts) {
@@ -42,6 +41,17 @@ std::optional<split_command> decode_command(std::string_view encoded) {
   return in.good() ? std::optional{command} : std::nullopt;
 }
 
+bytes encode(const job_query& query) {
+  bytes encoded{split_mark};
+  wire_writer{encoded}.write(query.table, query.from);
+  return encoded;
+}
+
+std::optional<job_query> decode_query(std::string_view encoded) {
+  job_query query;
+  return wire_reader{encoded}.read(query.table, query.from) ? std::optional{query} : std::nullopt;
+}
+
 bytes encode(const split_reply& reply) {
   bytes encoded;
   wire_writer{encoded}.write(reply.obstacle, std::uint8_t{reply.is_sealed});
@@ -59,19 +69,23 @@ std::optional<split_reply> decode_reply(std::string_view encoded) {
 bytes encode(const split_state& state) {
   bytes encoded;
   wire_writer out{encoded};
-  out.write(split_state_version, state.frozen, state.sealed);
+  out.write(state.has_sealed_jobs ? version_with_jobs : split_state_version, state.frozen, state.sealed);
   for (const auto& [child, planted] : state.seeds) {
     out.write(child, planted->shards, planted->state, planted->rows_at,
               static_cast<std::uint32_t>(planted->prefixes.size()));
     for (const auto& prefix : planted->prefixes) out.write(prefix);
+    if (!state.has_sealed_jobs) continue;
+    out.write(static_cast<std::uint32_t>(planted->job_counts.size()));
+    for (const auto& [table, count] : planted->job_counts) out.write(table, count);
   }
   return encoded;
 }
 
 std::optional<split_state> decode_state(std::string_view encoded) {
   wire_reader in{encoded};
-  in.require(in.take<std::uint8_t>() == split_state_version);
-  split_state state;
+  const auto version = in.take<std::uint8_t>();
+  in.require(version == split_state_version || version == version_with_jobs);
+  split_state state{.has_sealed_jobs = version == version_with_jobs};
   in.read(state.frozen, state.sealed);
   while (in.good() && in.left() > 0) {
     const auto planted = std::make_shared<seed>();
@@ -79,13 +93,11 @@ std::optional<split_state> decode_state(std::string_view encoded) {
     in.read(planted->shards, planted->state, planted->rows_at);
     for (auto left = in.take_count(sizeof(std::uint32_t)); left > 0; --left)
       planted->prefixes.insert(in.take<std::string>());
+    if (!state.has_sealed_jobs) continue;
+    for (auto left = in.take_count(sizeof(std::uint64_t)); left > 0; --left)
+      in.read(planted->job_counts[in.take<std::string>()]);
   }
   return in.good() ? std::optional{state} : std::nullopt;
-}
-
-bytes first_snapshot(const seed& planted) {
-  if (planted.prefixes.empty()) return planted.state;
-  return rows::row_snapshot_header(rows::first_rows_slot) + planted.state;
 }
 
 }  // namespace bulwark::consensus::splits

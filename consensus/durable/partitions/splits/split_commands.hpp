@@ -19,7 +19,7 @@ inline constexpr char saved_split_mark = static_cast<char>(0xf8);
 enum class split_step : std::uint8_t {
   check = 1,  ///< This only reports what keeps the group from splitting, and whether it has.
   seal,       ///< This freezes the shards, and stores their seed if no host has any of them.
-  drop,       ///< This gives up the seed and the rows.
+  drop,       ///< This gives up the seed and the rows. Many jobs take several commands.
 };
 
 struct split_command {
@@ -35,15 +35,20 @@ struct split_reply {
   bool is_sealed = false;         ///< Only `check` sets this.
 };
 
-/// The command begins with split_mark, which decode_command() does not expect.
+/// Asks the root for the jobs of a sealed table from this ID on; see job_handover.hpp for the reply.
+struct job_query {
+  std::string table{};
+  std::string from{};
+};
+
+/// The command and the query begin with split_mark, which their decoders do not expect.
 [[nodiscard]] bytes encode(const split_command& command);
+[[nodiscard]] bytes encode(const job_query& query);
 [[nodiscard]] bytes encode(const split_reply& reply);
 [[nodiscard]] bytes encode(const split_state& state);
 [[nodiscard]] std::optional<split_command> decode_command(std::string_view encoded);
+[[nodiscard]] std::optional<job_query> decode_query(std::string_view encoded);
 [[nodiscard]] std::optional<split_reply> decode_reply(std::string_view encoded);
 [[nodiscard]] std::optional<split_state> decode_state(std::string_view encoded);
-
-/// Returns the snapshot of slot rows::first_rows_slot with which the replicas begin.
-[[nodiscard]] bytes first_snapshot(const seed& planted);
 
 }  // namespace bulwark::consensus::splits

@@ -48,14 +48,14 @@ std::optional<later<done>> split_driver::next(instant now) {
     const auto& entry = map.partitions[child];
     if (map.shards().parent_of(child) != group_ || !entry.is_founded()) continue;
     const auto shards = map.shards().first_shards_of(child);
-    if ((state.frozen & shards) == 0) {
+    if (!state.has_frozen(shards)) {
       if (!waiting && 2 * count_ready(entry) > entry.replicas.size()) waiting = child;
       continue;
     }
     if (directory.leader_of(child) == 0 &&
         now - paused_since_.try_emplace(child, now).first->second < long_pause)
       is_pausing = true;
-    if ((state.sealed & shards) == 0) {
+    if (!state.has_sealed(shards)) {
       releasing = child;
       continue;
     }
@@ -113,6 +113,7 @@ later<done> split_driver::drop(std::uint32_t child) {
   return context_->submit_to(child, placement::end_cut_command(0))
       .then([this, child](const std::string&) { return submit(split_step::drop, child); })
       .then([this, child](const split_reply&) {
+        if (context_->directory->splits_of(group_).seeds.contains(child)) return;  // Some jobs are left.
         spdlog::info("the partition {} has split off from {}", context_->directory->name_of(child),
                      context_->directory->name_of(group_));
       });
@@ -141,10 +142,13 @@ bool split_driver::may_drop(const placement::partition& entry, std::uint32_t chi
 }
 
 std::string split_driver::describe_long_pause(instant now) const {
-  for (const auto& [child, since] : paused_since_)
-    if (now - since >= long_pause)
-      return "the keys of the new partition " + context_->directory->name_of(child) +
-             " are paused, because a handler has not returned, or most of its nodes have not started it";
+  for (const auto& [child, since] : paused_since_) {
+    if (now - since < long_pause) continue;
+    if (child == context_->directory->shards().jobs())
+      return "the jobs are paused, because most nodes of their new partition have not started it";
+    return "the keys of the new partition " + context_->directory->name_of(child) +
+           " are paused, because a handler has not returned, or most of its nodes have not started it";
+  }
   return {};
 }
 

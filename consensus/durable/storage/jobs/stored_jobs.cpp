@@ -11,6 +11,9 @@ namespace {
 
 using disk_move::row_phase;
 
+/// This bounds the time of one command. All replicas must use the same number.
+constexpr std::size_t forgotten_jobs_max = 4096;
+
 std::string value_name(std::uint64_t table, std::uint64_t job_number, job_value which) {
   return stored_jobs::prefix_of(table) + rows::sortable_number(job_number) + static_cast<char>(which);
 }
@@ -63,6 +66,16 @@ disk_move::move_progress stored_jobs::apply(const disk_move::move_rows& command)
 void stored_jobs::drop_rows() {
   if (placement.phase != row_phase::memory)
     rows::drop_range(*sink, rows::names_with(prefix_of(placement.table)));
+}
+
+void stored_jobs::give_away() {
+  constexpr auto whole = migration::mask_of(0);
+  kept.migration_progress = {.frozen = whole, .moved = whole, .erased = whole};
+}
+
+bool stored_jobs::forget_some() {
+  erase_first(forgotten_jobs_max);
+  return kept.jobs.empty();
 }
 
 std::optional<std::uint64_t> stored_jobs::disk_bytes() const {

@@ -34,6 +34,11 @@ class stored_jobs : public job_table {
   void drop_rows();
   [[nodiscard]] std::optional<std::uint64_t> disk_bytes() const;
 
+  /// Makes the table stop answering, because a split gives it to a new group. Its jobs no longer change.
+  void give_away();
+  /// Erases some of those jobs from memory, but not their rows. Returns whether none is left.
+  bool forget_some();
+
   value_placement placement{};  ///< This is persistent, like `kept`.
   rows::row_sink* sink = nullptr;
 

@@ -3,7 +3,6 @@
 
 #include <limits>
 
-#include "bulwark/actors/core/invariant.hpp"
 #include "core/table/key_records.hpp"
 #include "core/table/shard_pages.hpp"
 #include "disk_pages.hpp"
@@ -23,10 +22,6 @@ void end_move(stored_table& table) {
 }
 
 }  // namespace
-
-void table_merger::new_rows::patch(std::string_view /*name*/, std::string_view difference) {
-  BULWARK_INVARIANT(difference.empty());
-}
 
 table_merger::table_merger(stored_table& root, rows::row_batch& output) : root_{root}, sink_{output} {
   end_move(root_);

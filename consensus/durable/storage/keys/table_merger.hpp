@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include "core/rows/new_rows.hpp"
 #include "stored_table.hpp"
 
 namespace bulwark::consensus::keys {
@@ -29,15 +30,6 @@ class table_merger {
   [[nodiscard]] bool is_on_disk() const { return root_.placement.disk.id != 0; }
 
  private:
-  /// Nothing is patched, because every row is new.
-  struct new_rows final : rows::row_sink {
-    explicit new_rows(rows::row_batch& target) : output{target} {}
-    void put(std::string_view name, std::string_view value) override { output.put(name, value); }
-    void erase(std::string_view name) override { output.erase(name); }
-    void patch(std::string_view name, std::string_view difference) override;
-
-    rows::row_batch& output;
-  };
   struct source_table {
     std::uint64_t id = 0;
     migration::shard_mask shards = 0;
@@ -49,7 +41,7 @@ class table_merger {
   void write_page(source_table& source);
 
   stored_table& root_;
-  new_rows sink_;
+  rows::new_rows sink_;
   timer_floors floors_;
   migration::shard_mask kept_on_disk_ = 0;  ///< The root's own rows of these shards are valid.
   std::optional<source_table> source_;

@@ -40,8 +40,8 @@ struct restored_partitions {
   bool moves_keys_to_disk = true;  ///< Otherwise only small tables that were in memory can be split.
 };
 
-/// Works like restore_backup(), but the node gets only the keys of its own partitions. Tables that cannot be
-/// split stay in the root, and move once the cluster runs. `location` is that of the root's rows.
+/// Works like restore_backup(), but the node gets only the keys and jobs of its own partitions. Tables that
+/// cannot be split stay in the root, and move once the cluster runs. `location` is that of the root's rows.
 /// @pre There are at least as many nodes as copies, and the root's log is open.
 void restore_into_partitions(const backup_reader& read, snapshot_writer& snapshot,
                              const rows::row_location& location, const restored_partitions& wanted);

@@ -72,6 +72,9 @@ class job_table {
   /// Replaces a shard by that of a partition, to restore a backup.
   void take_back(const job_table& partition, std::uint32_t shard);
 
+  /// Returns about what a job takes in memory.
+  [[nodiscard]] static std::size_t weight_of(const std::string& id, const job& stored);
+
   /// The persistent state. Callers may set it only before the first command or query.
   records kept;
 
@@ -80,6 +83,8 @@ class job_table {
   void use_store(value_store* store) { store_ = store; }
   /// Sends them there for about `bytes` of jobs. Returns the ID to continue with, which is empty at the end.
   [[nodiscard]] std::string store_values_from(const std::string& id, std::size_t bytes);
+  /// Erases up to `count` jobs without any other effect.
+  void erase_first(std::size_t count);
   [[nodiscard]] std::size_t stored_bytes() const { return indexed().stored_bytes; }
 
  private:
@@ -140,7 +145,6 @@ class job_table {
   [[nodiscard]] bool has_suspects(const std::vector<want>& wants, std::int64_t now_ms) const;
   [[nodiscard]] std::vector<std::string> schemas_of(const std::vector<job>& jobs) const;
   static bool is_due(const queue& jobs, std::int64_t now_ms);
-  static std::size_t weight_of(const std::string& id, const job& stored);
   static job with_id(const entry& stored);
   /// Returns how many jobs of the wanted kind may start now.
   [[nodiscard]] std::uint64_t room_for(const want& wanted) const;
