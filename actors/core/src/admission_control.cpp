@@ -77,15 +77,15 @@ bool admission_control::fits(std::size_t length, duration wait, instant now) {
   if (is_overloaded(now))
     return length <= served_within(std::max({served_[0], served_[1], served_[2]}), period);
   if (length <= served_within(std::ranges::max(served_), period)) return true;
-  // A burst has not had a whole period yet to show what the queue can do. The time since the last batch does
-  // not count, because the entries that are being served meanwhile do not count either.
-  const auto measured_since = [this](instant began) {
-    return std::max(last_served_at_ - began, quick_wait_max);
-  };
-  if (now - *slow_since_ < period && *slow_since_ < period_began_ &&
-      length <= served_within(served_[0] + served_[1], measured_since(*slow_since_)))
+  // A burst has not had a whole period yet to show what the queue can do. While its first batch is under way,
+  // only the batch before that is known, and it was not slow.
+  const auto age = now - *slow_since_;
+  const auto shown = age < period && last_served_at_ <= *slow_since_ ? duration::zero() : age;
+  if (age < period && *slow_since_ < period_began_ &&
+      length <= served_within(served_[0] + served_[1], std::max(shown, quick_wait_max)))
     return true;
-  return length <= served_within(served_.front(), measured_since(std::max(*slow_since_, period_began_)));
+  const auto measured = std::max(std::min(shown, now - period_began_), quick_wait_max);
+  return length <= served_within(served_.front(), measured);
 }
 
 bool admission_control::admits(std::size_t length, duration queue_time, instant now) {

@@ -82,6 +82,15 @@ TEST(admission_control, a_burst_is_admitted_while_its_second_batch_takes_long) {
   }
 }
 
+TEST(admission_control, a_burst_that_is_served_in_large_batches_waits_little_more_than_it_may) {
+  served_queue queue;
+  for (int batch = 0; batch < 30; ++batch) {
+    queue.run(25, 0, 199ms);
+    queue.run(25, 1000, 1ms);
+    EXPECT_LE(queue.last_wait, 7 * default_queue_time);
+  }
+}
+
 TEST(admission_control, an_election_under_moderate_load_refuses_nothing) {
   served_queue queue;
   queue.run(5, 10, 2s);
