@@ -75,9 +75,6 @@ auto machine_maker(const partitions::partition_context& context) {
              std::uint32_t group, const rows::replica_place& place, const machine_builder& build) {
     if (!storage) return build({});
     const auto observe = [=](const splits::split_state& state) {
-      // Otherwise the root's snapshots would keep the jobs, and hand them to every new node.
-      if (directory->splits_of(group).keeps_jobs() && !state.keeps_jobs())
-        directory->send_local(group, {}, {.content = caf::make_message(renew_snapshots{})});
       directory->set_splits(group, state);
       if (state.has_begun()) caf::anon_send(manager, partitions::partitions_changed{});
     };
@@ -181,8 +178,12 @@ node_branches_options node_partitions::extend(node_branches_options options) {
           },
       // Otherwise the root's snapshots would keep the data, and hand it to every new node.
       .on_table_migrated =
-          [directory] {
-            directory->send_local(root_index, {}, {.content = caf::make_message(renew_snapshots{})});
+          [directory, tables = context_->tables](const placement::cluster_layout& layout) {
+            const auto has_left = [&](const auto& table) {
+              return layout.migrated_tables.contains(table.name);
+            };
+            if (std::ranges::all_of(tables, has_left))
+              directory->send_local(root_index, {}, {.content = caf::make_message(renew_snapshots{})});
           },
       .on_cut = [directory](std::uint64_t cut) { directory->cuts[root_index] = cut; }};
   options.machine = [make_service = options.machine, observer] {

@@ -71,7 +71,7 @@ class layout_machine final : public state_machine_decorator {
     if (!is_migrated)
       layout_.migrated_tables.erase(table);
     else if (layout_.migrated_tables.insert(table).second)
-      observer_.on_table_migrated();
+      observer_.on_table_migrated(layout_);
     return true;
   }
 

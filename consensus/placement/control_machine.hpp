@@ -20,7 +20,7 @@ using cut_observer = std::function<void(std::uint64_t cut)>;
 
 struct root_observer {
   std::function<void(const cluster_layout&)> on_layout;
-  std::function<void()> on_table_migrated;
+  std::function<void(const cluster_layout&)> on_table_migrated;
   cut_observer on_cut;
 };
 

@@ -97,6 +97,7 @@ std::unique_ptr<splits::first_snapshot> take_jobs(const partitions::loaded_group
   auto snapshot = std::make_unique<splits::first_snapshot>(planted);
   for (const auto& [name, count] : planted.job_counts)
     snapshot->jobs_of(name) = std::exchange(jobs::jobs_in(*tables.at(name))->kept.jobs, {});
+  splits::forget_jobs(tables, planted);
   return snapshot;
 }
 

@@ -25,7 +25,8 @@ struct group_contents {
 
 std::string describe_obstacle(const std::string& table, split_fitness fitness) {
   const auto subject = "the state " + table;
-  if (fitness == split_fitness::moving_to_disk) return subject + " is moving to disk";
+  if (fitness == split_fitness::moving_to_disk)
+    return subject + " is moving to disk, which goes on only while its service is deployed";
   if (fitness == split_fitness::too_large)
     return subject + " is too large to split until it is on disk; start the nodes without --keys-in-memory";
   return subject + " has not run since the upgrade was finalized; deploy its service, or drop it";

@@ -26,6 +26,8 @@ constexpr duration release_wait_max = 1s;
 /// with each further failure, because the page may still be on its way.
 constexpr duration partition_backoff = 300ms;
 constexpr unsigned backoff_doublings_max = 4;
+constexpr int snapshot_prompts = 3;
+constexpr duration snapshot_prompt_period = 1s;
 
 class table_mover final : public system_actor {
  public:
@@ -78,6 +80,7 @@ class table_mover final : public system_actor {
       return context_->control(root_index, placement::set_migrated_command(table_.name, true)).then([this] {
         spdlog::info("the state {} has moved to the partitions", table_.name);
         known_.clear();
+        return prompt_snapshots(snapshot_prompts);
       });
 
     const auto now = clock().now();
@@ -99,6 +102,15 @@ class table_mover final : public system_actor {
                                                                                     backoff_doublings_max));
           return bulwark::done{};
         });
+  }
+
+  /// The root replaces its two snapshots only after further commands, and may be idle from now on. This
+  /// command changes nothing, because no cut has the number 0.
+  later<bulwark::done> prompt_snapshots(int count) {
+    if (count == 0) return bulwark::done{};
+    return wait_for(snapshot_prompt_period)
+        .then([this] { return context_->submit_to(root_index, placement::end_cut_command(0)); })
+        .then([this, count](const std::string&) { return prompt_snapshots(count - 1); });
   }
 
   later<bulwark::done> take_step(const migration::progress& root, const migration::progress& target,

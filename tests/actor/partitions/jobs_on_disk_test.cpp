@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include "bulwark/consensus/log_store_actor.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/parts/rest.hpp"
 #include "partitions/splits/split_commands.hpp"
@@ -123,12 +124,13 @@ std::uint64_t waiting_jobs(test_cluster& cluster) {
   return counted.kinds.begin()->second.waiting;
 }
 
-std::size_t snapshot_bytes_of_root(test_cluster& cluster) {
-  const auto node = cluster.node(cluster.leader());
-  return node
-      .await(ask<consensus::replica_state>(directory_on(node)->find_local(root_index, {}), 30s,
-                                           consensus::get_state{}))
-      .size;
+void expect_no_jobs_in_snapshots_of_root(test_cluster& cluster) {
+  for (const auto node : cluster.nodes()) {
+    const auto newest = cluster.call<consensus::log_snapshot_part>(
+        cluster.find('n' + std::to_string(node) + "/consensus/log"),
+        consensus::log_read_snapshot{.bytes_max = 1});
+    EXPECT_LT(newest.part.of.total, 10'000U);
+  }
 }
 
 TEST(job_splits, no_value_crosses_the_network_in_a_split_or_after_a_restore) {
@@ -155,7 +157,7 @@ TEST(job_splits, no_value_crosses_the_network_in_a_split_or_after_a_restore) {
     EXPECT_LT(restored.traffic().bytes_sent, parcel_count * parcel_bytes / 4);
     expect_reversed_letters(restored);
     EXPECT_EQ(waiting_jobs(restored), parcel_count);
-    EXPECT_LT(snapshot_bytes_of_root(restored), 10'000U);
+    expect_no_jobs_in_snapshots_of_root(restored);
     for (const auto node : restored.nodes()) restored.power_cut(node);
     restored.recover();
     expect_reversed_letters(restored);
@@ -233,7 +235,8 @@ TEST(job_split_faults, many_jobs_arrive_whole_although_a_late_founder_finds_some
   EXPECT_TRUE(is_warned(cluster, "the root has begun to drop the sealed jobs"));
   run_to(cluster, split_stage::dropped, root_index, jobs_partition);
   cluster.wait_until_stable();
-  EXPECT_LT(snapshot_bytes_of_root(cluster), 10'000U);
+  cluster.advance(4s);
+  expect_no_jobs_in_snapshots_of_root(cluster);
   cluster.kill(cluster.leader());
   expect_reversed_letters(cluster);
   EXPECT_EQ(waiting_jobs(cluster), std::uint64_t{postcard_count});

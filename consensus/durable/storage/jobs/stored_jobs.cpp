@@ -70,12 +70,15 @@ void stored_jobs::drop_rows() {
 
 void stored_jobs::give_away() {
   constexpr auto whole = migration::mask_of(0);
-  kept.migration_progress = {.frozen = whole, .moved = whole, .erased = whole};
+  // The migration by pages leaves a held table alone.
+  kept.migration_progress = {.frozen = whole, .held = whole, .moved = whole};
 }
 
 bool stored_jobs::forget_some() {
   erase_first(forgotten_jobs_max);
-  return kept.jobs.empty();
+  if (!kept.jobs.empty()) return false;
+  kept.migration_progress.erased |= std::exchange(kept.migration_progress.held, 0);
+  return true;
 }
 
 std::optional<std::uint64_t> stored_jobs::disk_bytes() const {
