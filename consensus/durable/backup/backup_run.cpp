@@ -232,15 +232,22 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
   snapshot_hasher copied_;  ///< Covers the section that is being copied.
 };
 
+/// A new partition without a leader makes attempts fail in several ways, none of which names the cause.
+later<snapshot_id> mention_split(const context_ptr& context, const caf::error& error) {
+  const bool is_temporary = error == service_error::not_handled || error == caf::sec::request_timeout;
+  if (!is_temporary || context->directory->layout()->map.splits.unfinished.empty()) return error;
+  return temporary_error(explanation_of(error) +
+                         "; a partition is being created, so try again once `status` no longer says so");
+}
+
 }  // namespace
 
 later<snapshot_id> run_backup(const context_ptr& context, const backup_options& options) {
   // A node that has just started must hear from the others before it chooses among their replicas.
   const auto delay = options.is_rescue ? placement::summary_lifetime : duration::zero();
-  const auto attempts = later<done>{
-      done{}}.then([=] {
-               return std::make_shared<backup_attempt>(context, options)->run();
-             }).retry(backup_retries);
+  const auto attempt = [=] { return std::make_shared<backup_attempt>(context, options)->run(); };
+  auto attempts = later<done>{done{}}.then(attempt).retry(backup_retries);
+  if (!options.is_rescue) attempts = attempts.otherwise(std::bind_front(mention_split, context));
   return wait_for(delay).reads_only().then([attempts] { return later<snapshot_id>{attempts}; });
 }
 

@@ -216,9 +216,13 @@ TEST(split_faults, the_parent_keeps_the_rows_until_a_majority_has_them) {
       if (node != leader) directory_on(cluster.node(node))->set_splits(0, {});
     return false;
   };
-  static_cast<void>(cluster.run_until(keep_from_cloning, 35s));
+  static_cast<void>(cluster.run_until(keep_from_cloning, 10s));
+  const auto backup = cluster.node(leader).start(cluster.node(leader).backup());
+  static_cast<void>(cluster.run_until(keep_from_cloning, 25s));
   EXPECT_EQ(directory_on(cluster.node(leader))->splits_of(0).seeds.size(), 1U);
   EXPECT_TRUE(is_warned(cluster, "the keys of the new partition p1 are paused"));
+  ASSERT_TRUE(backup->error);
+  EXPECT_THAT(error_sentence(*backup->error), testing::HasSubstr("a partition is being created"));
   for (const auto node : cluster.nodes()) cluster.power_cut(node);
   cluster.recover();
   expect_filled(cluster);

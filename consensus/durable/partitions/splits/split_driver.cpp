@@ -12,8 +12,9 @@ constexpr duration release_poll_pause = std::chrono::milliseconds{10};
 constexpr duration obstacle_poll_pause = std::chrono::milliseconds{500};
 /// A replica that has not cloned its parent within this time gets the rows over the network.
 constexpr duration late_clone_time = std::chrono::seconds{30};
-/// After this time, a pause is reported. A child of the root that does not start then no longer delays the
-/// others.
+/// A pause is reported before the requests that wait for it fail.
+constexpr duration reported_pause = std::chrono::seconds{5};
+/// After this time, a child of the root that does not start no longer delays the others.
 constexpr duration long_pause = std::chrono::seconds{10};
 
 }  // namespace
@@ -143,9 +144,9 @@ bool split_driver::may_drop(const placement::partition& entry, std::uint32_t chi
 
 std::string split_driver::describe_long_pause(instant now) const {
   for (const auto& [child, since] : paused_since_) {
-    if (now - since < long_pause) continue;
+    if (now - since < reported_pause) continue;
     if (child == context_->directory->shards().jobs())
-      return "the jobs are paused, because most nodes of their new partition have not started it";
+      return "the jobs are paused, because most nodes of their new partition are down or still loading them";
     return "the keys of the new partition " + context_->directory->name_of(child) +
            " are paused, because a handler has not returned, or most of its nodes have not started it";
   }
