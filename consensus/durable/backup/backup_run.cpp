@@ -43,6 +43,7 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
           self->discard();
           return self->output_->id();
         })
+        .reads_only()
         .otherwise([self](const caf::error& error) {
           self->discard();
           return error;
@@ -121,7 +122,8 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
       const splits::split_command check{splits::split_step::check, index, shards_.first_shards_of(index)};
       checks.push_back(splits::submit_split(*context_, shards_.parent_of(index), check)
                            .reads_only()
-                           .then(require_unsealed));
+                           .then(require_unsealed)
+                           .reads_only());
     }
     return when_all(std::move(checks)).then([](const std::vector<done>&) {}).reads_only();
   }
@@ -156,9 +158,12 @@ class backup_attempt : public std::enable_shared_from_this<backup_attempt> {
     };
     return control_partitions(placement::begin_cut_command(id_))
         .then([self] { return self->context_->control(root_index, placement::begin_cut_command(self->id_)); })
+        .reads_only()
         .then([self] { return self->begin_captures(); })
+        .reads_only()
         .then([self] { return self->confirm_left_out(); })
         .within(cut_timeout)
+        .reads_only()
         .otherwise(resume_and_fail)
         .then([resume] { return later<done>{resume}; });
   }
@@ -246,7 +251,7 @@ later<snapshot_id> run_backup(const context_ptr& context, const backup_options& 
   // A node that has just started must hear from the others before it chooses among their replicas.
   const auto delay = options.is_rescue ? placement::summary_lifetime : duration::zero();
   const auto attempt = [=] { return std::make_shared<backup_attempt>(context, options)->run(); };
-  auto attempts = later<done>{done{}}.then(attempt).retry(backup_retries);
+  auto attempts = later<done>{done{}}.then(attempt).retry(backup_retries).reads_only();
   if (!options.is_rescue) attempts = attempts.otherwise(std::bind_front(mention_split, context));
   return wait_for(delay).reads_only().then([attempts] { return later<snapshot_id>{attempts}; });
 }

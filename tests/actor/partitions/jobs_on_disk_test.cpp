@@ -164,6 +164,22 @@ TEST(job_splits, no_value_crosses_the_network_in_a_split_or_after_a_restore) {
   }
 }
 
+TEST(job_splits, no_job_that_is_submitted_meanwhile_fails_or_is_lost) {
+  test_cluster cluster{3, post_office(), on_disk()};
+  cluster.advance(2s);
+  cluster.enable_partitions(1);
+  constexpr std::uint64_t count = 500;
+  for (std::uint64_t number = 0; number < count; ++number, cluster.advance(4ms)) {
+    const auto node = cluster.node(static_cast<std::uint32_t>(number % 3 + 1));
+    node.start(job_queue{node.services()}.submit(std::to_string(number), letter_text{text_of_letter(1)},
+                                                 {.after = 1h}));
+  }
+  cluster.wait_for_calls();
+  EXPECT_THAT(cluster.log(), testing::HasSubstr("the partition jobs has split off from root"));
+  cluster.wait_until_stable();
+  EXPECT_EQ(waiting_jobs(cluster), count);
+}
+
 TEST(job_splits, a_running_attempt_goes_on_and_completes_once) {
   int attempts = 0;
   const auto slow = [&attempts](const letter_text& job) {
