@@ -10,6 +10,7 @@
 
 #include <cstdarg>
 #include <cstdio>
+#include <mutex>
 
 #include "shim_disk.hpp"
 
@@ -24,6 +25,12 @@ Function* next(const char* name) {
 }
 
 shim_disk& disk() { return shim_disk::of_this_process(); }
+
+/// Two threads may remove or rename the same file. The disk must hear only of the one that succeeds.
+std::unique_lock<std::mutex> lock_name(const std::string& path_on_disk) {
+  static std::mutex names;
+  return path_on_disk.empty() ? std::unique_lock<std::mutex>{} : std::unique_lock{names};
+}
 
 std::size_t bytes_in(const iovec* parts, int count) {
   std::size_t bytes = 0;
@@ -130,6 +137,7 @@ int renameat(int from_directory, const char* from, int to_directory, const char*
   static auto* const real = next<int(int, const char*, int, const char*)>("renameat");
   const auto source = disk().path_on_disk(from_directory, from);
   const auto target = disk().path_on_disk(to_directory, to);
+  const auto guard = lock_name(source);
   if (!source.empty() && !target.empty()) disk().before_rename(source, target);
   return real(from_directory, from, to_directory, to);
 }
@@ -139,6 +147,7 @@ int rename(const char* from, const char* to) noexcept { return renameat(AT_FDCWD
 int unlinkat(int directory, const char* path, int flags) noexcept {
   static auto* const real = next<int(int, const char*, int)>("unlinkat");
   const auto where = disk().path_on_disk(directory, path);
+  const auto guard = lock_name(where);
   if (!where.empty()) disk().before_remove(where);
   return real(directory, path, flags);
 }
@@ -148,6 +157,7 @@ int unlink(const char* path) noexcept { return unlinkat(AT_FDCWD, path, 0); }
 int remove(const char* path) noexcept {
   static auto* const real = next<int(const char*)>("remove");
   const auto where = disk().path_on_disk(AT_FDCWD, path);
+  const auto guard = lock_name(where);
   if (!where.empty()) disk().before_remove(where);
   return real(path);
 }
