@@ -85,7 +85,7 @@ std::optional<later<done>> split_driver::begin(const placement::partition_map& m
   if (now < next_attempt_) return std::nullopt;
   next_attempt_ = now + obstacle_poll_pause;
   if (count_ready(map.partitions[group_]) < map.partitions[group_].replicas.size()) {
-    obstacle_ = "one of its replicas is down, draining or catching up";
+    obstacle_ = "one of its replicas is down, draining, on probation or catching up";
     return std::nullopt;
   }
   if (waits_for_space(now)) return std::nullopt;

@@ -18,6 +18,14 @@ using detail::node_name;
 
 namespace {
 
+bool is_splitting(const detail::cluster_state& cluster) {
+  return std::ranges::any_of(cluster.running_processes(), [](const auto* process) {
+    if (!process->is_live()) return false;
+    const auto overview = process->partitions().overview();
+    return overview.count < overview.wanted_count;
+  });
+}
+
 test_cluster_options validated(std::uint32_t node_count, test_cluster_options options) {
   if (node_count == 0 || node_count > consensus::group_nodes_max)
     throw test_cluster_error{"a test cluster has " + std::to_string(node_count) + " nodes; expected 1 to " +
@@ -283,10 +291,15 @@ void test_cluster::recover() {
     skew_clock(id, {});
     resume(id);
   }
-  state_->wait_until("the recovery of the cluster", [this] {
+  const auto find_obstacle = [this] {
     for (const auto id : nodes()) state_->start_process(id);  // A node may have been draining.
     return detail::find_instability(*state_);
-  });
+  };
+  // A split waits for the end of a probation, which can outlast the usual timeout.
+  constexpr duration probation_max = std::chrono::seconds{320};
+  if (is_splitting(*state_))
+    static_cast<void>(state_->poll_until([&] { return find_obstacle().empty(); }, probation_max));
+  state_->wait_until("the recovery of the cluster", find_obstacle);
 }
 
 void test_cluster::under_faults(const std::function<void()>& workload, const fault_options& options) {
