@@ -46,6 +46,7 @@ bulwark_library(durable
     migration/first_snapshot.cpp
     migration/job_handover.cpp
     migration/query_router.cpp
+    migration/seeding.cpp
     migration/seeds.cpp
     migration/split_machine.cpp
     migration/table_hooks.cpp
@@ -60,7 +61,6 @@ bulwark_library(durable
     partitions/repetition.cpp
     partitions/replica_file.cpp
     partitions/splits/node_splits.cpp
-    partitions/splits/seeding.cpp
     partitions/splits/split_commands.cpp
     partitions/splits/split_driver.cpp
     partitions/storage_endpoint.cpp

@@ -10,6 +10,7 @@
 #include "bulwark/consensus/group_machine.hpp"
 #include "keyed/group_writer.hpp"
 #include "migration/movable_tables.hpp"
+#include "migration/seeding.hpp"
 #include "migration/split_machine.hpp"
 #include "migration/table_hooks.hpp"
 #include "partitions/compaction.hpp"
@@ -190,6 +191,7 @@ node_branches_options node_partitions::extend(node_branches_options options) {
     return placement::with_layout(make_service ? make_service() : no_service(), observer);
   };
   context_->make_machine = machine_maker(*context_);
+  context_->seed_replica = splits::seed_replica;
   options.wrap_machine = std::bind_front(context_->make_machine, root_index,
                                          rows::root_place(options.log, options.self.cluster));
   options.partition_exchange = context_->exchange;

@@ -14,7 +14,6 @@
 #include "log/random_not_zero.hpp"
 #include "node/member_children.hpp"
 #include "partitions/partition_messages.hpp"
-#include "partitions/splits/seeding.hpp"
 
 namespace bulwark::consensus::partitions {
 
@@ -214,7 +213,7 @@ void local_replicas::start(std::uint32_t partition, const std::vector<placement:
 }
 
 later<done> local_replicas::seed(std::uint32_t partition, std::vector<placement::assignment> founders) {
-  return splits::seed_replica(context_, partition, file().replicas.at(partition).log_group())
+  return context_->seed_replica(context_, partition, file().replicas.at(partition).log_group())
       .then([self = shared_from_this(), partition, founders = std::move(founders)]() -> later<done> {
         try {
           self->start(partition, founders);

@@ -26,6 +26,9 @@ struct partition_context {
   std::function<std::unique_ptr<state_machine>(std::uint32_t, const rows::replica_place&,
                                                const machine_builder&)>
       make_machine{};
+  /// Gives a replica of a new partition its first state; see migration/seeding.hpp.
+  std::function<later<done>(const std::shared_ptr<const partition_context>&, std::uint32_t, group_id)>
+      seed_replica{};
 
   // These come from the node's branches.
   node_branches_options node{};

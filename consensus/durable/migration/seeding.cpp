@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-#include "partitions/splits/seeding.hpp"
+#include "migration/seeding.hpp"
 
 #include "bulwark/consensus/messages.hpp"
 #include "core/rows/reserved_rows.hpp"
