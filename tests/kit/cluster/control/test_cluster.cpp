@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "bulwark/actors/error_names.hpp"
+#include "bulwark/supervision/core/probation.hpp"
 #include "checks/exploration_run.hpp"
 #include "cluster_health.hpp"
 #include "fault_injector.hpp"
@@ -296,9 +297,8 @@ void test_cluster::recover() {
     return detail::find_instability(*state_);
   };
   // A split waits for the end of a probation, which can outlast the usual timeout.
-  constexpr duration probation_max = std::chrono::seconds{320};
   if (is_splitting(*state_))
-    static_cast<void>(state_->poll_until([&] { return find_obstacle().empty(); }, probation_max));
+    static_cast<void>(state_->poll_until([&] { return find_obstacle().empty(); }, probation::length_max));
   state_->wait_until("the recovery of the cluster", find_obstacle);
 }
 
