@@ -46,7 +46,6 @@ bulwark_library(consensus_store
     log/snapshots/snapshot_format.cpp
     durable/core/rows/backup_frames.cpp
     durable/core/rows/change_set.cpp
-    durable/core/rows/reserved_rows.cpp
     durable/core/rows/row_export.cpp
     durable/core/rows/row_pages.cpp
     durable/storage/checked_file.cpp

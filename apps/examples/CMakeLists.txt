@@ -17,6 +17,8 @@ bulwark_program(example_jobs DEPENDS bulwark::program SOURCES src/jobs.cpp PCH <
 bulwark_program(example_bank DEPENDS bulwark::program SOURCES src/bank.cpp PCH <caf/all.hpp>)
 bulwark_program(example_checkout DEPENDS bulwark::program SOURCES src/checkout.cpp PCH <caf/all.hpp>)
 bulwark_program(example_photos DEPENDS bulwark::program SOURCES src/photos.cpp PCH <caf/all.hpp>)
+# tests/cluster/parts runs it.
+bulwark_program(example_ledger DEPENDS bulwark::program SOURCES ledger/ledger.cpp PCH <caf/all.hpp>)
 # tests/page runs it.
 bulwark_program(example_market DEPENDS bulwark::program SOURCES market/market.cpp PCH <caf/all.hpp>)
 

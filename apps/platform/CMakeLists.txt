@@ -143,7 +143,6 @@ bulwark_library(cluster COLD
     cli/help_text.cpp
     cli/invite_command.cpp
     cli/jobs_command.cpp
-    cli/keys_command.cpp
     cli/kill_command.cpp
     cli/leader_command.cpp
     cli/log_command.cpp
@@ -251,9 +250,9 @@ bulwark_library(platform COLD
     dashboard/status_collector.cpp)
 
 bulwark_library(parts
-  UNITY_GROUPS "^parts/" "external/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/|routing/"
+  UNITY_GROUPS "^parts/" "keys/" "external/" "schedules/|transaction_|workflow_" "client/|streams/" "endpoint|rest/|routing/"
   DEPENDS bulwark::durable
-  PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::platform OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
+  PRIVATE_DEPENDS ${internals} bulwark::cluster bulwark::platform bulwark::rocks_engine OpenSSL::SSL OpenSSL::Crypto spdlog::spdlog
     ${BULWARK_CCTZ_LIBRARY} ${ZLIB_LIBRARIES}
   PCH <caf/all.hpp>
   HEADERS
@@ -265,6 +264,7 @@ bulwark_library(parts
     frontends/include/bulwark/parts/http_client.hpp
     frontends/include/bulwark/parts/http_headers.hpp
     frontends/include/bulwark/parts/rest.hpp
+    frontends/include/bulwark/parts/rest_data.hpp
     frontends/include/bulwark/parts/rest_endpoint.hpp
     parts/include/bulwark/parts/durable_jobs.hpp
     parts/include/bulwark/parts/durable_workflows.hpp
@@ -305,6 +305,9 @@ bulwark_library(parts
     frontends/rest/events.cpp
     frontends/rest/field_binding.cpp
     frontends/rest/file_response.cpp
+    frontends/rest/file_routes.cpp
+    frontends/rest/multipart_reader.cpp
+    frontends/rest/query_routes.cpp
     frontends/rest/static_files.cpp
     frontends/rest/tokens.cpp
     frontends/routing/call_parser.cpp
@@ -316,12 +319,18 @@ bulwark_library(parts
     frontends/routing/url_path.cpp
     frontends/streams/event_stream.cpp
     frontends/streams/stream_hub.cpp
+    frontends/streams/streamed_body.cpp
     frontends/streams/websocket_stream.cpp
     parts/admin_service.cpp
     parts/external/external_program.cpp
     parts/external/json_lines_protocol.cpp
     parts/job_admin.cpp
     parts/key_admin.cpp
+    parts/keys/data_admin.cpp
+    parts/keys/key_export.cpp
+    parts/keys/key_import.cpp
+    parts/keys/keys_command.cpp
+    parts/keys/value_from_json.cpp
     parts/outbox_admin.cpp
     parts/part_operations.cpp
     parts/reminder_admin.cpp

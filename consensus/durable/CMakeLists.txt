@@ -5,6 +5,7 @@ find_package(OpenSSL 3.0 REQUIRED)
 bulwark_library(durable
   UNITY_GROUPS "^(transactions|workflows)/" "^(jobs|topics)/" "^(partitions/|node_partitions)" "^(backup|migration)/" "hosted_table|large_states"
     "table_replicas|keyed_service" "^storage/" "splits/|^responses/"
+    "keyed/(data_verifier|declared_data|field_text|index_declarer|key_(changes|files|items|query|scan)|table_reads)"
   DEPENDS bulwark::consensus
   PRIVATE_DEPENDS $<BUILD_INTERFACE:bulwark_posix> bulwark::placement OpenSSL::Crypto spdlog::spdlog
   PCH <caf/all.hpp>
@@ -12,7 +13,11 @@ bulwark_library(durable
     include/bulwark/consensus/ask_once.hpp
     include/bulwark/consensus/job_kind.hpp
     include/bulwark/consensus/job_queue.hpp
+    include/bulwark/consensus/key_changes.hpp
     include/bulwark/consensus/key_control.hpp
+    include/bulwark/consensus/key_files.hpp
+    include/bulwark/consensus/key_items.hpp
+    include/bulwark/consensus/key_query.hpp
     include/bulwark/consensus/keyed_actor.hpp
     include/bulwark/consensus/keyed_service.hpp
     include/bulwark/consensus/migration_messages.hpp
@@ -37,6 +42,7 @@ bulwark_library(durable
     backup/backup_run.cpp
     backup/backup_service.cpp
     backup/first_rows.cpp
+    backup/key_export.cpp
     backup/loaded_group.cpp
     backup/partitioned_backup.cpp
     backup/partitioned_restore.cpp
@@ -91,12 +97,20 @@ bulwark_library(durable
     jobs/job_workers.cpp
     jobs/missing_worker_watch.cpp
     keyed/ask_once.cpp
+    keyed/data_verifier.cpp
+    keyed/declared_data.cpp
+    keyed/field_text.cpp
     keyed/forwarded_calls.cpp
     keyed/group_writer.cpp
     keyed/host_status.cpp
     keyed/hosted_table.cpp
+    keyed/index_declarer.cpp
     keyed/key_activations.cpp
+    keyed/key_changes.cpp
+    keyed/key_files.cpp
     keyed/key_host.cpp
+    keyed/key_items.cpp
+    keyed/key_query.cpp
     keyed/key_relays.cpp
     keyed/key_router.cpp
     keyed/key_scan.cpp
@@ -111,6 +125,7 @@ bulwark_library(durable
     keyed/state_versions.cpp
     keyed/stored_answers.cpp
     keyed/suspects.cpp
+    keyed/table_reads.cpp
     keyed/table_replicas.cpp
     topics/subscriber_table.cpp
     topics/topic.cpp

@@ -14,7 +14,7 @@ namespace bulwark {
 namespace {
 
 // Local ids lie between bulwark's own blocks and those of applications.
-constexpr caf::type_id_t first_local_id = caf::first_custom_type_id + 200;
+constexpr caf::type_id_t first_local_id = caf::first_custom_type_id + 300;
 constexpr caf::type_id_t local_ids_end = caf::first_custom_type_id + 1000;
 /// The blocks of applications usually stay below this id.
 constexpr caf::type_id_t guarded_ids_end = 4096;

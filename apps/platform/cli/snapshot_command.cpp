@@ -122,7 +122,7 @@ namespace {
 
 /// `request` has the options for a partitioned cluster.
 exit_code save_backup(const store_support& store, const common_options& common, const std::string& file,
-                      const std::string& node, nlohmann::json request) {
+                      const std::string& node, nlohmann::json request, bool is_quiet = false) {
   const auto directory = resolve_cluster(common);
   require_node(require_config(directory), node);
   // `up --detach` stops a cluster that has lost too much, just when this is needed.
@@ -141,6 +141,7 @@ exit_code save_backup(const store_support& store, const common_options& common, 
   if (field<bool>(told, "consistent") == false)
     std::cerr << "warning: the partitions were rescued one by one, so the backup may lack recent writes, and "
                  "may contain only a part of a transaction\n";
+  if (is_quiet) return exit_code::ok;
   const auto at = field<std::uint64_t>(told, "slot").value_or(0);
   const auto size = field<std::uint64_t>(told, "bytes").value_or(0);
   if (common.json)
@@ -152,17 +153,25 @@ exit_code save_backup(const store_support& store, const common_options& common, 
   return exit_code::ok;
 }
 
-}  // namespace
-
-exit_code run_snapshot_save(const store_support& store, const common_options& common,
-                            const std::string& file) {
+std::string require_leader_to_save(const common_options& common) {
   const auto view = observe_after_election(resolve_cluster(common), common.timeout);
-  const auto leader = view.leader();
+  auto leader = view.leader();
   if (leader.empty())
     throw failure(
         view.any_answer() ? exit_code::no_quorum : exit_code::unreachable, "the cluster has no leader",
         "see `bulwark status`; `--from NODE` saves what one node has, if most others are lost for good");
-  return save_backup(store, common, file, leader, nlohmann::json::object());
+  return leader;
+}
+
+}  // namespace
+
+exit_code run_snapshot_save(const store_support& store, const common_options& common,
+                            const std::string& file) {
+  return save_backup(store, common, file, require_leader_to_save(common), nlohmann::json::object());
+}
+
+void save_backup_quietly(const common_options& common, const std::string& file) {
+  save_backup({}, common, file, require_leader_to_save(common), nlohmann::json::object(), true);
 }
 
 exit_code run_snapshot_save_from(const store_support& store, const common_options& common,

@@ -25,6 +25,9 @@ exit_code run_snapshot_verify(const store_support& store, const common_options& 
 exit_code run_snapshot_restore(const store_support& store, const common_options& common,
                                const std::string& file, const cluster_wish& wish);
 
+/// Saves a backup as run_snapshot_save() does, but prints nothing.
+void save_backup_quietly(const common_options& common, const std::string& file);
+
 }  // namespace bulwark::cluster
 
 namespace bulwark {

@@ -7,6 +7,7 @@
 #include "bulwark/consensus/status_notes.hpp"
 #include "routing/offer_scopes.hpp"
 #include "routing_connection.hpp"
+#include "streams/streamed_body.hpp"
 #include "url_text.hpp"
 
 namespace bulwark {
@@ -61,11 +62,12 @@ application_part http_front(std::vector<http_offer> offers, front_options option
     const auto answer_simulated = [site, shared_options](const http_request& request) -> later<http_answer> {
       const auto limit = site->body_limit(request.method, request.target);
       if (site->has_route_limits && request.body.size() > limit) return fronts::body_too_large(limit);
-      return fronts::guarded_answer<http_answer>([&] { return site->routes.answer(request); },
-                                                 *shared_options)
-          .then([](http_answer answer) {
-            if (answer.shared_body) answer.body = answer.content();
-            return answer;
+      auto sent = request;
+      if (site->streams_body(request.method, request.target)) sent.body.clear();
+      return fronts::guarded_answer<http_answer>([&] { return site->routes.answer(sent); }, *shared_options)
+          .reads_only()
+          .then([body = request.body](http_answer answer) {
+            return fronts::complete_in_memory(std::move(answer), body);
           });
     };
     return fronts::protocol{std::bind_front(fronts::make_routing_connection, site), answer_simulated};

@@ -61,6 +61,12 @@ json_object operation_of(const http_route& route) {
   json_object operation{{"parameters", parameters_of(route)}, {"responses", {responses}}};
   if (route.request_schema.is.index() != 0)
     operation.push_back({"requestBody", {json_object{{"content", as_content(route.request_schema)}}}});
+  if (route.streams_body) {
+    const json_value any_bytes{json_object{}};
+    operation.push_back(
+        {"requestBody",
+         {json_object{{"content", {json_object{{"*/*", any_bytes}, {"multipart/form-data", any_bytes}}}}}}});
+  }
   return operation;
 }
 

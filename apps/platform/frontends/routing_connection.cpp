@@ -6,6 +6,7 @@
 #include "json_text.hpp"
 #include "net/http_connection.hpp"
 #include "streams/stream_hub.hpp"
+#include "streams/streamed_body.hpp"
 
 namespace bulwark::fronts {
 
@@ -68,6 +69,7 @@ class routing_connection final : public net::http_connection {
     if (header.method() == net::http::verb::head) header.erase(net::http::field::range);  // RFC 9110, 14.2
     for (const auto& field : header) headers_.emplace_back(field.name_string(), field.value());
     body_limit_ = site_->body_limit(header.method_string(), header.target());
+    streams_body_ = site_->streams_body(header.method_string(), header.target());
     const auto* route = wants_event_source(header) ? site_->routes.find("GET", header.target()) : nullptr;
     is_event_source_ = route && route->media_type == "text/event-stream";
     upgrade_.reset();
@@ -76,6 +78,7 @@ class routing_connection final : public net::http_connection {
   }
 
   [[nodiscard]] std::size_t body_bytes_max() const override { return body_limit_; }
+  [[nodiscard]] bool streams_body() const override { return streams_body_; }
 
   /// A request that is too large for the limit may still run alone.
   [[nodiscard]] std::size_t bytes_to_handle(std::string_view body) const override {
@@ -98,6 +101,9 @@ class routing_connection final : public net::http_connection {
         [this, wants_keep_alive = parsed.keep_alive(),
          is_get = parsed.method() == net::http::verb::get](caf::expected<http_answer> result) {
           if (result && result->stream && is_get) return begin_stream(*result);
+          wants_keep_alive_ = wants_keep_alive;
+          if (result && result->source && is_get) return begin_download(*result);
+          if (result && result->sink) return begin_upload(*result);
           send(result ? std::move(*result) : http_routes::failure(result.error()), wants_keep_alive);
         });
   }
@@ -120,7 +126,63 @@ class routing_connection final : public net::http_connection {
     frontend_.streams->add(*answer.stream, *events_);
   }
 
+  /// Runs a step of a streamed body in the frontend's actor.
+  template <class T, class Step, class Callback>
+  void transfer(Step step, Callback callback) {
+    frontend_.dispatch<T>(*this, sender_, std::move(step), std::move(callback));
+  }
+
+  void begin_download(const http_answer& answer) {
+    const bool keeps_alive = wants_keep_alive_ && !frontend_.is_draining();
+    auto header = header_of(answer, std::exchange(cors_fields_, {}));
+    header.add("Content-Length", std::to_string(answer.source->size));
+    header.add("Connection", keeps_alive ? "keep-alive" : "close");
+    send_from(answer.source, 0, std::move(header).finish(), keeps_alive);
+  }
+
+  /// `bytes` end at this offset of the body. After a failure, the client sees a body that is too short.
+  void send_from(const std::shared_ptr<const body_source>& source, std::uint64_t offset, std::string bytes,
+                 bool keeps_alive) {
+    if (offset >= source->size) return end_response(std::move(bytes), keeps_alive);
+    continue_response(std::move(bytes), [=, this] {
+      transfer<std::string>([=] { return source->read(offset); },
+                            [=, this](caf::expected<std::string> piece) {
+                              if (!piece) return close();
+                              const auto end = offset + piece->size();
+                              send_from(source, end, std::move(*piece), keeps_alive);
+                            });
+    });
+  }
+
+  void begin_upload(const http_answer& answer) {
+    upload_ = answer.sink;
+    read_piece();
+  }
+
+  void on_piece(std::string piece, bool is_last) override {
+    auto bytes = std::make_shared<std::string>(std::move(piece));
+    if (is_last)
+      return transfer<http_answer>([sink = upload_, bytes] { return sink->finish(std::move(*bytes)); },
+                                   [this](caf::expected<http_answer> result) {
+                                     if (result) upload_.reset();
+                                     send(result ? std::move(*result) : http_routes::failure(result.error()),
+                                          wants_keep_alive_);
+                                   });
+    transfer<done>([sink = upload_, bytes] { return sink->write(std::move(*bytes)); },
+                   [this](const caf::expected<done>& result) {
+                     if (result) return read_piece();
+                     send(http_routes::failure(result.error()), false);
+                   });
+  }
+
+  /// A node that drains leaves the upload to expire.
+  void abandon_upload() {
+    if (const auto sink = std::exchange(upload_, nullptr); sink && !frontend_.is_draining())
+      transfer<done>([sink] { return sink->abandon(); }, [](const caf::expected<done>&) {});
+  }
+
   void on_close() override {
+    abandon_upload();
     if (events_) frontend_.streams->remove(source_id_, *events_);
   }
 
@@ -148,7 +210,9 @@ class routing_connection final : public net::http_connection {
       answer = reconnect_later(answer);
       wants_keep_alive = false;
     }
-    const bool keeps_alive = wants_keep_alive && !answer.stream && !frontend_.is_draining();
+    abandon_upload();
+    const bool keeps_alive =
+        wants_keep_alive && !answer.stream && !has_unread_body() && !frontend_.is_draining();
     const bool is_json = answer.headers.value_of("Content-Type").empty();
     if (is_json) answer.body += '\n';
     auto header = header_of(answer, std::exchange(cors_fields_, {}));
@@ -156,7 +220,8 @@ class routing_connection final : public net::http_connection {
       answer.body.clear();
       answer.shared_body.reset();
     } else if (!answer.stream) {
-      header.add("Content-Length", std::to_string(answer.content().size()));
+      header.add("Content-Length",
+                 std::to_string(answer.source ? answer.source->size : answer.content().size()));
     }
     header.add("Connection", keeps_alive ? "keep-alive" : "close");
     if (answer.shared_body)
@@ -168,7 +233,8 @@ class routing_connection final : public net::http_connection {
   flood_filter::client sender_;
   const std::shared_ptr<const http_site> site_;
   std::size_t body_limit_ = 0;
-  bool is_event_source_ = false;
+  bool is_event_source_ = false, streams_body_ = false, wants_keep_alive_ = false;
+  std::shared_ptr<const body_sink> upload_;
   /// The headers are saved before the body is read, because Beast adds trailer fields to them.
   http_headers headers_;
   http_headers cors_fields_;
@@ -183,6 +249,11 @@ class routing_connection final : public net::http_connection {
 std::size_t http_site::body_limit(std::string_view method, std::string_view target) const {
   const auto* route = has_route_limits ? routes.find(method, target) : nullptr;
   return route && route->body_bytes_max != 0 ? route->body_bytes_max : default_body_limit;
+}
+
+bool http_site::streams_body(std::string_view method, std::string_view target) const {
+  const auto* route = has_route_limits ? routes.find(method, target) : nullptr;
+  return route && route->streams_body;
 }
 
 http_answer body_too_large(std::size_t limit) {

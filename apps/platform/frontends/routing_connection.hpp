@@ -10,6 +10,7 @@ namespace bulwark::fronts {
 struct http_site {
   /// Returns the limit for the body of a request.
   [[nodiscard]] std::size_t body_limit(std::string_view method, std::string_view target) const;
+  [[nodiscard]] bool streams_body(std::string_view method, std::string_view target) const;
 
   http_routes routes;
   cors_policy cors;

@@ -57,7 +57,7 @@ void http_connection::start() {
   parser_.emplace();
   parser_->header_limit(settings_.header_bytes_max);
   parser_->body_limit(UINT64_MAX);  // The limit depends on the header.
-  has_header_ = false;
+  has_header_ = is_streaming_ = false;
   await_request();
 }
 
@@ -118,9 +118,24 @@ void http_connection::accept_header() {
   if (parser_->content_length().value_or(0) > body_bytes_max())
     return on_bad_request(http::error::body_limit);
   parser_->body_limit(body_bytes_max());
-  const bool owes_continue = settings_.sends_continue && !parser_->is_done() &&
-                             boost::beast::iequals(request[http::field::expect], "100-continue");
-  if (!owes_continue) return continue_parsing();
+  owes_continue_ = settings_.sends_continue && !parser_->is_done() &&
+                   boost::beast::iequals(request[http::field::expect], "100-continue");
+  is_streaming_ = streams_body();
+  if (!is_streaming_) return begin_body();
+  begin_work();
+  on_request(parsed_request{request.base()});
+}
+
+void http_connection::read_piece() {
+  restart_idle_timeout();
+  idle_deadline_ = deadline;
+  request_began_ = {};
+  input_.reserve(settings_.unparsed_bytes_max);  // Beast reads only as much as fits.
+  begin_body();
+}
+
+void http_connection::begin_body() {
+  if (!std::exchange(owes_continue_, false)) return continue_parsing();
   output_ = response_header{100}.finish();
   write([this] { continue_parsing(); });
 }
@@ -135,9 +150,13 @@ void http_connection::continue_parsing() {
   // Beast reserves what the header announces, but only what has arrived may take memory from others.
   auto& body = parser_->get().body();
   if (body.capacity() > 2 * body.size()) body.shrink_to_fit();
-  const auto handling_bytes = parser_->is_done() ? bytes_to_handle(body) : 0;
+  const auto handling_bytes = parser_->is_done() && !is_streaming_ ? bytes_to_handle(body) : 0;
   if (!set_buffered_bytes(std::max(body.capacity() + input_.capacity(), handling_bytes)))
     return on_overload();
+  if (is_streaming_ && (parser_->is_done() || body.size() >= piece_bytes)) {
+    begin_work();
+    return on_piece(std::exchange(body, {}), parser_->is_done());
+  }
   if (!parser_->is_done()) return read();
   auto request = parser_->release();
   parser_.reset();
@@ -158,13 +177,22 @@ void http_connection::respond_shared(response_header header, std::string_view bo
 }
 
 void http_connection::respond(response_header header, std::string_view body, bool keeps_alive) {
+  auto bytes = std::move(header).finish();
+  if (!std::exchange(is_head_, false)) bytes += body;
+  end_response(std::move(bytes), keeps_alive);
+}
+
+void http_connection::continue_response(std::string bytes, std::function<void()> on_written) {
   parser_.reset();
-  output_ = std::move(header).finish();
-  if (!std::exchange(is_head_, false)) output_ += body;
+  output_ = std::move(bytes);
   // The client may never read the response.
   restart_idle_timeout();
   set_buffered_bytes(output_.capacity());
-  write([this, keeps_alive] {
+  write(std::move(on_written));
+}
+
+void http_connection::end_response(std::string bytes, bool keeps_alive) {
+  continue_response(std::move(bytes), [this, keeps_alive] {
     if (output_.capacity() > idle_buffer_bytes_max) std::string{}.swap(output_);
     if (input_.capacity() > idle_buffer_bytes_max) input_.shrink_to_fit();
     set_buffered_bytes(0);

@@ -5,6 +5,7 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -57,6 +58,10 @@ class http_connection : public connection {
   [[nodiscard]] virtual std::size_t body_bytes_max() const { return settings_.body_bytes_max; }
   /// Estimates the memory that a request with this body takes while it is handled.
   [[nodiscard]] virtual std::size_t bytes_to_handle(std::string_view /*body*/) const { return 0; }
+  /// Returns whether the body of that request is read piece by piece. If so, on_request() gets the request
+  /// without its body, which the subclass then asks for with read_piece().
+  [[nodiscard]] virtual bool streams_body() const { return false; }
+  virtual void on_piece(std::string /*piece*/, bool /*is_last*/) {}
   /// Handles a complete request. No timeout applies until the response is sent.
   virtual void on_request(parsed_request request) = 0;
   /// Handles a request that is malformed, too large, too slow or cut off.
@@ -71,6 +76,17 @@ class http_connection : public connection {
   void respond_shared(response_header header, std::string_view body, std::shared_ptr<const void> owner,
                       bool keeps_alive);
 
+  /// Sends a part of a response as it is. The last part must follow with end_response().
+  void continue_response(std::string bytes, std::function<void()> on_written);
+  void end_response(std::string bytes, bool keeps_alive);
+
+  /// Reads about `piece_bytes` of a streamed body, and calls on_piece(). Each piece has its own timeout.
+  void read_piece();
+  /// A response cannot keep its connection alive while this is true.
+  [[nodiscard]] bool has_unread_body() const { return parser_ && is_streaming_ && !parser_->is_done(); }
+
+  static constexpr std::size_t piece_bytes = 256u << 10;
+
   // In on_bad_request(), a part of the header is in each of these two.
 
   [[nodiscard]] const http::request_header<>& parsed_header() const { return parser_->get(); }
@@ -83,6 +99,7 @@ class http_connection : public connection {
   void await_request();
   void read();
   void accept_header();
+  void begin_body();
   void continue_parsing();
   void fail(boost::system::error_code error);
   template <class Callback>
@@ -100,6 +117,8 @@ class http_connection : public connection {
   bool has_timed_out_ = false;
   bool has_header_ = false;
   bool is_head_ = false;
+  bool is_streaming_ = false;
+  bool owes_continue_ = false;
 };
 
 }  // namespace bulwark::net

@@ -6,6 +6,7 @@
 #include "bulwark/consensus/key_scan.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
 #include "bulwark/jobs_command.hpp"
+#include "keys/data_admin.hpp"
 #include "stored_value_json.hpp"
 
 namespace bulwark {
@@ -49,14 +50,15 @@ json_value describe_page(const scan_reply& page) {
   return {json_value::object{{"keys", {std::move(rows)}}, {"next", {page.next}}}};
 }
 
-json_value describe_stored_key(const consensus::key_scan::scanned_key& found) {
+json_value describe_stored_key(const consensus::key_scan::scanned_key& found, json_value::list collections) {
   json_value::list reminders;
   for (const auto& pending : found.reminders)
     reminders.push_back({json_value::object{{"name", {pending.name}}, {"due", json_time(pending.due_ms)}}});
   return {json_value::object{{"key", {found.key}},
                              {"bytes", as_json(found.state.bytes.size())},
                              {"state", stored_value_as_json(found.state)},
-                             {"reminders", {std::move(reminders)}}}};
+                             {"reminders", {std::move(reminders)}},
+                             {"collections", {std::move(collections)}}}};
 }
 
 later<json_value> administer_keys(const services& names, const key_request& request) {
@@ -66,7 +68,7 @@ later<json_value> administer_keys(const services& names, const key_request& requ
     return detail::scan_packed(names, request.service, {request.prefix, request.after, request.limit}, false)
         .then(describe_page);
   if (request.action != "show" && request.action != "delete")
-    throw json_mismatch{"action", "expected services, list, show or delete"};
+    throw json_mismatch{"action", "expected services, list, show, delete, find, count, indexes or verify"};
   // The scan succeeds only once every node knows it, so the key's host also knows how to delete.
   return detail::scan_packed(names, request.service, {.prefix = request.key, .limit = 1}, false)
       .then([=](const scan_reply& page) -> later<json_value> {
@@ -74,7 +76,9 @@ later<json_value> administer_keys(const services& names, const key_request& requ
           return caf::make_error(
               caf::sec::invalid_argument,
               "the service " + request.service + " stores nothing for the key \"" + request.key + '"');
-        if (request.action == "show") return describe_stored_key(page.keys.front());
+        if (request.action == "show")
+          return describe_collections(names, request.service, request.key)
+              .then(std::bind_front(describe_stored_key, page.keys.front()));
         return ask(names.keyed(request.service)[request.key], admin_timeout, consensus::key_scan::erase_key{})
             .then([](bool has_changed) {
               return json_value{json_value::object{{"changed", as_json(int{has_changed})}}};
@@ -89,11 +93,13 @@ application_part key_admin(const std::vector<consensus::replicated_state>& state
   std::erase_if(keyed_services, is_internal_service);
   if (keyed_services.empty()) return {};
   const auto answer = [keyed_services](const services& names, const json_value& body) {
+    if (auto reply = administer_key_data(names, body)) return *std::move(reply);
     const auto request = from_json<key_request>(body);
     return request.action == "services" ? count_keys(names, keyed_services) : administer_keys(names, request);
   };
-  return with_admin({}, {key_admin_name, answer},
-                    {"keys", "List, show or delete the keys of keyed services", run_keys_command});
+  return with_admin(
+      {}, {key_admin_name, answer},
+      {"keys", "List, find, show, delete, export or import the keys of keyed services", run_keys_command});
 }
 
 }  // namespace bulwark

@@ -2,9 +2,12 @@
 #include "stored_value_json.hpp"
 
 #include <cstdio>
+#include <optional>
 
 #include "bulwark/actors/byte_string.hpp"
 #include "bulwark/actors/known_schemas.hpp"
+#include "frontends/json_text.hpp"
+#include "keyed/field_text.hpp"
 
 namespace bulwark {
 
@@ -38,13 +41,34 @@ json_value show_number(const form_part& part, std::string_view bytes) {
   return {static_cast<std::uint64_t>(number)};
 }
 
-json_value show_value(const form_part& part, std::string_view bytes);
+/// Returns another form for a value that JSON would change.
+std::optional<json_value> spell_out(const form_part& part, std::string_view bytes) {
+  if (part.kind == 's') return exact_text_as_json(decode_plain<std::string>(bytes));
+  if (!part.parts.empty() || std::string_view{"1248"}.find(part.kind) == std::string_view::npos)
+    return std::nullopt;
+  auto shown = show_number(part, bytes);
+  if (const auto* const number = std::get_if<double>(&shown.is); number && !std::isfinite(*number))
+    return json_value{std::string{std::isnan(*number) ? "NaN" : *number < 0 ? "-Infinity" : "Infinity"}};
+  // Some units are no whole number of nanoseconds.
+  std::uint64_t bits = 0;
+  for (const char byte : bytes) bits = bits << 8 | static_cast<unsigned char>(byte);
+  if (!part.type.ends_with(":time") || !std::holds_alternative<std::string>(shown.is) ||
+      (consensus::keys::bits_from_json(part.type, bytes.size(), shown) ^ bits) << (64 - 8 * bytes.size()) ==
+          0)
+    return shown;
+  auto ticks = part;
+  ticks.type.remove_suffix(std::string_view{":time"}.size());
+  return show_number(ticks, bytes);
+}
 
-json_value show_struct(const form_part& part, const std::vector<std::string_view>& fields) {
+json_value show_value(const form_part& part, std::string_view bytes, json_fidelity fidelity);
+
+json_value show_struct(const form_part& part, const std::vector<std::string_view>& fields,
+                       json_fidelity fidelity) {
   json_value::object members;
   for (std::size_t index = 0; index < fields.size(); ++index) {
     const auto& field = *part.parts[index];
-    auto value = show_value(field, fields[index]);
+    auto value = show_value(field, fields[index], fidelity);
     if (part.type == variant_label && !is_default_value(field, fields[index]))
       return detail::tagged_json(field.field, std::move(value));
     members.push_back({field.field.empty() ? "field " + std::to_string(index + 1) : std::string{field.field},
@@ -53,10 +77,11 @@ json_value show_struct(const form_part& part, const std::vector<std::string_view
   return {std::move(members)};
 }
 
-json_value show_sequence(const form_part& part, const std::vector<std::string_view>& children) {
+json_value show_sequence(const form_part& part, const std::vector<std::string_view>& children,
+                         json_fidelity fidelity) {
   json_value::list elements;
   for (const auto child : children)
-    elements.push_back(show_value(*part.parts[part.kind == '<' ? elements.size() : 0], child));
+    elements.push_back(show_value(*part.parts[part.kind == '<' ? elements.size() : 0], child, fidelity));
   if (part.type == "optional" || part.type == "none") {
     elements.resize(1);
     return std::move(elements.front());
@@ -74,7 +99,9 @@ json_value show_sequence(const form_part& part, const std::vector<std::string_vi
   return {std::move(members)};
 }
 
-json_value show_value(const form_part& part, std::string_view bytes) {
+json_value show_value(const form_part& part, std::string_view bytes, json_fidelity fidelity) {
+  if (fidelity == json_fidelity::exact)
+    if (auto spelled = spell_out(part, bytes)) return *std::move(spelled);
   if (part.type == "byte_string" && part.text == "(s)")
     return as_json(byte_string{decode_plain<std::string>(bytes)});
   switch (part.kind) {
@@ -82,21 +109,26 @@ json_value show_value(const form_part& part, std::string_view bytes) {
     case 'b': return as_json(decode_plain<std::vector<bool>>(bytes));
     case 'd':
     case 'q': return as_json(byte_string{std::string{bytes}});
-    case '(': return show_struct(part, split_value(part, bytes));
+    case '(': return show_struct(part, split_value(part, bytes), fidelity);
     case '[':
     case '{':
-    case '<': return show_sequence(part, split_value(part, bytes));
+    case '<': return show_sequence(part, split_value(part, bytes), fidelity);
     default: return show_number(part, bytes);
   }
 }
 
 }  // namespace
 
-json_value stored_value_as_json(const packed& value) {
+json_value exact_text_as_json(std::string text) {
+  if (is_utf8(text)) return {std::move(text)};
+  return {json_value::object{{"base64", as_json(byte_string{std::move(text)})}}};
+}
+
+json_value stored_value_as_json(const packed& value, json_fidelity fidelity) {
   if (value.form.empty()) return {};
   const auto schema = schema_of(value);
   if (!schema || !pass_over(schema->root(), value.bytes).is_whole) return as_json(byte_string{value.bytes});
-  return show_value(schema->root(), value.bytes);
+  return show_value(schema->root(), value.bytes, fidelity);
 }
 
 }  // namespace bulwark

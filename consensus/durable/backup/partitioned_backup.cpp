@@ -52,7 +52,7 @@ class backup_merger {
       }
       for_each_row(page, [this](std::string_view name, std::string_view value) {
         if (!keys::is_key_row(name)) return copy_job_row(name, value, true);
-        const auto parts = keys::row_name::decode(name);
+        const auto parts = keys::row_name::decode(name, value);
         for (auto& [table, merger] : mergers_) merger.add_partition_row(parts, value);
       });
     };
@@ -120,7 +120,7 @@ class backup_merger {
       for_each_row(page, [this](std::string_view name, std::string_view value) {
         if (stored_jobs::is_job_row(name)) return copy_job_row(name, value, false);
         if (!keys::is_key_row(name)) return copy_row(name, value);
-        const auto keeps = [parts = keys::row_name::decode(name)](const auto& entry) {
+        const auto keeps = [parts = keys::row_name::decode(name, value)](const auto& entry) {
           return entry.second.keeps_root_row(parts);
         };
         if (std::ranges::any_of(mergers_, keeps)) rows_.put(name, value);

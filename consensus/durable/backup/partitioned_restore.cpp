@@ -58,7 +58,7 @@ class row_router final : public rows::row_batch {
   }
 
   void put(std::string_view name, std::string_view value) override {
-    const auto group = group_of(name);
+    const auto group = group_of(name, value);
     if (!databases_.contains(group)) return;
     databases_.at(group).put(name, value);
     std::size_t waiting_bytes = 0;
@@ -72,8 +72,8 @@ class row_router final : public rows::row_batch {
   [[nodiscard]] first_rows& database_of(std::uint32_t group) { return databases_.at(group); }
 
  private:
-  [[nodiscard]] std::uint32_t group_of(std::string_view name) const {
-    if (keys::is_key_row(name)) return shards_.partition_of(keys::row_name::decode(name).shard);
+  [[nodiscard]] std::uint32_t group_of(std::string_view name, std::string_view value) const {
+    if (keys::is_key_row(name)) return shards_.partition_of(keys::row_name::decode(name, value).shard);
     return jobs::stored_jobs::is_job_row(name) ? shards_.jobs() : placement::root_index;
   }
 

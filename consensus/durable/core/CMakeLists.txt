@@ -8,8 +8,10 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/job_board.hpp
     include/bulwark/consensus/core/job_messages.hpp
     include/bulwark/consensus/core/job_table.hpp
+    include/bulwark/consensus/core/key_collections.hpp
     include/bulwark/consensus/core/key_control_messages.hpp
     include/bulwark/consensus/core/key_extension.hpp
+    include/bulwark/consensus/core/key_indexes.hpp
     include/bulwark/consensus/core/key_listing.hpp
     include/bulwark/consensus/core/key_lock.hpp
     include/bulwark/consensus/core/key_messages.hpp
@@ -29,22 +31,37 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/workflow_instance.hpp
     include/bulwark/consensus/core/workflow_record.hpp
   PRIVATE
+    data/catalog_rules.cpp
+    data/change_feed.cpp
+    data/collection_rules.cpp
+    data/data_checks.cpp
+    data/data_queries.cpp
+    data/data_rows.cpp
+    data/index_values.cpp
+    data/merged_data.cpp
+    data/query_plan.cpp
+    data/record_indexer.cpp
     keys/deadlocks.cpp
     keys/host_core.cpp
     keys/host_shards.cpp
+    keys/index_builder.cpp
     keys/key_actors.cpp
+    keys/key_claims.cpp
     keys/key_locks.cpp
     keys/key_offers.cpp
     keys/key_outboxes.cpp
     keys/key_reminders.cpp
     keys/key_scheduler.cpp
+    keys/key_upkeep.cpp
     keys/key_wakeups.cpp
     keys/request_queue.cpp
     keys/request_records.cpp
     keys/row_reads.cpp
     keys/save_queue.cpp
     keys/size_limits.cpp
+    keys/turn_checks.cpp
     keys/turns.cpp
+    rows/reserved_rows.cpp
     src/attempt_limit.cpp
     src/job_table.cpp
     src/job_table_index.cpp

@@ -46,13 +46,25 @@ constexpr std::size_t position_in(message_list<Commands...> /*list*/) {
   return static_cast<std::size_t>(std::ranges::find(matches, true) - matches.begin());
 }
 
-/// A table of version 7 has agreed on this program's layouts.
+/// A table of version 9 has agreed on this program's layouts.
 template <class Command>
-std::string part_for(const Command& command) {
+std::string part_for(const Command& command, const object_form& layout = *form_of<Command>()) {
   std::string body;
-  consensus::detail::append_inspected(body, command);
+  consensus::detail::append_inspected(body, command,
+                                      &layout == form_of<Command>().get() ? nullptr : &layout.root());
   return make_command(position_in<Command>(replicated_table::commands{}), command_time(), 0, nullptr,
-                      form_of<Command>()->text(), body);
+                      layout.text(), body);
+}
+
+/// A host writes through this actor from version 7 on.
+std::string earlier_part_for(exchange command) {
+  static const auto version_7_layout = object_form::parse(
+      "((848)88[(s((ss8)[(s81)][(s(ss8))]4[([((s88)(ss8)[(s81)]4[(1sss(ss8)84(s88)(88)s18)])][(1sss(ss8)84("
+      "s88)(88)s18)]s88)]1))][s][4][(848)]118[(ss(8(ss8)8(88))1)][s]1[s]4(ss8)41818[(ss8)](1[(s((ss8)[(s81)]["
+      "(s(ss8))]4[([((s88)(ss8)[(s81)]4[(1sss(ss8)84(s88)(88)s18)])][(1sss(ss8)84(s88)(88)s18)]s88)]1)("
+      "41188s444)s)][(s(48)(8(ss8)8(88)))]4111))");
+  command.extension.declared.clear();
+  return part_for(command, *version_7_layout);
 }
 
 template <class Reply>
@@ -191,7 +203,9 @@ class group_writer final : public batching_actor {
          group.exchanges.pop_front()) {
       const auto& next = batch.emplace_back(std::move(group.exchanges.front()));
       add_guards(next.command(), joint);
-      joint.parts.push_back({next.table, part_for(next.command())});
+      joint.parts.push_back({next.table, next.command().extension.knows_version_9
+                                             ? part_for(next.command())
+                                             : earlier_part_for(next.command())});
       size += joint.parts.back().payload.size();
     }
     submit_once(group, joint,

@@ -50,6 +50,13 @@ struct key_ended {
   caf::error reason;
 };
 
+/// Brings a collection_lookup from a key's actor to its own host.
+struct collection_request {
+  using answer = visible_collection;
+  std::string key;
+  std::string name;
+};
+
 /// The host sends this to itself, so that all messages already in its mailbox go into its batches.
 struct batches_due {};
 
@@ -66,3 +73,5 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::key_ended)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::host_task)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::delegated_answer)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::batches_due)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::collection_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bulwark::consensus::keys::visible_collection)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "bulwark/consensus/replicated_keys.hpp"
+#include "data_protocol.hpp"
 #include "partitions/move_messages.hpp"
 #include "storage/actors/table_machine.hpp"
 #include "storage/keys/stored_table.hpp"
@@ -14,11 +15,14 @@ BULWARK_FIELDS(copy_position)
 BULWARK_FIELDS(row_placement)
 
 /// The key table that nodes replicate. It extends replicated_table by version 8, with which rows can be on
-/// disk.
+/// disk, and by the messages of version 9.
 struct hosted_table : stored_table {
-  using commands =
-      message_list<exchange, delete_dead_reminder, migration::step, shard_page, commit_saves, move_rows>;
-  using queries = replicated_table::queries;
+  using commands = message_list<exchange, delete_dead_reminder, migration::step, shard_page, commit_saves,
+                                move_rows, key_data::declare_indexes>;
+  using queries = message_list<count, list_dead_reminders, key_listing::list_keys, key_scan::scan_query,
+                               migration::read_progress, migration::read_page, read_rows,
+                               key_data::read_indexes, key_data::find_entries, key_data::check_rows,
+                               key_data::read_elements, key_data::read_feed>;
   static constexpr std::string_view baseline_forms = replicated_table::baseline_forms;
 
   /// A query that must read the disk gets an empty reply, and leaves the real one in `deferred`.

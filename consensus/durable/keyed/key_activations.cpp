@@ -11,6 +11,8 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
+#include "core/rows/reserved_rows.hpp"
+#include "data_protocol.hpp"
 #include "lease/lease_holder.hpp"
 #include "log/random_not_zero.hpp"
 #include "outbox_transport.hpp"
@@ -48,7 +50,8 @@ host_settings settings_of(const keyed_kind& kind, const service_actor& host) {
           .is_preemptible = kind.options.takeover == key_takeover::at_once,
           .name_retention = kind.name_retention,
           .bytes_max_on_disk = size_limit(kind.options.bytes_max, true),
-          .request_bytes_max_on_disk = size_limit(kind.options.request_bytes_max, true)};
+          .request_bytes_max_on_disk = size_limit(kind.options.request_bytes_max, true),
+          .indexes = kind.indexes};
 }
 
 /// An answer goes back to the key's actor, because only that may read its state.
@@ -146,6 +149,8 @@ caf::error key_activations::prepare_to_store(const pending_request& turn, const 
     result.state = std::move(converted.state);
     result.default_version = converted.default_version;
   }
+  for (const auto& edit : result.edits)
+    for (const auto& [position, value] : edit.elements) versions_.note_element(value);
   if (turn.as<idempotent_call>()) {
     auto& system = host_.home_system();
     auto value = once::pack_answer(turn.handler_answer);
@@ -274,8 +279,12 @@ bool key_activations::run_handler(key_request& request, std::any& actor, const k
 
 caf::actor key_activations::start_actor(const std::string& key, const kept_key& record, std::uint64_t token) {
   auto state = versions_.for_actor(record);
-  auto actor = kind_.spawn(host_.home_system(), {key, token, std::move(state), permit_, watchdog_,
-                                                 host_.address(), requester_.address()});
+  std::map<std::string, std::int64_t> last_positions;
+  for (const auto& header : record.extension().collections)
+    if (header.kind == collection_kind::items) last_positions[header.name] = header.last;
+  auto actor =
+      kind_.spawn(host_.home_system(), {key, token, std::move(state), permit_, watchdog_, host_.address(),
+                                        requester_.address(), node_.state, std::move(last_positions)});
   actor->attach_functor([host = host_.address(), key, id = actor.id()](const caf::error& reason) {
     if (const auto alive = caf::actor_cast<caf::actor>(host))
       caf::anon_send(alive, key_ended{key, id, reason});
@@ -328,6 +337,47 @@ void key_activations::list_unfinished(const key_listing::list_keys& query) {
             list_unfinished({.shards = query.shards, .after = page->keys.back().key});
         });
       });
+}
+
+template <class Reply, class Event>
+void key_activations::query_for_core(const later<Reply>& query, duration delay, Event event) {
+  const auto start = [this, query, event] {
+    query.start(&host_, [this, event](caf::expected<Reply> reply) {
+      defer([event, result = reply ? std::optional{std::move(*reply)} : std::nullopt] { event(result); });
+    });
+  };
+  if (delay == duration::zero()) return start();
+  bulwark::detail::wait_then(&host_, delay, start);
+}
+
+void key_activations::find_stale_keys(std::uint64_t question, const key_data::check_rows& query) {
+  query_for_core(ask(node_.state, inquiry_timeout, query), {},
+                 [this, question](const auto& found) { core().on_stale_keys(question, found); });
+}
+
+void key_activations::read_elements(std::uint64_t question, const key_data::read_elements& query,
+                                    duration delay) {
+  query_for_core(
+      ask(node_.state, holder_lease, query), delay,
+      [this, question, key = query.key](const auto& page) { core().on_elements(key, question, page); });
+}
+
+void key_activations::find_owners(const std::string& key, std::uint64_t question,
+                                  const std::vector<std::string>& entries, duration delay) {
+  std::vector<later<key_data::found_entries>> searches;
+  for (const auto& entry : entries) {
+    auto [from, to] = rows::names_with(entry);
+    searches.push_back(ask(kind_.all_tables ? kind_.all_tables : node_.state, holder_lease,
+                           key_data::find_entries{key_data::search_kind::rows, index_of_entry(entry),
+                                                  std::move(from), std::move(to)}));
+  }
+  const auto join = [](const std::vector<key_data::found_entries>& replies) {
+    std::vector<key_data::found_entry> found;
+    for (const auto& reply : replies) found.insert(found.end(), reply.entries.begin(), reply.entries.end());
+    return found;
+  };
+  query_for_core(when_all(std::move(searches)).then(join), delay,
+                 [this, key, question](const auto& found) { core().on_owners_found(key, question, found); });
 }
 
 void key_activations::trace(key_request& request, std::string_view phase, std::string_view reason) {

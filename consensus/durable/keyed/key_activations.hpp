@@ -68,6 +68,10 @@ class key_activations final : private host_effects {
   void ask_arbiter(const std::string& key, const attempt_id& attempt) override;
   void send_probe(key_control::deadlock_probe probe) override;
   void find_unfinished_keys(migration::shard_mask shards) override { list_unfinished({.shards = shards}); }
+  void find_stale_keys(std::uint64_t question, const key_data::check_rows& query) override;
+  void read_elements(std::uint64_t question, const key_data::read_elements& query, duration delay) override;
+  void find_owners(const std::string& key, std::uint64_t question, const std::vector<std::string>& entries,
+                   duration delay) override;
   void trace(key_request& request, std::string_view phase, std::string_view reason) override;
   void log_suspect(const std::string& text) override;
   void log_failure(const key_request& turn, const key_reply& cause, duration retry_after) override;
@@ -79,6 +83,9 @@ class key_activations final : private host_effects {
                                             turn_result& result);
   [[nodiscard]] caf::error note_schema_problem(const schema_error& problem);
   void read_from_disk();
+  /// Starts a query after the delay, and gives its result to `event`, or nothing if it fails.
+  template <class Reply, class Event>
+  void query_for_core(const later<Reply>& query, duration delay, Event event);
   void list_unfinished(const key_listing::list_keys& query);
   /// The result of an effect may be known at once, but must not reach the core during another event.
   void defer(std::function<void()> event) { host_.send(&host_, host_task{std::move(event)}); }

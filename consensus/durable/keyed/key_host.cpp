@@ -32,6 +32,7 @@ exchange follow_up_of(exchange command) {
   command.handled = {};
   command.extension.records = {};
   command.extension.requests = {};
+  command.extension.progress = {};
   command.dead_reminders = {};
   command.given_up = {};
   return command;
@@ -52,6 +53,13 @@ key_host::key_host(caf::actor_config& config, node_context node, keyed_kind kind
 }
 
 bool key_host::takes(caf::mailbox_element& element) {
+  if (const auto& content = std::as_const(element).content(); content.match_elements<collection_request>()) {
+    const auto& [key, name] = content.get_as<collection_request>(0);
+    auto pending = std::make_unique<pending_request>(key, letter{element.sender, element.mid});
+    pending->kind = collection_lookup{name};
+    activations_->admit(std::move(pending));
+    return true;
+  }
   return router_->takes(element) || lease_holder::takes(element);
 }
 

@@ -5,6 +5,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/outbox.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
+#include "table_reads.hpp"
 
 namespace bulwark {
 
@@ -52,22 +53,16 @@ using consensus::key_scan::scan_reply;
 
 /// A transaction is acknowledged before its keys have saved the commit. So the page is read again until the
 /// attempts that had prepared its keys at first have ended. Later attempts were not acknowledged in time.
-later<scan_reply> await_transactions(const later<scan_reply>& query, const scan_reply& page, duration pause) {
+later<scan_reply> await_transactions(const later<scan_reply>& query, const scan_reply& page,
+                                     std::uint32_t waits) {
   if (page.in_doubt.empty()) return page;
-  const auto explain = [](const caf::error&) {
-    return caf::make_error(
-        service_error::not_handled,
-        std::string{"a key of this page still waits for the decision of a transaction; see `transactions`"});
-  };
-  const auto check = [query, pause, awaited = page.in_doubt, end = page.next](scan_reply again) {
+  const auto check = [query, waits, awaited = page.in_doubt, end = page.next](scan_reply again) {
     again.end_at(end);
     std::erase_if(again.in_doubt,
                   [&](const key_in_doubt& found) { return std::ranges::count(awaited, found) == 0; });
-    return await_transactions(query, again, std::min<duration>(2 * pause, std::chrono::milliseconds{250}));
+    return await_transactions(query, again, waits + 1);
   };
-  return wait_for(pause)
-      .otherwise(explain)
-      .reads_only()
+  return consensus::keys::wait_for_transaction(waits)
       .then([query] { return query; })
       .reads_only()
       .then(check)
@@ -100,7 +95,7 @@ later<consensus::key_scan::scan_reply> detail::scan_packed(const services& names
   const auto read = later<done>{done{}}.then(query).reads_only();
   const auto settle = [read, awaits_transactions](const scan_reply& page) -> later<scan_reply> {
     if (!awaits_transactions) return page;
-    return await_transactions(read, page, std::chrono::milliseconds{1});
+    return await_transactions(read, page, 0);
   };
   return read.then(settle).then(learn).within(scan_timeout).reads_only();
 }

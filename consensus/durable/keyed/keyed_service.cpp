@@ -10,9 +10,12 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/actors/proxy_actor.hpp"
 #include "bulwark/actors/stable_ref.hpp"
+#include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/unreplicated.hpp"
+#include "declared_data.hpp"
 #include "host_messages.hpp"
 #include "hosted_table.hpp"
+#include "index_declarer.hpp"
 #include "key_host.hpp"
 #include "lease/lease_holder.hpp"
 #include "lease_watchdog.hpp"
@@ -34,6 +37,7 @@ bool declare_key_messages() {
   detail::add_message_schema<consensus::one_phase::look_up_name>();
   return detail::declare_block<consensus::key_batches::bulwark_messages>("bulwark's batches") &&
          detail::declare_block<consensus::key_rows::bulwark_messages>("bulwark's rows") &&
+         detail::declare_block<consensus::key_data::bulwark_messages>("bulwark's indexes") &&
          detail::declare_block<consensus::disk_move::bulwark_messages>("bulwark's moves to disk") &&
          detail::declare_block<consensus::one_phase::bulwark_messages>("bulwark's commits") &&
          detail::declare_block<consensus::migration::bulwark_messages>("bulwark's migrations") &&
@@ -77,6 +81,9 @@ std::string keyed_options::validate() const {
     return "bytes_max or request_bytes_max is 0; expected 1 or more";
   if (waiting_max == 0 || waiting_for_key_max == 0)
     return "waiting_max or waiting_for_key_max is 0; expected 1 or more";
+  if (change_retention != duration::zero() &&
+      (change_retention < std::chrono::seconds{1} || !is_in_range(change_retention)))
+    return "change_retention is out of range; expected zero, or a second to a year";
   return {};
 }
 
@@ -107,6 +114,8 @@ void keyed_actor_base::set_label(std::string label, duration retention) {
 void keyed_actor_base::erase() {
   reset_state();
   alarms_.clear();
+  edits_.clear();
+  start_.last_positions.clear();
   is_erased_ = true;
 }
 
@@ -132,7 +141,9 @@ void keyed_actor_base::report_turn(caf::message answer) {
                                       .alarms = std::exchange(alarms_, {}),
                                       .is_erased = std::exchange(is_erased_, false),
                                       .outbox = std::exchange(outbox_, {}),
-                                      .label_and_retention = std::exchange(label_and_retention_, {})};
+                                      .label_and_retention = std::exchange(label_and_retention_, {}),
+                                      .edits = std::exchange(edits_, {}),
+                                      .restarts_actor = std::exchange(is_replaced_, false)};
   if (const auto host = caf::actor_cast<caf::actor>(start_.host))
     caf::anon_send(host, consensus::keys::turn_report{key(), std::move(answer), std::move(result)});
 }
@@ -143,7 +154,22 @@ bool keyed_actor_base::takes(caf::mailbox_element& element) {
     report_turn(content.get_as<consensus::keys::turn_over>(0).answer);
     return true;
   }
-  return !is_exit(content) && !may_work();
+  if (is_exit(content)) return false;
+  if (!may_work()) return true;
+  if (!content.match_elements<consensus::key_data::replace_state>()) return false;
+  import_state(element);
+  return true;
+}
+
+void keyed_actor_base::import_state(const caf::mailbox_element& element) {
+  auto answer = caf::make_message(true);
+  try {
+    replace_state(without_schema(element.content().get_as<consensus::key_data::replace_state>(0).state));
+    is_replaced_ = true;
+  } catch (const schema_error& problem) {
+    answer = caf::make_message(caf::make_error(caf::sec::invalid_argument, std::string{problem.what()}));
+  }
+  answer_letter({element.sender, element.mid}, std::move(answer));
 }
 
 bool keyed_actor_base::may_work() {
@@ -165,11 +191,20 @@ namespace consensus {
 
 namespace {
 
+/// Checks the options, and gives the kind its stable name and its indexes.
+keyed_kind completed(keyed_kind kind) {
+  try {
+    if (const auto problem = kind.options.validate(); !problem.empty()) throw std::invalid_argument{problem};
+    kind.indexes = keys::define_indexes(kind);
+  } catch (const std::invalid_argument& problem) {
+    throw std::invalid_argument{"the keyed service " + kind.name + ": " + problem.what()};
+  }
+  kind.name = stable_name_of(kind.name, kind.options);
+  return kind;
+}
+
 child root_host_child(node_context context, keyed_kind kind, host_finder host_on,
                       const std::shared_ptr<keys::partition_hosts>& hosts) {
-  if (const auto problem = kind.options.validate(); !problem.empty())
-    throw std::invalid_argument{"the keyed service " + kind.name + ": " + problem};
-  kind.name = stable_name_of(kind.name, kind.options);
   child host;
   host.spec.id = "host";
   host.start = [context = std::move(context), kind = std::move(kind), host_on = std::move(host_on), hosts](
@@ -183,7 +218,7 @@ child root_host_child(node_context context, keyed_kind kind, host_finder host_on
 }  // namespace
 
 child key_host_child(node_context context, keyed_kind kind, host_finder host_on) {
-  return root_host_child(std::move(context), std::move(kind), std::move(host_on), nullptr);
+  return root_host_child(std::move(context), completed(std::move(kind)), std::move(host_on), nullptr);
 }
 
 application_part keyed_part(const std::string& name, std::function<keyed_kind(const services&)> kind,
@@ -221,10 +256,14 @@ application_part keyed_part(const std::string& name, std::function<keyed_kind(co
     context.topic_broker = topics::broker_of(names);
     const auto hosts = keys::partition_hosts::make(names, table);
     if (hosts) context.state = hosts->directory().find_local(partitions::root_index, table);
-    auto host = root_host_child(std::move(context), kind(names), host_on, hosts);
+    auto service = completed(kind(names));
+    service.all_tables = names.own_state(table);
+    keys::note_declared_data(service);
+    auto host = root_host_child(std::move(context), service, host_on, hosts);
     host.ref = names.local(local_name);
-    return std::vector{
-        unlimited_supervisor("keyed-" + name, {published(names, name_on(names.node()), std::move(host))})};
+    std::vector members{published(names, name_on(names.node()), std::move(host))};
+    if (!service.indexes.empty()) members.push_back(keys::index_declarer_child(service));
+    return std::vector{unlimited_supervisor("keyed-" + name, std::move(members))};
   };
   return {
       .states = {keys::table_state(keys::state_name(stable_name))}, .prepare = prepare, .children = children};

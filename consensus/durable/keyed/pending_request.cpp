@@ -5,8 +5,11 @@
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
+#include "bulwark/actors/refuse.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "bulwark/consensus/keyed_actor.hpp"
+#include "data_protocol.hpp"
+#include "host_messages.hpp"
 #include "received_calls.hpp"
 #include "stored_answers.hpp"
 #include "suspects.hpp"
@@ -32,6 +35,8 @@ request_kind kind_of(const pending_request& request) {
   if (const auto* command = request.content_as<key_control::revive_reminder>()) return *command;
   if (const auto* command = request.content_as<key_scan::erase_key>()) return *command;
   if (const auto* command = request.content_as<dead_letters::steer_outbox>()) return *command;
+  if (const auto* step = request.content_as<key_data::file_step>())
+    return std::make_shared<const key_data::file_step>(*step);
   return plain_message{};
 }
 
@@ -50,6 +55,7 @@ caf::error error_for(const host_error& error) {
     case host_error::code::invalid:
     case host_error::code::other_message_type: return with_text(caf::sec::invalid_argument);
     case host_error::code::hung: return with_text(service_error::hung);
+    case host_error::code::conflict: return bulwark::refuse(409, error.text);
     case host_error::code::unknown_outcome: break;
   }
   return with_text(caf::sec::request_receiver_down);
@@ -92,6 +98,8 @@ caf::message pending_request::message_for(const key_reply& reply, caf::actor_sys
   if (const auto* stored = std::get_if<packed>(&reply)) return replay_answer(system, *stored);
   if (const auto* offer = std::get_if<std::shared_ptr<commit_offer>>(&reply))
     return caf::make_message(std::move(**offer));
+  if (const auto* visible = std::get_if<std::shared_ptr<visible_collection>>(&reply))
+    return caf::make_message(std::move(**visible));
   if (const auto* flag = std::get_if<bool>(&reply)) return caf::make_message(*flag);
   if (const auto* total = std::get_if<std::uint64_t>(&reply)) return caf::make_message(*total);
   if (std::holds_alternative<empty_reply>(reply)) return {};

@@ -20,11 +20,16 @@ void state_versions::fill(exchange& command) const {
     if (value.schema != 0 && !stored_schemas_.contains(value.schema)) add_schema_of(value, command.schemas);
   };
   add_if_missing(default_state_);
+  for (const auto& [schema, value] : element_types_) add_if_missing(value);
   for (const auto& handled : command.handled) add_if_missing(handled.record.answer);
   for (const auto& change : command.extension.requests) add_if_missing(change.record.answer);
   command.known_schemas = static_cast<std::uint32_t>(stored_schemas_.size());
   command.known_defaults = static_cast<std::uint32_t>(defaults_.size());
   if (own_default_ == 0) command.default_state = default_state_;
+}
+
+void state_versions::note_element(const packed& value) {
+  if (!element_types_.contains(value.schema)) element_types_[value.schema] = {value.form, {}, value.schema};
 }
 
 void state_versions::update(view& reply) {

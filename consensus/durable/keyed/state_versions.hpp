@@ -21,6 +21,8 @@ class state_versions {
   /// there already.
   void fill(exchange& command) const;
   void update(view& reply);
+  /// Makes fill() add the schema of an element of a collection.
+  void note_element(const packed& value);
 
   /// Returns the state that an actor starts with. Throws schema_error.
   [[nodiscard]] packed for_actor(const kept_key& stored) const;
@@ -41,6 +43,7 @@ class state_versions {
   const form_ptr own_;
   const bool accepts_new_default_;
   std::set<std::uint64_t> stored_schemas_;
+  std::map<std::uint64_t, packed> element_types_;  ///< These have no bytes.
   std::vector<packed> defaults_;
   // These are positions in defaults_, from 1, or 0.
   std::uint32_t own_default_ = 0, untracked_default_ = 0, kept_default_ = 0;

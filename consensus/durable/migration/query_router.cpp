@@ -26,7 +26,7 @@ bool add_schemas_of(bulwark::detail::message_block<First, Messages...> /*block*/
     add_schemas_of(keys::bulwark_messages{}) && add_schemas_of(key_listing::bulwark_messages{}) &&
     add_schemas_of(key_scan::bulwark_messages{}) && add_schemas_of(jobs::bulwark_messages{}) &&
     add_schemas_of(migration::bulwark_messages{}) && add_schemas_of(key_rows::bulwark_messages{}) &&
-    add_schemas_of(disk_move::bulwark_messages{});
+    add_schemas_of(disk_move::bulwark_messages{}) && add_schemas_of(key_data::bulwark_messages{});
 
 class query_router final : public service_actor {
  public:
@@ -41,6 +41,12 @@ class query_router final : public service_actor {
         [this](const keys::list_dead_reminders& query) { return ask_all(query); },
         [this](const key_listing::list_keys& query) { return ask_all(query); },
         [this](const key_scan::scan_query& query) { return ask_all(query); },
+        [this](const key_data::read_indexes& query) { return ask_all(query); },
+        [this](const key_data::find_entries& query) { return ask_all(query); },
+        [this](const key_data::check_rows& query) { return ask_all(query); },
+        [this](const key_data::read_elements& query) { return ask_all(query); },
+        [this](const key_data::read_feed& query) { return ask_all(query); },
+        [this](const key_data::declare_indexes& command) { return ask_all(command); },
         [this](const keys::delete_dead_reminder& command) { return ask_owner(command); });
   }
 

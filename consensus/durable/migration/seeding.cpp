@@ -9,6 +9,7 @@
 #include "partitions/repetition.hpp"
 #include "partitions/splits/split_commands.hpp"
 #include "replica/disk_machine.hpp"
+#include "storage/keys/row_names.hpp"
 #include "storage/row_clone.hpp"
 
 namespace bulwark::consensus::splits {
@@ -28,7 +29,14 @@ caf::error seeding_failure(const std::string& cause) {
 
 /// Returns the cause of a failure, which must not end the parent's replica.
 bytes try_clone(const rows::row_database& source, const seed& planted, const rows::row_location& target) try {
-  rows::clone_rows(source, planted.prefixes, target);
+  // The index entries of all shards are in one range. Those of the others differ from clone to clone, but
+  // nothing shows them.
+  const auto shared = keys::entries_prefixes_of(planted.prefixes);
+  auto prefixes = planted.prefixes;
+  prefixes.insert(shared.begin(), shared.end());
+  rows::clone_rows(source, prefixes, target, [&](rows::row_batch& batch) {
+    for (const auto& prefix : shared) rows::drop_tags(batch, prefix, ~planted.shards);
+  });
   return {};
 } catch (const log_failure& failure) {
   return failure.what();

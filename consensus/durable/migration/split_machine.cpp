@@ -178,6 +178,8 @@ class split_machine final : public state_machine_decorator {
       keys::edit_shared_table(*machine,
                               [&](keys::hosted_table& table) { keys::forget_shards(table, planted.shards); });
     for (const auto& prefix : planted.prefixes) rows::drop_range(rows_.changes(), rows::names_with(prefix));
+    for (const auto& prefix : keys::entries_prefixes_of(planted.prefixes))
+      rows::drop_tags(rows_.changes(), prefix, planted.shards);
     rows_.commit_soon();
     publish();
   }

@@ -19,10 +19,11 @@ class map_view final : public row_view, public row_batch {
   }
   std::optional<std::string> get_cached(std::string_view name) const override { return get(name); }
 
-  std::unique_ptr<row_cursor> scan(row_range range) const override {
+  std::unique_ptr<row_cursor> open(row_range range, direction order) const override {
     return std::make_unique<cursor>(rows.lower_bound(range.from),
-                                    rows.lower_bound(std::max(range.from, range.to)));
+                                    rows.lower_bound(std::max(range.from, range.to)), order);
   }
+
   void put(std::string_view name, std::string_view value) override { rows[std::string{name}] = value; }
   void erase(std::string_view name) override { rows.erase(std::string{name}); }
 
@@ -31,11 +32,12 @@ class map_view final : public row_view, public row_batch {
  private:
   class cursor final : public row_cursor {
    public:
-    cursor(row_map::const_iterator begin, row_map::const_iterator end) : next_{begin}, end_{end} {}
+    cursor(row_map::const_iterator begin, row_map::const_iterator end, direction order)
+        : next_{begin}, end_{end}, order_{order} {}
 
     bool next() override {
       if (next_ == end_) return false;
-      current_ = next_++;
+      current_ = order_ == direction::ascending ? next_++ : --end_;
       return true;
     }
     std::string_view name() const override { return current_->first; }
@@ -43,6 +45,7 @@ class map_view final : public row_view, public row_batch {
 
    private:
     row_map::const_iterator current_, next_, end_;
+    const direction order_;
   };
 };
 

@@ -7,6 +7,10 @@ namespace bulwark::consensus::rows {
 
 namespace {
 
+bool precedes(std::string_view left, std::string_view right, direction order) {
+  return order == direction::ascending ? left < right : right < left;
+}
+
 class merged_view final : public row_view {
  public:
   merged_view(const std::vector<std::shared_ptr<shared_changes>>& sets,
@@ -32,7 +36,7 @@ class merged_view final : public row_view {
     return look_up(name).finish(cached_view{*stored_}, name);
   }
 
-  std::unique_ptr<row_cursor> scan(row_range range) const override;
+  std::unique_ptr<row_cursor> open(row_range range, direction order) const override;
 
   [[nodiscard]] row_lookup look_up(std::string_view name) const {
     row_lookup lookup;
@@ -44,13 +48,17 @@ class merged_view final : public row_view {
     return lookup;
   }
 
-  /// Returns `to` if no name in between has changed.
-  [[nodiscard]] std::string first_changed(std::string_view from, std::string to) const {
+  /// Returns the first changed name of the range in this direction.
+  [[nodiscard]] std::optional<std::string> first_changed(const row_range& range, direction order) const {
+    std::optional<std::string> first;
     for (const auto& [set, reader] : layers_) {
       const std::lock_guard guard{set->mutex};
-      if (const auto* name = set->changes.first_name(from); name && *name < to) to = *name;
+      const auto* const name = order == direction::ascending ? set->changes.first_name(range.from)
+                                                             : set->changes.last_name(range.to);
+      if (name && range.from <= *name && *name < range.to && (!first || precedes(*name, *first, order)))
+        first = *name;
     }
-    return to;
+    return first;
   }
 
  private:
@@ -65,19 +73,27 @@ class merged_view final : public row_view {
 
 class merged_cursor final : public row_cursor {
  public:
-  merged_cursor(const merged_view& view, std::unique_ptr<row_cursor> stored, const row_range& range)
+  merged_cursor(const merged_view& view, std::unique_ptr<row_cursor> stored, row_range range, direction order)
       : view_{view},
         stored_{std::move(stored)},
-        end_{range.to},
-        next_changed_{view.first_changed(range.from, end_)} {}
+        order_{order},
+        rest_{std::move(range)},
+        next_changed_{view.first_changed(rest_, order)} {}
 
   bool next() override {
     for (changed_value_.reset(); !changed_value_;) {
       if (is_stored_used_) has_stored_ = stored_->next();
-      is_stored_used_ = has_stored_ && stored_->name() <= next_changed_;
+      is_stored_used_ = has_stored_ && !(next_changed_ && precedes(*next_changed_, stored_->name(), order_));
       if (is_stored_used_ && stored_->name() != next_changed_) return true;
-      if (next_changed_ == end_) return false;
-      changed_name_ = std::exchange(next_changed_, view_.first_changed(next_changed_ + '\0', end_));
+      if (!next_changed_) return false;
+
+      changed_name_ = *std::move(next_changed_);
+      if (order_ == direction::ascending) {
+        rest_.from = changed_name_ + '\0';
+      } else {
+        rest_.to = changed_name_;
+      }
+      next_changed_ = view_.first_changed(rest_, order_);
       auto lookup = view_.look_up(changed_name_);
       if (is_stored_used_ && lookup.needs_older())
         lookup.add_older(change_kind::put, std::string{stored_->value()});
@@ -95,14 +111,16 @@ class merged_cursor final : public row_cursor {
  private:
   const merged_view& view_;
   const std::unique_ptr<row_cursor> stored_;
-  const std::string end_;
-  std::string next_changed_, changed_name_;
+  const direction order_;
+  row_range rest_;  ///< The changes in this range have not been passed yet.
+  std::optional<std::string> next_changed_;
+  std::string changed_name_;
   std::optional<std::string> changed_value_;  ///< Without this, the current row is that of `stored_`.
   bool has_stored_ = false, is_stored_used_ = true;
 };
 
-std::unique_ptr<row_cursor> merged_view::scan(row_range range) const {
-  return std::make_unique<merged_cursor>(*this, stored_->scan(range), range);
+std::unique_ptr<row_cursor> merged_view::open(row_range range, direction order) const {
+  return std::make_unique<merged_cursor>(*this, stored_->open(range, order), range, order);
 }
 
 }  // namespace

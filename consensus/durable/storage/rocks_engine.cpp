@@ -62,18 +62,24 @@ class rocks_handle {
 
 class rocks_cursor final : public row_cursor {
  public:
-  rocks_cursor(const rocks_handle& handle, rocksdb::ReadOptions options, row_range range)
-      : handle_{handle}, range_{std::move(range)} {
+  rocks_cursor(const rocks_handle& handle, rocksdb::ReadOptions options, row_range range, direction order)
+      : handle_{handle}, range_{std::move(range)}, is_ascending_{order == direction::ascending} {
+    options.iterate_lower_bound = &lower_bound_;
     options.iterate_upper_bound = &upper_bound_;
     iterator_.reset(handle.database().NewIterator(options));
   }
 
   bool next() override {
-    if (std::exchange(has_begun_, true)) {
+    if (range_.from >= range_.to) return false;
+    const bool is_first = !std::exchange(has_begun_, true);
+    if (is_first && is_ascending_) {
+      iterator_->Seek(range_.from);
+    } else if (is_first) {
+      iterator_->SeekToLast();
+    } else if (is_ascending_) {
       iterator_->Next();
     } else {
-      if (range_.from >= range_.to) return false;
-      iterator_->Seek(range_.from);
+      iterator_->Prev();
     }
     if (!iterator_->Valid()) handle_.check(iterator_->status());
     return iterator_->Valid();
@@ -84,7 +90,8 @@ class rocks_cursor final : public row_cursor {
  private:
   const rocks_handle& handle_;
   const row_range range_;
-  const rocksdb::Slice upper_bound_{range_.to};
+  const bool is_ascending_;
+  const rocksdb::Slice lower_bound_{range_.from}, upper_bound_{range_.to};
   std::unique_ptr<rocksdb::Iterator> iterator_;
   bool has_begun_ = false;
 };
@@ -105,8 +112,8 @@ class rocks_view final : public row_view {
     return read(name, rocksdb::kBlockCacheTier);
   }
 
-  std::unique_ptr<row_cursor> scan(row_range range) const override {
-    return std::make_unique<rocks_cursor>(*handle_, options_, std::move(range));
+  std::unique_ptr<row_cursor> open(row_range range, direction order) const override {
+    return std::make_unique<rocks_cursor>(*handle_, options_, std::move(range), order);
   }
 
  private:

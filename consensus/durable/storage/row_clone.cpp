@@ -10,7 +10,7 @@ namespace {
 void require_not_dropped(const row_view& view, const std::set<std::string>& prefixes) {
   for (const auto& dropped : dropped_ranges(view))
     for (const auto& prefix : prefixes)
-      if (const auto kept = names_with(prefix); kept.from < dropped.to && dropped.from < kept.to)
+      if (const auto kept = names_with(prefix); dropped.from <= kept.from && kept.from < dropped.to)
         throw log_failure{log_error::failed, "the rows that are to be cloned have been dropped"};
 }
 
@@ -37,8 +37,8 @@ void drop_used_prefixes(const row_view& view, row_range gap, std::size_t prefix_
 
 }  // namespace
 
-void clone_rows(const row_database& source, const std::set<std::string>& prefixes,
-                const row_location& target) {
+void clone_rows(const row_database& source, const std::set<std::string>& prefixes, const row_location& target,
+                const std::function<void(row_batch&)>& finish) {
   row_directory{target}.clone_first(source, [&](row_database& clone) {
     require_not_dropped(*clone.pin(), prefixes);
     const auto gaps = gaps_around(prefixes);
@@ -46,6 +46,7 @@ void clone_rows(const row_database& source, const std::set<std::string>& prefixe
     const auto view = clone.pin();
     clone.commit([&](row_batch& batch) {
       for (const auto& gap : gaps) drop_used_prefixes(*view, gap, prefixes.begin()->size(), batch);
+      if (finish) finish(batch);
       write_slot(batch, first_rows_slot);
     });
   });

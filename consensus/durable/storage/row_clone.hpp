@@ -14,7 +14,8 @@ namespace bulwark::consensus::rows {
 /// @pre All prefixes have one length, and the new replica never writes a row with another prefix of that
 /// length that `source` has.
 /// Errors: It throws log_failure and damaged_row, also if `source` has dropped some of the rows.
-void clone_rows(const row_database& source, const std::set<std::string>& prefixes,
-                const row_location& target);
+/// `finish` adds changes to the clone's first commit.
+void clone_rows(const row_database& source, const std::set<std::string>& prefixes, const row_location& target,
+                const std::function<void(row_batch&)>& finish = {});
 
 }  // namespace bulwark::consensus::rows

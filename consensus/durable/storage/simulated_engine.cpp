@@ -53,9 +53,9 @@ struct simulated_view final : row_view {
     return std::nullopt;
   }
 
-  std::unique_ptr<row_cursor> scan(row_range range) const override {
+  std::unique_ptr<row_cursor> open(row_range range, direction order) const override {
     if (source->before_read) source->before_read();
-    return content.scan(std::move(range));
+    return content.open(std::move(range), order);
   }
 
   std::shared_ptr<simulated_file> source;

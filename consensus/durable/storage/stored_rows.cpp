@@ -39,7 +39,7 @@ void stored_rows::show_database() {
 bool stored_rows::write_next() {
   const std::lock_guard guard{mutex_};
   const bool has_committed = commit_changes();
-  return erase_dropped() || has_committed;
+  return erase_dropped() || erase_dropped_tags() || has_committed;
 }
 
 bool stored_rows::commit_changes() {
@@ -79,6 +79,35 @@ bool stored_rows::erase_dropped() {
   return false;
 }
 
+bool stored_rows::erase_dropped_tags() {
+  constexpr std::size_t visited_rows_max = 65'536;
+  const auto view = pending_->stored().rows;
+  const auto notes = dropped_tags(*view);
+  if (notes.empty()) return false;
+  // One pass serves all notes of a prefix.
+  const auto& prefix = notes.begin()->first;
+  const auto [first, end] = notes.equal_range(prefix);
+  std::uint64_t tags = 0;
+  for (auto note = first; note != end; ++note) tags |= note->second;
+  if (tag_pass_.prefix != prefix || tag_pass_.tags != tags) tag_pass_ = {prefix, tags, prefix};
+
+  std::vector<std::string> names;
+  const auto rest = view->scan({tag_pass_.next, names_with(prefix).to});
+  bool has_more = rest->next();
+  for (std::size_t visited = 0; has_more && visited < visited_rows_max; ++visited, has_more = rest->next())
+    if (has_tag(rest->value(), tags)) names.emplace_back(rest->name());
+  if (!names.empty() || !has_more) {
+    database_->commit([&, first_note = first, last_note = has_more ? first : end](row_batch& batch) {
+      for (const auto& name : names) batch.erase(name);
+      for (auto note = first_note; note != last_note; ++note)
+        forget_dropped_tags(batch, prefix, note->second);
+    });
+    show_database();
+  }
+  tag_pass_ = has_more ? tag_pass{prefix, tags, std::string{rest->name()}} : tag_pass{};
+  return true;
+}
+
 void stored_rows::install(std::shared_ptr<row_database> spare) {
   const std::lock_guard guard{mutex_};
   if (read_slot(*spare->pin()) < pending_->last_changed())
@@ -96,6 +125,7 @@ void stored_rows::replace_database(std::shared_ptr<row_database> spare) {
   const auto replaced = std::exchange(database_, std::move(spare));
   if (replaced) replaced->set_temporary(true);
   erased_up_to_.clear();
+  tag_pass_ = {};
   show_database();
   pending_->on_replaced();
   try {
@@ -111,6 +141,7 @@ std::optional<stored_rows::view_list> stored_rows::earlier_views() {
   for (const auto& [from, to] : dropped_ranges(*pending_->stored().rows))
     if (const auto erased = erased_up_to_.find(from); erased == erased_up_to_.end() || erased->second < to)
       return std::nullopt;
+  if (!dropped_tags(*pending_->stored().rows).empty()) return std::nullopt;
   return view_list{views_.begin(), views_.end() - (views_.empty() ? 0 : 1)};
 }
 

@@ -38,8 +38,15 @@ class stored_rows {
   [[nodiscard]] row_directory& directory() { return directory_; }
 
  private:
+  struct tag_pass {
+    std::string prefix{};
+    std::uint64_t tags = 0;
+    std::string next{};
+  };
+
   bool commit_changes();
   bool erase_dropped();
+  bool erase_dropped_tags();
   void show_database();
   void replace_database(std::shared_ptr<row_database> spare);
 
@@ -51,6 +58,7 @@ class stored_rows {
   /// Maps the beginning of each dropped range to its first name that may still exist. Passing erased rows
   /// again would be slow.
   std::map<std::string, std::string> erased_up_to_;
+  tag_pass tag_pass_;
 };
 
 }  // namespace bulwark::consensus::rows

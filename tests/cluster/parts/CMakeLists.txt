@@ -62,5 +62,9 @@ bulwark_unittest_cases(parts.keys_on_disk keys_on_disk.py TIMEOUT 1800 ENVIRONME
 bulwark_unittest_cases(parts.compact compact.py TIMEOUT 600 ENVIRONMENT NOTES=$<TARGET_FILE:bulwark-notes>)
 bulwark_tests_need(bulwark-notes)
 
+foreach(script ledger_export ledger_files ledger_queries)
+  bulwark_unittest_cases(parts.${script} ${script}.py TIMEOUT 600 SLOTS 2 ENVIRONMENT LEDGER=$<TARGET_FILE:example_ledger>)
+endforeach()
+
 bulwark_unittest_cases(parts.overload overload.py TIMEOUT 600 SLOTS 9 ENVIRONMENT OPEN_LOOP=$<TARGET_FILE:bulwark-open-loop>)
 bulwark_tests_need(bulwark-open-loop bulwark-bank)

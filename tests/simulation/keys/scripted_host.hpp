@@ -128,7 +128,7 @@ class scripted_host : public testing::Test, private host_effects {
  private:
   static std::string text_of(const key_reply& answer) {
     constexpr std::array causes{"expired", "overloaded", "shed", "not handled", "try another host",
-                                "invalid", "other type", "hung", "unknown"};
+                                "invalid", "other type", "hung", "unknown",     "conflict"};
     if (const auto* error = std::get_if<host_error>(&answer))
       return causes.at(static_cast<std::size_t>(error->cause)) +
              (error->text.empty() ? "" : ", " + error->text);
@@ -143,6 +143,9 @@ class scripted_host : public testing::Test, private host_effects {
   }
   void note(const std::string& effect) { effects_ += (effects_.empty() ? "" : "; ") + effect; }
 
+  void find_stale_keys(std::uint64_t, const key_data::check_rows&) override {}
+  void read_elements(std::uint64_t, const key_data::read_elements&, duration) override {}
+  void find_owners(const std::string&, std::uint64_t, const std::vector<std::string>&, duration) override {}
   std::string_view memory_problem() const override { return lack_of_memory; }
   key_request_ptr make_request() override { return std::make_unique<key_request>(); }
   void reply(const key_request& request, const key_reply& answer) override {

@@ -77,6 +77,9 @@ class simulated_host final : private host_effects {
   void ask_arbiter(const std::string& key, const attempt_id& attempt) override;
   void find_unfinished_keys(migration::shard_mask shards) override;
   // The simulated handlers call no keys, and nothing is traced or logged.
+  void find_stale_keys(std::uint64_t, const key_data::check_rows&) override {}
+  void read_elements(std::uint64_t, const key_data::read_elements&, duration) override {}
+  void find_owners(const std::string&, std::uint64_t, const std::vector<std::string>&, duration) override {}
   void send_probe(key_control::deadlock_probe) override {}
   void trace(key_request&, std::string_view, std::string_view) override {}
   void log_suspect(const std::string&) override {}

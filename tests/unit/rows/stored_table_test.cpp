@@ -74,11 +74,11 @@ struct placed_cluster {
           (migration::shard_mask{0x5555'5555'5555'5555} << index) & root.kept.migration_progress.moved;
       merger.take_back(partition.table, shards);
       for (const auto& [name, value] : partition.backup())
-        merger.add_partition_row(row_name::decode(name), value);
+        merger.add_partition_row(row_name::decode(name, value), value);
       merger.end_partition();
     }
     for (const auto& [name, value] : groups[0].backup())
-      if (merger.keeps_root_row(row_name::decode(name))) output.put(name, value);
+      if (merger.keeps_root_row(row_name::decode(name, value))) output.put(name, value);
     if (!merger.is_on_disk()) root.placement.disk.id = 9;
     merger.finish();
     rows::map_view::row_map rows;

@@ -5,6 +5,7 @@
 #include "frontends/json_text.hpp"
 #include "frontends/query_numbers.hpp"
 #include "frontends/streams/stream_source.hpp"
+#include "frontends/streams/streamed_body.hpp"
 #include "frontends/url_text.hpp"
 
 namespace bulwark::rest {
@@ -43,6 +44,15 @@ struct endpoint_runner : std::enable_shared_from_this<endpoint_runner> {
 
   http_answer complete(http_answer answer) const {
     if (answer.status == 0) answer.status = status;
+    if (const auto sink = answer.sink) {
+      const auto finish = [sink, self = shared_from_this()](std::string piece) {
+        return sink->finish(std::move(piece)).then([self](http_answer last) {
+          return self->complete(std::move(last));
+        });
+      };
+      answer.sink =
+          std::make_shared<const fronts::body_sink>(fronts::body_sink{sink->write, finish, sink->abandon});
+    }
     if (answer.stream && !subprotocols.empty()) {
       auto source = std::make_shared<fronts::stream_source>(*answer.stream);
       source->subprotocols = subprotocols;
@@ -174,7 +184,7 @@ void endpoint::check_placeholders(const http_route& route, const field_sources& 
     if (name == "identity" || std::ranges::count(in_path, name) > 1)
       throw std::invalid_argument{"{" + name + "} is reserved or occurs twice; rename it"};
     if (definition_.receiver && conditions_.empty() && !sources.contains(name) &&
-        std::ranges::count(in_receiver, name) == 0)
+        std::ranges::count(in_receiver, name) + std::ranges::count(definition_.path_names, name) == 0)
       throw std::invalid_argument{"its message has no field for {" + name + '}'};
   }
 }
@@ -207,7 +217,8 @@ std::vector<http_route> endpoint::operator()(const services& names) const try {
   route.answer_schema = definition_.answer_schema();
   route.media_type = definition_.media_type;
   route.takes_idempotency_key = deduplicates_;
-  route.body_bytes_max = body_bytes_max_;
+  route.body_bytes_max = body_bytes_max_ != 0 ? body_bytes_max_ : definition_.streamed_bytes_max;
+  route.streams_body = definition_.streamed_bytes_max != 0;
   route.policies = policies_;
   route.is_anonymous = is_anonymous_;
   route.accepts_any_query = !definition_.message_schema;

@@ -63,14 +63,13 @@ double weight_of_coding(std::string_view accepted, std::string_view coding) {
   return weight_of_others;
 }
 
-http_answer select_from_file(http_answer file, const http_headers& request) {
+http_answer select_from_file(http_answer file, std::size_t size, const http_headers& request) {
   const std::string tag{file.headers.value_of("ETag")};
   if (const auto expected = request.value_of("If-Match");
       !expected.empty() && !lists_tag(expected, tag, false))
     return http_routes::refusal(412, "the file has another ETag", "If-Match");
   if (lists_tag(request.value_of("If-None-Match"), tag, true))
     return {.status = 304, .headers = file.headers};
-  const auto size = file.shared_body->size();
   if (const auto known = request.value_of("If-Range"); size == 0 || (!known.empty() && known != tag))
     return file;
   const auto range = parse_range(request.value_of("Range"), size);

@@ -111,7 +111,9 @@ http_answer find_file(const site& loaded, const http_call& call) {
   if (loaded.contains(name + "/index.html")) return redirect_to_directory(call);
   if (name.empty() || name.ends_with('/')) name += "index.html";
   if (!loaded.contains(name)) return http_routes::refusal(404, "there is no such route or file");
-  return select_from_file(best_variant(loaded, name, call.headers.value_of("Accept-Encoding")), call.headers);
+  auto file = best_variant(loaded, name, call.headers.value_of("Accept-Encoding"));
+  const auto size = file.shared_body->size();
+  return select_from_file(std::move(file), size, call.headers);
 }
 
 std::vector<http_route> file_routes(std::string prefix, const std::string& directory) {

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "core/data/record_indexer.hpp"
 #include "host_effects.hpp"
 
 namespace bulwark::consensus::keys {
@@ -23,6 +24,7 @@ struct host_settings {
   duration name_retention{};
   /// These replace the two size limits once the table is on disk.
   std::uint64_t bytes_max_on_disk = 0, request_bytes_max_on_disk = 0;
+  std::vector<index_definition> indexes{};  ///< The program declares these.
 };
 
 /// Describes the node at the start of an event.
@@ -50,6 +52,10 @@ struct table_facts {
   table_clocks clocks{};
   std::int64_t sent_ms = 0;  ///< These two are exchange::now_ms and exchange::retention_ms of that view.
   std::int64_t request_retention_ms = 0;
+
+  // Version 9
+  bool is_version_9 = false;
+  std::uint64_t catalog_version = 0;
 };
 
 /// Has the inputs that all parts of a host_core read. Only the host_core itself changes them.
@@ -83,11 +89,20 @@ struct host_context {
                 settings.service};
   }
 
+  [[nodiscard]] host_error unsupported_data_error() const {
+    return {
+        host_error::code::not_handled,
+        "unique values, collections and files are off until the upgrade of bulwark is finalized, and every "
+        "node has started with the service " +
+            settings.service};
+  }
+
   const host_settings settings;
   host_effects& effects;
   host_moment moment{};
   instant lease_end{};
   table_facts table{};
+  record_indexer indexer{};  ///< It has the indexes of the last view.
 };
 
 struct key_activation;

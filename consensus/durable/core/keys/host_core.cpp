@@ -20,6 +20,12 @@ void host_core::admit(key_request_ptr request) {
     if (auto* activation = parts_.shards.find(request->key)) follow_probe(context_, *activation, *probe);
     return context_.effects.reply(*request, empty_reply{});
   }
+  if (request->as<collection_lookup>()) {
+    auto* const activation = parts_.shards.find(request->key);
+    if (activation && activation->record.is_loaded())
+      return show_collection(parts_, *activation, std::move(request));
+    return context_.effects.reply(*request, host_error{host_error::code::not_handled});
+  }
   if (const auto* call = request->as<idempotent_call>();
       call && (call->name.empty() || call->name.size() > key_bytes_max))
     return context_.effects.reply(
@@ -55,6 +61,7 @@ void host_core::tick(std::size_t awake_max) {
   }
   actors.stop_idle(awake_max);
   parts_.saves.tick();
+  update_entries(parts_.builder.advance());
 }
 
 std::uint32_t host_core::on_transmitted(const std::string& key, const outgoing& entry,
@@ -111,9 +118,34 @@ void host_core::go_on(row_reads::progress made) {
   parts_.reminders.note_suspects(std::move(made.timers->suspects));
 }
 
+void host_core::on_stale_keys(std::uint64_t question, std::optional<key_data::checked_rows> found) {
+  update_entries(parts_.builder.on_searched(question, std::move(found)));
+}
+
+void host_core::update_entries(const index_builder::updates& stale) {
+  for (const auto& key : stale.keys) on_timer(key, index_update{stale.batch});
+}
+
+void host_core::on_elements(const std::string& key, std::uint64_t question,
+                            const std::optional<key_data::element_page>& page) {
+  auto* const activation = parts_.shards.find(key);
+  if (!activation) return;
+  turn_checks::on_elements(*activation, question, page);
+  parts_.upkeep.on_elements(*activation, question, page);
+  scheduler_.advance(*activation);
+}
+
+void host_core::on_owners_found(const std::string& key, std::uint64_t question,
+                                const std::optional<std::vector<key_data::found_entry>>& found) {
+  auto* const activation = parts_.shards.find(key);
+  if (!activation) return;
+  key_claims::on_owners_found(*activation, question, found);
+  scheduler_.advance(*activation);
+}
+
 bool host_core::needs_exchange() const {
   return parts_.saves.needs_exchange() || parts_.reads.needs_exchange() || parts_.offers.needs_exchange() ||
-         parts_.records.needs_exchange();
+         parts_.records.needs_exchange() || parts_.builder.needs_exchange();
 }
 
 std::size_t host_core::fill(exchange& command, std::size_t bytes_max) {
@@ -121,6 +153,7 @@ std::size_t host_core::fill(exchange& command, std::size_t bytes_max) {
   parts_.reads.fill(command, bytes_max);
   parts_.records.fill(command);
   parts_.offers.fill(command);
+  parts_.builder.fill(command);
   command.extension.knows_rows = true;
   command.extension.is_preemptible = context_.settings.is_preemptible;
   sent_ms_ = command.now_ms;
@@ -135,6 +168,8 @@ void host_core::settle(view& reply, instant lease_end, packed erased_state) {
   // Others have written the rows of a new shard, and so has a table before version 7.
   if (reply.version != parts_.shards.version() || !had_rows)
     parts_.revisions.raise_floor(reply.extension.revision);
+  if (reply.extension.catalog_version != context_.table.catalog_version)
+    context_.indexer = record_indexer{std::move(reply.extension.indexes)};
   context_.lease_end = lease_end;
   context_.table = {
       .is_version_2 = reply.is_version_2,
@@ -150,10 +185,13 @@ void host_core::settle(view& reply, instant lease_end, packed erased_state) {
       .are_resets_full = reply.extension.are_resets_full,
       .clocks = reply.extension.clocks,
       .sent_ms = sent_ms_,
-      .request_retention_ms = request_retention_ms_};
+      .request_retention_ms = request_retention_ms_,
+      .is_version_9 = reply.extension.is_version_9,
+      .catalog_version = reply.extension.catalog_version};
   parts_.shards.settle(reply);
   parts_.records.settle();
   parts_.offers.settle(reply);
+  parts_.builder.settle(reply);
   advance_all(parts_.saves.settle());
   go_on(parts_.reads.settle(reply));
   if (!had_rows && context_.table.has_rows()) parts_.records.read_missing_rows();
@@ -165,6 +203,7 @@ void host_core::settle(view& reply, instant lease_end, packed erased_state) {
     context_.effects.find_unfinished_keys(shards);
   for (const auto& key : reply.due) on_timer(key, due_reminder{});
   if (!reply.isolated_key.empty()) on_timer(reply.isolated_key, due_reminder{});
+  update_entries(parts_.builder.advance());
 }
 
 void host_core::release(std::uint32_t shard) {

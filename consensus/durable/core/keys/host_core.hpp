@@ -57,6 +57,14 @@ class host_core {
   [[nodiscard]] cold_read begin_cold_read(std::size_t bytes_max);
   void end_cold_read(std::uint64_t number, found_rows found);
 
+  // -- the results of the questions of host_effects, which are empty after a failure
+
+  void on_stale_keys(std::uint64_t question, std::optional<key_data::checked_rows> found);
+  void on_elements(const std::string& key, std::uint64_t question,
+                   const std::optional<key_data::element_page>& page);
+  void on_owners_found(const std::string& key, std::uint64_t question,
+                       const std::optional<std::vector<key_data::found_entry>>& found);
+
   // -- exchanges with the table, of which one is in flight at a time
 
   /// Returns whether keys wait for an exchange. Shards that are being released may need one, too.
@@ -91,6 +99,7 @@ class host_core {
  private:
   void advance_all(const std::vector<key_activation*>& keys);
   void go_on(row_reads::progress made);
+  void update_entries(const index_builder::updates& stale);
   void on_timer(const std::string& key, request_kind kind);
 
   host_context context_;

@@ -39,6 +39,14 @@ class host_effects {
   virtual void send_probe(key_control::deadlock_probe probe) = 0;
   virtual void find_unfinished_keys(migration::shard_mask shards) = 0;
 
+  // These three read linearizably. Each ends with an event that names its question.
+  virtual void find_stale_keys(std::uint64_t question, const key_data::check_rows& query) = 0;
+  virtual void read_elements(std::uint64_t question, const key_data::read_elements& query,
+                             duration delay) = 0;
+  /// Searches all partitions for the keys that have these entries.
+  virtual void find_owners(const std::string& key, std::uint64_t question,
+                           const std::vector<std::string>& entries, duration delay) = 0;
+
   /// A traced request enters a phase. Both texts are literals.
   virtual void trace(key_request& request, std::string_view phase, std::string_view reason) = 0;
   virtual void log_suspect(const std::string& text) = 0;

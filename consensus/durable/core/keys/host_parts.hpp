@@ -2,6 +2,7 @@
 #pragma once
 
 #include "host_shards.hpp"
+#include "index_builder.hpp"
 #include "request_records.hpp"
 
 namespace bulwark::consensus::keys {
@@ -20,6 +21,10 @@ struct host_parts {
   key_outboxes outboxes{context, saves, wakeups};
   key_locks locks{context, saves, actors, wakeups};
   key_offers offers{context, saves, actors, locks, wakeups, reads};
+  key_claims claims{context, saves, wakeups};
+  turn_checks checks{context, saves, claims, wakeups};
+  key_upkeep upkeep{context, saves};
+  index_builder builder{context, shards};
 };
 
 }  // namespace bulwark::consensus::keys

@@ -2,13 +2,16 @@
 #pragma once
 
 #include "key_actors.hpp"
+#include "key_claims.hpp"
 #include "key_locks.hpp"
 #include "key_offers.hpp"
 #include "key_outboxes.hpp"
 #include "key_reminders.hpp"
+#include "key_upkeep.hpp"
 #include "key_wakeups.hpp"
 #include "request_queue.hpp"
 #include "save_queue.hpp"
+#include "turn_checks.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -29,6 +32,9 @@ struct key_activation {
   outbox_slot outbox;
   reminder_slot reminder;
   wakeup_slot wakeup;
+  claim_slot claim;
+  check_slot check;
+  upkeep_slot upkeep;
 };
 
 }  // namespace bulwark::consensus::keys

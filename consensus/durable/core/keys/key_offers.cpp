@@ -58,7 +58,8 @@ key_reply key_offers::offer_name(key_activation& activation, const name_offer& r
 key_reply key_offers::open(key_activation& activation, std::uint64_t attempt, kept_key after,
                            instant deadline) {
   const auto& table = context_.table;
-  if (table.guard.value == 0 || !activation.record.knows_row() || (table.are_resets_full && is_blank(after)))
+  if (table.guard.value == 0 || !table.is_version_9 || !activation.record.knows_row() ||
+      (table.are_resets_full && is_blank(after)))
     return reply_of({offer_kind::declined});
   offered_record record{std::move(after)};
   auto change = saves_.save_for(activation, record);

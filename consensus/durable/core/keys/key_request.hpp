@@ -11,6 +11,7 @@
 #include "bulwark/consensus/core/key_control_messages.hpp"
 #include "bulwark/consensus/core/key_messages.hpp"
 #include "bulwark/consensus/core/key_scan_messages.hpp"
+#include "core/data/data_messages.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -62,10 +63,34 @@ struct name_offer {
 /// Deletes the key if its retention has ended. Like a reminder, it has no sender.
 struct due_expiry {};
 
+/// Counts the index_update requests of one step of an index_builder. They share it until they have ended.
+struct index_batch {
+  std::size_t unfinished = 0;
+  /// This has one problem for each index and shard at most.
+  std::map<std::pair<std::uint32_t, std::uint32_t>, index_problem> problems{};
+};
+
+/// Saves the key again unless its entries match the catalog. It has no sender.
+struct index_update {
+  std::shared_ptr<index_batch> batch;
+};
+
+/// The key's own actor asks this before it reads a collection from the table. It does not wait for a turn.
+struct collection_lookup {
+  std::string name;
+};
+
+/// The table has all elements of the collection by now, except for the writes of the key's transaction.
+struct visible_collection {
+  collection header{};
+  std::map<std::int64_t, element_write> writes{};
+};
+
 using request_kind =
     std::variant<plain_message, idempotent_call, outbox_message, due_reminder, finish_watch, lock_operation,
                  key_control::deadlock_probe, key_control::revive_reminder, key_scan::erase_key,
-                 dead_letters::steer_outbox, name_lookup, name_offer, due_expiry>;
+                 dead_letters::steer_outbox, name_lookup, name_offer, due_expiry, index_update,
+                 collection_lookup, std::shared_ptr<const key_data::file_step>>;
 
 /// An error that comes from the host, and not from a handler.
 struct host_error {
@@ -79,6 +104,7 @@ struct host_error {
     other_message_type,  ///< The idempotency key was used for another type.
     hung,
     unknown_outcome,
+    conflict,  ///< Another key has the unique value.
   };
 
   code cause;
@@ -94,7 +120,7 @@ struct handler_reply {
 
 /// A `packed` is the stored reply to an idempotent call.
 using key_reply = std::variant<empty_reply, handler_reply, packed, bool, std::uint64_t, host_error,
-                               std::shared_ptr<commit_offer>>;
+                               std::shared_ptr<commit_offer>, std::shared_ptr<visible_collection>>;
 
 /// All copies of a request that are at the host share this; see request_records.
 struct record_lookup {
@@ -127,7 +153,7 @@ struct key_request {
   [[nodiscard]] bool makes_offer() const {
     return as<name_offer>() || is_step(key_control::lock_step::offer);
   }
-  [[nodiscard]] bool is_timer() const { return as<due_reminder>() || as<due_expiry>(); }
+  [[nodiscard]] bool is_timer() const { return as<due_reminder>() || as<due_expiry>() || as<index_update>(); }
   /// Returns whether this is an `acquire` that must not wait.
   [[nodiscard]] bool needs_free_key() const {
     return as<lock_operation>() && as<lock_operation>()->only_if_free;

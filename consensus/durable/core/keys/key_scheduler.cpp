@@ -103,6 +103,7 @@ void key_scheduler::reroute_waiting(key_activation& activation) {
 
 void key_scheduler::attend(key_activation& activation, bool is_moving) {
   if (activation.offer.is_open()) return host_.offers.attend(activation, is_moving);
+  resume_turn(host_, activation);
   host_.reminders.withdraw(activation);
   const bool has_expired = host_.locks.has_hold_expired(activation);
   if (activation.actor.turn()) {
@@ -111,6 +112,7 @@ void key_scheduler::attend(key_activation& activation, bool is_moving) {
     // A hold must not delay its shard, because its transaction may be waiting for another key of that shard.
     host_.locks.end_hold(activation);
   }
+  if (!turn_checks::has_turn(activation)) host_.claims.withdraw(activation);
   host_.locks.attend(activation);
   host_.outboxes.attend(activation, is_moving);
   const auto watched_until = is_finished(activation.stored()) ? instant::max() : host_.context.now();
@@ -135,12 +137,14 @@ bool key_scheduler::run_waiting(key_activation& activation) {
       return false;
     } else if ((first.lookup && !first.lookup->record) || activation.record.is_next_save_full() ||
                (first.makes_offer() && !activation.record.is_saved()) ||
-               (first.as<due_reminder>() && !host_.reminders.announce(activation))) {
+               (first.as<due_reminder>() &&
+                (host_.upkeep.is_busy(activation, first) || !host_.reminders.announce(activation)))) {
       return false;
     } else if (auto request = queue.take_first(context)) {
       const bool had_offer = activation.offer.is_open();
       begin_turn(host_, activation, std::move(request));
-      if (had_offer) attend(activation, host_.shards.releasing_since(activation.shard).has_value());
+      if (had_offer || !activation.stored().extension().claims.empty())
+        attend(activation, host_.shards.releasing_since(activation.shard).has_value());
     }
   }
   return false;

@@ -19,10 +19,18 @@ void move_all(std::vector<Item>& source, std::vector<Item>& target) {
   std::ranges::move(std::exchange(source, {}), std::back_inserter(target));
 }
 
+std::vector<element_write> take_writes(kept_key& stored) {
+  std::vector<element_write> writes;
+  if (!stored.extension().writes.empty())
+    stored.change_extension([&](key_extension& extension) { writes.swap(extension.writes); });
+  return writes;
+}
+
 }  // namespace
 
 void key_record::load(kept_key stored, std::optional<record_summary> row) {
   for (auto& extension : stored.extensions) extension.expires_ms = 0;
+  stored.entries = {};
   stored_ = std::move(stored);
   row_ = std::move(row);
   replaced_state_.reset();
@@ -54,6 +62,9 @@ bool save_queue::change(key_activation& activation, kept_key stored) {
   auto& record = activation.record;
   if (stored == record.stored()) return false;
   number_outbox(activation, stored);
+  auto writes = take_writes(stored);
+  record.handled_bytes_ += size_of_writes(writes);
+  move_all(writes, record.elements_);
   if (!record.replaced_state_) record.replaced_state_ = std::move(record.stored_->state.bytes);
   record.stored_ = std::move(stored);
   enqueue(activation);
@@ -123,10 +134,12 @@ record_change save_queue::make_save(const key_activation& activation, kept_key s
                                     record_summary& row) const {
   const auto& record = activation.record;
   set_expiry(stored, context_.latest_clocks().keys_ms);
+  stored.entries = context_.indexer.entries_of(stored);
   row = summary_of(activation.key(), stored);
   record_change made{activation.key(), std::move(stored), *record.row_};
-  made.patch = make_patch(record.replaced_state_ ? *record.replaced_state_ : record.stored().state.bytes,
-                          made.what.state.bytes);
+  const auto& replaced = record.replaced_state_ ? *record.replaced_state_ : record.stored().state.bytes;
+  made.is_in_feed = context_.indexer.has_feed() && replaced != made.what.state.bytes;
+  if (!made.is_in_feed) made.patch = make_patch(replaced, made.what.state.bytes);
   if (!made.patch.empty()) std::string{}.swap(made.what.state.bytes);
   return made;
 }
@@ -143,15 +156,19 @@ void save_queue::note_write(const key_activation& activation, std::uint64_t revi
 
 record_change save_queue::save_for(const key_activation& activation, offered_record& after) {
   number_outbox(activation, after.stored);
-  return make_save(activation, after.stored, after.row);
+  auto elements = take_writes(after.stored);
+  auto made = make_save(activation, after.stored, after.row);
+  made.elements = std::move(elements);
+  return made;
 }
 
 void save_queue::adopt(key_activation& activation, offered_record after, std::uint64_t revision) {
   // Only a view tells the size of the table, and the other hosts may be filling it as quickly.
   constexpr std::uint64_t hosts_assumed = 8;
-  const auto bytes_before = activation.record.row_->bytes;
-  if (after.row.bytes > bytes_before) adopted_bytes_ += after.row.bytes - bytes_before;
-  if (after.row.bytes != bytes_before &&
+  const auto bytes_before = activation.record.row_->bytes + activation.record.row_->element_bytes;
+  const auto bytes_after = after.row.bytes + after.row.element_bytes;
+  if (bytes_after > bytes_before) adopted_bytes_ += bytes_after - bytes_before;
+  if (bytes_after != bytes_before &&
       context_.table.key_bytes + hosts_assumed * adopted_bytes_ >= context_.bytes_max())
     is_due_ = true;
   activation.record.load(std::move(after.stored), std::move(after.row));
@@ -176,7 +193,9 @@ std::size_t save_queue::add_save(key_activation& activation, exchange& command) 
   record_summary row;
   command.extension.records.push_back(make_save(activation, std::move(stored), row));
   activation.record.row_ = std::move(row);
-  return command.extension.records.back().size();
+  const auto bytes = command.extension.records.back().size();
+  command.extension.records.back().elements = std::exchange(activation.record.elements_, {});
+  return bytes;
 }
 
 void save_queue::add_request(unsaved_request request, exchange& command) const {

@@ -36,10 +36,15 @@ class key_record {
   [[nodiscard]] bool knows_row() const { return row_.has_value(); }
   [[nodiscard]] bool awaits_row() const { return has_asked_for_row_ && !row_; }
   [[nodiscard]] bool is_saved() const { return !is_queued_ && !is_in_flight_; }
+  /// Returns whether the table has these entries, once the save in flight has arrived.
+  [[nodiscard]] bool will_have(const std::vector<index_entry>& entries) const {
+    return row_ && row_->entries == entries;
+  }
   [[nodiscard]] std::uint64_t token() const { return saved_.token; }
   /// The table has every change that was made together with a serial number up to this one.
   [[nodiscard]] outbox_position saved_through() const { return saved_; }
-  /// A key and its stored replies are saved in one exchange, so the key must pause while they are large.
+  /// A key, its elements and its stored replies are saved in one exchange, so the key must pause while they
+  /// are large.
   [[nodiscard]] bool is_next_save_full() const { return handled_bytes_ >= 1u << 20; }
 
   [[nodiscard]] bool has_expired(std::int64_t uptime_ms) const {
@@ -55,7 +60,7 @@ class key_record {
 
   [[nodiscard]] bool knows_replaced_rows() const;
 
-  std::optional<kept_key> stored_;  ///< Its expiry time is kept in `row_` instead.
+  std::optional<kept_key> stored_;  ///< Its expiry time and its entries are kept in `row_` instead.
   // These two describe what the next save replaces.
   std::optional<record_summary> row_;
   std::optional<std::string> replaced_state_;  ///< If this is empty, the state is the same.
@@ -66,7 +71,8 @@ class key_record {
   // These go with the next save.
   std::vector<held_reply> replies_;
   std::vector<unsaved_request> handled_;
-  std::size_t handled_bytes_ = 0;
+  std::vector<element_write> elements_;
+  std::size_t handled_bytes_ = 0;  ///< This includes the elements.
   std::vector<dead_reminder> dead_reminders_;
 };
 

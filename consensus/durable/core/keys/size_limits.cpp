@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/table/key_records.hpp"
 #include "key_activation.hpp"
 
 namespace bulwark::consensus::keys {
@@ -32,13 +33,16 @@ std::string check_table_size(const host_context& context, const key_request& tur
 }  // namespace
 
 std::string check_key_size(const host_context& context, const key_activation& activation,
-                           const kept_key& after) {
-  const auto& turn = *activation.actor.turn();
+                           const key_request& turn, const kept_key& after) {
+  if (const auto written = size_of_writes(after.extension().writes); written > kept_bytes_max)
+    return too_large("what it writes to its collections", written, kept_bytes_max);
   const auto& extension = activation.stored().extension();
   auto bytes = after.size();
   if (turn.passes_lock())  // A transaction sees only its own messages.
     for (const auto& earlier : extension.outbox) bytes += earlier.size();
-  if (bytes <= activation.stored().size()) return {};
+  if (bytes <= activation.stored().size())
+    return element_bytes_of(after) > element_bytes_of(activation.stored()) ? check_table_size(context, turn)
+                                                                           : "";
   // A delivery frees space at its sender. Without a reserve, two full keys could wait for each other forever.
   auto limit = context.settings.key_bytes_max + (turn.as<outbox_message>() ? kept_bytes_max : 0);
   if (bytes > limit)

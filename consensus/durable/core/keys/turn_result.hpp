@@ -26,6 +26,8 @@ struct turn_result {
   bool is_erased = false;       ///< The handler has erased the key before it made those changes.
   std::vector<outgoing> outbox{};
   std::optional<std::pair<std::string, std::int64_t>> label_and_retention{};
+  std::vector<collection_edit> edits{};  ///< These follow the erasure, too.
+  bool restarts_actor = false;           ///< The state was replaced behind the back of the handlers.
 
   // These are set for an idempotent call.
   packed reply{};

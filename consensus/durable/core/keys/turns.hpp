@@ -14,6 +14,12 @@ void begin_turn(host_parts& host, key_activation& activation, key_request_ptr re
 void finish_turn(host_parts& host, key_activation& activation, turn_result result);
 void abort_turn(host_parts& host, key_activation& activation, const key_reply& cause,
                 bool is_node_lost = false);
+/// Commits or aborts the key's turn if its checks have ended; see turn_checks.
+void resume_turn(host_parts& host, key_activation& activation);
+
+/// Answers a collection_lookup once the key is saved.
+void show_collection(host_parts& host, key_activation& activation, key_request_ptr request);
+
 /// Ends a request that has no actor any more. A reminder is retried, and a transaction loses its hold.
 void fail_request(host_parts& host, key_activation& activation, key_request_ptr request,
                   const key_reply& cause, bool is_node_lost = false);

@@ -68,6 +68,11 @@ const std::string* change_set::first_name(std::string_view from) const {
   return row == rows_.end() ? nullptr : &row->first;
 }
 
+const std::string* change_set::last_name(std::string_view to) const {
+  const auto end = rows_.lower_bound(to);
+  return end == rows_.begin() ? nullptr : &std::prev(end)->first;
+}
+
 void change_set::write_to(row_batch& batch, const row_view& stored) const {
   for (const auto& [name, changes] : rows_) {
     row_lookup lookup;

@@ -41,6 +41,8 @@ class change_set {
   void look_up(std::string_view name, std::uint64_t sequence, row_lookup& lookup) const;
   /// Returns the first changed name that is not below `from`, or null.
   [[nodiscard]] const std::string* first_name(std::string_view from) const;
+  /// Returns the last changed name that is below `to`, or null.
+  [[nodiscard]] const std::string* last_name(std::string_view to) const;
   /// Writes the final value of each changed row. `stored` has the rows from before this set.
   void write_to(row_batch& batch, const row_view& stored) const;
 

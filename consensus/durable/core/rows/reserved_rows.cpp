@@ -13,6 +13,14 @@ namespace {
 constexpr std::string_view slot_name = "\xff/slot";
 constexpr std::string_view dropped_names_begin = "\xff/dropped/", dropped_names_end = "\xff/dropped0";
 
+constexpr std::string_view tag_names_begin = "\xff/tags/", tag_names_end = "\xff/tags0";
+
+std::string tag_note_name(const std::string& prefix, std::uint64_t tags) {
+  std::string name{tag_names_begin};
+  wire_writer{name}.write(prefix, tags);
+  return name;
+}
+
 std::string note_name(const row_range& dropped) {
   std::string name{dropped_names_begin};
   wire_writer{name}.write(dropped.from, dropped.to);
@@ -68,6 +76,32 @@ std::vector<row_range> dropped_ranges(const row_view& view) {
   }
   std::ranges::sort(ranges, {}, &row_range::from);
   return ranges;
+}
+
+void drop_tags(row_batch& batch, const std::string& prefix, std::uint64_t tags) {
+  batch.put(tag_note_name(prefix, tags), {});
+}
+
+void forget_dropped_tags(row_batch& batch, const std::string& prefix, std::uint64_t tags) {
+  batch.erase(tag_note_name(prefix, tags));
+}
+
+std::multimap<std::string, std::uint64_t> dropped_tags(const row_view& view) {
+  std::multimap<std::string, std::uint64_t> found;
+  const auto notes = view.scan({std::string{tag_names_begin}, std::string{tag_names_end}});
+  while (notes->next()) {
+    std::string prefix;
+    std::uint64_t tags = 0;
+    if (!wire_reader{notes->name().substr(tag_names_begin.size())}.read(prefix, tags))
+      throw damaged_row{"the note of dropped tags has an unknown format"};
+    found.emplace(std::move(prefix), tags);
+  }
+  return found;
+}
+
+bool has_tag(std::string_view value, std::uint64_t tags) {
+  const unsigned tag = value.empty() ? 64 : static_cast<unsigned char>(value.front());
+  return tag < 64 && (tags >> tag & 1) != 0;
 }
 
 }  // namespace bulwark::consensus::rows

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <map>
 #include <vector>
 
 #include "bulwark/consensus/core/ids.hpp"
@@ -35,5 +36,15 @@ void drop_range(row_batch& batch, const row_range& range);
 void extend_dropped_range(row_batch& batch, const row_range& dropped, const std::string& to);
 /// Returns those ranges, ordered by their beginnings. They may overlap.
 [[nodiscard]] std::vector<row_range> dropped_ranges(const row_view& view);
+
+// The value of a tagged row begins with a byte below 64. A set of tags has one bit for each.
+
+/// Gives up the rows under a prefix that have one of these tags, as drop_range() does. A replica removes the
+/// note when it has erased them.
+void drop_tags(row_batch& batch, const std::string& prefix, std::uint64_t tags);
+void forget_dropped_tags(row_batch& batch, const std::string& prefix, std::uint64_t tags);
+/// Returns the prefix and the tags of each note.
+[[nodiscard]] std::multimap<std::string, std::uint64_t> dropped_tags(const row_view& view);
+[[nodiscard]] bool has_tag(std::string_view value, std::uint64_t tags);
 
 }  // namespace bulwark::consensus::rows

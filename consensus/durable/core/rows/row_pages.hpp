@@ -12,7 +12,7 @@ struct row_page {
   std::optional<std::string> next{};  ///< The next page begins at this name, unless this is the last.
 };
 
-/// Reads rows until the page has `bytes_min`, which is above 0. It leaves out dropped ranges, so the result
+/// Reads rows until the page has `bytes_min`, which is above 0. It leaves out dropped rows, so the result
 /// does not depend on how far a replica has erased them.
 [[nodiscard]] row_page read_page(const row_view& view, row_range range, std::size_t bytes_min);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -26,7 +27,9 @@ class damaged_row : public std::runtime_error {
 /// A row or a range could only be read by waiting for the disk.
 struct not_cached : std::exception {};
 
-/// Iterates over rows in ascending order. One thread uses it at a time, and it must not outlive its view.
+enum class direction : std::uint8_t { ascending, descending };
+
+/// Iterates over rows in one direction. One thread uses it at a time, and it must not outlive its view.
 class row_cursor {
  public:
   virtual ~row_cursor() = default;
@@ -49,7 +52,11 @@ class row_view {
   [[nodiscard]] virtual std::optional<std::string> get(std::string_view name) const = 0;
   /// Does the same, but throws not_cached instead of waiting.
   [[nodiscard]] virtual std::optional<std::string> get_cached(std::string_view name) const = 0;
-  [[nodiscard]] virtual std::unique_ptr<row_cursor> scan(row_range range) const = 0;
+  [[nodiscard]] virtual std::unique_ptr<row_cursor> open(row_range range, direction order) const = 0;
+
+  [[nodiscard]] std::unique_ptr<row_cursor> scan(row_range range) const {
+    return open(std::move(range), direction::ascending);
+  }
 };
 
 /// Shows another view to a thread that must not wait. Its reads throw not_cached instead.
@@ -61,7 +68,9 @@ class cached_view final : public row_view {
   std::optional<std::string> get_cached(std::string_view name) const override {
     return source_.get_cached(name);
   }
-  std::unique_ptr<row_cursor> scan(row_range /*range*/) const override { throw not_cached{}; }
+  std::unique_ptr<row_cursor> open(row_range /*range*/, direction /*order*/) const override {
+    throw not_cached{};
+  }
 
  private:
   const row_view& source_;

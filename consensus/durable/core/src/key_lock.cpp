@@ -25,6 +25,8 @@ bool key_lock::is_held_by(const attempt_id& attempt) const {
 
 void key_lock::acquire(const attempt_id& attempt, instant deadline, const kept_key& stored) {
   hold_ = hold{attempt, {stored.state, stored.alarms, {}, stored.default_version}};
+  if (const auto& collections = stored.extension().collections; !collections.empty())
+    hold_->working_copy.extensions = {{.collections = collections}};
   deadline_ = deadline;
 }
 
@@ -37,10 +39,13 @@ void key_lock::record_call(kept_key after) {
 kept_key key_lock::after_commit(const kept_key& stored) const {
   const auto& changed = hold_->working_copy;
   kept_key after{changed.state, changed.alarms, stored.answers, changed.default_version, stored.extensions};
-  if (const auto& added = changed.extension().outbox; !added.empty())
-    after.change_extension([&](key_extension& extension) {
-      extension.outbox.insert(extension.outbox.end(), added.begin(), added.end());
-    });
+  if (changed.extensions.empty() && after.extensions.empty()) return after;
+  after.change_extension([&added = changed.extension()](key_extension& extension) {
+    extension.outbox.insert(extension.outbox.end(), added.outbox.begin(), added.outbox.end());
+    extension.collections = added.collections;
+    extension.writes = added.writes;
+    extension.claims.clear();
+  });
   return after;
 }
 
@@ -49,8 +54,10 @@ bool key_lock::prepare(const attempt_id& attempt, std::uint32_t calls, kept_key&
   if (hold_->has_changed) {
     const auto& changed = hold_->working_copy;
     stored.change_extension([&](key_extension& extension) {
-      extension.prepared = {
-          {attempt, changed.state, changed.alarms, changed.default_version, changed.extension().outbox}};
+      const auto& added = changed.extension();
+      extension.prepared = {{attempt, changed.state, changed.alarms, changed.default_version, added.outbox,
+                             added.collections, added.writes}};
+      extension.claims.clear();  // The entries of the prepared state take their place.
     });
   }
   hold_.reset();
@@ -65,6 +72,8 @@ void key_lock::commit(const attempt_id& attempt, kept_key& stored) {
     stored.alarms = std::move(change.alarms);
     stored.default_version = change.default_version;
     extension.outbox.insert(extension.outbox.end(), change.outbox.begin(), change.outbox.end());
+    extension.collections = std::move(change.collections);
+    extension.writes = std::move(change.writes);
     extension.prepared.clear();
   });
 }

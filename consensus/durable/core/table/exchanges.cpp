@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/data/catalog_rules.hpp"
+#include "core/data/change_feed.hpp"
 #include "earlier_rules.hpp"
 #include "key_records.hpp"
 #include "shard_grants.hpp"
@@ -43,7 +45,7 @@ void store_rows(records& kept, table_writer& rows, earlier_rules* earlier, const
     earlier->store_records();
   }
   for (const auto& change : command.extension.records)
-    if (is_owner(kept, command, shard_of(change.key))) rows.write(change);
+    if (is_owner(kept, command, shard_of(change.key))) store_change(kept, rows, change);
   for (const auto& reminder : command.dead_reminders)
     if (is_owner(kept, command, shard_of(reminder.key)))
       kept.dead_reminders[scoped_name(reminder.key, reminder.name)] = reminder;
@@ -54,6 +56,7 @@ void execute_exchange(records& kept, table_writer& rows, earlier_rules* earlier,
   if (command.retention_ms > 0) register_host(kept, command);
   if (command.receipt_retention_ms > 0) advance_uptime(kept, command);
   store_rows(kept, rows, earlier, command);
+  update_catalog(kept, rows, command);
 
   for (const auto shard_id : command.given_up)
     if (is_owner(kept, command, shard_id)) free_shard(kept, shard_id);
@@ -121,6 +124,7 @@ view apply_exchange(records& kept, table_writer& rows, earlier_rules* earlier, c
   if (command.retention_ms > 0) describe_version_2(kept, counters, command, reply);
   if (command.receipt_retention_ms > 0) describe_version_3(counters, reply);
 
+  describe_catalog(kept, command, reply.extension);
   if (!earlier) return reply;
   if (kept.revision == 0) earlier->name_reminders(reply);
   if (!command.loads.empty() || !command.lookups.empty()) earlier->read_for_host(reply);

@@ -23,11 +23,43 @@ std::string receipt_name(std::string_view key, std::string_view sender) {
   return '\0' + scoped_name(key, sender);
 }
 
+std::size_t size_of_writes(const std::vector<element_write>& writes) {
+  std::size_t bytes = 0;
+  for (const auto& element : writes) bytes += element.size();
+  return bytes;
+}
+
+std::uint64_t element_bytes_of(const kept_key& stored) {
+  std::uint64_t bytes = 0;
+  for (const auto& header : stored.extension().collections) bytes += header.bytes;
+  return bytes;
+}
+
+std::int64_t next_upkeep_ms(const kept_key& stored) {
+  std::int64_t due_ms = 0;
+  for (const auto& header : stored.extension().collections)
+    if (header.upkeep_ms != 0 && (due_ms == 0 || header.upkeep_ms < due_ms)) due_ms = header.upkeep_ms;
+  return due_ms;
+}
+
+std::size_t record_change::size() const noexcept {
+  auto bytes = key.size() + what.size() + patch.size() + size_of_writes(elements);
+  for (const auto* entries : {&what.entries, &replaces.entries})
+    for (const auto& entry : *entries) bytes += entry.name.size();
+  return bytes;
+}
+
 std::size_t key_extension::size() const noexcept {
-  auto bytes = 192 + label.size();
+  const auto size_of_headers = [](const std::vector<collection>& headers) {
+    std::size_t total = 0;
+    for (const auto& header : headers) total += 96 + header.name.size() + header.content_type.size();
+    return total;
+  };
+  auto bytes = 192 + label.size() + size_of_headers(collections);
   for (const auto& entry : outbox) bytes += entry.size();
   for (const auto& change : prepared) {
     bytes += 192 + change.attempt.name.size() + change.state.size();
+    bytes += size_of_headers(change.collections) + size_of_writes(change.writes);
     for (const auto& reminder : change.alarms) bytes += 64 + reminder.name.size();
     for (const auto& entry : change.outbox) bytes += entry.size();
   }
@@ -91,8 +123,15 @@ record_summary summary_of(const std::string& key, const kept_key& stored) {
       .label = extension.label,
       .prepared = static_cast<std::uint32_t>(extension.prepared.size()),
       .messages = static_cast<std::uint32_t>(extension.outbox.size()),
-      .dead_messages = count_dead_messages(extension)};
-  if (stored.alarms.empty()) return summary;
+      .dead_messages = count_dead_messages(extension),
+      .entries = stored.entries,
+      .element_bytes = element_bytes_of(stored),
+      .has_claims = !extension.claims.empty()};
+  // The upkeep of collections shares the key's timer with its reminders.
+  summary.due_ms = next_upkeep_ms(stored);
+  if (summary.due_ms != 0) summary.timer = timer_kind::reminder;
+  if (stored.alarms.empty() || (summary.due_ms != 0 && summary.due_ms <= stored.alarms.front().due_ms))
+    return summary;
   summary.timer =
       crash_policy::is_suspect(stored.alarms.front().crashes) ? timer_kind::suspect : timer_kind::reminder;
   summary.due_ms = stored.alarms.front().due_ms;

@@ -11,6 +11,10 @@ namespace bulwark::consensus::keys {
 /// Returns whether the table stores no record for this, but at most a note of its default version.
 [[nodiscard]] bool is_blank(const kept_key& stored);
 [[nodiscard]] std::uint32_t count_dead_messages(const key_extension& extension);
+[[nodiscard]] std::size_t size_of_writes(const std::vector<element_write>& writes);
+[[nodiscard]] std::uint64_t element_bytes_of(const kept_key& stored);
+/// Returns 0 if none of the key's collections needs upkeep.
+[[nodiscard]] std::int64_t next_upkeep_ms(const kept_key& stored);
 [[nodiscard]] record_summary summary_of(const std::string& key, const kept_key& stored);
 /// Lets a finished key with a retention expire, and no other.
 void set_expiry(kept_key& stored, std::int64_t uptime_ms);

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/data/catalog_rules.hpp"
+#include "core/data/change_feed.hpp"
 #include "earlier_rules.hpp"
 #include "exchanges.hpp"
 #include "host_reads.hpp"
@@ -31,7 +33,8 @@ view key_table::apply(const exchange& command) {
 }
 
 std::uint64_t key_table::apply(const commit_saves& command) {
-  for (const auto& change : command.saves) row_writer{kept, index_to_change()}.write(change);
+  row_writer rows{kept, index_to_change()};
+  for (const auto& change : command.saves) store_change(kept, rows, change);
   return ++kept.revision;
 }
 
@@ -83,6 +86,7 @@ migration::progress key_table::apply(const migration::step& command) {
   if (progress.apply(command.requested, command.shard, kept.shards[command.shard].owner.host != 0))
     erase_page(kept, {kept, index_to_change()}, command.shard);
   if (progress.moved == migration::all_shards) remove_all_hosts(kept);
+  forget_catalog_if_empty(kept);
   return progress;
 }
 

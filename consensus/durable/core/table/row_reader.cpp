@@ -3,9 +3,30 @@
 
 #include <array>
 
+#include "core/data/data_rows.hpp"
 #include "key_records.hpp"
 
 namespace bulwark::consensus::keys {
+
+namespace {
+
+template <class Map>
+std::optional<std::string> find_row(const Map& stored, const std::string& name) {
+  const auto found = stored.find(name);
+  return found == stored.end() ? std::nullopt : std::optional{found->second};
+}
+
+template <class Map>
+void visit_map(const Map& stored, const rows::row_range& range, rows::direction order,
+               const table_reader::row_visitor& visit) {
+  auto begin = stored.lower_bound(range.from), end = stored.lower_bound(std::max(range.from, range.to));
+  while (begin != end)
+    if (const auto row = order == rows::direction::ascending ? begin++ : --end;
+        !visit(row->first, row->second))
+      return;
+}
+
+}  // namespace
 
 kept_key row_reader::record(const std::string& key) const {
   const auto& keys = kept_.shards[shard_of(key)].keys;
@@ -80,6 +101,24 @@ void row_reader::visit_listed(const std::set<std::string>& keys, migration::shar
     const auto shard = shard_of(*key);
     if (migration::contains(shards, shard) && !visit(*key, kept_.shards[shard].keys.at(*key))) return;
   }
+}
+
+std::optional<std::string> row_reader::entry(const std::string& name) const {
+  return find_row(index_.entries, name);
+}
+
+std::optional<std::string> row_reader::element(const std::string& name) const {
+  return find_row(kept_.shards[shard_of_element(name)].elements, name);
+}
+
+void row_reader::visit_entries(const rows::row_range& range, rows::direction order,
+                               const row_visitor& visit) const {
+  visit_map(index_.entries, range, order, visit);
+}
+
+void row_reader::visit_elements(const rows::row_range& range, rows::direction order,
+                                const row_visitor& visit) const {
+  visit_map(kept_.shards[shard_of_element(range.from)].elements, range, order, visit);
 }
 
 }  // namespace bulwark::consensus::keys

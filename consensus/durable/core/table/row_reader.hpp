@@ -20,6 +20,12 @@ class row_reader final : public table_reader {
   void visit_labelled(const std::string& label, migration::shard_mask shards, const std::string& from,
                       const visitor& visit) const override;
   void visit_unfinished(std::uint32_t shard, const std::string& from, const visitor& visit) const override;
+  std::optional<std::string> entry(const std::string& name) const override;
+  std::optional<std::string> element(const std::string& name) const override;
+  void visit_entries(const rows::row_range& range, rows::direction order,
+                     const row_visitor& visit) const override;
+  void visit_elements(const rows::row_range& range, rows::direction order,
+                      const row_visitor& visit) const override;
 
  private:
   void visit_listed(const std::set<std::string>& keys, migration::shard_mask shards, const std::string& from,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "row_writer.hpp"
 
+#include "core/data/data_rows.hpp"
 #include "key_records.hpp"
 #include "row_reader.hpp"
 #include "state_patch.hpp"
@@ -29,7 +30,7 @@ void change_label(row_index& index, const std::string& key, const std::string& b
 
 void change_index(row_index& index, const std::string& key, const record_summary& before,
                   const record_summary& after) {
-  index.key_bytes = index.key_bytes - before.bytes + after.bytes;
+  index.key_bytes = index.key_bytes - before.bytes - before.element_bytes + after.bytes + after.element_bytes;
   index.prepared_keys = index.prepared_keys - before.prepared + after.prepared;
   index.outbox_messages = index.outbox_messages - before.messages + after.messages;
   index.dead_messages = index.dead_messages - before.dead_messages + after.dead_messages;
@@ -40,12 +41,25 @@ void change_index(row_index& index, const std::string& key, const record_summary
   }
   if (before.expires_ms != 0) rows.keys.erase({before.expires_ms, key});
   if (after.expires_ms != 0) rows.keys.emplace_hint(rows.keys.end(), after.expires_ms, key);
-  if (after.prepared + after.messages > 0) {
+  if (after.is_unfinished()) {
     rows.unfinished.insert(key);
-  } else if (before.prepared + before.messages > 0) {
+  } else if (before.is_unfinished()) {
     rows.unfinished.erase(key);
   }
   if (before.label != after.label) change_label(index, key, before.label, after.label);
+  if (before.entries == after.entries) return;
+  write_entry_changes(key, before.entries, after.entries,
+                      [&](const std::string& name, std::string_view value) {
+                        if (value.empty()) {
+                          index.entries.erase(name);
+                        } else {
+                          index.entries[name] = value;
+                        }
+                      });
+}
+
+std::size_t feed_bytes_of(const std::string& name, std::string_view value) {
+  return is_feed_name(name) && !value.empty() ? element_overhead_bytes + value.size() : 0;
 }
 
 void change_reset_note(default_history& defaults, const std::string& key, bool had_note,
@@ -67,6 +81,11 @@ row_index build_index(const records& kept) {
     for (const auto& [key, stored] : rows.keys) change_index(index, key, {}, summary_of(key, stored));
   for (const auto* rows : {&kept.requests, &kept.receipts})
     for (const auto& [id, record] : rows->entries) expiries_of(index, id).emplace(record.expires_ms, id);
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
+    for (const auto& [name, value] : kept.shards[shard].elements) {
+      if (!is_feed_name(name)) break;
+      index.shards[shard].feed_bytes += feed_bytes_of(name, value);
+    }
   return index;
 }
 
@@ -104,6 +123,33 @@ void row_writer::write(const std::string& id, const request_summary& before, req
   }
   expiries.emplace_hint(expiries.end(), after.expires_ms, id);
   rows.entries[id] = std::move(record);
+}
+
+void row_writer::write_element(const std::string& name, std::string_view value) {
+  constexpr std::uint64_t shard_feed_bytes_max = 4u << 20;
+  const auto shard = shard_of_element(name);
+  erase_element(name);
+  if (value.empty()) return;
+  auto& rows = kept_.shards[shard].elements;
+  rows[name] = value;
+  auto& feed_bytes = index_.shards[shard].feed_bytes;
+  feed_bytes += feed_bytes_of(name, value);
+  // The feed comes first among the elements.
+  while (feed_bytes > shard_feed_bytes_max) erase_element(std::string{rows.begin()->first});
+}
+
+void row_writer::erase_element(const std::string& name) {
+  const auto shard = shard_of_element(name);
+  auto& rows = kept_.shards[shard].elements;
+  rows.before_change(name);
+  if (const auto erased = rows.extract(name))
+    index_.shards[shard].feed_bytes -= feed_bytes_of(name, erased.mapped());
+}
+
+void row_writer::drop_changes(std::uint32_t shard, std::uint64_t /*before*/, std::uint64_t below) {
+  const auto& rows = kept_.shards[shard].elements;
+  for (const auto end = feed_name(shard, below); !rows.empty() && rows.begin()->first < end;)
+    erase_element(std::string{rows.begin()->first});
 }
 
 table_counters row_writer::counters() const {

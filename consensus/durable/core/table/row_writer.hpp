@@ -18,6 +18,8 @@ class row_writer final : public table_writer {
     write(change.key, change.replaces, change.what, change.patch);
   }
   void write(const request_change& change) override { write(change.id, change.replaces, change.record); }
+  void write_element(const std::string& name, std::string_view value) override;
+  void drop_changes(std::uint32_t shard, std::uint64_t before, std::uint64_t below) override;
   table_counters counters() const override;
 
   /// These two first read what they replace. Migrations and the versions before 7 need that.
@@ -28,6 +30,7 @@ class row_writer final : public table_writer {
   void write(const std::string& key, const record_summary& before, kept_key stored,
              std::string_view patch = {});
   void write(const std::string& id, const request_summary& before, request_record record);
+  void erase_element(const std::string& name);
 
   records& kept_;
   row_index& index_;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "bulwark/consensus/core/key_table.hpp"
+#include "core/data/catalog_rules.hpp"
 #include "core/src/page_walker.hpp"
 #include "key_records.hpp"
 #include "shard_grants.hpp"
@@ -28,7 +29,12 @@ std::vector<std::uint32_t> adopt_defaults(std::vector<packed>& own, const std::v
 }
 
 /// `store` takes a key and its record, or the ID of a request and its record.
-void import_with(records& kept, const shard_page& page, const auto& store) {
+void import_with(records& kept, table_writer& rows, const shard_page& page, const auto& store) {
+  if (page.from == migration::position{page.from.shard}) {
+    import_catalog(kept, page.from.shard, page.indexes);
+    kept.shards[page.from.shard].feed = page.feed;
+  }
+  for (const auto& [name, value] : page.elements) rows.write_element(name, value);
   kept.version = std::max(kept.version, page.version);
   kept.schemas.add(page.schemas);
   const auto versions = adopt_defaults(kept.defaults.states, page.defaults);
@@ -73,6 +79,10 @@ shard_page page_at(const records& kept, const migration::position& from) {
     page.untracked_default = 1;
   for (const auto& [fingerprint, schema] : kept.schemas.by_fingerprint) page.schemas.push_back(schema);
 
+  if (from == migration::position{from.shard}) {
+    page.indexes = kept.catalog.indexes;
+    page.feed = kept.shards[from.shard].feed;
+  }
   migration::page_walker walker{from};
   walker.walk(kept.shards[from.shard].keys, [&](const std::string& key, const kept_key& stored) {
     page.saves.push_back({key, stored});
@@ -98,6 +108,12 @@ shard_page page_at(const records& kept, const migration::position& from) {
     page.dead_reminders.push_back(reminder);
     return key_table::overhead_bytes + id.size();
   });
+  // A table on disk has no elements here, and uses this section for its rows.
+  if (const auto& elements = kept.shards[from.shard].elements; !elements.empty())
+    walker.walk(elements, [&](const std::string& name, const std::string& value) {
+      page.elements.emplace_hint(page.elements.end(), name, value);
+      return key_table::overhead_bytes + name.size() + value.size();
+    });
   page.to = walker.next();
   page.is_last = walker.is_finished();
   return page;
@@ -111,12 +127,12 @@ bool accept_page(records& kept, const shard_page& page) {
 }
 
 void import_page(records& kept, row_writer rows, const shard_page& page) {
-  import_with(kept, page,
+  import_with(kept, rows, page,
               [&](const std::string& name, auto record) { rows.read_and_write(name, std::move(record)); });
 }
 
 void import_new_rows(records& kept, table_writer& rows, const shard_page& page) {
-  import_with(kept, page, [&]<class Record>(const std::string& name, Record record) {
+  import_with(kept, rows, page, [&]<class Record>(const std::string& name, Record record) {
     if constexpr (std::is_same_v<Record, kept_key>) {
       rows.write(record_change{name, std::move(record)});
     } else {
@@ -130,6 +146,7 @@ void erase_page(records& kept, row_writer rows, std::uint32_t shard) {
   for (const auto& saved : page.saves) rows.read_and_write(saved.key, kept_key{});
   for (const auto& [id, record] : page.requests) rows.read_and_write(id, request_record{});
   for (const auto& [id, receipt] : page.receipts) rows.read_and_write(id, request_record{});
+  for (const auto& [name, value] : page.elements) rows.write_element(name, {});
   for (const auto& reminder : page.dead_reminders)
     kept.dead_reminders.erase(scoped_name(reminder.key, reminder.name));
   kept.migration_progress.note_erased(page.to, page.is_last);
@@ -141,8 +158,12 @@ void erase_shards(records& kept, row_writer rows, migration::shard_mask shards) 
       if (const auto& name = (next++)->first; migration::contains(shards, shard_of_name(name)))
         rows.read_and_write(std::string{name}, blank);
   };
-  for (std::uint32_t shard = 0; shard < shard_count; ++shard)
-    if (migration::contains(shards, shard)) erase_from(kept.shards[shard].keys, shard_of, kept_key{});
+  for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
+    if (!migration::contains(shards, shard)) continue;
+    erase_from(kept.shards[shard].keys, shard_of, kept_key{});
+    for (const auto& elements = kept.shards[shard].elements; !elements.empty();)
+      rows.write_element(std::string{elements.begin()->first}, {});
+  }
   erase_from(kept.defaults.reset_keys, shard_of, kept_key{});
   erase_from(kept.requests.entries, shard_of_record, request_record{});
   erase_from(kept.receipts.entries, shard_of_record, request_record{});

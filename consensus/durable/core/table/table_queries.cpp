@@ -56,7 +56,10 @@ std::size_t add_to_scan(const std::string& key, const kept_key& stored, key_scan
   const auto bytes = key.size() * stored.extension().prepared.size();
   key_scan::scanned_key found{key, stored.state, stored.alarms};
   std::erase_if(found.reminders, [](const alarm& pending) { return pending.name.empty(); });
-  if (found.state.form.empty() && found.reminders.empty()) return bytes;
+  const bool has_data = std::ranges::any_of(stored.extension().collections, [](const collection& header) {
+    return header.kind == collection_kind::items || header.kind == collection_kind::file;
+  });
+  if (found.state.form.empty() && found.reminders.empty() && !has_data) return bytes;
   reply.keys.push_back(std::move(found));
   return bytes + key.size() + stored.size();
 }

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "bulwark/consensus/core/key_rows.hpp"
+#include "core/rows/row_view.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -19,6 +20,7 @@ class table_reader {
   static constexpr std::size_t timers_max = 1024;
   /// It returns whether it wants the next key.
   using visitor = std::function<bool(const std::string& key, const kept_key& stored)>;
+  using row_visitor = std::function<bool(std::string_view name, std::string_view value)>;
 
   virtual ~table_reader() = default;
 
@@ -39,7 +41,19 @@ class table_reader {
   virtual void visit_labelled(const std::string& label, migration::shard_mask shards, const std::string& from,
                               const visitor& visit) const = 0;
   virtual void visit_unfinished(std::uint32_t shard, const std::string& from, const visitor& visit) const = 0;
+
+  // These read the rows of data_rows.hpp. A range of elements must lie in one shard.
+  [[nodiscard]] virtual std::optional<std::string> entry(const std::string& name) const = 0;
+  [[nodiscard]] virtual std::optional<std::string> element(const std::string& name) const = 0;
+  virtual void visit_entries(const rows::row_range& range, rows::direction order,
+                             const row_visitor& visit) const = 0;
+  virtual void visit_elements(const rows::row_range& range, rows::direction order,
+                              const row_visitor& visit) const = 0;
 };
+
+/// Computes the reply to a query from the rows of its moment, later and in any thread.
+template <class Reply>
+using table_query = std::function<Reply(const table_reader&)>;
 
 struct table_counters {
   std::uint64_t key_bytes = 0, request_bytes = 0, receipt_bytes = 0, reset_bytes = 0;
@@ -58,6 +72,10 @@ class table_writer {
   /// An empty record erases its row.
   virtual void write(const record_change& change) = 0;
   virtual void write(const request_change& change) = 0;
+  /// An empty value erases the row.
+  virtual void write_element(const std::string& name, std::string_view value) = 0;
+  /// Erases the shard's feed below a position. The last call has done that below `before`.
+  virtual void drop_changes(std::uint32_t shard, std::uint64_t before, std::uint64_t below) = 0;
   [[nodiscard]] virtual table_counters counters() const = 0;
 };
 

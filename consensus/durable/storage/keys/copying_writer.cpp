@@ -3,6 +3,7 @@
 
 #include <tuple>
 
+#include "core/data/data_rows.hpp"
 #include "core/table/key_records.hpp"
 
 namespace bulwark::consensus::keys {
@@ -24,6 +25,11 @@ std::size_t copy_row(table_writer& target, const std::string& key, std::uint32_t
 std::size_t copy_row(table_writer& target, const std::string& id, const request_record& record) {
   target.write(request_change{id, {}, record});
   return summary_of(id, record).bytes;
+}
+
+std::size_t copy_row(table_writer& target, const std::string& name, const std::string& element) {
+  target.write_element(name, element);
+  return name.size() + element.size();
 }
 
 }  // namespace
@@ -50,6 +56,16 @@ void copying_writer::write(const request_change& change) {
     disk_.write(change);
 }
 
+void copying_writer::write_element(const std::string& name, std::string_view value) {
+  memory_.write_element(name, value);
+  if (is_copied(copy_position::elements + shard_of_element(name), name)) disk_.write_element(name, value);
+}
+
+void copying_writer::drop_changes(std::uint32_t shard, std::uint64_t before, std::uint64_t below) {
+  memory_.drop_changes(shard, before, below);
+  disk_.drop_changes(shard, before, below);
+}
+
 template <class Rows>
 std::size_t copying_writer::copy_section(const Rows& rows, std::size_t bytes_min) {
   std::size_t bytes = 0;
@@ -66,8 +82,15 @@ void copying_writer::copy_page(const records& kept, std::size_t bytes_min) {
       case copy_position::resets: bytes += copy_section(kept.defaults.reset_keys, rest); break;
       case copy_position::requests: bytes += copy_section(kept.requests.entries, rest); break;
       case copy_position::receipts: bytes += copy_section(kept.receipts.entries, rest); break;
-      default: bytes += copy_section(kept.shards[next_.section].keys, rest);
+      default:
+        bytes += next_.section < shard_count
+                     ? copy_section(kept.shards[next_.section].keys, rest)
+                     : copy_section(kept.shards[next_.section - copy_position::elements].elements, rest);
     }
+    // A table without elements must finish in the same command as before version 9.
+    while (next_.section >= copy_position::elements && !next_.is_at_end() &&
+           kept.shards[next_.section - copy_position::elements].elements.empty())
+      next_ = {next_.section + 1};
   }
 }
 

@@ -5,11 +5,13 @@
 
 namespace bulwark::consensus::keys {
 
-/// Names the next row to copy. The sections are the keys of each shard, and then the three below.
+/// Names the next row to copy. The sections are the keys of each shard, the three below, and the elements of
+/// each shard.
 struct copy_position {
   static constexpr std::uint32_t resets = shard_count, requests = resets + 1, receipts = requests + 1;
+  static constexpr std::uint32_t elements = receipts + 1;
 
-  [[nodiscard]] bool is_at_end() const { return section > receipts; }
+  [[nodiscard]] bool is_at_end() const { return section >= elements + shard_count; }
 
   std::uint32_t section = 0;
   std::string name{};
@@ -27,6 +29,8 @@ class copying_writer final : public table_writer {
 
   void write(const record_change& change) override;
   void write(const request_change& change) override;
+  void write_element(const std::string& name, std::string_view value) override;
+  void drop_changes(std::uint32_t shard, std::uint64_t before, std::uint64_t below) override;
   table_counters counters() const override { return memory_.counters(); }
 
   /// Copies rows until they have this size, or until the position is at the end.

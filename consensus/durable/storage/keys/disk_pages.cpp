@@ -15,6 +15,8 @@ void add_to_page(shard_page& page, const row_name& name, std::string_view value)
     case row_kind::request:
       (is_receipt_name(name.rest) ? page.receipts : page.requests).emplace(name.rest, decode_request(value));
       return;
+    case row_kind::element: page.elements.emplace(name.rest, value); return;
+    case row_kind::entry:
     case row_kind::timer:
     case row_kind::label:
     case row_kind::unfinished: return;
@@ -36,7 +38,7 @@ void fill_page(shard_page& page, std::uint64_t table, const table_clocks& clocks
       break;
     }
     bytes += row_overhead_bytes + rest->name().size() + rest->value().size();
-    add_to_page(page, row_name::decode(rest->name()), rest->value());
+    add_to_page(page, row_name::decode(rest->name(), rest->value()), rest->value());
   }
   make_times_relative(page, clocks);
 }

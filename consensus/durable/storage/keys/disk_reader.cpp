@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "disk_reader.hpp"
 
+#include "core/data/data_rows.hpp"
 #include "core/table/key_records.hpp"
 #include "row_values.hpp"
 
@@ -77,7 +78,7 @@ void disk_reader::visit_unfinished(std::uint32_t shard, const std::string& from,
 }
 
 void disk_reader::merge_shards(migration::shard_mask shards, const prefix_choice& prefix_in,
-                               const std::string& from, const row_visitor& visit) const {
+                               const std::string& from, const key_visitor& visit) const {
   const auto prefix_bytes = prefix_in({table_, 0}).size();
   std::map<std::string, std::unique_ptr<rows::row_cursor>> by_next_key;
   const auto advance = [&](std::unique_ptr<rows::row_cursor> cursor) {
@@ -95,13 +96,41 @@ void disk_reader::merge_shards(migration::shard_mask shards, const prefix_choice
   }
 }
 
-disk_reader::row_visitor disk_reader::with_records(const visitor& visit) const {
+disk_reader::key_visitor disk_reader::with_records(const visitor& visit) const {
   return [this, &visit](const std::string& key, std::string_view) {
     const auto stored = record(key);
     if (is_blank(stored))
       throw rows::damaged_row{"an index of a keyed service lists a key that has no record"};
     return visit(key, stored);
   };
+}
+
+std::optional<std::string> disk_reader::entry(const std::string& name) const {
+  return source_.get(entries_prefix(table_) + name);
+}
+
+std::optional<std::string> disk_reader::element(const std::string& name) const {
+  return source_.get(elements_prefix(name) + name);
+}
+
+void disk_reader::visit_entries(const rows::row_range& range, rows::direction order,
+                                const row_visitor& visit) const {
+  visit_under(entries_prefix(table_), range, order, visit);
+}
+
+void disk_reader::visit_elements(const rows::row_range& range, rows::direction order,
+                                 const row_visitor& visit) const {
+  visit_under(elements_prefix(range.from), range, order, visit);
+}
+
+void disk_reader::visit_under(const std::string& prefix, const rows::row_range& range, rows::direction order,
+                              const row_visitor& visit) const {
+  for (const auto rest = source_.open({prefix + range.from, prefix + range.to}, order); rest->next();)
+    if (!visit(rest->name().substr(prefix.size()), rest->value())) return;
+}
+
+std::string disk_reader::elements_prefix(std::string_view name) const {
+  return shard_names{table_, shard_of_element(name)}.of(row_kind::element);
 }
 
 }  // namespace bulwark::consensus::keys

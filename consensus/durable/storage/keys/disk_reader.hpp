@@ -25,19 +25,29 @@ class disk_reader final : public table_reader {
   void visit_labelled(const std::string& label, migration::shard_mask shards, const std::string& from,
                       const visitor& visit) const override;
   void visit_unfinished(std::uint32_t shard, const std::string& from, const visitor& visit) const override;
+  std::optional<std::string> entry(const std::string& name) const override;
+  std::optional<std::string> element(const std::string& name) const override;
+  void visit_entries(const rows::row_range& range, rows::direction order,
+                     const row_visitor& visit) const override;
+  void visit_elements(const rows::row_range& range, rows::direction order,
+                      const row_visitor& visit) const override;
 
  private:
   using timer_visitor = std::function<void(const timer_entry& timer, std::string_view value)>;
   using prefix_choice = std::function<std::string(const shard_names&)>;
-  using row_visitor = std::function<bool(const std::string& key, std::string_view value)>;
+  using key_visitor = std::function<bool(const std::string& key, std::string_view value)>;
 
   void visit_due(timer_list list, migration::shard_mask shards, std::int64_t now_ms,
                  const timer_visitor& visit) const;
   /// Merges the rows of several shards whose names consist of a prefix and a key.
   void merge_shards(migration::shard_mask shards, const prefix_choice& prefix_in, const std::string& from,
-                    const row_visitor& visit) const;
+                    const key_visitor& visit) const;
+  /// Visits the rows whose names consist of a prefix and a name in the range.
+  void visit_under(const std::string& prefix, const rows::row_range& range, rows::direction order,
+                   const row_visitor& visit) const;
+  [[nodiscard]] std::string elements_prefix(std::string_view name) const;
   /// Adapts a visitor to index rows.
-  [[nodiscard]] row_visitor with_records(const visitor& visit) const;
+  [[nodiscard]] key_visitor with_records(const visitor& visit) const;
 
   const std::uint64_t table_;
   const rows::row_view& source_;

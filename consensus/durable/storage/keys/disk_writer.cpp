@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "disk_writer.hpp"
 
+#include "core/data/data_rows.hpp"
+#include "core/rows/reserved_rows.hpp"
 #include "core/table/key_records.hpp"
 #include "core/table/state_patch.hpp"
 #include "row_values.hpp"
@@ -9,10 +11,13 @@ namespace bulwark::consensus::keys {
 
 namespace {
 
-bool is_unfinished(const record_summary& summary) { return summary.prepared + summary.messages > 0; }
-
 timer_list list_of_reminder(const record_summary& summary) {
   return summary.timer == timer_kind::suspect ? timer_list::suspects : timer_list::reminders;
+}
+
+void put_or_erase(rows::row_batch& batch, const std::string& name, std::string_view value) {
+  if (value.empty()) return batch.erase(name);
+  batch.put(name, value);
 }
 
 /// `combine` adds or subtracts.
@@ -20,8 +25,8 @@ void count_record(shard_totals& totals, const std::string& key, const record_sum
   const auto change = [&](std::uint64_t& total, std::uint64_t amount) { total = combine(total, amount); };
   if (summary.is_reset) change(totals.reset_bytes, default_history::overhead_bytes + key.size());
   if (summary.bytes != 0) change(totals.keys, 1);
-  if (is_unfinished(summary)) change(totals.unfinished_keys, 1);
-  change(totals.key_bytes, summary.bytes);
+  if (summary.is_unfinished()) change(totals.unfinished_keys, 1);
+  change(totals.key_bytes, summary.bytes + summary.element_bytes);
   change(totals.prepared_keys, summary.prepared);
   change(totals.outbox_messages, summary.messages);
   change(totals.dead_messages, summary.dead_messages);
@@ -43,6 +48,23 @@ void disk_writer::write(const record_change& change) {
   write_record(names, change, after);
   write_timers(change.key, change.replaces, after);
   write_listings(names, change, after);
+  if (change.replaces.entries == after.entries) return;
+  write_entry_changes(
+      change.key, change.replaces.entries, after.entries,
+      [this, prefix = entries_prefix(table_.id)](const std::string& name, std::string_view value) {
+        put_or_erase(sink_, prefix + name, value);
+      });
+}
+
+void disk_writer::write_element(const std::string& name, std::string_view value) {
+  put_or_erase(sink_, shard_names{table_.id, shard_of_element(name)}.of(row_kind::element, name), value);
+}
+
+void disk_writer::drop_changes(std::uint32_t shard, std::uint64_t before, std::uint64_t below) {
+  const auto name_at = [&](std::uint64_t position) {
+    return shard_names{table_.id, shard}.of(row_kind::element, feed_name(shard, position));
+  };
+  rows::extend_dropped_range(sink_, {name_at(0), name_at(before)}, name_at(below));
 }
 
 void disk_writer::write_record(const shard_names& names, const record_change& change,
@@ -78,8 +100,9 @@ void disk_writer::write_timers(const std::string& key, const record_summary& bef
 void disk_writer::write_listings(const shard_names& names, const record_change& change,
                                  const record_summary& after) {
   const auto& before = change.replaces;
-  if (is_unfinished(before) && !is_unfinished(after)) sink_.erase(names.of(row_kind::unfinished, change.key));
-  if (!is_unfinished(before) && is_unfinished(after))
+  if (before.is_unfinished() && !after.is_unfinished())
+    sink_.erase(names.of(row_kind::unfinished, change.key));
+  if (!before.is_unfinished() && after.is_unfinished())
     sink_.put(names.of(row_kind::unfinished, change.key), {});
   if (before.label == after.label) return;
   if (!before.label.empty()) sink_.erase(names.labelled(before.label) + change.key);

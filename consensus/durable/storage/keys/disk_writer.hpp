@@ -30,6 +30,8 @@ class disk_writer final : public table_writer {
 
   void write(const record_change& change) override;
   void write(const request_change& change) override;
+  void write_element(const std::string& name, std::string_view value) override;
+  void drop_changes(std::uint32_t shard, std::uint64_t before, std::uint64_t below) override;
   table_counters counters() const override;
 
  private:

@@ -2,6 +2,7 @@
 #include "row_names.hpp"
 
 #include "bulwark/actors/core/wire.hpp"
+#include "core/data/data_rows.hpp"
 #include "core/rows/reserved_rows.hpp"
 
 namespace bulwark::consensus::keys {
@@ -34,11 +35,24 @@ std::string shard_names::labelled(std::string_view label) const {
   return name;
 }
 
-row_name row_name::decode(std::string_view name) {
+std::string entries_prefix(std::uint64_t table) { return shard_names{table, shard_count}.prefix(); }
+
+std::set<std::string> entries_prefixes_of(const std::set<std::string>& prefixes) {
+  std::set<std::string> found;
+  for (const auto& prefix : prefixes)
+    if (is_key_row(prefix)) found.insert(entries_prefix(wire_reader{prefix.substr(1)}.take<std::uint64_t>()));
+  return found;
+}
+
+row_name row_name::decode(std::string_view name, std::string_view value) {
   wire_reader in{name};
   in.require(in.take<std::uint8_t>() == 'k');
-  row_name parts{in.take<std::uint64_t>(), in.take<std::uint8_t>(),
-                 static_cast<row_kind>(in.take<std::uint8_t>())};
+  row_name parts{in.take<std::uint64_t>(), in.take<std::uint8_t>(), row_kind::entry};
+  if (parts.shard == shard_count) {
+    parts.shard = entry_row::decode(name, value).shard;
+  } else {
+    parts.kind = static_cast<row_kind>(in.take<std::uint8_t>());
+  }
   if (!in.good() || parts.shard >= shard_count)
     throw rows::damaged_row{"the name of a row has an unknown format"};
   parts.rest = name.substr(name.size() - in.left());

@@ -13,10 +13,12 @@ enum class row_kind : char {
   timer = 't',       ///< The name ends with the list, the time, and the key or request.
   label = 'l',       ///< The name ends with the label and the key.
   unfinished = 'u',  ///< The name ends with the key.
+  element = 'e',     ///< The name ends with an element_name or a feed_name().
+  entry = 'i',       ///< This stands for a row under entries_prefix().
 };
 
 /// Names the rows of one shard: the byte 'k', the table's ID (u64), the shard (u8), the row_kind, and the
-/// rest. So a table or a shard is one range.
+/// rest. So a shard is one range, apart from its index entries.
 class shard_names {
  public:
   shard_names(std::uint64_t table, std::uint32_t shard);
@@ -32,12 +34,18 @@ class shard_names {
   std::string prefix_;
 };
 
+/// The rows of a table's declared indexes have the number 64 in place of a shard, and no row_kind. They are
+/// tagged with their shards.
+[[nodiscard]] std::string entries_prefix(std::uint64_t table);
+/// Returns the entries_prefix() of each table that has one of these shard prefixes.
+[[nodiscard]] std::set<std::string> entries_prefixes_of(const std::set<std::string>& prefixes);
+
 [[nodiscard]] inline bool is_key_row(std::string_view name) { return name.starts_with('k'); }
 
 /// Has the parts of a row's name.
 struct row_name {
   /// The result points into `name`. Throws rows::damaged_row.
-  [[nodiscard]] static row_name decode(std::string_view name);
+  [[nodiscard]] static row_name decode(std::string_view name, std::string_view value);
 
   std::uint64_t table = 0;
   std::uint32_t shard = 0;

@@ -10,7 +10,8 @@ namespace bulwark::consensus::keys {
 
 namespace {
 
-constexpr std::uint8_t row_format_version = 1;
+/// Version 2 adds index entries, collections and claims. Only a record that has any of them uses it.
+constexpr std::uint8_t plain_row_version = 1, data_row_format = 2;
 
 template <class Value, class Type>
 concept maybe_const = std::same_as<std::remove_const_t<Value>, Type>;
@@ -48,19 +49,39 @@ void use_fields(auto& use, maybe_const<outgoing> auto& record) {
   use(kind, service, key, type, value, due_ms, priority, attempt, position, trace, crashes, dead_since_ms);
 }
 
+void use_fields(auto& use, maybe_const<index_entry> auto& record) {
+  auto& [name, state] = record;
+  use(name, state);
+}
+
+void use_fields(auto& use, maybe_const<collection> auto& record) {
+  auto& [kind, name, generation, first, last, count, bytes, count_max, age_max_ms, upkeep_ms, upload,
+         content_type, stored_ms] = record;
+  use(kind, name, generation, first, last, count, bytes, count_max, age_max_ms, upkeep_ms, upload,
+      content_type, stored_ms);
+}
+
+void use_fields(auto& use, maybe_const<element_write> auto& record) {
+  auto& [generation, position, value, stored_ms] = record;
+  use(generation, position, value, stored_ms);
+}
+
 void use_fields(auto& use, maybe_const<prepared_change> auto& record) {
-  auto& [attempt, state, alarms, default_version, outbox] = record;
+  auto& [attempt, state, alarms, default_version, outbox, collections, writes] = record;
   use(attempt, state, alarms, default_version, outbox);
+  if (use.version >= data_row_format) use(collections, writes);
 }
 
 void use_fields(auto& use, maybe_const<key_extension> auto& record) {
-  auto& [prepared, outbox, label, retention_ms, expires_ms] = record;
+  auto& [prepared, outbox, label, retention_ms, expires_ms, collections, writes, claims] = record;
   use(prepared, outbox, label, retention_ms, expires_ms);
+  if (use.version >= data_row_format) use(collections, writes, claims);
 }
 
 void use_fields(auto& use, maybe_const<kept_key> auto& record) {
-  auto& [state, alarms, answers, default_version, extensions, is_reminding] = record;
+  auto& [state, alarms, answers, default_version, extensions, is_reminding, entries] = record;
   use(state.form, state.schema, alarms, answers, default_version, extensions, is_reminding);
+  if (use.version >= data_row_format) use(entries);
 }
 
 void use_fields(auto& use, maybe_const<request_record> auto& record) {
@@ -88,6 +109,7 @@ struct field_writer {
   }
 
   wire_writer out;
+  std::uint8_t version;
 };
 
 struct field_reader {
@@ -109,22 +131,23 @@ struct field_reader {
   }
 
   wire_reader in;
+  std::uint8_t version = in.take<std::uint8_t>();
 };
 
 void require_format(bool is_valid) {
   if (!is_valid) throw rows::damaged_row{"a row of a keyed service has an unknown format"};
 }
 
-std::string encode_fields(const auto& record) {
+std::string encode_fields(const auto& record, std::uint8_t version = plain_row_version) {
   std::string value;
-  field_writer{wire_writer{value}}(row_format_version, record);
+  field_writer{wire_writer{value}, version}(version, record);
   return value;
 }
 
 template <class Record>
 Record decode_fields(std::string_view value) {
   field_reader reader{wire_reader{value}};
-  require_format(reader.in.take<std::uint8_t>() == row_format_version);
+  require_format(reader.version == plain_row_version || reader.version == data_row_format);
   Record record;
   reader(record);
   require_format(reader.in.complete());
@@ -142,7 +165,11 @@ std::string_view take_suffix(std::string_view& value, std::size_t size) {
 }  // namespace
 
 std::string encode_record_tail(const kept_key& stored) {
-  auto tail = encode_fields(stored);
+  const auto& extension = stored.extension();
+  const bool has_data = !stored.entries.empty() || !extension.collections.empty() ||
+                        !extension.claims.empty() ||
+                        (!extension.prepared.empty() && !extension.prepared.front().collections.empty());
+  auto tail = encode_fields(stored, has_data ? data_row_format : plain_row_version);
   tail += encode_number(static_cast<std::uint32_t>(tail.size()));
   return tail;
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/data/catalog_rules.hpp"
 #include "core/table/shard_grants.hpp"
 #include "core/table/shard_pages.hpp"
 
@@ -23,8 +24,9 @@ split_fitness fitness_for_split(const stored_table& table) {
   if (table.placement.phase == row_phase::disk) return split_fitness::fit;
   if (table.placement.phase != row_phase::memory) return split_fitness::moving_to_disk;
   if (kept.revision == 0) return split_fitness::too_old;
-  const auto bytes =
+  auto bytes =
       table.index().key_bytes + kept.requests.bytes + kept.receipts.bytes + kept.defaults.reset_bytes;
+  for (const auto& rows : table.index().shards) bytes += rows.feed_bytes;
   return bytes > split_memory_bytes_max ? split_fitness::too_large : split_fitness::fit;
 }
 
@@ -86,6 +88,7 @@ void forget_shards(stored_table& table, migration::shard_mask shards) {
   shards &= progress.frozen & progress.erased;
   if (shards == 0) return;
   erase_with_totals(table, shards);
+  forget_catalog_if_empty(table.kept);
   if (!progress.is_partition) return;
   progress.frozen &= ~shards;
   progress.opened &= ~shards;

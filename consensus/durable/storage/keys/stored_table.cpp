@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "bulwark/actors/core/invariant.hpp"
+#include "core/data/catalog_rules.hpp"
 #include "core/rows/reserved_rows.hpp"
 #include "core/table/exchanges.hpp"
 #include "core/table/host_reads.hpp"
@@ -11,7 +12,6 @@
 #include "core/table/shard_pages.hpp"
 #include "core/table/table_queries.hpp"
 #include "disk_pages.hpp"
-#include "disk_reader.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -33,9 +33,13 @@ view stored_table::apply(const exchange& command) {
 std::uint64_t stored_table::apply(const commit_saves& command) {
   if (placement.phase == row_phase::memory) return key_table::apply(command);
   return with_writer([&](table_writer& rows) {
-    for (const auto& change : command.saves) rows.write(change);
+    for (const auto& change : command.saves) store_change(kept, rows, change);
     return ++kept.revision;
   });
+}
+
+key_data::index_report stored_table::apply(const key_data::declare_indexes& command) {
+  return apply_declaration(kept, command);
 }
 
 // -- the move to disk
@@ -68,12 +72,19 @@ bool stored_table::erase_from_memory(std::size_t bytes_min) {
       const auto name = rows.begin()->first;
       bytes += overhead_bytes + name.size();
       if constexpr (requires { rows.begin()->second.size(); }) bytes += rows.begin()->second.size();
-      memory.read_and_write(name, blank);
+      if constexpr (std::is_same_v<decltype(blank), const std::string&>) {
+        memory.write_element(name, blank);
+      } else {
+        memory.read_and_write(name, blank);
+      }
     }
     return rows.empty();
   };
   return std::ranges::all_of(kept.shards,
-                             [&](const shard& rows) { return erase_all(rows.keys, kept_key{}); }) &&
+                             [&](const shard& rows) {
+                               return erase_all(rows.keys, kept_key{}) &&
+                                      erase_all(rows.elements, std::string{});
+                             }) &&
          erase_all(kept.defaults.reset_keys, kept_key{}) &&
          erase_all(kept.requests.entries, request_record{}) &&
          erase_all(kept.receipts.entries, request_record{});
@@ -88,6 +99,8 @@ void stored_table::move_memory_rows() {
 
 void stored_table::drop_shard(std::uint32_t shard) {
   rows::drop_range(*sink, shard_names{placement.disk.id, shard}.all());
+  if (kept.catalog.version > 0)
+    rows::drop_tags(*sink, entries_prefix(placement.disk.id), migration::mask_of(shard));
   placement.disk.shards[shard] = {};
 }
 
@@ -138,13 +151,8 @@ shares stored_table::answer(const count& query) const {
   return count_keys(kept, query, key_bytes, [&](std::uint32_t shard) { return shards[shard].keys; });
 }
 
-/// Makes a row_query of a function that takes a table_reader.
-template <class Read>
-auto stored_table::on_disk(Read read) const {
-  return [read = std::move(read), table = placement.disk.id, floors = floors_,
-          additions = floors_->additions()](const rows::row_view& source) {
-    return read(disk_reader{table, source, *floors, additions});
-  };
+key_data::index_report stored_table::answer(const key_data::read_indexes& query) const {
+  return report_indexes(kept, query.shards);
 }
 
 row_query<found_rows> stored_table::plan(const read_rows& query) const {

@@ -3,8 +3,11 @@
 
 #include "bulwark/consensus/core/key_table.hpp"
 #include "copying_writer.hpp"
+#include "core/data/data_queries.hpp"
 #include "core/table/cached_rows.hpp"
+#include "core/table/row_reader.hpp"
 #include "core/table/row_writer.hpp"
+#include "disk_reader.hpp"
 #include "disk_writer.hpp"
 #include "storage/table_move.hpp"
 
@@ -38,6 +41,7 @@ class stored_table : public key_table {
   migration::progress apply(const migration::step& command);
   migration::progress apply(const shard_page& page);
   move_progress apply(const move_rows& command);
+  key_data::index_report apply(const key_data::declare_indexes& command);
   /// Gives up the rows on disk of a table that is being deleted.
   void drop_rows();
   /// Returns nullopt in the phase `memory`.
@@ -45,11 +49,20 @@ class stored_table : public key_table {
 
   using key_table::answer;
   [[nodiscard]] shares answer(const count& query) const;
+  [[nodiscard]] key_data::index_report answer(const key_data::read_indexes& query) const;
+  template <data_query Query>
+  [[nodiscard]] typename Query::answer answer(const Query& query) const {
+    return prepare(kept, query)(row_reader{kept, index()});
+  }
   /// These replace answer() for the queries that read rows. @pre is_on_disk()
   [[nodiscard]] row_query<found_rows> plan(const read_rows& query) const;
   [[nodiscard]] row_query<key_listing::key_page> plan(const key_listing::list_keys& query) const;
   [[nodiscard]] row_query<key_scan::scan_reply> plan(const key_scan::scan_query& query) const;
   [[nodiscard]] row_query<shard_page> plan(const migration::read_page& query) const;
+  template <data_query Query>
+  [[nodiscard]] row_query<typename Query::answer> plan(const Query& query) const {
+    return on_disk(prepare(kept, query));
+  }
   /// This one never waits for the disk. @pre is_on_disk(), and the table knows the host.
   [[nodiscard]] row_query<cached_rows> plan_cached(const read_rows& query) const;
 
@@ -69,8 +82,14 @@ class stored_table : public key_table {
   /// Calls `use` with the writer for the current phase. @pre The phase is not `memory`.
   template <class Use>
   auto with_writer(const Use& use);
+  /// Makes a row_query of a function that takes a table_reader.
   template <class Read>
-  [[nodiscard]] auto on_disk(Read read) const;
+  [[nodiscard]] auto on_disk(Read read) const {
+    return [read = std::move(read), table = placement.disk.id, floors = floors_,
+            additions = floors_->additions()](const rows::row_view& source) {
+      return read(disk_reader{table, source, *floors, additions});
+    };
+  }
   void drop_shard(std::uint32_t shard);
 
   std::shared_ptr<timer_floors> floors_ = std::make_shared<timer_floors>();

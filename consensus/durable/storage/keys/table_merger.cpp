@@ -56,6 +56,7 @@ void table_merger::write_page(source_table& source) {
   source.page.saves.clear();
   source.page.requests.clear();
   source.page.receipts.clear();
+  source.page.elements.clear();
   source.page_bytes = 0;
 }
 

@@ -41,14 +41,8 @@ namespace detail {
 later<consensus::key_scan::scan_reply> scan_packed(const services& names, const std::string& service,
                                                    const scan_options& options,
                                                    bool awaits_transactions = true);
-}  // namespace detail
-
-/// Yields one page of a keyed service's saved states in the byte order of their keys, without activating any
-/// actor. It shows every change that was acknowledged before the call. Keys with the default state are left
-/// out. See docs/keyed.md.
 template <class State>
-later<scan_page<State>> scan_keys(const services& names, const std::string& service,
-                                  const scan_options& options = {}) {
+later<scan_page<State>> unpack_page(const later<consensus::key_scan::scan_reply>& future) {
   const auto decode = [](const consensus::key_scan::scan_reply& reply) {
     scan_page<State> page{.next = reply.next};
     for (const auto& found : reply.keys) {
@@ -61,7 +55,18 @@ later<scan_page<State>> scan_keys(const services& names, const std::string& serv
     }
     return page;
   };
-  return detail::scan_packed(names, service, options).then(decode).reads_only();
+  return future.then(decode).reads_only();
+}
+
+}  // namespace detail
+
+/// Yields one page of a keyed service's saved states in the byte order of their keys, without activating any
+/// actor. It shows every change that was acknowledged before the call. Keys with the default state are left
+/// out. See docs/keyed.md.
+template <class State>
+later<scan_page<State>> scan_keys(const services& names, const std::string& service,
+                                  const scan_options& options = {}) {
+  return detail::unpack_page<State>(detail::scan_packed(names, service, options));
 }
 
 }  // namespace bulwark

@@ -4,6 +4,7 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "bulwark/actors/packed.hpp"
 #include "bulwark/actors/service_actor.hpp"
 #include "bulwark/consensus/core/key_table.hpp"
+#include "bulwark/consensus/key_items.hpp"
 #include "bulwark/consensus/outbox.hpp"
 #include "bulwark/supervision/distributed_child.hpp"
 
@@ -35,6 +37,8 @@ struct key_start {
   std::shared_ptr<consensus::lease_watchdog> watchdog;  ///< The watchdog may be null.
   caf::actor_addr host;
   caf::actor_addr requester{};  ///< The requests of the host come from this address.
+  caf::actor table{};           ///< It has the items of the key's collections.
+  std::map<std::string, std::int64_t> last_positions{};
 };
 
 /// The part of keyed_actor that does not depend on the type of the state.
@@ -57,9 +61,24 @@ class keyed_actor_base : public service_actor {
   /// Cancels the reminder with this name, if there is one.
   void forget_reminder(std::string name);
 
-  /// Deletes the key and its reminders, and resets kept() to the default state. Unlike `kept() = {}`, this
-  /// leaves no marker, so the key follows the defaults of later releases.
+  /// Deletes the key with its reminders, collections and files, and resets kept() to the default state.
+  /// Unlike `kept() = {}`, this leaves no marker, so the key follows the defaults of later releases.
   void erase();
+
+  /// Returns one of the key's ordered collections. A retention is stored with the next write through the
+  /// result, and stays until another replaces it.
+  ///
+  ///     self->items<reading>("readings", {.age_max = 24h}).append(value);
+  template <class T>
+  [[nodiscard]] key_items<T> items(std::string name) {
+    return {*this, std::move(name), std::nullopt};
+  }
+  template <class T>
+  [[nodiscard]] key_items<T> items(std::string name, const item_retention& retention) {
+    return {*this, std::move(name), retention};
+  }
+  /// Erases one of the key's files, if and only if the current message's changes are saved.
+  void erase_file(const std::string& name);
 
   /// Sends a message to another key if and only if the current message's changes are saved. The receiver
   /// handles it exactly once, after this key's earlier messages to it. Its answer is discarded.
@@ -103,9 +122,16 @@ class keyed_actor_base : public service_actor {
   [[nodiscard]] packed take_saved_state() { return std::exchange(start_.state, {}); }
   [[nodiscard]] virtual packed state_to_save() const = 0;
   virtual void reset_state() {}
+  /// Throws schema_error.
+  virtual void replace_state(const packed& /*state*/) {}
 
  private:
+  friend class key_items_base;
+
   void report_turn(caf::message answer);
+  void import_state(const caf::mailbox_element& element);
+  [[nodiscard]] consensus::keys::collection_edit& edit_of(consensus::keys::collection_kind kind,
+                                                          const std::string& name);
 
   key_start start_;
   std::uint64_t turn_ = 0;  ///< The ID of the host's last request.
@@ -113,6 +139,8 @@ class keyed_actor_base : public service_actor {
   std::vector<consensus::keys::alarm> alarms_;
   std::vector<consensus::keys::outgoing> outbox_;
   std::optional<std::pair<std::string, std::int64_t>> label_and_retention_;
+  std::vector<consensus::keys::collection_edit> edits_;
+  bool is_replaced_ = false;  ///< The state was imported since the last reply.
   bool is_erased_ = false;    ///< erase() was called since the last reply.
   bool lacks_lease_ = false;  ///< The current call of resume() began without the lease.
 };
@@ -147,6 +175,7 @@ class keyed_actor : public keyed_actor_base {
   }
 
   void reset_state() override { state_ = State{}; }
+  void replace_state(const packed& state) override { state_ = unpack<State>(state); }
 
   const std::shared_ptr<const behaviour> factory_;
   State state_{};

@@ -31,6 +31,23 @@ enum class key_takeover : std::uint8_t {
 /// changes.
 [[nodiscard]] std::string key_beside(std::string_view neighbor, std::string_view name);
 
+namespace consensus {
+
+/// Names a field of a state. Dots separate the names of nested fields.
+struct field_reference {
+  std::string name{};
+  std::string stored_name{};  ///< This differs from `name` if the field was renamed.
+  std::uint64_t state = 0;    ///< This is the fingerprint of the state's schema, or 0 if that is unknown.
+};
+
+/// The functions in key_query.hpp create this.
+struct index_declaration {
+  std::vector<field_reference> fields{};
+  bool is_unique = false;
+};
+
+}  // namespace consensus
+
 /// Configures the timeouts, limits and names of a keyed service.
 struct keyed_options {
   /// An actor is stopped after it has received no message for this long.
@@ -64,6 +81,10 @@ struct keyed_options {
   duration receipt_retention = std::chrono::hours{1};
   /// With `at_once`, `kills_process` does not apply.
   key_takeover takeover = key_takeover::after_lease;
+  /// Up to 16 results of index_by() and unique_index(), which are in key_query.hpp.
+  std::vector<consensus::index_declaration> indexes{};
+  /// If this is above zero, the service has a change feed that reaches this far back; see key_changes.hpp.
+  duration change_retention{};
 
   /// Returns an empty string if the options are valid, and otherwise describes the problem.
   [[nodiscard]] std::string validate() const;
@@ -88,6 +109,9 @@ struct keyed_kind {
   /// Returns whether the sender of a message can cope with the reply of a host that has just been replaced.
   bool (*allows_stale_reply)(const caf::message&) = nullptr;
   duration name_retention{};  ///< The service of the transactions keeps their names for this long.
+  // These two are set when the host's child is made.
+  std::vector<keys::index_definition> indexes{};
+  caf::actor all_tables{};  ///< It answers queries for all partitions.
 };
 
 /// Finds the host of the same service on another node.

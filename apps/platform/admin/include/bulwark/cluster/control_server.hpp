@@ -22,7 +22,7 @@ namespace bulwark::cluster {
 class control_server {
  public:
   static constexpr std::size_t sessions_max = 64;
-  static constexpr std::size_t request_bytes_max = 64 << 10;
+  static constexpr std::size_t request_bytes_max = 512 << 10;
   static constexpr std::chrono::seconds request_time{30};
 
   /// Sends the answer, without the line's end. May be called later than the handler returns, and at most

@@ -23,6 +23,8 @@ struct replicated_state;
 namespace fronts {
 class route_table;
 struct stream_source;
+struct body_source;
+struct body_sink;
 }  // namespace fronts
 namespace request_tracing {
 struct request_meter;
@@ -48,6 +50,9 @@ struct http_answer {
   std::shared_ptr<const std::string>
       shared_body{};  ///< If this is set, it is sent instead of `body`, without a copy.
   std::size_t shared_offset = 0, shared_bytes = SIZE_MAX;  ///< Only this part of `shared_body` is sent.
+  /// The routes of rest::file() set these two.
+  std::shared_ptr<const fronts::body_source> source{};
+  std::shared_ptr<const fronts::body_sink> sink{};
 
   /// Returns the bytes that are sent.
   [[nodiscard]] std::string_view content() const {
@@ -131,6 +136,7 @@ struct http_route {
   json_style style{};
   route_access access{};
   std::vector<route_policy> policies{};  ///< They apply in this order, after authentication.
+  bool streams_body = false;  ///< `respond` runs before the body is read, and answers with a sink for it.
 };
 
 namespace fronts {

@@ -49,6 +49,8 @@ class endpoint {
     std::string media_type = "application/json";
     std::vector<std::string> query_names{};  ///< The handler reads these parameters itself.
     std::string resource{};                  ///< See route_access.
+    std::vector<std::string> path_names{};   ///< The handler reads these placeholders itself.
+    std::size_t streamed_bytes_max = 0;  ///< Unless this is 0, it is the default limit of a streamed body.
   };
   explicit endpoint(definition defined) : definition_{std::move(defined)} {}
 

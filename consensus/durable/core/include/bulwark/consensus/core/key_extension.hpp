@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "bulwark/actors/core/packed_value.hpp"
+#include "bulwark/consensus/core/key_collections.hpp"
 
 /// These records are stored in logs and snapshots, so fields may only be appended.
 namespace bulwark::consensus::keys {
@@ -77,6 +78,9 @@ struct prepared_change {
   std::vector<alarm> alarms{};
   std::uint32_t default_version = 0;
   std::vector<outgoing> outbox{};
+  // Version 9
+  std::vector<collection> collections{};
+  std::vector<element_write> writes{};
   friend bool operator==(const prepared_change&, const prepared_change&) = default;
 };
 
@@ -88,9 +92,14 @@ struct key_extension {
   /// If this is above zero, the table deletes the key this long after its outbox has become empty.
   std::int64_t retention_ms = 0;
   std::int64_t expires_ms = 0;  ///< The table sets this, in terms of records::uptime_ms.
+  // Version 9
+  std::vector<collection> collections{};
+  /// These are the changes of a turn or of a hold. A save moves them into record_change::elements.
+  std::vector<element_write> writes{};
+  std::vector<std::string> claims{};  ///< The key wants these entries of unique indexes.
 
   /// Returns whether the key's host has work to do even if no message arrives.
-  [[nodiscard]] bool is_unfinished() const { return !prepared.empty() || !outbox.empty(); }
+  [[nodiscard]] bool is_unfinished() const { return !prepared.empty() || !outbox.empty() || !claims.empty(); }
   [[nodiscard]] std::size_t size() const noexcept;
   friend bool operator==(const key_extension&, const key_extension&) = default;
 };

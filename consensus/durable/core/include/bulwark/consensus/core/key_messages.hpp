@@ -12,6 +12,7 @@
 #include "bulwark/actors/core/packed_value.hpp"
 #include "bulwark/consensus/core/expiring_table.hpp"
 #include "bulwark/consensus/core/key_extension.hpp"
+#include "bulwark/consensus/core/key_indexes.hpp"
 #include "bulwark/consensus/core/lease_table.hpp"
 #include "bulwark/consensus/core/migration.hpp"
 #include "bulwark/consensus/core/schema_store.hpp"
@@ -47,6 +48,7 @@ struct kept_key {
   std::vector<key_extension> extensions{};  ///< There is at most one, and it is never empty.
   /// The first reminder may be running, so the key's next host counts a crash. It was added in version 7.
   bool is_reminding = false;
+  std::vector<index_entry> entries{};  ///< They are sorted by name, and were added in version 9.
 
   [[nodiscard]] const key_extension& extension() const;
   template <class Change>
@@ -73,6 +75,12 @@ struct record_summary {
   std::uint32_t prepared = 0;
   std::uint32_t messages = 0;
   std::uint32_t dead_messages = 0;
+  // Version 9
+  std::vector<index_entry> entries{};
+  std::uint64_t element_bytes = 0;
+  bool has_claims = false;
+
+  [[nodiscard]] bool is_unfinished() const { return prepared + messages > 0 || has_claims; }
 
   friend bool operator==(const record_summary&, const record_summary&) = default;
 };
@@ -84,13 +92,16 @@ struct save {
 
 /// A save that the table can apply without reading the key's record. It came with version 7.
 struct record_change {
-  [[nodiscard]] std::size_t size() const noexcept { return key.size() + what.size() + patch.size(); }
+  [[nodiscard]] std::size_t size() const noexcept;
 
   std::string key{};
   kept_key what{};
   record_summary replaces{};
   /// If this is not empty, it changes the bytes of the stored state, and `what` has none.
   std::string patch{};
+  // Version 9
+  std::vector<element_write> elements{};
+  bool is_in_feed = false;  ///< The state has changed, and the change feed is on. There is no patch then.
 };
 
 /// Names the host that may run the keys of a shard.
@@ -176,6 +187,11 @@ struct view_extension {
   std::vector<std::uint64_t> preemptible_hosts{};  ///< See exchange_extension::is_preemptible.
   /// The value of the host's guard, or 0. It comes from the joint command that has carried the exchange.
   std::uint64_t guard = 0;
+  // Version 9
+  bool is_version_9 = false;
+  std::uint64_t catalog_version = 0;
+  std::vector<index_definition> indexes{};  ///< It is empty if the host knows this version of the catalog.
+  migration::shard_mask unbuilt_shards = 0;
 };
 
 /// The reply to a host's exchange.
@@ -227,6 +243,11 @@ struct exchange_extension {
   bool is_preemptible = false;  ///< The host's replies stay correct if it is evicted during its lease.
   bool is_renewal = false;  ///< Nothing waits for the reply, so it may wait for the renewals of other hosts.
   bool renews_guard = false;  ///< Commits that rely on the host's earlier offers must fail from now on.
+  // Version 9
+  bool knows_version_9 = false;  ///< The host has had a view of this version.
+  std::uint64_t known_catalog = 0;
+  std::vector<index_definition> declared{};
+  index_progress progress{};
 };
 
 /// Renews a host's lease, saves and loads keys and releases shards, all in one command.
@@ -306,6 +327,9 @@ struct shard {
   static constexpr bool is_shard = true;
   grant owner{};
   large_map<std::string, kept_key> keys{};
+  // Version 9
+  large_map<std::string, std::string> elements{};  ///< These are the rows of collections and of the feed.
+  feed_bounds feed{};
 };
 
 struct host_record {
@@ -361,6 +385,8 @@ struct records {
   /// Counts the exchanges and commits since the switch to version 7. From then on, only they change the rows
   /// of a shard that has a host.
   std::uint64_t revision = 0;
+  // Version 9
+  index_catalog catalog{};
 };
 
 /// Carries records of one shard to another table. Expiry times that refer to a table's own clocks are
@@ -378,6 +404,10 @@ struct shard_page {
   std::map<std::string, request_record> requests{};
   std::map<std::string, request_record> receipts{};
   std::vector<dead_reminder> dead_reminders{};
+  // Version 9
+  std::map<std::string, std::string> elements{};
+  std::vector<stored_index> indexes{};  ///< Only the first page of a shard has these two.
+  feed_bounds feed{};
 };
 
 }  // namespace bulwark::consensus::keys

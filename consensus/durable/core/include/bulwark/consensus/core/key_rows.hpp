@@ -23,12 +23,14 @@ struct row_index {
     timers reminders, suspects;       ///< These hold the first reminder of each key.
     timers keys, requests, receipts;  ///< These hold expiry times.
     std::set<std::string> unfinished;
+    std::uint64_t feed_bytes = 0;
 
     friend bool operator==(const of_shard&, const of_shard&) = default;
   };
 
   std::vector<of_shard> shards = std::vector<of_shard>(shard_count);
   std::map<std::string, std::set<std::string>> by_label{};
+  std::map<std::string, std::string, std::less<>> entries{};  ///< These are the rows of the declared indexes.
   std::uint64_t key_bytes = 0, prepared_keys = 0, outbox_messages = 0, dead_messages = 0;
 
   friend bool operator==(const row_index&, const row_index&) = default;

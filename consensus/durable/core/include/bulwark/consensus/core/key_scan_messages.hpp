@@ -37,8 +37,8 @@ struct scan_reply {
   void end_at(const std::string& last);
 };
 
-/// Lists the keys that have a saved state or a reminder, in byte order. The cursor is a key, so it means the
-/// same to every table, and the replies of several tables can be merged.
+/// Lists the keys that have a saved state, a reminder, a collection or a file, in byte order. The cursor is a
+/// key, so it means the same to every table, and the replies of several tables can be merged.
 struct scan_query {
   using answer = scan_reply;
   std::string prefix{};

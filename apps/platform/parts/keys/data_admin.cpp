@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "data_admin.hpp"
+
+#include <bit>
+
+#include "bulwark/actors/error_names.hpp"
+#include "bulwark/actors/stored_message.hpp"
+#include "core/data/collection_rules.hpp"
+#include "core/data/index_values.hpp"
+#include "key_admin_messages.hpp"
+#include "keyed/data_verifier.hpp"
+#include "parts/admin_service.hpp"
+#include "parts/stored_value_json.hpp"
+
+namespace bulwark {
+
+namespace {
+
+using consensus::keys::service_table;
+
+struct data_request {
+  std::string action{}, service{};
+  std::vector<std::string> conditions{}, null_fields{};
+  std::string order_by{};
+  bool is_descending = false;
+  std::uint32_t limit = 100;
+  std::string after{};  ///< This is the cursor of a query or of a verification.
+  std::uint64_t schema = 0;
+  std::vector<imported_key> states{};
+};
+BULWARK_FIELDS(data_request)
+
+/// Reads a text such as "total>=5".
+detail::key_condition parse_condition(const std::string& text) {
+  using detail::key_comparison;
+  const auto sign = text.find_first_of("<=>");
+  if (sign == 0 || sign == std::string::npos)
+    throw json_mismatch{'"' + text + "\" is no condition; expected a field, one of = < <= > >=, and a value"};
+  const bool is_inclusive = text[sign] != '=' && text[sign + 1] == '=';
+  auto compares = key_comparison::equal;
+  if (text[sign] == '<') compares = is_inclusive ? key_comparison::at_most : key_comparison::below;
+  if (text[sign] == '>') compares = is_inclusive ? key_comparison::at_least : key_comparison::above;
+  return {
+      detail::reference_to(text.substr(0, sign)), compares, {}, text.substr(sign + (is_inclusive ? 2 : 1))};
+}
+
+later<json_value> find_by_command(const services& names, const data_request& request) {
+  detail::untyped_query query{
+      .is_descending = request.is_descending, .limit = request.limit, .after = request.after};
+  for (const auto& text : request.conditions) query.conditions.push_back(parse_condition(text));
+  for (const auto& field : request.null_fields) query.conditions.push_back({detail::reference_to(field)});
+  if (!request.order_by.empty()) query.order = detail::reference_to(request.order_by);
+  if (request.action == "count")
+    return detail::count_matches(names, request.service, query).then([](std::uint64_t total) {
+      return json_value{json_value::object{{"count", {total}}}};
+    });
+  return detail::find_packed(names, request.service, query)
+      .then([](const consensus::key_scan::scan_reply& page) {
+        json_value::list rows;
+        for (const auto& found : page.keys)
+          rows.push_back(
+              {json_value::object{{"key", {found.key}}, {"state", stored_value_as_json(found.state)}}});
+        return json_value{json_value::object{{"keys", {std::move(rows)}}, {"next", {page.next}}}};
+      });
+}
+
+json_value index_row(const consensus::keys::stored_index& index) {
+  const auto& definition = index.definition;
+  const bool is_complete = index.built == consensus::migration::all_shards;
+  std::string kind = definition.is_unique ? "unique" : "index", state = is_complete ? "ready" : "building";
+  if (definition.is_feed()) kind = "feed";
+  if (index.is_removed) state = "removing";
+  return {json_value::object{
+      {"fields", definition.is_feed() ? json_value{} : json_value{field_list(definition)}},
+      {"kind", {kind}},
+      {"state", {state}},
+      {"percent", as_json(100 * std::popcount(index.built) / 64)},
+      {"problem", is_complete || index.problem.empty() ? json_value{} : json_value{index.problem}}}};
+}
+
+later<json_value> list_indexes(const service_table& found) {
+  return consensus::keys::read_table(found.table, consensus::key_data::read_indexes{})
+      .then([](const auto& report) {
+        json_value::list rows;
+        for (const auto& index : report.indexes) rows.push_back(index_row(index));
+        return json_value{json_value::object{{"indexes", {std::move(rows)}}}};
+      });
+}
+
+/// The command keeps the progress, so any node can take the next step.
+later<json_value> verify_step(const service_table& found, const data_request& request) {
+  using consensus::keys::verification;
+  const auto describe = [](verification progress) {
+    json_value::object fields{{"keys", {progress.keys}},
+                              {"index_entries", {progress.index_entries}},
+                              {"items", {progress.items}},
+                              {"problems", as_json(std::exchange(progress.problems, {}))}};
+    fields.push_back(
+        {"next", {progress.tasks.empty() ? "" : consensus::keys::encode_cursor(pack(progress).bytes)}});
+    return json_value{std::move(fields)};
+  };
+  if (request.after.empty()) return consensus::keys::begin_verification(found.table).then(describe);
+  auto stored = pack(verification{});
+  stored.bytes = consensus::keys::decode_cursor(request.after);
+  auto progress = detail::read_result<verification>(stored);
+  if (!progress) return progress.error();
+  return consensus::keys::continue_verification(found.table, std::move(*progress)).then(describe);
+}
+
+/// Yields the first problem, or an empty string.
+later<json_value> import_states(const services& names, const service_table& found,
+                                const data_request& request) {
+  const auto& schema = found.declared->schema;
+  if (!schema || schema->fingerprint() != request.schema)
+    throw std::invalid_argument{
+        "the nodes run programs with different states; wait until the deploy has ended"};
+  std::vector<later<std::string>> writes;
+  for (const auto& [line, key, state] : request.states) {
+    const auto explain = [number = line](const caf::error& cause) {
+      return "line " + std::to_string(number) + ": " + error_sentence(cause);
+    };
+    const consensus::key_data::replace_state message{
+        with_schema({schema->text(), state.bytes, schema->fingerprint()})};
+    writes.push_back(ask(names.keyed(request.service)[key.bytes], admin_timeout, message)
+                         .retry({.tries = 20, .is_repeatable = true})
+                         .within(admin_timeout - std::chrono::seconds{1})
+                         .then([](bool) { return std::string{}; })
+                         .otherwise(explain));
+  }
+  return when_all(std::move(writes)).then([](std::vector<std::string> problems) {
+    std::erase(problems, "");
+    return json_value{json_value::object{{"problem", {problems.empty() ? "" : problems.front()}}}};
+  });
+}
+
+json_value describe_service(const consensus::keys::declared_data& declared) {
+  auto indexes = pack(declared.indexes);
+  return as_json(described_service{
+      declared.service, {declared.schema ? declared.schema->schema() : ""}, indexes.form, {indexes.bytes}});
+}
+
+}  // namespace
+
+std::optional<later<json_value>> administer_key_data(const services& names, const json_value& body) {
+  const auto* const action = detail::find_member(body, "action");
+  if (!action || !std::set<std::string>{"count", "describe", "find", "import", "indexes", "verify"}.contains(
+                     from_json<std::string>(*action)))
+    return std::nullopt;
+  const auto request = from_json<data_request>(body);
+  if (request.service.starts_with("bulwark."))
+    throw json_mismatch{"service", "it belongs to bulwark; `keys` lists those of the application"};
+  if (request.action == "find" || request.action == "count") return find_by_command(names, request);
+  const auto answer = [names, request](const service_table& found) -> later<json_value> {
+    if (request.action == "describe") return describe_service(*found.declared);
+    if (request.action == "import") return import_states(names, found, request);
+    return request.action == "verify" ? verify_step(found, request) : list_indexes(found);
+  };
+  return consensus::keys::with_service(names, request.service, "this command", answer);
+}
+
+later<json_value::list> describe_collections(const services& names, const std::string& service,
+                                             const std::string& key) {
+  using consensus::keys::collection_kind;
+  if (!consensus::is_upgrade_finalized()) return json_value::list{};
+  const auto describe = [](const consensus::key_data::element_page& page) {
+    json_value::list rows;
+    for (const auto& header : page.collections) {
+      const bool is_file = header.kind == collection_kind::file;
+      if (!is_file && header.kind != collection_kind::items) continue;
+      rows.push_back({json_value::object{{"name", {header.name}},
+                                         {"kind", {std::string{is_file ? "file" : "collection"}}},
+                                         {"items", is_file ? json_value{} : json_value{header.count}},
+                                         {"bytes", {is_file ? size_of_file(header) : header.bytes}}}});
+    }
+    return rows;
+  };
+  const auto read = [=](const service_table& found) {
+    const auto shards = consensus::migration::mask_of(consensus::keys::shard_of(key));
+    return consensus::keys::read_table(found.table,
+                                       consensus::key_data::read_elements{.key = key, .shards = shards})
+        .then(describe);
+  };
+  return consensus::keys::with_service(names, service, "this command", read);
+}
+
+}  // namespace bulwark

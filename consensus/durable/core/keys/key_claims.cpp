@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: BSD-3-Clause
+#include "key_claims.hpp"
+
+#include <algorithm>
+
+#include "key_activation.hpp"
+
+namespace bulwark::consensus::keys {
+
+namespace {
+
+constexpr duration claim_retry_max = std::chrono::milliseconds{100};
+
+void erase_listed(std::vector<std::string>& entries, const std::vector<std::string>& listed) {
+  std::erase_if(entries, [&](const std::string& entry) { return std::ranges::count(listed, entry) > 0; });
+}
+
+/// The error names neither the value nor its owner, because it may reach another user.
+host_error taken_error(const index_definition& index) {
+  return {host_error::code::conflict, index.fields.size() == 1
+                                          ? "this " + field_list(index) + " is already taken"
+                                          : "this combination of " + field_list(index) + " is already taken"};
+}
+
+}  // namespace
+
+std::vector<std::string> key_claims::new_entries(const record_indexer& indexer,
+                                                 const key_activation& activation, const packed& state) {
+  if (!indexer.has_unique_indexes() || state == activation.stored().state) return {};
+  auto entries = indexer.unique_entries(state);
+  erase_listed(entries, indexer.unique_entries(activation.stored().state));
+  if (activation.claim.state_) erase_listed(entries, activation.claim.state_->granted);
+  return entries;
+}
+
+/// The end of a transaction removes the claims from the record.
+void key_claims::forget_lost_grants(key_activation& activation) {
+  if (!activation.claim.state_) return;
+  std::erase_if(activation.claim.state_->granted, [&](const std::string& entry) {
+    return std::ranges::count(activation.stored().extension().claims, entry) == 0;
+  });
+}
+
+/// A value must not be stored unchecked only because the table has not heard of the program's index yet.
+check_result key_claims::check_own_indexes(key_activation& activation, const packed& state) {
+  const auto is_unknown = [this](const index_definition& index) {
+    return index.is_unique && !context_.indexer.find(index.id);
+  };
+  if (std::ranges::none_of(context_.settings.indexes, is_unknown) ||
+      new_entries(record_indexer{context_.settings.indexes}, activation, state).empty())
+    return {};
+  if (!context_.table.is_version_9) return {.error = context_.unsupported_data_error()};
+  wakeups_.wake_by(activation, context_.now() + claim_retry_max);
+  return {.is_waiting = true};
+}
+
+check_result key_claims::check(key_activation& activation, const packed& state) {
+  forget_lost_grants(activation);
+  if (auto own = check_own_indexes(activation, state); own.is_waiting || own.error) return own;
+  auto wanted = new_entries(context_.indexer, activation, state);
+  if (wanted.empty()) return {};
+  if (!activation.claim.state_) activation.claim.state_ = std::make_unique<claim_slot::state>();
+  auto& claim = *activation.claim.state_;
+  if (claim.wanted != wanted) claim = {std::move(claim.granted), std::move(wanted)};
+  if (claim.taken_in) return {.error = taken_error(*context_.indexer.find(*claim.taken_in))};
+  if (claim.question != 0) return {.is_waiting = true};
+
+  auto claims = claim.granted;
+  if (!claim.yields) claims.insert(claims.end(), claim.wanted.begin(), claim.wanted.end());
+  store_claims(activation, std::move(claims));
+  if (activation.record.is_saved()) {
+    const duration delay = std::chrono::milliseconds{(1 << std::min(claim.retries, 8U)) - 1};
+    context_.effects.find_owners(activation.key(), claim.question = ++last_question_, claim.wanted,
+                                 std::min(delay, claim_retry_max));
+  }
+  return {.is_waiting = true};
+}
+
+void key_claims::on_owners_found(key_activation& activation, std::uint64_t question,
+                                 const std::optional<std::vector<key_data::found_entry>>& found) {
+  if (!activation.claim.state_ || activation.claim.state_->question != question) return;
+  auto& claim = *activation.claim.state_;
+  claim.question = 0;
+  ++claim.retries;
+  if (!found) return;
+  bool has_rival = false;
+  const bool was_claimed = !std::exchange(claim.yields, false);
+  for (const auto& other : *found) {
+    if (other.key == activation.key()) continue;
+    has_rival = true;
+    if (other.key < activation.key()) claim.yields = true;
+    if (other.state == entry_state::current) claim.taken_in = index_of_entry(other.row);
+  }
+  if (has_rival || !was_claimed) return;
+  std::ranges::move(std::exchange(claim.wanted, {}), std::back_inserter(claim.granted));
+}
+
+void key_claims::withdraw(key_activation& activation) {
+  auto& claim = activation.claim.state_;
+  if (!claim || !activation.lock.is_held()) {
+    claim.reset();
+    return store_claims(activation, {});
+  }
+  forget_lost_grants(activation);
+  *claim = {std::move(claim->granted)};
+  store_claims(activation, claim->granted);
+}
+
+void key_claims::store_claims(key_activation& activation, std::vector<std::string> claims) {
+  if (claims == activation.stored().extension().claims) return;
+  auto stored = activation.stored();
+  stored.change_extension([&](key_extension& extension) { extension.claims = std::move(claims); });
+  saves_.change(activation, std::move(stored));
+}
+
+}  // namespace bulwark::consensus::keys
