@@ -54,6 +54,8 @@ bulwark_program(bulwark-parts DEPENDS bulwark::program SOURCES parts/nodes.cpp P
 bulwark_use_jemalloc(bulwark-parts)
 bulwark_program(bulwark-notes DEPENDS bulwark::program SOURCES parts/notes.cpp PCH <caf/all.hpp>)
 bulwark_use_jemalloc(bulwark-notes)
+bulwark_program(bulwark-indexed DEPENDS bulwark::program SOURCES parts/indexed.cpp PCH <caf/all.hpp>)
+bulwark_use_jemalloc(bulwark-indexed)
 bulwark_program(bulwark-bank DEPENDS bulwark::program SOURCES parts/bank.cpp PCH <caf/all.hpp>)
 bulwark_use_jemalloc(bulwark-bank)
 find_package(Boost 1.81 REQUIRED)

@@ -116,6 +116,7 @@ bulwark_library(durable
     keyed/key_scan.cpp
     keyed/key_status.cpp
     keyed/keyed_service.cpp
+    keyed/kind_settings.cpp
     keyed/lease_watchdog.cpp
     keyed/outbox.cpp
     keyed/outbox_transport.cpp

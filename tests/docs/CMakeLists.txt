@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The documentation, tried: its code compiles, its commands do what it says.
 add_library(docs_code OBJECT cluster_testing_code.cpp counter_program.cpp library_code.cpp parts_code.cpp readme_code.cpp testkit_code.cpp
-  containment_code.cpp web_code.cpp workflows_code.cpp)
+  containment_code.cpp queries_code.cpp web_code.cpp workflows_code.cpp)
 target_link_libraries(docs_code PRIVATE bulwark::program bulwark::test_cluster GTest::gmock)
 target_compile_options(docs_code PRIVATE -O0 -g0 -Wno-unused -Wno-unused-result)
 set_target_properties(docs_code PROPERTIES UNITY_BUILD OFF)

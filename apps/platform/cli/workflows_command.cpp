@@ -21,13 +21,15 @@ constexpr std::size_t workflow_errors_shown = 20;
 
 struct workflow_arguments {
   std::string action = "count", id, signal, value = "{}", kind;
-  std::vector<std::string> states;
+  std::vector<std::string> states, tags;
   std::int64_t older_than_s = 0, newer_than_s = 0;
   std::uint32_t limit = 100;
   bool is_forced = false, starts_over = false, is_for_all = false, is_confirmed = false;
 
-  /// Only the states have an index.
-  [[nodiscard]] bool needs_scan() const { return !kind.empty() || older_than_s != 0 || newer_than_s != 0; }
+  /// The action "list" selects only by state.
+  [[nodiscard]] bool needs_scan() const {
+    return !kind.empty() || !tags.empty() || older_than_s != 0 || newer_than_s != 0;
+  }
   [[nodiscard]] bool has_selection() const { return needs_scan() || !states.empty() || is_for_all; }
 
   [[nodiscard]] std::string requested_action() const {
@@ -56,6 +58,7 @@ void add_workflow_filters(CLI::App& command, workflow_arguments& args) {
   command.add_option("--state", args.states, "Select workflows in these states")
       ->delimiter(',')
       ->check(CLI::IsMember({"running", "waiting", "paused", "completed", "failed", "cancelled"}));
+  command.add_option("--tag", args.tags, "Select workflows that have this tag")->allow_extra_args(false);
   add_age("--older-than", args.older_than_s,
           "Select workflows that started longer ago than this, such as 7d");
   add_age("--newer-than", args.newer_than_s, "Select workflows that started more recently than this");
@@ -69,14 +72,15 @@ void visit_workflows(const cluster::common_options& common, const workflow_argum
     cursor += character == '%' ? std::string{"%25"} : std::string{character};
   bool is_first = true;
   do {
-    const auto page = ask_part(common, workflow_admin_name,
-                               {{"action", "find"},
-                                {"kind", args.kind},
-                                {"states", args.states},
-                                {"older_than_s", args.older_than_s},
-                                {"newer_than_s", args.newer_than_s},
-                                {"skips_ended_children", args.action == "retry"},
-                                {"after", cursor}});
+    ordered_json request{{"action", "find"},
+                         {"kind", args.kind},
+                         {"states", args.states},
+                         {"older_than_s", args.older_than_s},
+                         {"newer_than_s", args.newer_than_s},
+                         {"skips_ended_children", args.action == "retry"},
+                         {"after", cursor}};
+    if (!args.tags.empty()) request["tags"] = args.tags;  // Earlier releases refuse this field.
+    const auto page = ask_part(common, workflow_admin_name, request);
     if (std::exchange(is_first, false) && page.contains("note"))
       std::cerr << cluster::one_line(text_of_cell(page.at("note"))) << '\n';
     for (const auto& workflow : page.at("workflows"))

@@ -51,6 +51,17 @@ json workflow_list_request(const json& arguments) {
           {"limit", rows_per_page}};
 }
 
+json workflow_search_request(const json& arguments) {
+  const auto tag = text_or_empty(arguments, "tag");
+  return {{"action", "find"},
+          {"states", selected_states(arguments)},
+          {"kind", text_or_empty(arguments, "kind")},
+          {"tags", tag.empty() ? json::array() : json::array({tag})},
+          {"newer_than_s", cluster::field<std::uint32_t>(arguments, "newer_than_s").value_or(0)},
+          {"after", text_or_empty(arguments, "after")},
+          {"limit", rows_per_page}};
+}
+
 json workflow_details_request(const json& arguments) {
   return {{"action", "show"}, {"id", text_or_empty(arguments, "id")}};
 }
@@ -65,6 +76,19 @@ json key_list_request(const json& arguments) {
           {"prefix", text_or_empty(arguments, "prefix")},
           {"after", text_or_empty(arguments, "after")},
           {"limit", rows_per_page}};
+}
+
+json key_search_request(const json& arguments) {
+  const auto& conditions = field_or_null(arguments, "conditions");
+  return {{"action", "find"},
+          {"service", text_or_empty(arguments, "service")},
+          {"conditions", conditions.is_null() ? json::array() : conditions},
+          {"after", text_or_empty(arguments, "after")},
+          {"limit", rows_per_page}};
+}
+
+json index_list_request(const json& arguments) {
+  return {{"action", "indexes"}, {"service", text_or_empty(arguments, "service")}};
 }
 
 json key_details_request(const json& arguments) {
@@ -135,11 +159,12 @@ json workflow_counts_fields(const json& response, bool /*is_operator*/) {
   return {{"states", copy_rows(response, "states", {"state", "workflows"})}};
 }
 
-/// The error of a workflow needs a token, because it names the key of a failed call.
+/// The error and the tags of a workflow need a token, because they may name keys and users.
 json workflow_row_fields(const json& workflow, bool is_operator) {
   auto fields = copy_fields(workflow, {"id", "kind", "state", "started", "at", "parent", "trace",
                                        "waiting_signals", "compensations_left", "can_resume"});
   if (is_operator) fields["problem"] = text_or_empty(workflow, "problem");
+  if (is_operator) fields["tags"] = field_or_null(workflow, "tags");
   if (const auto position = text_or_empty(workflow, "at"); !is_operator && position.starts_with("call "))
     fields["at"] = call_without_key(position);
   return fields;
@@ -150,7 +175,8 @@ json workflow_list_fields(const json& response, bool is_operator) {
   for (const auto& workflow : field_or_null(response, "workflows"))
     rows.push_back(workflow_row_fields(workflow, is_operator));
   const bool has_more = cluster::field<bool>(response, "has_more").value_or(false) && !rows.empty();
-  return {{"rows", rows}, {"next", has_more ? text_or_empty(rows.back(), "id") : ""}};
+  return {{"rows", rows},
+          {"next", has_more ? text_or_empty(rows.back(), "id") : text_or_empty(response, "next")}};
 }
 
 json workflow_details_fields(const json& response, bool is_operator) {
@@ -184,8 +210,12 @@ json key_list_fields(const json& response, bool /*is_operator*/) {
   return {{"rows", copy_rows(response, "keys", {"key", "bytes"})}, {"next", text_or_empty(response, "next")}};
 }
 
+json index_list_fields(const json& response, bool /*is_operator*/) {
+  return {{"indexes", copy_rows(response, "indexes", {"fields", "kind", "state", "percent", "problem"})}};
+}
+
 json key_details_fields(const json& response, bool /*is_operator*/) {
-  auto fields = copy_fields(response, {"key", "bytes", "reminders"});
+  auto fields = copy_fields(response, {"key", "bytes", "reminders", "collections"});
   fields["state"] = formatted_value(response, "state");
   return fields;
 }
@@ -225,6 +255,9 @@ constexpr auto application_queries = std::to_array<application_query>({
      .make_request = key_details_request,
      .select_fields = key_details_fields,
      .needs_token = true},
+    {"found_keys", key_admin_name, key_search_request, key_list_fields, true},
+    {"indexes", key_admin_name, index_list_request, index_list_fields, true},
+    {"found_workflows", workflow_admin_name, workflow_search_request, workflow_list_fields, true},
     {"requests", nullptr, request_totals_request, request_totals_fields},
     {"traces", nullptr, trace_list_request, trace_span_fields},
     {"trace", nullptr, trace_details_request, trace_span_fields},

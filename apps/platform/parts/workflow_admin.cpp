@@ -11,6 +11,7 @@
 #include "bulwark/jobs_command.hpp"
 #include "bulwark/parts/durable_workflows.hpp"
 #include "frontends/json_text.hpp"
+#include "keyed/table_reads.hpp"
 #include "workflow_json.hpp"
 
 namespace bulwark {
@@ -34,6 +35,7 @@ struct workflow_request {
   std::string after{};
   bool skips_ended_children = false;
   std::vector<std::string> ids{};  ///< If there are any, the action applies to each of them.
+  std::vector<std::string> tags{};
 };
 BULWARK_FIELDS(workflow_request)
 
@@ -141,20 +143,25 @@ later<json_value> find_workflows(const services& names, const workflow_kinds& ki
   const bool is_kind_unknown = !request.kind.empty() && !types_of(kinds, {.kind = request.kind});
   const auto describe = [request, is_kind_unknown](const workflow_page& page) {
     json_value::list rows;
+    auto next = page.next;
     for (const auto& [id, record] : page.workflows) {
       const bool is_skipped =
           request.skips_ended_children && record.is_finished() && !record.parent.id.empty();
       if (has_requested_state(request, record.state) && !is_skipped)
         rows.push_back({workflow_summary(id, record)});
+      if (request.limit == 0 || rows.size() < request.limit || id == page.workflows.back().id) continue;
+      next = consensus::keys::cursor_after(id);
+      break;
     }
-    json_value::object fields{{"workflows", {std::move(rows)}}, {"next", {page.next}}};
+    json_value::object fields{{"workflows", {std::move(rows)}}, {"next", {next}}};
     if (is_kind_unknown)
       fields.push_back({"note", {"The program declares no workflow of the kind \"" + request.kind + "\"."}});
     return json_value{std::move(fields)};
   };
   const workflow_filter filter{.kind = request.kind,
                                .older_than = std::chrono::seconds{request.older_than_s},
-                               .newer_than = std::chrono::seconds{request.newer_than_s}};
+                               .newer_than = std::chrono::seconds{request.newer_than_s},
+                               .tags = request.tags};
   return list_workflows(names, filter, request.after).then(describe);
 }
 

@@ -52,7 +52,8 @@ json_value::object workflow_summary(const std::string& id, const workflow_record
           {"state", {std::string{to_string(record.state)}}},
           {"started", json_time(record.started_ms)},
           {"at", position.empty() ? json_value{} : json_value{position}},
-          {"problem", {problem}}};
+          {"problem", {problem}},
+          {"tags", as_json(record.tags)}};
 }
 
 json_value workflow_details(const std::string& id, const workflow_record& record,

@@ -15,6 +15,7 @@ target_sources(bulwark_consensus_core
     include/bulwark/consensus/core/key_listing.hpp
     include/bulwark/consensus/core/key_lock.hpp
     include/bulwark/consensus/core/key_messages.hpp
+    include/bulwark/consensus/core/key_record.hpp
     include/bulwark/consensus/core/key_rows.hpp
     include/bulwark/consensus/core/key_table.hpp
     include/bulwark/consensus/core/large_map.hpp

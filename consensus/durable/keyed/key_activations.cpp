@@ -13,8 +13,8 @@
 #include "bulwark/consensus/unreplicated.hpp"
 #include "core/rows/reserved_rows.hpp"
 #include "data_protocol.hpp"
+#include "kind_settings.hpp"
 #include "lease/lease_holder.hpp"
-#include "log/random_not_zero.hpp"
 #include "outbox_transport.hpp"
 #include "stored_answers.hpp"
 #include "suspects.hpp"
@@ -30,29 +30,6 @@ struct running_actor {
   caf::actor handle;
   std::uint64_t last_turn_id = 0;
 };
-
-host_settings settings_of(const keyed_kind& kind, const service_actor& host) {
-  // A deterministic_system has no seeded random source.
-  const bool lacks_seed = has_virtual_time(host.home_system()) && !is_simulated();
-  return {.service = kind.name,
-          .idle = kind.options.idle,
-          .turn_limit = kind.options.turn_limit,
-          .request_retention = kind.options.request_retention,
-          .receipt_retention = kind.options.receipt_retention,
-          .waiting_for_key_max = kind.options.waiting_for_key_max,
-          .bytes_max = size_limit(kind.options.bytes_max, false),
-          .request_bytes_max = size_limit(kind.options.request_bytes_max, false),
-          .key_bytes_max = kind.key_bytes_max,
-          .size_option = kind.size_option,
-          .needs_version_3 = kind.needs_version_3,
-          .waits_for_outbox = kind.waits_for_outbox,
-          .first_number = lacks_seed ? host.id() << 32 : random_not_zero() / 2,
-          .is_preemptible = kind.options.takeover == key_takeover::at_once,
-          .name_retention = kind.name_retention,
-          .bytes_max_on_disk = size_limit(kind.options.bytes_max, true),
-          .request_bytes_max_on_disk = size_limit(kind.options.request_bytes_max, true),
-          .indexes = kind.indexes};
-}
 
 /// An answer goes back to the key's actor, because only that may read its state.
 caf::actor make_requester(service_actor& host) {

@@ -48,6 +48,9 @@ std::vector<query_plan> plans_for(const declared_data& service, const untyped_qu
   }
   if (query.order) shape.order = field_in_query(service, *query.order);
   auto plans = plan_query(service.indexes, shape, service.schema ? service.schema->root().type : "");
+  for (auto& plan : plans)
+    if (!query.after_key.empty())
+      plan.range = range_after(plan.range, plan.range.from + query.after_key, false);
   if (query.after.empty()) return plans;
 
   const auto row = decode_cursor(query.after);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/consensus/key_scan.hpp"
 
-#include <charconv>
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/outbox.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
@@ -12,33 +11,6 @@ namespace bulwark {
 namespace {
 
 constexpr duration scan_timeout = std::chrono::seconds{10};
-
-/// A key need not be valid UTF-8, so a cursor is percent-encoded to survive JSON.
-std::string cursor_after(const std::string& key) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
-  std::string cursor;
-  for (const unsigned char byte : key) {
-    if (byte >= ' ' && byte <= '~' && byte != '%') {
-      cursor += static_cast<char>(byte);
-    } else {
-      cursor += {'%', digits[byte >> 4], digits[byte & 15]};
-    }
-  }
-  return cursor;
-}
-
-std::string key_in_cursor(std::string_view cursor) {
-  std::string key;
-  while (!cursor.empty()) {
-    unsigned char byte = 0;
-    const bool is_escape =
-        cursor.size() >= 3 && cursor.front() == '%' &&
-        std::from_chars(cursor.data() + 1, cursor.data() + 3, byte, 16).ptr == cursor.data() + 3;
-    key += is_escape ? static_cast<char>(byte) : cursor.front();
-    cursor.remove_prefix(is_escape ? 3 : 1);
-  }
-  return key;
-}
 
 /// Also accepts the former names of a service.
 caf::expected<caf::actor> find_key_table(const services& names, const std::string& service) try {
@@ -78,7 +50,7 @@ later<consensus::key_scan::scan_reply> detail::scan_packed(const services& names
   if (options.limit == 0 || options.limit > page_size_max)
     return caf::make_error(caf::sec::invalid_argument,
                            "the limit is " + std::to_string(options.limit) + "; expected 1 to 1000");
-  const auto after = key_in_cursor(options.after);
+  const auto after = consensus::keys::key_in_cursor(options.after);
   if (std::max(options.prefix.size(), after.size()) > consensus::keys::key_bytes_max)
     return caf::make_error(caf::sec::invalid_argument,
                            std::string{"the prefix or the cursor is too long; expected at most 255 bytes"});
@@ -89,7 +61,7 @@ later<consensus::key_scan::scan_reply> detail::scan_packed(const services& names
   };
   const auto learn = [](scan_reply reply) {
     learn_schemas(reply.schemas);
-    reply.next = cursor_after(reply.next);
+    reply.next = consensus::keys::cursor_after(reply.next);
     return reply;
   };
   const auto read = later<done>{done{}}.then(query).reads_only();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <charconv>
 
 #include "bulwark/actors/byte_string.hpp"
 
@@ -74,6 +75,32 @@ std::string decode_cursor(const std::string& cursor) try {
   return from_json<byte_string>({cursor}).bytes;
 } catch (const json_mismatch&) {
   throw std::invalid_argument{"the cursor is invalid; expected the `next` of the previous page"};
+}
+
+std::string cursor_after(const std::string& key) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string cursor;
+  for (const unsigned char byte : key) {
+    if (byte >= ' ' && byte <= '~' && byte != '%') {
+      cursor += static_cast<char>(byte);
+    } else {
+      cursor += {'%', digits[byte >> 4], digits[byte & 15]};
+    }
+  }
+  return cursor;
+}
+
+std::string key_in_cursor(std::string_view cursor) {
+  std::string key;
+  while (!cursor.empty()) {
+    unsigned char byte = 0;
+    const bool is_escape =
+        cursor.size() >= 3 && cursor.front() == '%' &&
+        std::from_chars(cursor.data() + 1, cursor.data() + 3, byte, 16).ptr == cursor.data() + 3;
+    key += is_escape ? static_cast<char>(byte) : cursor.front();
+    cursor.remove_prefix(is_escape ? 3 : 1);
+  }
+  return key;
 }
 
 }  // namespace bulwark::consensus::keys

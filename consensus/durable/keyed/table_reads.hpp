@@ -53,4 +53,8 @@ void require_page_size(std::uint32_t limit);
 [[nodiscard]] std::string encode_cursor(const std::string& bytes);
 [[nodiscard]] std::string decode_cursor(const std::string& cursor);
 
+/// A key need not be valid UTF-8, so the cursor of a scan is percent-encoded to survive JSON.
+[[nodiscard]] std::string cursor_after(const std::string& key);
+[[nodiscard]] std::string key_in_cursor(std::string_view cursor);
+
 }  // namespace bulwark::consensus::keys

@@ -50,6 +50,8 @@ consensus::workflows::journal_entry workflow::await_signal(const std::string& na
 
 void workflow::on_failure(const std::function<void()>& compensation) { replay_.on_failure(compensation); }
 
+void workflow::add_tag(const std::string& tag) { replay_.add_tag(tag); }
+
 bool workflow::has_change(const std::string& name) { return replay_.has_change(name); }
 
 bool workflow::should_restart() const { return replay_.should_restart(); }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include "bulwark/actors/cluster_time.hpp"
+#include "bulwark/consensus/key_query.hpp"
 #include "bulwark/consensus/key_scan.hpp"
 #include "bulwark/consensus/workflow_client.hpp"
+#include "keyed/table_reads.hpp"
 #include "workflow_messages.hpp"
 
 namespace bulwark {
@@ -13,8 +15,34 @@ bool is_selected(const workflow_filter& filter, const workflow_record& record, s
   return record.state != workflow_state::none &&
          (filter.kind.empty() || detail::is_job_of_kind(record.kind, filter.kind)) &&
          (filter.states.empty() || std::ranges::count(filter.states, record.state) > 0) &&
+         std::ranges::all_of(filter.tags,
+                             [&](const auto& tag) { return std::ranges::count(record.tags, tag) > 0; }) &&
          age_ms >= saturated_ms(filter.older_than) &&
          (filter.newer_than == duration::zero() || age_ms < saturated_ms(filter.newer_than));
+}
+
+/// The index and a scan have the same order and cursors, so a scan stands in while the index is not ready.
+later<consensus::key_scan::scan_reply> read_candidates(const services& names, const workflow_filter& filter,
+                                                       const std::string& after) {
+  using namespace consensus;
+  auto scan = detail::scan_packed(names, workflows::instance_service,
+                                  {.after = after, .limit = key_scan::page_size_max});
+  if (filter.tags.empty()) return scan;
+  auto query = key_query<workflow_record>{}
+                   .where(&workflow_record::tags, filter.tags.front())
+                   .limit(key_scan::page_size_max)
+                   .untyped();
+  query.after_key = keys::key_in_cursor(after);
+  const auto continue_by_key = [scan](key_scan::scan_reply page) -> later<key_scan::scan_reply> {
+    if (page.next.empty()) return page;
+    if (page.keys.empty()) return scan;
+    page.next = keys::cursor_after(page.keys.back().key);
+    return page;
+  };
+  return detail::find_packed(names, workflows::instance_service, query)
+      .then(continue_by_key)
+      .otherwise([scan](const caf::error&) { return scan; })
+      .reads_only();
 }
 
 }  // namespace
@@ -38,9 +66,7 @@ later<workflow_page> list_workflows(const services& names, const workflow_filter
     }
     return page;
   };
-  const scan_options options{.after = after, .limit = consensus::key_scan::page_size_max};
-  return when_all(detail::scan_packed(names, consensus::workflows::instance_service, options),
-                  workflow_client{names}.dead_letters())
+  return when_all(read_candidates(names, filter, after), workflow_client{names}.dead_letters())
       .then(select)
       .reads_only();
 }

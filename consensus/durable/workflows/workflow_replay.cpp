@@ -94,6 +94,16 @@ void workflow_replay::run_function() noexcept {
   }
 }
 
+void workflow_replay::add_tag(const std::string& tag) {
+  require_active();
+  if (tag.empty() || tag.size() > workflows::name_bytes_max)
+    throw workflow_failed{"a tag has " + std::to_string(tag.size()) + " bytes; expected 1 to 200"};
+  if (tags_.size() == workflows::tags_max && !tags_.contains(tag))
+    throw workflow_failed{"a workflow can have at most 8 tags"};
+  tags_.insert(tag);
+  if (consensus::is_upgrade_finalized()) request_->tags.assign(tags_.begin(), tags_.end());
+}
+
 // -- suspension
 
 void workflow_replay::require_active() {

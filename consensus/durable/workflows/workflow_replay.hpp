@@ -51,6 +51,7 @@ class workflow_replay {
   std::vector<journal_entry> execute_pool(std::size_t count, std::size_t concurrency,
                                           const std::function<workflow_operation(std::size_t)>& make);
   void on_failure(const std::function<void()>& compensation);
+  void add_tag(const std::string& tag);
   [[nodiscard]] bool has_change(const std::string& name);
   [[nodiscard]] bool should_restart() const;
   [[noreturn]] void restart(const std::string& kind, packed input);
@@ -107,6 +108,7 @@ class workflow_replay {
   std::vector<workflow_operation> operations_;  ///< The function is waiting for these.
   std::vector<std::uint32_t> compensations_;
   std::set<std::string> missed_changes_;  ///< has_change() has returned false for these.
+  std::set<std::string> tags_;
   survey survey_ = survey::none;
   bool is_in_compensation_ = false;
   bool is_in_pool_ = false;

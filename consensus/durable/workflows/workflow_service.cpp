@@ -7,6 +7,7 @@
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/consensus/cluster_version.hpp"
 #include "bulwark/consensus/core/workflow_instance.hpp"
+#include "bulwark/consensus/key_query.hpp"
 #include "bulwark/consensus/keyed_service.hpp"
 #include "bulwark/consensus/replicated_jobs.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
@@ -313,11 +314,11 @@ application_part workflow_service(const std::vector<workflow_kind>& kinds,
   if (options.retention < std::chrono::seconds{10})
     throw std::invalid_argument{"the retention of workflows is too short; expected at least 10 seconds"};
   // These actors run no code of the application, so they have no effects that could outlast a lease.
-  const keyed_options settings{
-      .idle = std::chrono::seconds{2},
-      .bytes_max = options.bytes_max,
-      .request_retention = std::min<duration>(options.retention, std::chrono::hours{24}),
-      .takeover = key_takeover::at_once};
+  keyed_options settings{.idle = std::chrono::seconds{2},
+                         .bytes_max = options.bytes_max,
+                         .request_retention = std::min<duration>(options.retention, std::chrono::hours{24}),
+                         .takeover = key_takeover::at_once};
+  if (options.indexes_tags) settings.indexes = {index_by(&workflow_record::tags)};
   const auto make_kind = [settings, retention = options.retention](const services& names) {
     const auto behaviour = std::make_shared<const instance_actor::behaviour>(
         [context = instance_context{retention, names}](instance_actor* self) {

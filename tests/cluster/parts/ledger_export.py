@@ -85,7 +85,8 @@ class Transfers(LedgerCase):
                              (line_for("x", cent=1), "line 3: state.cent"), (line_for("x", status="shut"), "line 3: state.status"),
                              (line_for("x" * 256), "line 3: key"), (line_for("new"), "line 3: line 1 has the same key"),
                              (line_for("x", email="new@example.com"), "line 3: line 1 has the same email"),
-                             (line_for("x", email="x" * 2000), "line 3: state"), (line_for("x", email="b@example.com"), "line 3: ")):
+                             (line_for("x", email="x" * 2000), "line 3: state"),
+                             (line_for("x", email="b@example.com"), 'line 3: the key "b/ü" already has this email')):
             with self.subTest(bad[:99]):
                 self.assertIn(problem, self.load(first + bad, code=1))
                 self.assertEqual(self.export().decode(), plain)
@@ -124,18 +125,21 @@ class Transfers(LedgerCase):
     def test_postgres_equals_the_cluster_after_kills_of_either_side(self):
         self.launch()
         database, followers = self.enterContext(Postgres(self.folder)), []
-        self.addCleanup(lambda: followers and followers[0].kill())
 
-        def restart_follower():
+        def stop_follower():
             while followers:
                 followers[0].kill()
                 followers.pop().wait()
+
+        def restart_follower():
+            stop_follower()
             urls = [f"http://127.0.0.1:{self.cluster.http(node)}" for node in (1, 2, 3)]
             followers.append(subprocess.Popen(["/usr/bin/python3", FOLLOWER, database.address, *urls], stderr=log))
 
         def expect_equal():
             until(lambda: database.is_up() and database.accounts() == self.accounts() != {}, "PostgreSQL equals the cluster")
 
+        self.addCleanup(stop_follower)
         log = self.enterContext(open(self.folder / "log", "w"))
         faults = [database.crash, lambda: self.kill(1), restart_follower, lambda: [self.kill(node) for node in (1, 2, 3)],
                   lambda: until(lambda: self.cluster.run("partition", "--partitions", 2).returncode == 0, "the keys are split"),

@@ -60,7 +60,7 @@ class Files(LedgerCase):
             self.assertIn(problem, self.must("POST", FILES, body, headers=as_form, status=400).json()["error"])
         self.assertEqual([entry["name"] for entry in self.must("GET", FILES).json()], ["Beleg ü.png", "f"])
         self.assertTrue(self.must("DELETE", FILES + "/f").json())
-        self.must("DELETE", "/accounts/a", status=204)
+        self.must("DELETE", "/accounts/a")
         self.assertEqual(self.must("GET", FILES).json(), [])
         until(lambda: self.stored_chunks() == 0, "all chunks are erased")
 
@@ -70,8 +70,8 @@ class Files(LedgerCase):
                      "image/png, text/html", ""):
             self.must("PUT", FILES + "/page.html", b"<script>alert(1)</script>", headers={"Content-Type": kind})
             headers = self.must("GET", FILES + "/page.html").headers
-            self.assertEqual([headers[name].split(";")[0] for name in ("Content-Type", "Content-Disposition", "X-Content-Type-Options", "Content-Security-Policy")],
-                             ["application/octet-stream", "attachment", "nosniff", "sandbox"])
+            names = "Content-Type", "Content-Disposition", "X-Content-Type-Options", "Content-Security-Policy"
+            self.assertEqual([headers[name].split(";")[0] for name in names], ["application/octet-stream", "attachment", "nosniff", "sandbox"])
 
     def test_a_broken_upload_leaves_the_earlier_file(self):
         self.launch()
@@ -88,7 +88,8 @@ class Files(LedgerCase):
         until(lambda: self.call("GET", FILES + "/f", node=2).body == b"earlier", "the file is served again")
 
     def test_the_largest_files_need_little_memory(self):
-        self.launch("--keys-on-disk", "--storage-memory-mib", 32, nodes=1)
+        self.launch("--storage-memory-mib", 32, nodes=1)
+        until(lambda: re.search(r"bulwark_keyed_on_disk\{.*\} 1", self.cli("metrics")), "the keys are on disk")
         content = random.Random(2).randbytes(FILE_BYTES_MAX)
         self.must("PUT", FILES + "/first", content)
         before, names = self.peak_memory(), [f"{FILES}/{number}" for number in range(sized(3, 10))]

@@ -15,14 +15,15 @@ WORKLOADS = {"puts": Workload("bulwark-parts", CLIENTS, "SET k% 0123456789abcdef
              "jobs": Workload("bulwark-parts", LINES, "J j# 1", 1024),
              "workflows": Workload("bulwark-bank", LINES, "W w#", 256)}
 NOTE_WORKLOADS = {"notes": Workload("bulwark-notes", LINES, "P k% % 500", 1024),
-                  "idempotent notes": Workload("bulwark-notes", LINES, "O k% % 16", 1024)}
+                  "idempotent notes": Workload("bulwark-notes", LINES, "O k% % 16", 1024),
+                  "orders": Workload("bulwark-indexed", LINES, "W plain k%", 1024)}
 CONNECTIONS, DEPTH = 900, 64
 
 
 class Loaded(Launched):
-    def __init__(self, programs, name, *extra, count=3):
+    def __init__(self, programs, name, *extra, count=3, http=False):
         self.programs, self.workload, self.count = programs, (WORKLOADS | NOTE_WORKLOADS)[name], count
-        super().__init__(programs / self.workload.program, count, *extra, http=False)
+        super().__init__(programs / self.workload.program, count, *extra, http=http)
 
     def __enter__(self):
         with contextlib.ExitStack() as running:

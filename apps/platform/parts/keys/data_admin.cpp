@@ -2,11 +2,13 @@
 #include "data_admin.hpp"
 
 #include <bit>
+#include <set>
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/stored_message.hpp"
 #include "core/data/collection_rules.hpp"
 #include "core/data/index_values.hpp"
+#include "core/data/record_indexer.hpp"
 #include "key_admin_messages.hpp"
 #include "keyed/data_verifier.hpp"
 #include "parts/admin_service.hpp"
@@ -58,8 +60,9 @@ later<json_value> find_by_command(const services& names, const data_request& req
       .then([](const consensus::key_scan::scan_reply& page) {
         json_value::list rows;
         for (const auto& found : page.keys)
-          rows.push_back(
-              {json_value::object{{"key", {found.key}}, {"state", stored_value_as_json(found.state)}}});
+          rows.push_back({json_value::object{{"key", {found.key}},
+                                             {"bytes", as_json(found.state.size())},
+                                             {"state", stored_value_as_json(found.state)}}});
         return json_value{json_value::object{{"keys", {std::move(rows)}}, {"next", {page.next}}}};
       });
 }
@@ -107,27 +110,53 @@ later<json_value> verify_step(const service_table& found, const data_request& re
   return consensus::keys::continue_verification(found.table, std::move(*progress)).then(describe);
 }
 
-/// Yields the first problem, or an empty string.
+/// Yields a problem if another key has the value of this entry.
+later<std::string> check_unique_entry(const service_table& found, const imported_key& imported,
+                                      const std::string& entry,
+                                      const consensus::keys::index_definition& index) {
+  const auto explain = [line = imported.line, key = imported.key.bytes,
+                        fields = field_list(index)](const consensus::key_data::found_entries& owners) {
+    for (const auto& owner : owners.entries)
+      if (owner.key != key)
+        return "line " + std::to_string(line) + ": the key \"" + owner.key + "\" already has this " + fields;
+    return std::string{};
+  };
+  const consensus::key_data::find_entries query{
+      .index = index.id, .from = entry, .to = consensus::rows::names_with(entry).to, .count = 2};
+  return consensus::keys::read_table(found.table, query).then(explain);
+}
+
+later<std::string> write_imported(const keyed_ref& keys, const imported_key& imported, const packed& state) {
+  const auto explain = [line = imported.line](const caf::error& cause) {
+    return "line " + std::to_string(line) + ": " + error_sentence(cause);
+  };
+  return ask(keys[imported.key.bytes], admin_timeout, consensus::key_data::replace_state{with_schema(state)})
+      .retry({.tries = 20, .is_repeatable = true})
+      .within(admin_timeout - std::chrono::seconds{1})
+      .then([](bool) { return std::string{}; })
+      .otherwise(explain);
+}
+
+/// Writes the states, or checks their unique values. Yields the first problem, or an empty string.
 later<json_value> import_states(const services& names, const service_table& found,
                                 const data_request& request) {
   const auto& schema = found.declared->schema;
   if (!schema || schema->fingerprint() != request.schema)
     throw std::invalid_argument{
         "the nodes run programs with different states; wait until the deploy has ended"};
-  std::vector<later<std::string>> writes;
-  for (const auto& [line, key, state] : request.states) {
-    const auto explain = [number = line](const caf::error& cause) {
-      return "line " + std::to_string(number) + ": " + error_sentence(cause);
-    };
-    const consensus::key_data::replace_state message{
-        with_schema({schema->text(), state.bytes, schema->fingerprint()})};
-    writes.push_back(ask(names.keyed(request.service)[key.bytes], admin_timeout, message)
-                         .retry({.tries = 20, .is_repeatable = true})
-                         .within(admin_timeout - std::chrono::seconds{1})
-                         .then([](bool) { return std::string{}; })
-                         .otherwise(explain));
+  const consensus::keys::record_indexer indexer{found.declared->indexes};
+  std::vector<later<std::string>> steps;
+  for (const auto& imported : request.states) {
+    const packed state{schema->text(), imported.state.bytes, schema->fingerprint()};
+    if (request.action == "import") {
+      steps.push_back(write_imported(names.keyed(request.service), imported, state));
+      continue;
+    }
+    for (const auto& entry : indexer.unique_entries(state))
+      steps.push_back(
+          check_unique_entry(found, imported, entry, *indexer.find(consensus::keys::index_of_entry(entry))));
   }
-  return when_all(std::move(writes)).then([](std::vector<std::string> problems) {
+  return when_all(std::move(steps)).then([](std::vector<std::string> problems) {
     std::erase(problems, "");
     return json_value{json_value::object{{"problem", {problems.empty() ? "" : problems.front()}}}};
   });
@@ -143,8 +172,9 @@ json_value describe_service(const consensus::keys::declared_data& declared) {
 
 std::optional<later<json_value>> administer_key_data(const services& names, const json_value& body) {
   const auto* const action = detail::find_member(body, "action");
-  if (!action || !std::set<std::string>{"count", "describe", "find", "import", "indexes", "verify"}.contains(
-                     from_json<std::string>(*action)))
+  if (!action ||
+      !std::set<std::string>{"check_import", "count", "describe", "find", "import", "indexes", "verify"}
+           .contains(from_json<std::string>(*action)))
     return std::nullopt;
   const auto request = from_json<data_request>(body);
   if (request.service.starts_with("bulwark."))
@@ -152,7 +182,7 @@ std::optional<later<json_value>> administer_key_data(const services& names, cons
   if (request.action == "find" || request.action == "count") return find_by_command(names, request);
   const auto answer = [names, request](const service_table& found) -> later<json_value> {
     if (request.action == "describe") return describe_service(*found.declared);
-    if (request.action == "import") return import_states(names, found, request);
+    if (request.action.ends_with("import")) return import_states(names, found, request);
     return request.action == "verify" ? verify_step(found, request) : list_indexes(found);
   };
   return consensus::keys::with_service(names, request.service, "this command", answer);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <unordered_map>
 
 #include "admin/cluster_contact.hpp"
@@ -129,20 +130,21 @@ std::uint64_t check_import(import_reader lines, const form_ptr& schema,
   return count;
 }
 
-void send_import_batch(const cluster::common_options& common, const std::string& service,
-                       const std::string& file, const form_ptr& schema,
-                       const std::vector<imported_key>& batch) try {
-  const auto reply = ask_part(common, key_admin_name,
-                              {{"action", "import"},
-                               {"service", service},
-                               {"schema", schema->fingerprint()},
-                               {"states", nlohmann::ordered_json::parse(json_text_of(as_json(batch)))}});
-  if (const std::string problem = reply.at("problem"); !problem.empty())
-    throw failure{exit_code::unhealthy, problem};
-} catch (const failure& cause) {
-  throw failure{cause.code(), file + ": " + cause.what(),
-                "the keys before line " + std::to_string(batch.front().line) +
-                    " are imported; it is safe to import the file again"};
+/// Passes all keys of the file to `send`, in batches.
+void for_each_batch(import_reader lines, const std::function<void(const std::vector<imported_key>&)>& send) {
+  constexpr std::size_t entry_overhead_bytes = 48;
+  std::vector<imported_key> batch;
+  std::size_t batch_bytes = 0;
+  while (auto entry = lines.next()) {
+    const auto size = entry_overhead_bytes + entry->key.bytes.size() + entry->state.bytes.size();
+    if (!batch.empty() && batch_bytes + size > import_batch_bytes) {
+      send(std::exchange(batch, {}));
+      batch_bytes = 0;
+    }
+    batch_bytes += size;
+    batch.push_back(*std::move(entry));
+  }
+  if (!batch.empty()) send(batch);
 }
 
 }  // namespace
@@ -157,22 +159,26 @@ std::uint64_t import_key_file(const cluster::common_options& common, const std::
       {described.index_form, described.indexes.bytes}, unknown_fields::ignore)};
   const auto count = check_import({file, schema}, schema, indexer,
                                   static_cast<bool>(cluster::resolve_cluster(common).contact()));
+  const auto send = [&](const char* action, const std::vector<imported_key>& batch) {
+    const auto reply = ask_part(common, key_admin_name,
+                                {{"action", action},
+                                 {"service", service},
+                                 {"schema", schema->fingerprint()},
+                                 {"states", nlohmann::ordered_json::parse(json_text_of(as_json(batch)))}});
+    if (const std::string problem = reply.at("problem"); !problem.empty())
+      throw failure{exit_code::unhealthy, file + ", " + problem};
+  };
+  if (indexer.has_unique_indexes()) for_each_batch({file, schema}, std::bind_front(send, "check_import"));
   if (only_checks) return count;
-
-  constexpr std::size_t entry_overhead_bytes = 48;
-  import_reader lines{file, schema};
-  std::vector<imported_key> batch;
-  std::size_t batch_bytes = 0;
-  while (auto entry = lines.next()) {
-    const auto size = entry_overhead_bytes + entry->key.bytes.size() + entry->state.bytes.size();
-    if (!batch.empty() && batch_bytes + size > import_batch_bytes) {
-      send_import_batch(common, service, file, schema, std::exchange(batch, {}));
-      batch_bytes = 0;
+  for_each_batch({file, schema}, [&](const std::vector<imported_key>& batch) {
+    try {
+      send("import", batch);
+    } catch (const failure& cause) {
+      throw failure{cause.code(), cause.what(),
+                    "the keys before line " + std::to_string(batch.front().line) +
+                        " are imported; it is safe to import the file again"};
     }
-    batch_bytes += size;
-    batch.push_back(*std::move(entry));
-  }
-  if (!batch.empty()) send_import_batch(common, service, file, schema, batch);
+  });
   return count;
 }
 

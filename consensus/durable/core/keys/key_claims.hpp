@@ -17,7 +17,7 @@ class claim_slot {
 
   struct state {
     std::vector<std::string> granted;  ///< A transaction keeps these from call to call.
-    std::vector<std::string> wanted;
+    std::vector<std::string> wanted{};
     bool yields = false;  ///< A lower key wants one of the values, too.
     std::optional<std::uint32_t> taken_in{};
     std::uint64_t question = 0;

@@ -59,6 +59,7 @@ void workflow_instance::update(const update_run& request) {
   record_.is_taken_over = false;
   if (request.action != run_action::pause_on_mismatch) record_.mismatches = 0;
   for (const auto& result : request.results) apply_result(record_, result, now_ms_);
+  add_tags(record_, request.tags);
   for (const auto& next : request.refills) refill(next);
   for (const auto& entry : request.entries) append(entry, request.entries.size());
   act(request);

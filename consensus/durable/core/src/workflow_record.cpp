@@ -161,4 +161,12 @@ void apply_result(workflow_record& record, const entry_result& result, std::int6
   }
 }
 
+void add_tags(workflow_record& record, const std::vector<std::string>& tags) {
+  for (const auto& tag : tags) {
+    std::erase(record.tags, tag);
+    record.tags.push_back(tag);
+  }
+  if (record.tags.size() > tags_max) record.tags.erase(record.tags.begin(), record.tags.end() - tags_max);
+}
+
 }  // namespace bulwark::consensus::workflows

@@ -17,7 +17,7 @@ interface WorkflowStep {
   entry: number; kind: string; name: string; state: string; failures: number; due: string | null; problem?: string;
   started?: string | null; took_ms?: number | null; is_compensation?: boolean; task?: string | null;
 }
-interface Workflow { id: string; kind: string; state: string; started: string | null; at: string | null; problem?: string }
+interface Workflow { id: string; kind: string; state: string; started: string | null; at: string | null; problem?: string; tags?: string[] | null }
 interface WorkflowDetails extends Workflow {
   parent: string; waiting_signals: number; compensations_left: number; steps: WorkflowStep[]; trace?: string | null; input?: UserValue; result?: UserValue;
   can_resume?: boolean;
@@ -29,7 +29,11 @@ interface Schedule {
 }
 
 interface Key { key: string; bytes: number }
-interface KeyDetails extends Key { state: UserValue; reminders: { name: string; due: string | null }[] }
+interface KeyDetails extends Key {
+  state: UserValue; reminders: { name: string; due: string | null }[]; collections?: { name: string; kind: string; items: number | null; bytes: number }[];
+}
+/** The change feed has no fields. */
+interface Index { fields: string | null; kind: 'index' | 'unique' | 'feed'; state: string; percent: number; problem: string | null }
 
 /** `error` needs a token. */
 interface Span {
@@ -47,12 +51,13 @@ interface QueryResponses {
   workflow_counts: { states: { state: string; workflows: number }[] }; workflows: Page<Workflow>; workflow: WorkflowDetails;
   schedules: { schedules: Schedule[] };
   key_counts: { services: { service: string; keys: number; bytes: number }[] }; keys: Page<Key>; key: KeyDetails;
+  found_keys: Page<Key>; indexes: { indexes: Index[] }; found_workflows: Page<Workflow>;
   requests: PerNode<{ requests: RequestTotals[] }>; traces: PerNode<{ spans: Span[] }>; trace: PerNode<{ spans: Span[] }>;
 }
 
 /** Both fields are missing until the first response arrives. */
 interface QueryResult<Data> { data?: Data; error?: string }
-type QueryRequest = Record<string, string>;
+type QueryRequest = Record<string, string | number | string[]>;
 
 type Tab = 'services' | 'jobs' | 'workflows' | 'schedules' | 'keys' | 'traces';
 /** Holds the filters of a tab, the cursors of the pages after the first, and the ID of the selected row. */

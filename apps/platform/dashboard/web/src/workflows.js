@@ -2,11 +2,12 @@
 // Lets the user browse workflows by state, follow their steps, and retry or cancel a workflow.
 import {h} from './dom.js';
 import {counted, dateAndTime, latency} from './format.js';
-import {detailsLink, detailsPane, errorText, excerpt, filterButtons, inputAndResult, listWithDetails, pagedTable, searchForm, stateLabel,
-        whenLoaded} from './tab_widgets.js';
+import {detailsLink, detailsPane, errorText, excerpt, filterButtons, inputAndResult, listWithDetails, pagedTable, searchForm, setFilter,
+        stateLabel, whenLoaded} from './tab_widgets.js';
 import {changeButton, factList, hint} from './widgets.js';
 
 const stepsMax = 200;
+const ages = [{value: '', label: 'Any time'}, {value: '3600', label: 'Last hour'}, {value: '86400', label: 'Last day'}];
 
 /** Describes what a retry would do, or returns '' if there is nothing to retry. @param {WorkflowDetails} workflow */
 function retryEffect({state, can_resume, steps}) {
@@ -48,6 +49,7 @@ function workflowDetails(context) {
       ['Kind', workflow.kind],
       ['State', stateLabel(workflow.state)],
       ['Started', dateAndTime(workflow.started)],
+      ['Tags', workflow.tags?.join(', ')],
       ['Parent', workflow.parent && detailsLink(context, 'workflows', workflow.parent)],
       ['Queued signals', workflow.waiting_signals],
       ['Compensations', workflow.compensations_left > 0 && `${workflow.compensations_left} left`],
@@ -62,12 +64,18 @@ function workflowDetails(context) {
 export function workflowsView(context) {
   const {queries, controls, cursors, filters} = context;
   const stateChoices = queries.use('workflow_counts').data?.states.map(({state, workflows}) => ({value: state, label: state, count: workflows})) ?? [];
-  const page = queries.use('workflows', {state: filters.state ?? '', after: cursors.at(-1) ?? ''});
+  const {state = '', kind = '', tag = '', age = ''} = filters, after = cursors.at(-1) ?? '', maySearch = context.view.mayChange;
+  const page = maySearch && (kind || tag || age) ? queries.use('found_workflows', {state, kind, tag, newer_than_s: Number(age), after})
+    : queries.use('workflows', {state, after});
   const list = pagedTable(context, 'workflows', page, ['ID', 'Kind', 'State', 'Started', 'Current step or error'], ({id, kind, state, started, at, problem}) =>
     [detailsLink(context, 'workflows', id), kind, stateLabel(state), dateAndTime(started), excerpt([at, problem].filter(Boolean).join(': '))]);
   return [
     h('div.toolbar', {},
       filterButtons(context, 'state', [{value: '', label: 'All states'}, ...stateChoices]),
       searchForm('Workflow ID', id => controls.browse('workflows', {selected: id}))),
+    maySearch && h('div.toolbar', {},
+      filterButtons(context, 'age', ages),
+      searchForm('Kind', text => setFilter(context, 'kind', text), kind),
+      searchForm('Tag', text => setFilter(context, 'tag', text), tag)),
     listWithDetails(list, context.selected && workflowDetails(context))];
 }

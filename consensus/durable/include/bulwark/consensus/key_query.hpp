@@ -104,6 +104,8 @@ struct untyped_query {
   bool is_descending = false;
   std::uint32_t limit = 100;
   std::string after{};
+  /// This takes the place of `after` if the query ascends, and has a value for each field of its index.
+  std::string after_key{};
 };
 
 later<consensus::key_scan::scan_reply> find_packed(const services& names, const std::string& service,

@@ -46,6 +46,10 @@ class workflow {
   /// second after the workflow is cancelled. Call it directly in the step's function.
   [[nodiscard]] std::stop_token stop_token() const;
 
+  /// Lets list_workflows() find the workflow by this text, from its next operation or its end on. It is not
+  /// journaled. The workflow fails if it has more than 8 tags, or one that does not have 1 to 200 bytes.
+  void add_tag(const std::string& tag);
+
   /// Sends a message to a keyed actor, where it takes effect exactly once, and returns the answer.
   template <class Message>
   answer_to<Message> call(const caf::actor& key, const Message& message,

@@ -144,6 +144,7 @@ struct workflow_filter {
   std::vector<workflow_state> states{};
   saturating_duration older_than{};  ///< Ages count from the start of the workflow.
   saturating_duration newer_than{};
+  std::vector<std::string> tags{};  ///< A workflow must have all of them; see workflow::add_tag().
 };
 
 struct listed_workflow {

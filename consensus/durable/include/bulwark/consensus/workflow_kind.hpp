@@ -16,6 +16,7 @@ struct workflow_storage_options {
   /// How long a finished workflow and its ID are kept. Time during which the cluster is down does not count.
   duration retention = std::chrono::hours{24};
   std::uint64_t bytes_max = no_quota;  ///< At this size, no workflow can start, but the others can finish.
+  bool indexes_tags = false;           ///< Without the index, a search for a tag reads all workflows.
 };
 
 namespace detail {

@@ -12,7 +12,7 @@
 /// aggregate without base classes, C arrays, references and bit fields.
 namespace bulwark::detail {
 
-inline constexpr std::size_t plain_fields_max = 24;
+inline constexpr std::size_t plain_fields_max = 28;
 
 struct any_field {
   template <class T>
@@ -32,7 +32,7 @@ template <class T, class Visit>
 constexpr decltype(auto) with_fields(T& object, Visit&& visit) {
   constexpr auto count = count_fields<std::remove_const_t<T>>();
   static_assert(count <= plain_fields_max,
-                "this struct has more than 24 fields: move some of them into a nested struct");
+                "this struct has more than 28 fields: move some of them into a nested struct");
 #define BULWARK_WITH_FIELDS(number, ...) \
   if constexpr (count == (number)) {     \
     auto& [__VA_ARGS__] = object;        \
@@ -63,6 +63,10 @@ constexpr decltype(auto) with_fields(T& object, Visit&& visit) {
   BULWARK_WITH_FIELDS(22, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v)
   BULWARK_WITH_FIELDS(23, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w)
   BULWARK_WITH_FIELDS(24, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x)
+  BULWARK_WITH_FIELDS(25, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y)
+  BULWARK_WITH_FIELDS(26, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z)
+  BULWARK_WITH_FIELDS(27, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, A)
+  BULWARK_WITH_FIELDS(28, a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, A, B)
 #undef BULWARK_WITH_FIELDS
 }
 

@@ -15,7 +15,9 @@ namespace bulwark::consensus::workflows {
 /// This keyed service stores the workflows by their IDs, with their states as labels.
 inline constexpr const char* instance_service = "bulwark.workflows";
 
-inline constexpr std::size_t name_bytes_max = 200;  ///< This limits workflow IDs and the names of steps.
+inline constexpr std::size_t name_bytes_max =
+    200;  ///< This limits workflow IDs, tags and the names of steps.
+inline constexpr std::size_t tags_max = 8;
 inline constexpr std::size_t value_bytes_max = 32u << 10;
 inline constexpr std::size_t problem_bytes_max = 512;
 inline constexpr std::size_t signal_bytes_max = 64u << 10;  ///< This limits all waiting signals together.
@@ -122,6 +124,7 @@ struct workflow_record {
   std::int64_t resume_ms = 0;        ///< When a paused workflow tries its journal again, or 0.
   std::string trace{};               ///< The traceparent of the request that started the workflow.
   bool is_problem_internal = false;  ///< It came with version 3; see has_internal_problem().
+  std::vector<std::string> tags{};   ///< They came with version 4. The newest is last.
 
   [[nodiscard]] bool is_finished() const { return state >= workflow_state::completed; }
   [[nodiscard]] bool has_direct_run() const { return (token & direct_token_bit) != 0; }
@@ -225,6 +228,8 @@ struct update_run {
   std::vector<slot_refill> refills{};
   bool is_problem_internal = false;
   std::uint32_t known_entries = 0;  ///< The answer leaves out this many entries at the start of the journal.
+
+  std::vector<std::string> tags{};  ///< These are added. They came with version 4.
 };
 
 /// Returns a name that no other entry or run of any workflow has.
@@ -255,6 +260,9 @@ struct update_run {
 /// Returns whether the workflow's problem quotes an unexpected exception or the error of a step, which are
 /// meant for operators and not for clients.
 [[nodiscard]] bool has_internal_problem(const workflow_record& record);
+
+/// Keeps only the newest tags, because each restart may bring others.
+void add_tags(workflow_record& record, const std::vector<std::string>& tags);
 
 /// Has no effect unless the entry is pending.
 void apply_result(workflow_record& record, const entry_result& result, std::int64_t now_ms);
