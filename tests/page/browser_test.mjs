@@ -170,6 +170,13 @@ test('workflows show their steps and keys their states, and a reader sees neithe
   await openTab(page, 'Workflows');
   await assertShownAsText(page, '#details', `stock/${hostile}/reserve`);
   await auditTab(page);
+  await find(page, 'Tag', 'tea');
+  await page.shows('.list', /No workflows match/);
+  await find(page, 'Tag', '');
+  await find(page, 'Kind', 'order');
+  await press(page, 'Last hour');
+  await page.shows('.list', /plainorderwaiting/);
+  await press(page, id);
   await press(page, /^Cancel: /);
   await press(page, /^Cancel the workflow/);
   await page.shows('#details', /Statecancelled.*compensation: step refund · .*succeeded/);
@@ -177,6 +184,24 @@ test('workflows show their steps and keys their states, and a reader sees neithe
   await press(page, /^Start over: /);
   await press(page, 'Run all steps again');
   await page.shows('#details', /Statewaiting/);
+});
+
+test('an operator finds keys by the fields of their indexes', async t => {
+  const cluster = await clusterFor(t, 'example_ledger', 1, base => ['--http-base-port', base + 120]);
+  for (const [key, tag] of [['savings', 'New York'], ['holiday', hostile]]) {
+    const request = {method: 'PUT', headers: {Authorization: 'Bearer ann'}, body: JSON.stringify({email: key, tags: [tag]})};
+    await until(async () => (await fetch(`http://127.0.0.1:${cluster.base + 121}/accounts/${key}`, request)).ok, 'an account is opened');
+  }
+  const page = await pageFor(t, await cluster.run('page', '--operate'));
+  await openTab(page, 'Keys');
+  await page.shows('.list', /ann\/holiday.*ann\/savings.*emailuniqueready/);
+  await find(page, 'Conditions', 'tags = "New York" status=open');
+  await page.shows('.list', /State sizeann\/savings/);
+  await press(page, 'ann/savings');
+  await page.shows('#details', /historycollection1/);
+  await auditTab(page);
+  await find(page, 'Conditions', 'cents>5');
+  await page.shows('.list', /add index_by\(&account::cents\)/);
 });
 
 test('schedules are listed, and an operator pauses, runs and resumes one', async t => {

@@ -68,9 +68,11 @@ json_value show_struct(const form_part& part, const std::vector<std::string_view
   json_value::object members;
   for (std::size_t index = 0; index < fields.size(); ++index) {
     const auto& field = *part.parts[index];
-    auto value = show_value(field, fields[index], fidelity);
+    // Each alternative of a variant is stored as an optional.
     if (part.type == variant_label && !is_default_value(field, fields[index]))
-      return detail::tagged_json(field.field, std::move(value));
+      return detail::tagged_json(field.field,
+                                 show_value(*field.parts.front(), fields[index].substr(1), fidelity));
+    auto value = show_value(field, fields[index], fidelity);
     members.push_back({field.field.empty() ? "field " + std::to_string(index + 1) : std::string{field.field},
                        std::move(value)});
   }
@@ -82,7 +84,10 @@ json_value show_sequence(const form_part& part, const std::vector<std::string_vi
   json_value::list elements;
   for (const auto child : children)
     elements.push_back(show_value(*part.parts[part.kind == '<' ? elements.size() : 0], child, fidelity));
-  if (part.type == "optional" || part.type == "none") {
+  // An optional in an optional would give two values the same null.
+  const bool stays_list =
+      fidelity == json_fidelity::exact && !elements.empty() && part.parts.front()->type == "optional";
+  if ((part.type == "optional" || part.type == "none") && !stays_list) {
     elements.resize(1);
     return std::move(elements.front());
   }

@@ -25,8 +25,8 @@ bool is_selected(const workflow_filter& filter, const workflow_record& record, s
 later<consensus::key_scan::scan_reply> read_candidates(const services& names, const workflow_filter& filter,
                                                        const std::string& after) {
   using namespace consensus;
-  auto scan = detail::scan_packed(names, workflows::instance_service,
-                                  {.after = after, .limit = key_scan::page_size_max});
+  auto scan = bulwark::detail::scan_packed(names, workflows::instance_service,
+                                           {.after = after, .limit = key_scan::page_size_max});
   if (filter.tags.empty()) return scan;
   auto query = key_query<workflow_record>{}
                    .where(&workflow_record::tags, filter.tags.front())
@@ -39,7 +39,7 @@ later<consensus::key_scan::scan_reply> read_candidates(const services& names, co
     page.next = keys::cursor_after(page.keys.back().key);
     return page;
   };
-  return detail::find_packed(names, workflows::instance_service, query)
+  return bulwark::detail::find_packed(names, workflows::instance_service, query)
       .then(continue_by_key)
       .otherwise([scan](const caf::error&) { return scan; })
       .reads_only();

@@ -38,7 +38,8 @@ class workflow_tags : public testing::TestWithParam<bool> {
     return found;
   }
 
-  test_cluster cluster_{{.parts = {transactions(), durable_workflows({workflow_for<delivery>(deliver)},
+  test_cluster cluster_{3,
+                        {.parts = {transactions(), durable_workflows({workflow_for<delivery>(deliver)},
                                                                      {.indexes_tags = GetParam()})}},
                         {.partitions = 2}};
 };

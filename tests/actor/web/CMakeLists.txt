@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 bulwark_test(web_test LABELS fast TIMEOUT 900 SLOW_CASES *_faults*
   DEPENDS bulwark::test_cluster bulwark_platform_internals
-  SOURCES access_test.cpp bodies_test.cpp client_test.cpp rest_test.cpp routing_test.cpp topics_test.cpp tracing_test.cpp types_test.cpp
+  SOURCES access_test.cpp bodies_test.cpp client_test.cpp rest_test.cpp routing_test.cpp topics_test.cpp tracing_test.cpp transfers_test.cpp
+    types_test.cpp
   PCH <caf/all.hpp>)

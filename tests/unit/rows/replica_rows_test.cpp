@@ -219,6 +219,25 @@ TEST_F(replica_rows, a_large_dropped_range_is_erased_in_steps_also_across_a_rest
   EXPECT_THAT(scan_all(*pending->view()), testing::ElementsAre(testing::Key("a"), testing::Key("c")));
 }
 
+TEST_F(replica_rows, rows_with_dropped_tags_are_hidden_and_then_erased_also_across_a_restart) {
+  pending->begin_slot(slot{++applied});
+  map_view::row_map kept{{"a", "\1"}, {"b", "\2"}, {"b7x", "\4\1"}, {"c", "\3"}};
+  for (int row = 0; row < 40'000; ++row)
+    pending->put("b" + std::to_string(row), row % 2 == 0 ? "\1" : "\3 and more");
+  for (const auto& [name, value] : kept) pending->put(name, value);
+  drop_tags(*pending, "b", 1u << 1 | 1u << 3);
+  pending->end_slot();
+  take_snapshot();
+  EXPECT_GT(scan_all(*pending->view()).size(), 20'000u);
+  map_view shown;
+  write_page(read_page(*pending->view(), {"", std::string{ordinary_names_end}}, 1u << 30).data, shown);
+  EXPECT_EQ(shown.rows, kept);
+  restart();
+  while (stored->write_next()) continue;
+  EXPECT_EQ(scan_all(*pending->view()), kept);
+  EXPECT_THAT(dropped_tags(*pending->view()), testing::IsEmpty());
+}
+
 TEST_F(replica_rows, rows_that_are_lost_foreign_or_marked_as_damaged_are_refused) {
   apply(5);
   take_snapshot();

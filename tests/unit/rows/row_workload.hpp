@@ -74,11 +74,16 @@ inline bool has_rows_after(std::uint64_t steps, const row_view& view) {
 inline map_view::row_map scan_all(const row_view& view,
                                   row_range range = {"", std::string{ordinary_names_end}}) {
   map_view::row_map rows;
-  for (const auto cursor = view.scan(std::move(range)); cursor->next();) {
+  for (const auto cursor = view.scan(range); cursor->next();) {
     if (!rows.empty() && rows.rbegin()->first >= cursor->name())
       throw std::logic_error{"the rows are out of order"};
     rows.emplace(cursor->name(), cursor->value());
   }
+  const auto backwards = view.open(std::move(range), direction::descending);
+  for (auto row = rows.rbegin(); row != rows.rend(); ++row)
+    if (!backwards->next() || backwards->name() != row->first || backwards->value() != row->second)
+      throw std::logic_error{"a descending scan has other rows"};
+  if (backwards->next()) throw std::logic_error{"a descending scan has more rows"};
   return rows;
 }
 

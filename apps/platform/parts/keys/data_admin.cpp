@@ -9,6 +9,7 @@
 #include "core/data/collection_rules.hpp"
 #include "core/data/index_values.hpp"
 #include "core/data/record_indexer.hpp"
+#include "core/rows/reserved_rows.hpp"
 #include "key_admin_messages.hpp"
 #include "keyed/data_verifier.hpp"
 #include "parts/admin_service.hpp"

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 
 #include "bulwark/actors/byte_string.hpp"
 #include "keyed/field_text.hpp"
@@ -90,10 +91,9 @@ json_value::list pairs_of_map(const form_part& pair, const json_value::object& m
 
 std::string bytes_of_sequence(const form_part& part, const json_value& json) {
   if (part.type == "none") return {};
-  if (part.type == "optional")
-    return std::holds_alternative<std::monostate>(json.is)
-               ? std::string(1, '\0')
-               : '\1' + stored_value_from_json(*part.parts.front(), json);
+  if (part.type == "optional" && std::holds_alternative<std::monostate>(json.is)) return {'\0'};
+  if (part.type == "optional" && part.parts.front()->type != "optional")
+    return '\1' + stored_value_from_json(*part.parts.front(), json);
   const auto* const members = part.type == "map" ? std::get_if<json_value::object>(&json.is) : nullptr;
   const auto elements = members ? pairs_of_map(*part.parts.front(), *members)
                                 : detail::expect_json<json_value::list>(json, "a list");
@@ -103,9 +103,17 @@ std::string bytes_of_sequence(const form_part& part, const json_value& json) {
   } else if (const auto size = part.kind == '<' ? part.parts.size() : part.count; elements.size() != size) {
     throw json_mismatch{"expected a list of " + std::to_string(size) + " values"};
   }
-  for (std::size_t index = 0; index < elements.size(); ++index)
-    bytes += bytes_within('[' + std::to_string(index) + ']', *part.parts[part.kind == '<' ? index : 0],
-                          elements[index]);
+  if (part.type == "optional" && elements.size() > 1)
+    throw json_mismatch{"expected null, or a list of one value"};
+  std::set<std::string> keys;
+  for (std::size_t index = 0; index < elements.size(); ++index) {
+    const auto& element = *part.parts[part.kind == '<' ? index : 0];
+    const auto place = '[' + std::to_string(index) + ']',
+               value = bytes_within(place, element, elements[index]);
+    if (part.type == "map" && !keys.emplace(split_value(element, value).front()).second)
+      throw json_mismatch{place, "this key occurs twice"};
+    bytes += value;
+  }
   return bytes;
 }
 
