@@ -10,6 +10,7 @@
 #include <thread>
 #include <utility>
 
+#include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/node_warnings.hpp"
 #include "bulwark/actors/simulated_process.hpp"
 #include "bulwark/actors/spdlog.hpp"
@@ -31,6 +32,7 @@
 #include "node_assembly.hpp"
 #include "node_settings.hpp"
 #include "node_upgrade.hpp"
+#include "own_cluster.hpp"
 
 namespace bulwark::consensus {
 
@@ -113,6 +115,7 @@ struct node_branches::impl {
     });
     record_cluster_version(*board, options.log.parent_path());
     followed_version = follow_cluster_version(board);
+    own_cluster::of_process().id_hash = stable_hash_of(options.self.cluster);
     auto settings = options.services;
     settings.self = options.self.node;
     settings.everywhere = states;

@@ -185,6 +185,7 @@ later<http_answer> http_routes::run_once(const http_route& route, const http_cal
       .uses_session = route.uses_session,
       .retention_ms = std::chrono::ceil<std::chrono::milliseconds>(idempotency_.retention).count(),
       .bytes_max = idempotency_.bytes_max};
+  if (route.streams_body) return fronts::finish_upload_once(answers_, begin, work, {route, call});
   return fronts::answer_once(answers_, begin, work.otherwise(failure), {route, call});
 } catch (...) {
   return fronts::answer_for_exception();

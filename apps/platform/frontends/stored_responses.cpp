@@ -13,6 +13,7 @@
 #include "bulwark/consensus/unreplicated.hpp"
 #include "client_errors.hpp"
 #include "storage/actors/disk_notice.hpp"
+#include "streams/streamed_body.hpp"
 
 namespace bulwark::fronts {
 
@@ -130,6 +131,26 @@ later<http_answer> answer_once(const caf::actor& state, begin_once request, cons
         "a request with this idempotency key is still in progress, or its node has failed");
   };
   return claim_key(state, claim).then(proceed).otherwise(http_routes::failure);
+}
+
+later<http_answer> finish_upload_once(const caf::actor& state, const begin_once& request,
+                                      const later<http_answer>& work, const response_seal& seal) {
+  return work.then([=](http_answer answer) {
+    const auto sink = answer.sink;
+    if (!sink) return answer;
+    const auto finish = [=](std::string piece) {
+      // This removes the pieces of a repeated or failed upload, and leaves a finished one alone.
+      const auto clean_up = [sink](const http_answer& last) {
+        return sink->abandon().otherwise([](const caf::error&) { return done{}; }).then([last] {
+          return last;
+        });
+      };
+      return answer_once(state, request, sink->finish(std::move(piece)).otherwise(http_routes::failure), seal)
+          .then(clean_up);
+    };
+    answer.sink = std::make_shared<const body_sink>(body_sink{sink->write, finish, sink->abandon});
+    return answer;
+  });
 }
 
 }  // namespace bulwark::fronts

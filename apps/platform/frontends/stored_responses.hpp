@@ -16,4 +16,10 @@ using consensus::responses::begin_once, consensus::responses::end_once, consensu
 [[nodiscard]] later<http_answer> answer_once(const caf::actor& state, begin_once request,
                                              const later<http_answer>& work, const response_seal& seal);
 
+/// `work` answers with a sink for the body. The key then applies only to the sink's last step, so an upload
+/// that breaks off can be repeated.
+[[nodiscard]] later<http_answer> finish_upload_once(const caf::actor& state, const begin_once& request,
+                                                    const later<http_answer>& work,
+                                                    const response_seal& seal);
+
 }  // namespace bulwark::fronts

@@ -118,7 +118,7 @@ void http_connection::accept_header() {
   if (parser_->content_length().value_or(0) > body_bytes_max())
     return on_bad_request(http::error::body_limit);
   parser_->body_limit(body_bytes_max());
-  owes_continue_ = settings_.sends_continue && !parser_->is_done() &&
+  owes_continue_ = settings_.sends_continue && request.version() > 10 && !parser_->is_done() &&
                    boost::beast::iequals(request[http::field::expect], "100-continue");
   is_streaming_ = streams_body();
   if (!is_streaming_) return begin_body();

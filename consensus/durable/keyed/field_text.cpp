@@ -62,4 +62,22 @@ std::string encode_typed_value(const indexed_field& field, const std::string& te
   throw std::invalid_argument{field.name + ": " + problem.what()};
 }
 
+bool is_between_ticks(const indexed_field& field, const std::string& text) {
+  if (!field.type.ends_with(":time") || field.type.starts_with("float")) return false;
+  bulwark::detail::tick_range range{1, 1, INT64_MIN, INT64_MAX};
+  read_tick_length(field.type, range);
+  const auto time = bulwark::detail::time_from_json(bulwark::detail::scalar_from_text(text));
+  auto earlier = time;
+  if (earlier.fraction == std::chrono::nanoseconds::zero()) {
+    earlier.seconds -= std::chrono::seconds{1};
+    earlier.fraction = std::chrono::seconds{1};
+  }
+  --earlier.fraction;
+  try {
+    return bulwark::detail::ticks_of(earlier, range) == bulwark::detail::ticks_of(time, range);
+  } catch (const json_mismatch&) {
+    return false;  // It is the earliest time that the field can have.
+  }
+}
+
 }  // namespace bulwark::consensus::keys

@@ -14,4 +14,7 @@ namespace bulwark::consensus::keys {
 /// std::invalid_argument.
 [[nodiscard]] std::string encode_typed_value(const indexed_field& field, const std::string& text);
 
+/// Returns whether encode_typed_value() has rounded this text down, as a time that is finer than its field.
+[[nodiscard]] bool is_between_ticks(const indexed_field& field, const std::string& text);
+
 }  // namespace bulwark::consensus::keys

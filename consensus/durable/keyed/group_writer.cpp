@@ -8,6 +8,7 @@
 #include "bulwark/actors/batching_actor.hpp"
 #include "bulwark/actors/core/wire.hpp"
 #include "bulwark/consensus/replicated_keys.hpp"
+#include "core/table/key_records.hpp"
 #include "replicated/replicated_envelope.hpp"
 
 namespace bulwark::consensus::keys {
@@ -56,15 +57,19 @@ std::string part_for(const Command& command, const object_form& layout = *form_o
                       layout.text(), body);
 }
 
-/// A host writes through this actor from version 7 on.
-std::string earlier_part_for(exchange command) {
+/// A host writes through this actor from version 7 on. Each part carries its layout, and that of version 7 is
+/// much shorter.
+std::string exchange_part_for(const exchange& command) {
   static const auto version_7_layout = object_form::parse(
       "((848)88[(s((ss8)[(s81)][(s(ss8))]4[([((s88)(ss8)[(s81)]4[(1sss(ss8)84(s88)(88)s18)])][(1sss(ss8)84("
       "s88)(88)s18)]s88)]1))][s][4][(848)]118[(ss(8(ss8)8(88))1)][s]1[s]4(ss8)41818[(ss8)](1[(s((ss8)[(s81)]["
       "(s(ss8))]4[([((s88)(ss8)[(s81)]4[(1sss(ss8)84(s88)(88)s18)])][(1sss(ss8)84(s88)(88)s18)]s88)]1)("
       "41188s444)s)][(s(48)(8(ss8)8(88)))]4111))");
-  command.extension.declared.clear();
-  return part_for(command, *version_7_layout);
+  if (command.extension.knows_version_9 && needs_version_9(command)) return part_for(command);
+  if (command.extension.declared.empty()) return part_for(command, *version_7_layout);
+  auto undeclared = command;
+  undeclared.extension.declared.clear();
+  return part_for(undeclared, *version_7_layout);
 }
 
 template <class Reply>
@@ -203,9 +208,7 @@ class group_writer final : public batching_actor {
          group.exchanges.pop_front()) {
       const auto& next = batch.emplace_back(std::move(group.exchanges.front()));
       add_guards(next.command(), joint);
-      joint.parts.push_back({next.table, next.command().extension.knows_version_9
-                                             ? part_for(next.command())
-                                             : earlier_part_for(next.command())});
+      joint.parts.push_back({next.table, exchange_part_for(next.command())});
       size += joint.parts.back().payload.size();
     }
     submit_once(group, joint,

@@ -349,8 +349,11 @@ void key_activations::find_owners(const std::string& key, std::uint64_t question
                                                   std::move(from), std::move(to)}));
   }
   const auto join = [](const std::vector<key_data::found_entries>& replies) {
-    std::vector<key_data::found_entry> found;
-    for (const auto& reply : replies) found.insert(found.end(), reply.entries.begin(), reply.entries.end());
+    key_data::found_entries found;
+    for (const auto& reply : replies) {
+      found.entries.insert(found.entries.end(), reply.entries.begin(), reply.entries.end());
+      found.unbuilt |= reply.unbuilt;
+    }
     return found;
   };
   query_for_core(when_all(std::move(searches)).then(join), delay,

@@ -5,6 +5,7 @@
 
 #include "bulwark/actors/core/plain_bytes.hpp"
 #include "bulwark/actors/refuse.hpp"
+#include "node/own_cluster.hpp"
 #include "table_reads.hpp"
 
 namespace bulwark {
@@ -17,20 +18,30 @@ using consensus::keys::shard_count;
 constexpr unsigned missed_changes_status = 410;
 constexpr std::uint8_t feed_cursor_version = 1;
 
+caf::error missed_changes(const std::string& cause) {
+  return refuse(missed_changes_status, "changes after this cursor are gone, because " + cause +
+                                           "; take a new cursor, and then copy all keys again");
+}
+
 std::string cursor_at(const std::vector<std::uint64_t>& positions) {
   std::string bytes(1, feed_cursor_version);
+  plain_bytes::put(bytes, consensus::own_cluster::of_process().id_hash.load());
   for (const auto position : positions) plain_bytes::put(bytes, position);
   return consensus::keys::encode_cursor(bytes);
 }
 
-std::vector<std::uint64_t> positions_in(const std::string& cursor) {
-  if (cursor.empty()) return {};
+/// Returns nothing for the cursor of another cluster.
+std::optional<std::vector<std::uint64_t>> positions_in(const std::string& cursor) {
+  if (cursor.empty()) return std::vector<std::uint64_t>{};
   const auto bytes = consensus::keys::decode_cursor(cursor);
-  if (bytes.size() != 1 + shard_count * sizeof(std::uint64_t) || bytes.front() != feed_cursor_version)
+  if (bytes.size() != 1 + (1 + shard_count) * sizeof(std::uint64_t) || bytes.front() != feed_cursor_version)
     throw std::invalid_argument{
         "the cursor does not belong to a change feed; expected the `next` of the previous page"};
   std::vector<std::uint64_t> positions(shard_count);
   auto rest = std::string_view{bytes}.substr(1);
+  std::uint64_t cluster = 0;
+  plain_bytes::take(rest, cluster);
+  if (cluster != consensus::own_cluster::of_process().id_hash) return std::nullopt;
   for (auto& position : positions) plain_bytes::take(rest, position);
   return positions;
 }
@@ -58,10 +69,7 @@ later<change_page<packed>> read_built_feed(const caf::actor& table, const read_f
         return read_built_feed(table, query, waits + 1);
       });
     if (found.lost == 0) return page_of_changes(query.after, std::move(found));
-    return refuse(
-        missed_changes_status,
-        "changes after this cursor are gone, because it is older than the retention, or the feed was "
-        "off or restored since; take a new cursor, and then copy all keys again");
+    return missed_changes("it is older than the retention, or the feed was off or restored since");
   };
   return consensus::keys::read_table(table, query).then(finish).reads_only();
 }
@@ -75,12 +83,14 @@ bool has_missed_changes(const caf::error& error) {
 
 later<change_page<packed>> detail::read_packed_changes(const services& names, const std::string& service,
                                                        const change_options& options) {
-  const auto read = [=](const consensus::keys::service_table& found) {
+  const auto read = [=](const consensus::keys::service_table& found) -> later<change_page<packed>> {
     consensus::keys::require_page_size(options.limit);
     if (std::ranges::none_of(found.declared->indexes, &consensus::keys::index_definition::is_feed))
       throw std::invalid_argument{"the keyed service " + service +
                                   " has no change feed; set keyed_options::change_retention"};
-    return read_built_feed(found.table, {positions_in(options.after), options.limit}, 0);
+    auto positions = positions_in(options.after);
+    if (!positions) return missed_changes("it is from another cluster, or from before a restore");
+    return read_built_feed(found.table, {*std::move(positions), options.limit}, 0);
   };
   return consensus::keys::with_service(names, service, "a change feed", read)
       .within(consensus::keys::table_read_timeout)

@@ -104,7 +104,12 @@ later<done> key_files::write(std::string name, std::string bytes, std::string co
                     content = std::make_shared<const std::string>(std::move(bytes))] {
     const auto file = upload(name, content_type);
     // The chunks show nowhere until the last step.
-    return file.write(*content).reads_only().then([file] { return file.finish(); });
+    const auto remove_chunks = [file](const caf::error& cause) {
+      return file.abandon().otherwise([](const caf::error&) { return done{}; }).reads_only().then([cause] {
+        return later<done>{cause};
+      });
+    };
+    return file.write(*content).reads_only().then([file] { return file.finish(); }).otherwise(remove_chunks);
   };
   return later<done>{done{}}.reads_only().then(run);
 }

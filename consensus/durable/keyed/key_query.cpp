@@ -37,24 +37,33 @@ std::string encode_condition(const indexed_field& field, const key_condition& co
   return values->front();
 }
 
+/// A bound that was rounded down selects the same keys with this comparison.
+comparison for_rounded_bound(const indexed_field& field, comparison compares) {
+  if (compares == comparison::equal)
+    throw std::invalid_argument{field.name + ": the time is finer than the unit of the field"};
+  return compares == comparison::at_least || compares == comparison::above ? comparison::above
+                                                                           : comparison::at_most;
+}
+
 /// Each search goes on from the cursor, so only the index of the cursor can serve.
 std::vector<query_plan> plans_for(const declared_data& service, const untyped_query& query) {
   query_shape shape;
   for (const auto& condition : query.conditions) {
     auto field = field_in_query(service, condition.field);
     auto value = encode_condition(field, condition);
-    shape.conditions.push_back(
-        {std::move(field), static_cast<comparison>(condition.compares), std::move(value)});
+    auto compares = static_cast<comparison>(condition.compares);
+    if (condition.text && is_between_ticks(field, *condition.text))
+      compares = for_rounded_bound(field, compares);
+    shape.conditions.push_back({std::move(field), compares, std::move(value)});
   }
   if (query.order) shape.order = field_in_query(service, *query.order);
   auto plans = plan_query(service.indexes, shape, service.schema ? service.schema->root().type : "");
   for (auto& plan : plans)
-    if (!query.after_key.empty())
-      plan.range = range_after(plan.range, plan.range.from + query.after_key, false);
+    if (!query.after_key.empty()) plan.range = range_after(plan.range, plan.prefix + query.after_key, false);
   if (query.after.empty()) return plans;
 
   const auto row = decode_cursor(query.after);
-  std::erase_if(plans, [&](const query_plan& plan) { return !row.starts_with(index_prefix(plan.index.id)); });
+  std::erase_if(plans, [&](const query_plan& plan) { return !row.starts_with(plan.prefix); });
   if (plans.empty())
     throw std::invalid_argument{
         "the cursor belongs to another query or to a removed index; begin again without it"};

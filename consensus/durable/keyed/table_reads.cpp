@@ -6,6 +6,8 @@
 #include <charconv>
 
 #include "bulwark/actors/byte_string.hpp"
+#include "bulwark/actors/core/plain_bytes.hpp"
+#include "bulwark/actors/core/stable_hash.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -61,8 +63,19 @@ void require_page_size(std::uint32_t limit) {
     throw std::invalid_argument{"the limit is " + std::to_string(limit) + "; expected 1 to 1000"};
 }
 
+namespace {
+
+constexpr std::size_t cursor_checksum_bytes = 4;
+
+std::string with_checksum(std::string bytes) {
+  plain_bytes::put(bytes, static_cast<std::uint32_t>(stable_hash_of(bytes)));
+  return bytes;
+}
+
+}  // namespace
+
 std::string encode_cursor(const std::string& bytes) {
-  auto cursor = std::get<std::string>(as_json(byte_string{bytes}).is);
+  auto cursor = std::get<std::string>(as_json(byte_string{with_checksum(bytes)}).is);
   std::ranges::replace(cursor, '+', '-');
   std::ranges::replace(cursor, '/', '_');
   std::erase(cursor, '=');
@@ -72,7 +85,10 @@ std::string encode_cursor(const std::string& bytes) {
 std::string decode_cursor(const std::string& cursor) try {
   constexpr std::size_t cursor_bytes_max = 64u << 10;
   if (cursor.size() > cursor_bytes_max) throw json_mismatch{"it is too long"};
-  return from_json<byte_string>({cursor}).bytes;
+  const auto checked = from_json<byte_string>({cursor}).bytes;
+  auto bytes = checked.substr(0, checked.size() - std::min(checked.size(), cursor_checksum_bytes));
+  if (with_checksum(bytes) != checked) throw json_mismatch{"it is incomplete"};
+  return bytes;
 } catch (const json_mismatch&) {
   throw std::invalid_argument{"the cursor is invalid; expected the `next` of the previous page"};
 }

@@ -64,7 +64,7 @@ TEST(change_cursors, one_from_before_the_feed_was_off_is_refused) {
   EXPECT_TRUE(is_told_of_a_gap(cluster, cursor));
 }
 
-TEST(change_cursors, one_from_after_a_backup_is_refused_by_the_restored_cluster) {
+TEST(change_cursors, a_restored_cluster_refuses_all_earlier_ones) {
   std::string backup, earlier, lost;
   {
     test_cluster cluster{3, order_application(), {.partitions = 2}};
@@ -75,10 +75,12 @@ TEST(change_cursors, one_from_after_a_backup_is_refused_by_the_restored_cluster)
     lost = changes_after(cluster, earlier).next;
   }
   test_cluster restored{3, order_application(), {.backup = backup}};
-  EXPECT_TRUE(is_told_of_a_gap(restored, lost));
+  // The reader of this cursor may have scanned the keys after the backup.
+  EXPECT_TRUE(is_told_of_a_gap(restored, earlier));
+  const auto fresh = changes_after(restored, {}).next;
   for (const auto* customer : {"new", "newer"}) change(restored, "a", {.value = order{customer}});
   EXPECT_TRUE(is_told_of_a_gap(restored, lost));
-  EXPECT_EQ(changes_after(restored, earlier).changes.size(), 3U);
+  EXPECT_EQ(changes_after(restored, fresh).changes.size(), 2U);
 }
 
 }  // namespace

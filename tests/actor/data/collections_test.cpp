@@ -146,6 +146,30 @@ TEST(files, an_abandoned_upload_is_removed_and_cannot_go_on) {
   EXPECT_EQ(content_of(cluster, "empty"), "");
 }
 
+TEST(files, a_refused_one_takes_no_space) {
+  test_cluster cluster{3, order_application({.bytes_max = 1'000'000})};
+  const auto write = [](const services& names) {
+    return key_files{names, "order", "a"}.write("f", std::string(4'000'000, 'x'));
+  };
+  EXPECT_THAT(failure_of(cluster, write), HasSubstr("full"));
+  cluster.advance(2s);
+  EXPECT_EQ(verified(cluster).items, 0U);
+}
+
+TEST_P(collections, one_can_be_cleared_with_every_message) {
+  test_cluster cluster{3, order_application({}), layout()};
+  const auto node = cluster.node(1);
+  std::vector<call_handle<texts>> calls;
+  while (calls.size() < 1500) {
+    calls.push_back(
+        node.start(send(node.services(), "a", {.clears = true, .items = {{.value = "x"}, {.value = "y"}}})));
+    cluster.wait_for_calls(32);
+  }
+  cluster.wait_for_calls();
+  EXPECT_TRUE(std::ranges::all_of(calls, [](const auto& call) { return call->value.has_value(); }));
+  EXPECT_EQ(verified(cluster).items, 2U);
+}
+
 TEST(collection_limits, each_gives_an_error_that_names_it) {
   test_cluster cluster{1, order_application({.bytes_max = 400'000})};
   const auto writing = [&](const std::string& name, std::size_t size) {

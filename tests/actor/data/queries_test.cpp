@@ -177,6 +177,22 @@ TEST(query_upgrades, indexes_begin_when_the_upgrade_of_bulwark_is_finalized) {
   EXPECT_THAT(find(cluster, of_ada), ElementsAre("a"));
 }
 
+TEST(typed_conditions, a_time_that_is_finer_than_its_field_is_compared_exactly) {
+  using bulwark::detail::key_comparison;
+  test_cluster cluster{1, order_application({.indexes = {index_by(&order::delivered)}})};
+  change(cluster, "a", {.value = order{.delivered = std::chrono::sys_seconds{1s}}});
+  const auto count = [&](key_comparison compares, const std::string& seconds) {
+    const bulwark::detail::untyped_query wanted{
+        {{{"delivered", "delivered"}, compares, {}, "1970-01-01T00:00:" + seconds + 'Z'}}};
+    return cluster.await_with_retries(
+        [&](const services& names) { return bulwark::detail::count_matches(names, "order", wanted); });
+  };
+  EXPECT_EQ(count(key_comparison::at_least, "01.000"), 1U);
+  EXPECT_EQ(count(key_comparison::at_least, "01.5"), 0U);
+  EXPECT_EQ(count(key_comparison::below, "01.000"), 0U);
+  EXPECT_EQ(count(key_comparison::below, "01.5"), 1U);
+}
+
 }  // namespace
 
 }  // namespace orders

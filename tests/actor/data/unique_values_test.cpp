@@ -65,6 +65,21 @@ TEST_P(unique_values, a_value_is_free_again_after_a_change_an_erasure_or_a_rollb
   EXPECT_EQ(verified(cluster).keys, 4U);
 }
 
+TEST_P(unique_values, a_transaction_that_gives_a_value_twice_is_refused_at_once) {
+  test_cluster cluster{3, order_application(), layout()};
+  change(cluster, "first", with_email("other"));
+  const auto began = cluster.elapsed();
+  for (const auto& keys : {texts{"a", "b"}, texts{"d", "c"}}) {
+    const auto twice = [&](const services& names) {
+      return send_together(names, keys[0], {{keys[0], with_email("1")}, {keys[1], with_email("1")}});
+    };
+    EXPECT_THAT(failure_of(cluster, twice), HasSubstr("this email is already taken"));
+  }
+  change(cluster, "e", with_email("1"));
+  EXPECT_LT(cluster.elapsed() - began, 1s);
+  EXPECT_EQ(verified(cluster).keys, 2U);
+}
+
 TEST(unique_claims, a_refused_message_does_not_block_its_outbox) {
   test_cluster cluster{3, order_application()};
   change(cluster, "a", with_email("taken"));
@@ -87,6 +102,25 @@ TEST(unique_claims, the_duplicates_from_before_the_index_are_reported) {
   change(cluster, "b", with_email("own"));
   cluster.advance(30s);
   EXPECT_THAT(warnings_of(cluster), testing::Not(HasSubstr("email")));
+}
+
+TEST(unique_claims, an_unfinished_index_grants_no_value) {
+  test_cluster cluster{1, order_application({}), {.moves_keys_to_disk = true}};
+  const auto node = cluster.node(1);
+  for (int key = 0; key < 3000; ++key) {
+    node.start(send(node.services(), std::to_string(key), with_email(std::to_string(key))));
+    cluster.wait_for_calls(100);
+  }
+  change(cluster, "oversized", with_email(std::string(2000, 'x')));
+  cluster.wait_for_calls();
+  cluster.upgrade(1, order_application({.indexes = {unique_index(&order::email)}}));
+  for (int key = 0; key < 3000; key += 300)
+    EXPECT_THAT(failure_of(cluster, "new", with_email(std::to_string(key))), HasSubstr("already taken"));
+  EXPECT_THAT(failure_of(cluster, "new", with_email("free")), HasSubstr("a finished index"));
+  change(cluster, "oversized", with_email("short"));
+  cluster.advance(30s);
+  change(cluster, "new", with_email("free"));
+  EXPECT_EQ(verified(cluster).index_entries, 3002U);
 }
 
 TEST(unique_claims, no_fault_gives_a_value_twice_or_leaves_it_claimed) {

@@ -80,8 +80,7 @@ TEST(exported_values, are_refused_with_the_path_of_the_mistake) {
        std::map<std::string, std::string>{{R"({"array": [1, 128]})", "array[1]"},
                                           {R"({"array": [1]})", "2 values"},
                                           {R"({"choices": [{"type": "x"}]})", "choices[0]"},
-                                          {R"({"by_number": {"1": true, "1": false}})", "twice"},
-                                          {R"({"bits": [], "bits": []})", "twice"}})
+                                          {R"({"by_number": [[1, true], [1, false]]})", "twice"}})
     EXPECT_THAT([text = json] { imported(text); }, testing::ThrowsMessage<json_mismatch>(HasSubstr(problem)))
         << json;
 }

@@ -72,7 +72,8 @@ class Transfers(LedgerCase):
 
     def test_files_are_imported_as_people_save_them(self):
         self.launch(nodes=1)
-        lines = [line_for("a", cents=-2**63, tags=["Zoë", " \r\n\u2028\0"]), line_for("b/ü", email="b@example.com", cents=2**63 - 1), line_for({"base64": "/w=="})]
+        lines = [line_for("a", cents=-2**63, tags=["Zoë", " \r\n\u2028\0"]), line_for("b/ü", email="b@example.com", cents=2**63 - 1),
+                 line_for({"base64": "/w=="})]
         plain = "\n".join(lines) + "\n"
         for variant in (plain, "\ufeff" + plain, "\r\n".join(lines) + "\r\n", "\n\n \r\n".join(["", *lines, ""]), "\ufeff" + "\r\n".join(lines)):
             self.load("\n".join(json.dumps({"key": json.loads(line)["key"], "state": {}}) for line in lines))
@@ -90,9 +91,12 @@ class Transfers(LedgerCase):
             with self.subTest(bad[:99]):
                 self.assertIn(problem, self.load(first + bad, code=1))
                 self.assertEqual(self.export().decode(), plain)
+        (self.folder / "export.unfinished-export").mkdir(0o700)
+        (self.folder / "export.unfinished-export/backup").write_text("An interrupted export has left this.")
         self.assertIn("UTF-16", self.load(plain.encode("utf-16"), code=1))
         self.assertEqual(self.load(first, "--check"), "checked 1 key\n")
         self.assertEqual(self.export().decode(), plain)
+        self.assertEqual(sorted(path.name for path in self.folder.iterdir()), ["export", "import"])
 
     def test_an_export_of_partitions_is_one_moment(self):
         self.launch(partitions=2)

@@ -56,9 +56,13 @@ class Files(LedgerCase):
         image = self.must("GET", FILES + "/Beleg%20%C3%BC.png")
         self.assertEqual((image.body, image.headers["Content-Type"]), (content, "image/png"))
         as_form, file = {"Content-Type": "multipart/form-data; boundary=edge"}, (b'name="f"; filename="g"', content)
-        for body, problem in ((form(file)[:-12], "ends before"), (form(file, file), "several files"), (form((b'name="f"', b"x")), "no file")):
+        for body, problem in ((form(file)[:-12], "ends before"), (form(file, file), "several files"), (form((b'name="f"', b"x")), "no file"),
+                              (form(*[(b'name="f"', b"")] * 1001), "1000 parts"), (form((b'name="f"; filename=".."', b"x")), "other than"),
+                              (form((file[0] + b"\r\nContent-Transfer-Encoding: base64", b"eA==")), "encoded file")):
             self.assertIn(problem, self.must("POST", FILES, body, headers=as_form, status=400).json()["error"])
         self.assertEqual([entry["name"] for entry in self.must("GET", FILES).json()], ["Beleg ü.png", "f"])
+        self.assertEqual(self.must("POST", FILES, form((rb'name="f"; filename="a\"b"', b"")), headers=as_form).json()["name"], 'a"b')
+        self.must("DELETE", FILES + "/f", headers={"If-Match": '"other"'}, status=400)
         self.assertTrue(self.must("DELETE", FILES + "/f").json())
         self.must("DELETE", "/accounts/a")
         self.assertEqual(self.must("GET", FILES).json(), [])
@@ -81,11 +85,24 @@ class Files(LedgerCase):
         self.assertEqual(self.must("GET", FILES + "/f", node=2).body, b"earlier")
         connection.close()
         until(lambda: self.stored_chunks() == 1, "the part is removed")
-        self.assertRegex(self.begin_upload(2 * FILE_BYTES_MAX, b"", "Expect: 100-continue").recv(999), b"^HTTP/1.1 413 ")
+        for size in (FILE_BYTES_MAX + 1, 2 * FILE_BYTES_MAX):
+            self.assertRegex(self.begin_upload(size, b"", "Expect: 100-continue").recv(999), b"^HTTP/1.1 413 ")
 
         self.begin_upload(9 << 20, bytes(2 << 20))
         self.kill(1)
         until(lambda: self.call("GET", FILES + "/f", node=2).body == b"earlier", "the file is served again")
+
+    def test_a_repeated_idempotency_key_does_not_replace_a_newer_file(self):
+        self.launch()
+        once, content = {"Idempotency-Key": "first"}, bytes(600_000)
+        self.begin_upload(len(content), content[:300_000], "Idempotency-Key: first").close()
+        first = self.must("PUT", FILES + "/f", content, headers=once).body
+        self.assertEqual(self.must("GET", FILES + "/f").body, content)
+        self.must("PUT", FILES + "/f", b"newer", headers={"Content-Type": 'text/plain; charset="ISO-8859-1"'})
+        self.assertEqual(self.must("PUT", FILES + "/f", content, headers=once, node=2).body, first)
+        newer = self.must("GET", FILES + "/f")
+        self.assertEqual((newer.body, newer.headers["Content-Type"]), (b"newer", "text/plain; charset=ISO-8859-1"))
+        until(lambda: self.stored_chunks() == 1, "the repeated upload is removed")
 
     def test_the_largest_files_need_little_memory(self):
         self.launch("--storage-memory-mib", 32, nodes=1)
@@ -97,7 +114,7 @@ class Files(LedgerCase):
             list(pool.map(lambda name: self.must("PUT", name, content), names))
             self.assertTrue(all(pool.map(lambda name: self.must("GET", name).body == content, names)))
         self.assertLess(self.peak_memory() - before, 2 * FILE_BYTES_MAX)
-        self.assertIn(b"64 MiB", self.must("PUT", FILES + "/first", content + b"!", status=413).body)
+        self.assertIn(b"64 MiB", self.must("PUT", FILES + "/first", iter([content, b"!"]), status=413).body)
 
 
 if __name__ == "__main__":

@@ -19,8 +19,9 @@ class Queries(LedgerCase):
         self.assertEqual(self.keys("", user="bob"), ["bob/a"])
         cursor = self.must("GET", "/accounts?limit=2").json()["next"]
         self.assertEqual(self.keys(f"?after={cursor}"), ["ann/a"])
-        self.assertNotIn(b"ann/", self.call("GET", f"/accounts?after={cursor}", user="bob").body)
-        for query in ("owner=bob", "owner.above=a", "cents=many", "cents=1&cents=2", "email=x", "limit=0", "after=x", "order_by=email"):
+        self.must("GET", f"/accounts?after={cursor}", user="bob", status=400)
+        for query in ("owner=bob", "owner.above=a", "cents=many", "cents=1&cents=2", "email=x", "limit=0", "after=x", "after=" + cursor[:-4],
+                      "order_by=email"):
             with self.subTest(query):
                 self.must("GET", "/accounts?" + query, status=400)
         self.must("GET", "/audit/count?tags=new", status=403)

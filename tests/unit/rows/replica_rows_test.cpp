@@ -222,7 +222,7 @@ TEST_F(replica_rows, a_large_dropped_range_is_erased_in_steps_also_across_a_rest
 TEST_F(replica_rows, rows_with_dropped_tags_are_hidden_and_then_erased_also_across_a_restart) {
   pending->begin_slot(slot{++applied});
   map_view::row_map kept{{"a", "\1"}, {"b", "\2"}, {"b7x", "\4\1"}, {"c", "\3"}};
-  for (int row = 0; row < 40'000; ++row)
+  for (int row = 0; row < 200'000; ++row)
     pending->put("b" + std::to_string(row), row % 2 == 0 ? "\1" : "\3 and more");
   for (const auto& [name, value] : kept) pending->put(name, value);
   drop_tags(*pending, "b", 1u << 1 | 1u << 3);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #include <algorithm>
 #include <array>
+#include <charconv>
 
 #include "bulwark/actors/error_names.hpp"
 #include "bulwark/actors/messages.hpp"
 #include "bulwark/parts/rest_data.hpp"
 #include "file_response.hpp"
+#include "frontends/json_text.hpp"
 #include "frontends/streams/streamed_body.hpp"
 #include "frontends/url_text.hpp"
 #include "keyed/declared_data.hpp"
@@ -32,7 +34,11 @@ http_headers download_headers(const key_file& found) {
       fronts::trim_blanks(std::string_view{found.content_type}.substr(0, found.content_type.find(';'))));
   const bool is_inline = std::ranges::count(inline_types, type) > 0;
   if (!is_inline && std::ranges::count(attached_types, type) == 0) type = "application/octet-stream";
-  if (type.starts_with("text/")) type += "; charset=utf-8";
+  if (type.starts_with("text/")) {
+    const auto charset = fronts::percent_encode(header_parameter(found.content_type, "charset").value_or(""),
+                                                fronts::is_unreserved);
+    type += "; charset=" + (charset.empty() ? "utf-8" : charset);
+  }
   const auto disposition = std::string{is_inline ? "inline" : "attachment"} + "; filename*=UTF-8''" +
                            fronts::percent_encode(found.name, fronts::is_unreserved);
   return {{"Content-Type", type},
@@ -63,6 +69,13 @@ later<http_answer> download_file(const key_files& stored, const request& call) {
   return stored.find(call.path.at("name")).then(respond);
 }
 
+/// A client could not name the other files again.
+const std::string& reachable_name(const std::string& name) {
+  if (name == "." || name == ".." || !is_utf8(name))
+    throw json_mismatch{"name", "expected a name in UTF-8 other than . and .."};
+  return name;
+}
+
 struct uploaded_file {
   std::string name{};
   std::uint64_t size = 0;
@@ -77,7 +90,7 @@ class request_upload : public std::enable_shared_from_this<request_upload> {
       : stored_{std::move(stored)},
         style_{call.style},
         form_{multipart_reader::for_content_type(call.headers.value_of("Content-Type"))} {
-    if (call.path.contains("name")) file_.name = call.path.at("name");
+    if (call.path.contains("name")) file_.name = reachable_name(call.path.at("name"));
     if (!form_ && file_.name.empty())
       throw json_mismatch{"Content-Type",
                           "expected multipart/form-data, because the path does not name the file"};
@@ -87,7 +100,7 @@ class request_upload : public std::enable_shared_from_this<request_upload> {
   later<done> write(std::string piece) try {
     if (form_) piece = form_->take(piece);
     if (!upload_ && form_ && form_->file()) {
-      if (file_.name.empty()) file_.name = form_->file()->name;
+      if (file_.name.empty()) file_.name = reachable_name(form_->file()->name);
       upload_ = stored_.upload(file_.name, form_->file()->content_type);
     }
     if (!upload_) return done{};
@@ -101,6 +114,8 @@ class request_upload : public std::enable_shared_from_this<request_upload> {
   later<http_answer> finish(std::string piece) {
     return write(std::move(piece)).reads_only().then([self = shared_from_this()] { return self->publish(); });
   }
+
+  [[nodiscard]] bool is_form() const { return form_.has_value(); }
 
   later<done> abandon() const { return upload_ ? upload_->abandon() : later<done>{done{}}; }
 
@@ -124,6 +139,12 @@ class request_upload : public std::enable_shared_from_this<request_upload> {
   uploaded_file file_;
 };
 
+void refuse_conditions(const request& call) {
+  for (const auto* condition : {"If-Match", "If-None-Match"})
+    if (!call.headers.value_of(condition).empty())
+      throw json_mismatch{condition, "a change of a file cannot have a condition"};
+}
+
 later<http_answer> upload_file(const key_files& stored, const request& call) {
   if (const auto coding = fronts::ascii_lowercase(call.headers.value_of("Content-Encoding"));
       !coding.empty() && coding != "identity")
@@ -132,10 +153,12 @@ later<http_answer> upload_file(const key_files& stored, const request& call) {
   // RFC 9110, section 14.5: a part must not be stored as the whole.
   if (!call.headers.value_of("Content-Range").empty())
     throw json_mismatch{"Content-Range", "an upload must have the whole file"};
-  for (const auto* condition : {"If-Match", "If-None-Match"})
-    if (!call.headers.value_of(condition).empty())
-      throw json_mismatch{condition, "an upload cannot have a condition"};
+  refuse_conditions(call);
   const auto upload = std::make_shared<request_upload>(stored, call);
+  std::uint64_t size = 0;
+  const auto length = call.headers.value_of("Content-Length");
+  std::from_chars(length.data(), length.data() + length.size(), size);
+  if (size > key_file_bytes_max && !upload->is_form()) return refuse(413, "the file is larger than 64 MiB");
   const fronts::body_sink sink{[upload](std::string piece) { return upload->write(std::move(piece)); },
                                [upload](std::string piece) { return upload->finish(std::move(piece)); },
                                [upload] { return upload->abandon(); }};
@@ -147,6 +170,7 @@ later<http_answer> list_files(const key_files& stored, const request& call) {
 }
 
 later<http_answer> erase_file(const key_files& stored, const request& call) {
+  refuse_conditions(call);
   return internal::respond_with(stored.erase(call.path.at("name")), call.style);
 }
 
@@ -180,8 +204,7 @@ endpoint file(const std::string& pattern, const std::string& service_name, const
     static_cast<void>(consensus::keys::find_service_table(names, service_name));
     return [=](const request& call) { return handle({call.names, service_name, call.expand(key)}, call); };
   };
-  const endpoint made{std::move(defined)};
-  return handle == upload_file ? made.deduplicates() : made;
+  return endpoint{std::move(defined)};
 }
 
 }  // namespace bulwark::rest

@@ -10,11 +10,24 @@ namespace bulwark::rest {
 
 namespace {
 
-constexpr std::size_t part_header_bytes_max = 8192, boundary_bytes_max = 70;
+constexpr std::size_t part_header_bytes_max = 8192, boundary_bytes_max = 70, form_parts_max = 1000;
 
 json_mismatch invalid_form(const std::string& problem) { return {"body", "the multipart form " + problem}; }
 
-/// Browsers write a quote in a value as %22, and give a backslash no meaning.
+/// Takes the rest of a quoted value. Browsers write a quote as %22 and give a backslash no meaning, while
+/// some libraries put a backslash before a quote.
+std::string take_quoted(std::string_view& field) {
+  std::string value{fronts::take_until(field, '"')};
+  while (value.ends_with('\\') && !field.empty() && !fronts::trim_blanks(field).starts_with(';')) {
+    value.back() = '"';
+    value += fronts::take_until(field, '"');
+  }
+  fronts::take_until(field, ';');
+  return value;
+}
+
+}  // namespace
+
 std::optional<std::string> header_parameter(std::string_view field, std::string_view wanted) {
   fronts::take_until(field, ';');
   while (!field.empty()) {
@@ -22,14 +35,12 @@ std::optional<std::string> header_parameter(std::string_view field, std::string_
     field = fronts::trim_blanks(field);
     const bool is_quoted = field.starts_with('"');
     if (is_quoted) field.remove_prefix(1);
-    const auto value = fronts::take_until(field, is_quoted ? '"' : ';');
-    if (name == wanted) return std::string{is_quoted ? value : fronts::trim_blanks(value)};
-    if (is_quoted) fronts::take_until(field, ';');
+    auto value =
+        is_quoted ? take_quoted(field) : std::string{fronts::trim_blanks(fronts::take_until(field, ';'))};
+    if (name == wanted) return value;
   }
   return std::nullopt;
 }
-
-}  // namespace
 
 std::optional<multipart_reader> multipart_reader::for_content_type(std::string_view content_type) {
   if (fronts::ascii_lowercase(fronts::trim_blanks(content_type.substr(0, content_type.find(';')))) !=
@@ -80,19 +91,24 @@ bool multipart_reader::read_header() {
   constexpr std::string_view empty_line = "\r\n\r\n";
   const auto end = pending_.find(empty_line);
   if (end == std::string::npos) return false;
+  if (++parts_ > form_parts_max) throw invalid_form("has more than 1000 parts");
   file_header found;
+  std::string encoding = "binary";
   for (auto lines = std::string_view{pending_}.substr(0, end + 1); !lines.empty();) {
     auto line = fronts::take_until(lines, '\r');
     if (line.starts_with('\n')) line.remove_prefix(1);
     const auto name = fronts::ascii_lowercase(fronts::take_until(line, ':'));
     if (name == "content-disposition") found.name = header_parameter(line, "filename").value_or("");
     if (name == "content-type") found.content_type = fronts::trim_blanks(line);
+    if (name == "content-transfer-encoding") encoding = fronts::ascii_lowercase(fronts::trim_blanks(line));
   }
   pending_.erase(0, end + empty_line.size());
   // A browser sends an input without a chosen file with an empty name.
   phase_ = found.name.empty() ? phase::skipping : phase::in_file;
   if (phase_ == phase::skipping) return true;
   if (file_) throw invalid_form("has several files; send each in a request of its own");
+  if (encoding != "binary" && encoding != "8bit" && encoding != "7bit")
+    throw invalid_form("has an encoded file; send its bytes as they are");
   found.name.erase(0, found.name.find_last_of("/\\") + 1);
   file_ = std::move(found);
   return true;

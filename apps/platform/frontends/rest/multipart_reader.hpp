@@ -7,6 +7,9 @@
 
 namespace bulwark::rest {
 
+/// Finds a parameter in a value such as `text/plain; charset=utf-8`. `wanted` is in lower case.
+[[nodiscard]] std::optional<std::string> header_parameter(std::string_view field, std::string_view wanted);
+
 /// Extracts the one file of a multipart/form-data body (RFC 7578) while that arrives, and skips the other
 /// fields. It holds back at most 8 KiB. Its functions throw json_mismatch.
 class multipart_reader {
@@ -39,6 +42,7 @@ class multipart_reader {
 
   std::string delimiter_;
   std::string pending_ = "\r\n";  ///< The first delimiter needs no line break before it.
+  std::size_t parts_ = 0;
   phase phase_ = phase::skipping;
   std::optional<file_header> file_;
 };

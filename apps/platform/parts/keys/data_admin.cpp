@@ -114,12 +114,17 @@ later<json_value> verify_step(const service_table& found, const data_request& re
 /// Yields a problem if another key has the value of this entry.
 later<std::string> check_unique_entry(const service_table& found, const imported_key& imported,
                                       const std::string& entry,
-                                      const consensus::keys::index_definition& index) {
-  const auto explain = [line = imported.line, key = imported.key.bytes,
-                        fields = field_list(index)](const consensus::key_data::found_entries& owners) {
+                                      const consensus::keys::index_definition& index,
+                                      std::uint32_t waits = 0) {
+  const auto explain = [=](const consensus::key_data::found_entries& owners) -> later<std::string> {
+    if (owners.unbuilt != 0)
+      return consensus::keys::wait_for_build("the unique index on " + field_list(index), owners.unbuilt,
+                                             waits)
+          .then([=] { return check_unique_entry(found, imported, entry, index, waits + 1); });
     for (const auto& owner : owners.entries)
-      if (owner.key != key)
-        return "line " + std::to_string(line) + ": the key \"" + owner.key + "\" already has this " + fields;
+      if (owner.key != imported.key.bytes)
+        return "line " + std::to_string(imported.line) + ": the key \"" + owner.key + "\" already has this " +
+               field_list(index);
     return std::string{};
   };
   const consensus::key_data::find_entries query{
@@ -196,10 +201,13 @@ later<json_value::list> describe_collections(const services& names, const std::s
   const auto describe = [](const consensus::key_data::element_page& page) {
     json_value::list rows;
     for (const auto& header : page.collections) {
-      const bool is_file = header.kind == collection_kind::file;
-      if (!is_file && header.kind != collection_kind::items) continue;
+      if (header.kind == collection_kind::retired) continue;
+      const bool is_file = header.kind != collection_kind::items;
+      const std::string kind = header.kind == collection_kind::upload ? "upload"
+                               : is_file                              ? "file"
+                                                                      : "collection";
       rows.push_back({json_value::object{{"name", {header.name}},
-                                         {"kind", {std::string{is_file ? "file" : "collection"}}},
+                                         {"kind", {kind}},
                                          {"items", is_file ? json_value{} : json_value{header.count}},
                                          {"bytes", {is_file ? size_of_file(header) : header.bytes}}}});
     }

@@ -4,9 +4,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -30,13 +30,25 @@ namespace {
 
 using cluster::exit_code, cluster::failure;
 
-/// Lies beside the file, because the space for temporary files is often small.
+/// Lies beside the file, because the space for temporary files is often small. Its name is fixed, so that the
+/// next export removes what an interrupted one has left.
 class export_folder {
  public:
   explicit export_folder(const std::string& file)
-      : path_{std::filesystem::absolute(file).string() + ".work-XXXXXX"} {
-    if (!::mkdtemp(path_.data()))
-      throw failure{exit_code::unhealthy, file + " cannot be written: " + std::strerror(errno)};
+      : path_{std::filesystem::absolute(file).string() + ".unfinished-export"} {
+    const auto cannot_write = [&] {
+      return failure{exit_code::unhealthy, file + " cannot be written: " + std::strerror(errno)};
+    };
+    if (::mkdir(path_.c_str(), S_IRWXU) != 0 && errno != EEXIST) throw cannot_write();
+    lock_ = cluster::unique_fd{::open(path_.c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
+    struct stat found {};
+    if (::fstat(lock_.get(), &found) != 0) throw cannot_write();
+    if (found.st_uid != ::geteuid() || (found.st_mode & (S_IRWXG | S_IRWXO)) != 0)
+      throw failure{exit_code::unhealthy, path_ + " is in the way, and is not private to this user"};
+    if (::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0)
+      throw failure{exit_code::unhealthy, "another export is writing " + file};
+    for (const auto& leftover : std::filesystem::directory_iterator{path_})
+      std::filesystem::remove_all(leftover);
   }
   export_folder(const export_folder&) = delete;
   export_folder& operator=(const export_folder&) = delete;
@@ -49,6 +61,7 @@ class export_folder {
 
  private:
   std::string path_;
+  cluster::unique_fd lock_;
 };
 
 std::string line_for_key(const std::string& key, const packed& state) {
@@ -71,7 +84,7 @@ void publish_export(const std::string& written, const std::string& file) {
 
 std::uint64_t export_key_file(const cluster::common_options& common, const std::string& service,
                               const std::string& file, const std::string& backup) {
-  if (std::filesystem::exists(file) && !std::filesystem::is_regular_file(file))
+  if (file == "-" || (std::filesystem::exists(file) && !std::filesystem::is_regular_file(file)))
     throw failure{exit_code::usage, file + " is not a regular file"};
   if (std::error_code ignored; std::filesystem::equivalent(file, backup, ignored))
     throw failure{exit_code::usage, "the export would replace its own backup"};

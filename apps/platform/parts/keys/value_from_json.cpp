@@ -61,12 +61,9 @@ std::string bytes_of_struct(const form_part& part, const json_value& json) {
   };
   std::vector<std::string> names;
   for (std::size_t index = 0; index < part.parts.size(); ++index) names.push_back(name_of(index));
-  for (const auto& member : members) {
+  for (const auto& member : members)
     if (std::ranges::count(names, member.name) == 0)
       throw json_mismatch{member.name, "there is no such field"};
-    if (std::ranges::count(members, member.name, &json_member::name) > 1)
-      throw json_mismatch{member.name, "this field occurs twice"};
-  }
   std::string bytes;
   for (std::size_t index = 0; index < names.size(); ++index) {
     if (const auto* const value = detail::find_member(json, names[index])) {

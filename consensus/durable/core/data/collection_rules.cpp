@@ -10,7 +10,8 @@ namespace {
 /// A retention erases elements in batches, so that an append needs no read.
 constexpr std::int64_t upkeep_delay_ms = 1000, upkeep_delay_max_ms = 60'000;
 constexpr std::size_t size_lookups_max = 256, content_type_bytes_max = 255;
-constexpr std::uint64_t aged_elements_per_read = 256;
+constexpr std::uint64_t aged_elements_per_read = 256, direct_erasures_max = 256;
+constexpr std::ptrdiff_t retired_collections_max = 512;
 /// A chunk is stored as an opaque value.
 constexpr std::string_view chunk_form = "x";
 
@@ -19,11 +20,23 @@ void schedule_upkeep(collection& header, std::int64_t due_ms) {
     header.upkeep_ms = std::max<std::int64_t>(due_ms, 1);
 }
 
+/// The upkeep takes a read and a write for each header, so it could not keep up with many short collections.
+void erase_if_short(key_extension& extension, collection& header) {
+  const auto span = static_cast<std::uint64_t>(header.last) - static_cast<std::uint64_t>(header.first);
+  if (header.count == 0 || span >= direct_erasures_max ||
+      extension.writes.size() + span >= direct_erasures_max)
+    return;
+  for (std::int64_t offset = 0; offset <= static_cast<std::int64_t>(span); ++offset)
+    extension.writes.push_back({header.generation, header.first + offset});
+  header.count = header.bytes = 0;
+}
+
 void retire_if(key_extension& extension, std::int64_t now_ms, const auto& matches) {
   for (auto& header : extension.collections) {
     if (!matches(header)) continue;
     header.kind = collection_kind::retired;
     schedule_upkeep(header, now_ms);
+    erase_if_short(extension, header);
   }
   std::erase_if(extension.collections, [](const collection& header) {
     return header.kind == collection_kind::retired && header.count == 0;
@@ -43,6 +56,9 @@ std::string check_collection_count(const key_extension& extension) {
   const auto count = std::ranges::count_if(extension.collections, [](const collection& header) {
     return header.kind != collection_kind::retired;
   });
+  if (std::ssize(extension.collections) - count > retired_collections_max)
+    return "it has more than 512 cleared collections and replaced files that are still being erased; try "
+           "again later";
   if (static_cast<std::size_t>(count) <= key_collections_max) return {};
   return "it has " + std::to_string(count) + " collections, files and uploads; expected at most " +
          std::to_string(key_collections_max);

@@ -39,6 +39,7 @@ struct found_entry {
   std::string key{};
   keys::entry_state state = keys::entry_state::current;
   packed value{};
+  std::uint64_t claiming_attempt = 0;  ///< See key_extension. Only a search for rows sets it.
 };
 
 /// A transaction that may have committed has prepared the key of this row.
@@ -60,7 +61,7 @@ struct found_entries {
   std::vector<search_end> ends{};
   std::vector<entry_in_doubt> in_doubt{};
   std::vector<std::string> schemas{};
-  shard_mask unbuilt = 0;  ///< The index is incomplete in these shards, so nothing was searched.
+  shard_mask unbuilt = 0;  ///< The index is incomplete in these shards, so only `rows` searches.
   std::string problem{};   ///< See stored_index.
 };
 

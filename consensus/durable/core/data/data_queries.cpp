@@ -59,6 +59,8 @@ class entry_search {
         found_.in_doubt.push_back({entry.row, entry.key, change.attempt.number});
       if (query_.kind == search_kind::total || !is_match) return;
       entry.value = std::move(stored.state);
+    } else if (row.state == entry_state::arriving) {
+      entry.claiming_attempt = rows_.record(entry.key).extension().claiming_attempt;
     }
     bytes_ += entry.row.size() + entry.key.size() + entry.value.size();
     found_.entries.push_back(std::move(entry));
@@ -109,9 +111,10 @@ table_query<key_data::found_entries> prepare(const records& kept, const key_data
       return key_data::found_entries{.unbuilt = unbuilt, .problem = problem};
     };
   const auto& defaults = kept.defaults.states;
-  return [query, schemas = kept.schemas, first_form = defaults.empty() ? "" : defaults.front().form,
+  return [query, unbuilt, schemas = kept.schemas, first_form = defaults.empty() ? "" : defaults.front().form,
           first_schema = defaults.empty() ? 0 : defaults.front().schema](const table_reader& rows) {
     auto found = entry_search{rows, query}.run();
+    found.unbuilt = unbuilt;
     std::uint64_t last_schema = 0;
     for (auto& entry : found.entries) {
       // A state that was stored before schemas were recorded has the first schema that was.

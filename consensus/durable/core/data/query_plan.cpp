@@ -70,8 +70,7 @@ bool serves(const index_definition& index, const needed_fields& needs) {
   return !needs.ordered || is_same_field(index.fields[equal], *needs.ordered);
 }
 
-rows::row_range range_of(const index_definition& index, const query_shape& query,
-                         const needed_fields& needs) {
+query_plan plan_with(const index_definition& index, const query_shape& query, const needed_fields& needs) {
   auto prefix = index_prefix(index.id);
   for (std::size_t position = 0; position < needs.equal.size(); ++position)
     prefix += needs.find_equal(index.fields[position])->value;
@@ -89,7 +88,7 @@ rows::row_range range_of(const index_definition& index, const query_shape& query
       range.to = std::min(range.to, bound);
     }
   }
-  return range;
+  return {index, std::move(range), std::move(prefix)};
 }
 
 std::string missing_index_text(const needed_fields& needs, std::string_view state_name) {
@@ -133,7 +132,7 @@ std::vector<query_plan> plan_query(const std::vector<index_definition>& indexes,
   std::vector<query_plan> plans;
   for (const auto& index : indexes)
     if ((needs.ordered || !needs.equal.empty()) && serves(index, needs))
-      plans.push_back({index, range_of(index, query, needs)});
+      plans.push_back(plan_with(index, query, needs));
   if (plans.empty()) throw std::invalid_argument{missing_index_text(needs, state_name)};
   std::ranges::stable_sort(plans, {}, [](const query_plan& plan) { return plan.index.fields.size(); });
   return plans;

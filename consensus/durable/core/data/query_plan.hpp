@@ -26,6 +26,7 @@ struct query_shape {
 struct query_plan {
   index_definition index;
   rows::row_range range;
+  std::string prefix{};  ///< All rows with the equal values begin with this.
 };
 
 /// Checks the fields, and sets the ID.

@@ -136,10 +136,10 @@ void host_core::on_elements(const std::string& key, std::uint64_t question,
 }
 
 void host_core::on_owners_found(const std::string& key, std::uint64_t question,
-                                const std::optional<std::vector<key_data::found_entry>>& found) {
+                                const std::optional<key_data::found_entries>& found) {
   auto* const activation = parts_.shards.find(key);
   if (!activation) return;
-  key_claims::on_owners_found(*activation, question, found);
+  parts_.claims.on_owners_found(*activation, question, found);
   scheduler_.advance(*activation);
 }
 

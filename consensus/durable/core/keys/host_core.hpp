@@ -63,7 +63,7 @@ class host_core {
   void on_elements(const std::string& key, std::uint64_t question,
                    const std::optional<key_data::element_page>& page);
   void on_owners_found(const std::string& key, std::uint64_t question,
-                       const std::optional<std::vector<key_data::found_entry>>& found);
+                       const std::optional<key_data::found_entries>& found);
 
   // -- exchanges with the table, of which one is in flight at a time
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "bulwark/actors/core/stable_hash.hpp"
 #include "key_activation.hpp"
 
 namespace bulwark::consensus::keys {
@@ -13,6 +14,12 @@ constexpr duration claim_retry_max = std::chrono::milliseconds{100};
 
 void erase_listed(std::vector<std::string>& entries, const std::vector<std::string>& listed) {
   std::erase_if(entries, [&](const std::string& entry) { return std::ranges::count(listed, entry) > 0; });
+}
+
+std::uint64_t claiming_attempt_of(const key_activation& activation) {
+  if (!activation.lock.is_held()) return 0;
+  const auto& [name, token, number] = activation.lock.holder();
+  return stable_hash_of(name + '/' + std::to_string(token) + '/' + std::to_string(number)) | 1;
 }
 
 /// The error names neither the value nor its owner, because it may reach another user.
@@ -29,6 +36,11 @@ std::vector<std::string> key_claims::new_entries(const record_indexer& indexer,
   if (!indexer.has_unique_indexes() || state == activation.stored().state) return {};
   auto entries = indexer.unique_entries(state);
   erase_listed(entries, indexer.unique_entries(activation.stored().state));
+  // A key from before the index that exceeds its limits keeps it incomplete, and must be able to mend that.
+  if (!entries.empty())
+    for (const auto& problem : indexer.list(activation.stored().state).problems)
+      std::erase_if(entries,
+                    [&](const std::string& entry) { return index_of_entry(entry) == problem.index; });
   if (activation.claim.state_) erase_listed(entries, activation.claim.state_->granted);
   return entries;
 }
@@ -61,7 +73,12 @@ check_result key_claims::check(key_activation& activation, const packed& state) 
   if (wanted.empty()) return {};
   if (!activation.claim.state_) activation.claim.state_ = std::make_unique<claim_slot::state>();
   auto& claim = *activation.claim.state_;
-  if (claim.wanted != wanted) claim = {std::move(claim.granted), std::move(wanted)};
+  if (claim.wanted != wanted) {
+    const bool are_complete = std::ranges::all_of(wanted, [this](const std::string& entry) {
+      return complete_indexes_.contains(index_of_entry(entry));
+    });
+    claim = {std::move(claim.granted), std::move(wanted), !are_complete};
+  }
   if (claim.taken_in) return {.error = taken_error(*context_.indexer.find(*claim.taken_in))};
   if (claim.question != 0) return {.is_waiting = true};
 
@@ -77,21 +94,27 @@ check_result key_claims::check(key_activation& activation, const packed& state) 
 }
 
 void key_claims::on_owners_found(key_activation& activation, std::uint64_t question,
-                                 const std::optional<std::vector<key_data::found_entry>>& found) {
+                                 const std::optional<key_data::found_entries>& found) {
   if (!activation.claim.state_ || activation.claim.state_->question != question) return;
   auto& claim = *activation.claim.state_;
   claim.question = 0;
   ++claim.retries;
   if (!found) return;
   bool has_rival = false;
-  const bool was_claimed = !std::exchange(claim.yields, false);
-  for (const auto& other : *found) {
+  const bool is_complete = found->unbuilt == 0, was_claimed = !std::exchange(claim.yields, !is_complete);
+  if (!is_complete) complete_indexes_.clear();
+  for (const auto& entry : claim.wanted)
+    if (is_complete) complete_indexes_.insert(index_of_entry(entry));
+  for (const auto& other : found->entries) {
     if (other.key == activation.key()) continue;
     has_rival = true;
     if (other.key < activation.key()) claim.yields = true;
-    if (other.state == entry_state::current) claim.taken_in = index_of_entry(other.row);
+    // A transaction would wait for its own claim in vain.
+    const bool is_own_attempt =
+        other.claiming_attempt != 0 && other.claiming_attempt == claiming_attempt_of(activation);
+    if (other.state == entry_state::current || is_own_attempt) claim.taken_in = index_of_entry(other.row);
   }
-  if (has_rival || !was_claimed) return;
+  if (has_rival || !was_claimed || !is_complete) return;
   std::ranges::move(std::exchange(claim.wanted, {}), std::back_inserter(claim.granted));
 }
 
@@ -109,7 +132,10 @@ void key_claims::withdraw(key_activation& activation) {
 void key_claims::store_claims(key_activation& activation, std::vector<std::string> claims) {
   if (claims == activation.stored().extension().claims) return;
   auto stored = activation.stored();
-  stored.change_extension([&](key_extension& extension) { extension.claims = std::move(claims); });
+  stored.change_extension([&](key_extension& extension) {
+    extension.claiming_attempt = claims.empty() ? 0 : claiming_attempt_of(activation);
+    extension.claims = std::move(claims);
+  });
   saves_.change(activation, std::move(stored));
 }
 

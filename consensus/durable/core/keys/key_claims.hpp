@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 #pragma once
 
+#include <set>
 #include "key_wakeups.hpp"
 #include "save_queue.hpp"
 
@@ -18,7 +19,7 @@ class claim_slot {
   struct state {
     std::vector<std::string> granted;  ///< A transaction keeps these from call to call.
     std::vector<std::string> wanted{};
-    bool yields = false;  ///< A lower key wants one of the values, too.
+    bool yields = false;  ///< A lower key wants one of the values too, or an index may be incomplete.
     std::optional<std::uint32_t> taken_in{};
     std::uint64_t question = 0;
     std::uint32_t retries = 0;
@@ -34,7 +35,7 @@ class claim_slot {
 /// while the lower one keeps it and waits (the one-bit algorithm of Burns and Lamport).
 ///
 /// Invariant: A state gets a unique value only if the key has had an entry for it ever since before a search
-///            that found no other key.
+///            of the complete index that found no other key.
 class key_claims {
  public:
   key_claims(const host_context& context, save_queue& saves, key_wakeups& wakeups)
@@ -43,8 +44,8 @@ class key_claims {
   /// Takes the next step towards the values of the state that the key's turn has produced.
   [[nodiscard]] check_result check(key_activation& activation, const packed& state);
   /// Takes the result of host_effects::find_owners().
-  static void on_owners_found(key_activation& activation, std::uint64_t question,
-                              const std::optional<std::vector<key_data::found_entry>>& found);
+  void on_owners_found(key_activation& activation, std::uint64_t question,
+                       const std::optional<key_data::found_entries>& found);
   /// Gives up the claims that no transaction needs. @pre No turn of the key is being checked.
   void withdraw(key_activation& activation);
 
@@ -59,6 +60,8 @@ class key_claims {
   const host_context& context_;
   save_queue& saves_;
   key_wakeups& wakeups_;
+  /// A claim would hold up the builder, so a key only searches until its indexes have been seen complete.
+  std::set<std::uint32_t> complete_indexes_;
   std::uint64_t last_question_ = 0;
 };
 

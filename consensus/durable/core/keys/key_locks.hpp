@@ -14,6 +14,8 @@ namespace bulwark::consensus::keys {
 class lock_slot {
  public:
   [[nodiscard]] bool is_held() const { return state_ && state_->lock.is_held(); }
+  /// @pre is_held()
+  [[nodiscard]] const attempt_id& holder() const { return state_->lock.holder(); }
 
  private:
   friend class key_locks;

@@ -62,7 +62,7 @@ check_result turn_checks::advance(key_activation& activation) {
   return {.error = host_error{
               host_error::code::unknown_outcome,
               has_sizes ? "the key's state was not saved: its unique values could not be checked "
-                          "in time, which needs all partitions"
+                          "in time, which needs all partitions and a finished index; see `keys indexes`"
                         : "the key's state was not saved: its collections could not be read in time"}};
 }
 

@@ -131,7 +131,7 @@ void complete_turn(host_parts& host, key_activation& activation, turn_result res
   if (activation.actor.turn()->passes_lock())
     return finish_transaction_call(host, activation, std::move(after));
   if (!after.extension().claims.empty())
-    after.change_extension([](key_extension& extension) { extension.claims.clear(); });
+    after.change_extension([](key_extension& extension) { extension.drop_claims(); });
   commit_turn(host, activation, std::move(after), std::move(result));
 }
 

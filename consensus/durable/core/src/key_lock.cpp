@@ -44,7 +44,7 @@ kept_key key_lock::after_commit(const kept_key& stored) const {
     extension.outbox.insert(extension.outbox.end(), added.outbox.begin(), added.outbox.end());
     extension.collections = added.collections;
     extension.writes = added.writes;
-    extension.claims.clear();
+    extension.drop_claims();
   });
   return after;
 }
@@ -57,7 +57,7 @@ bool key_lock::prepare(const attempt_id& attempt, std::uint32_t calls, kept_key&
       const auto& added = changed.extension();
       extension.prepared = {{attempt, changed.state, changed.alarms, changed.default_version, added.outbox,
                              added.collections, added.writes}};
-      extension.claims.clear();  // The entries of the prepared state take their place.
+      extension.drop_claims();  // The entries of the prepared state take their place.
     });
   }
   hold_.reset();

@@ -160,4 +160,25 @@ table_clocks clocks_of(const records& kept, std::int64_t own_ms) {
           kept.uptime_ms};
 }
 
+bool needs_version_9(const kept_key& stored) {
+  const auto has_collections = [](const auto& part) {
+    return !part.collections.empty() || !part.writes.empty();
+  };
+  const auto& extension = stored.extension();
+  return !stored.entries.empty() || !extension.claims.empty() || has_collections(extension) ||
+         std::ranges::any_of(extension.prepared, has_collections);
+}
+
+bool needs_version_9(const exchange& command) {
+  const auto has_data = [](const record_change& change) {
+    const auto& before = change.replaces;
+    return needs_version_9(change.what) || !change.elements.empty() || change.is_in_feed ||
+           !before.entries.empty() || before.element_bytes != 0 || before.has_claims;
+  };
+  const auto& extension = command.extension;
+  return extension.known_catalog != 0 || !extension.declared.empty() || extension.progress.shards != 0 ||
+         std::ranges::any_of(extension.records, has_data) ||
+         std::ranges::any_of(command.saves, [](const save& entry) { return needs_version_9(entry.what); });
+}
+
 }  // namespace bulwark::consensus::keys

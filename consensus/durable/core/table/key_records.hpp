@@ -27,4 +27,8 @@ void set_expiry(kept_key& stored, std::int64_t uptime_ms);
 /// `own_ms` counts while the table knows no host's time.
 [[nodiscard]] table_clocks clocks_of(const records& kept, std::int64_t own_ms);
 
+/// These return whether the layouts of version 8 would lose something.
+[[nodiscard]] bool needs_version_9(const kept_key& stored);
+[[nodiscard]] bool needs_version_9(const exchange& command);
+
 }  // namespace bulwark::consensus::keys

@@ -5,6 +5,7 @@
 
 #include "bulwark/actors/core/wire.hpp"
 #include "core/rows/row_view.hpp"
+#include "core/table/key_records.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -73,9 +74,9 @@ void use_fields(auto& use, maybe_const<prepared_change> auto& record) {
 }
 
 void use_fields(auto& use, maybe_const<key_extension> auto& record) {
-  auto& [prepared, outbox, label, retention_ms, expires_ms, collections, writes, claims] = record;
+  auto& [prepared, outbox, label, retention_ms, expires_ms, collections, writes, claims, attempt] = record;
   use(prepared, outbox, label, retention_ms, expires_ms);
-  if (use.version >= data_row_format) use(collections, writes, claims);
+  if (use.version >= data_row_format) use(collections, writes, claims, attempt);
 }
 
 void use_fields(auto& use, maybe_const<kept_key> auto& record) {
@@ -165,11 +166,7 @@ std::string_view take_suffix(std::string_view& value, std::size_t size) {
 }  // namespace
 
 std::string encode_record_tail(const kept_key& stored) {
-  const auto& extension = stored.extension();
-  const bool has_data = !stored.entries.empty() || !extension.collections.empty() ||
-                        !extension.claims.empty() ||
-                        (!extension.prepared.empty() && !extension.prepared.front().collections.empty());
-  auto tail = encode_fields(stored, has_data ? data_row_format : plain_row_version);
+  auto tail = encode_fields(stored, needs_version_9(stored) ? data_row_format : plain_row_version);
   tail += encode_number(static_cast<std::uint32_t>(tail.size()));
   return tail;
 }

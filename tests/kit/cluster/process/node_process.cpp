@@ -3,6 +3,7 @@
 
 #include <cctype>
 
+#include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/relay.hpp"
 #include "bulwark/consensus/data_directory.hpp"
 #include "bulwark/consensus/group_member.hpp"
@@ -28,6 +29,9 @@ node_process::node_process(cluster_environment& environment, const machine& host
   const process_scope scope{*this};
   local<consensus::mounted_disk>().files = disk_.get();
   consensus::set_process_lock_identity(name() + " after boot " + std::to_string(host.boots));
+  // A restored cluster is a new one.
+  if (const auto& backup = environment.options.backup; !backup.empty())
+    options_.cluster = "restored-" + std::to_string(stable_hash_of(backup));
   options_.id = host.id;
   options_.voters = host.initial_voters;
   facts_->incarnation = static_cast<std::uint64_t>(system_time().time_since_epoch().count()) + host.starts;

@@ -23,7 +23,7 @@ export const splitConditions = text =>
 
 /** @param {Index[]} indexes */
 const indexTable = indexes => table('Indexes', ['Index', 'Kind', 'State'], indexes.map(({fields, kind, state, percent, problem}) =>
-  [fields ?? '', kind, [state, state === 'building' && ` (${percent} %)`, errorText(problem ?? '')]]));
+  [fields ?? 'changes', kind, [state, state === 'building' && ` (${percent} %)`, errorText(problem ?? '')]]));
 
 /** @param {TabContext} context @param {QueryResponses['key_counts']['services']} services */
 function keyBrowser(context, services) {

@@ -20,6 +20,8 @@ class key_lock {
   /// Returns whether other messages and reminders must wait.
   [[nodiscard]] bool blocks(const kept_key& stored) const;
   [[nodiscard]] bool is_held() const { return hold_.has_value(); }
+  /// @pre is_held()
+  [[nodiscard]] const attempt_id& holder() const { return hold_->attempt; }
   [[nodiscard]] bool is_held_by(const attempt_id& attempt) const;
   /// Returns when the hold ends. If the key is prepared by then, it asks the arbiter.
   [[nodiscard]] instant deadline() const { return deadline_; }
