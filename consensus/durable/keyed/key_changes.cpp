@@ -50,7 +50,8 @@ change_page<packed> page_of_changes(std::vector<std::uint64_t> positions, feed_p
   learn_schemas(found.schemas);
   if (positions.empty()) positions = found.ends;
   change_page<packed> page;
-  for (auto& [position, key, state, time_ms] : found.changes) {
+  auto changes = std::move(found.changes);
+  for (auto& [position, key, state, time_ms] : changes) {
     positions[consensus::keys::shard_of(key)] = position;
     page.changes.push_back(
         {std::move(key), state.form.empty() ? std::nullopt : std::optional{std::move(state)}, position,

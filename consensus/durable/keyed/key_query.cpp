@@ -154,7 +154,8 @@ later<key_scan::scan_reply> finish_page(const planned_search& /*search*/, found_
 /// Each table counts a limited number of rows at a time.
 later<std::uint64_t> finish_count(const planned_search& search, found_entries found) {
   std::vector<later<std::uint64_t>> parts{found.total};
-  for (const auto& [shards, row] : found.ends) {
+  const auto ends = std::move(found.ends);
+  for (const auto& [shards, row] : ends) {
     auto plan = search.plans[search.attempts % search.plans.size()];
     plan.range = range_after(std::move(plan.range), row, search.query.is_descending);
     planned_search rest{search.table, {std::move(plan)}, search.query};

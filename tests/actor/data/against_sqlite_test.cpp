@@ -47,6 +47,9 @@ class random_client {
     if (chance(5) == 0) follow_feed(cluster);
   }
 
+  /// A restored cluster refuses the cursor. The mirror stays right, because nothing has changed since.
+  void forget_cursor() { cursor_.clear(); }
+
   void compare_everything(test_cluster& cluster) {
     for (int round = 0; round < 15; ++round) compare_query(cluster);
     follow_feed(cluster);
@@ -283,6 +286,7 @@ void run_against_sqlite(std::uint64_t seed) {
     options.backup = cluster.node(1).await(cluster.node(1).backup());
   }
   test_cluster restored{3, client.release(), options};
+  client.forget_cursor();
   client.compare_everything(restored);
   for (int step = 0; step < 10; ++step) client.step(restored);
   client.compare_everything(restored);

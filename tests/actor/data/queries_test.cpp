@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
+#include "keyed/table_reads.hpp"
 #include "orders.hpp"
 
 // Goal: indexes find keys, also while deploys add and remove them, and every mistake gets an error that names
@@ -109,7 +110,8 @@ TEST(query_errors, they_name_the_index_to_declare_or_the_mistake) {
   EXPECT_THAT(refusal_of(cluster, query{}), HasSubstr("use a scan"));
   EXPECT_THAT(refusal_of(cluster, of_ada.limit(1001)), HasSubstr("expected 1 to 1000"));
   EXPECT_THAT(refusal_of(cluster, of_ada.after("no cursor")), HasSubstr("the cursor is invalid"));
-  EXPECT_THAT(refusal_of(cluster, of_ada.after("AAAAAAAA")), HasSubstr("belongs to another query"));
+  EXPECT_THAT(refusal_of(cluster, of_ada.after(consensus::keys::encode_cursor("other"))),
+              HasSubstr("belongs to another query"));
   EXPECT_THAT(refusal_of(cluster, of_ada.where(key_field<order, std::int64_t>{"total"}, 1)),
               HasSubstr("expected int32"));
 }

@@ -25,11 +25,11 @@ bool deliver(workflow& flow, const delivery& input) {
 class workflow_tags : public testing::TestWithParam<bool> {
  protected:
   void start(const std::string& id, const delivery& input) {
-    cluster_.await_with_retries(
+    cluster.await_with_retries(
         [&](const services& names) { return workflow_client{names}.start(id, input); });
   }
   workflow_page page(const workflow_filter& filter, const std::string& after = {}) {
-    return cluster_.await_with_retries(
+    return cluster.await_with_retries(
         [&](const services& names) { return list_workflows(names, filter, after); });
   }
   texts ids(const workflow_filter& filter, const std::string& after = {}) {
@@ -38,19 +38,19 @@ class workflow_tags : public testing::TestWithParam<bool> {
     return found;
   }
 
-  test_cluster cluster_{3,
-                        {.parts = {transactions(), durable_workflows({workflow_for<delivery>(deliver)},
-                                                                     {.indexes_tags = GetParam()})}},
-                        {.partitions = 2}};
+  test_cluster cluster{3,
+                       {.parts = {transactions(), durable_workflows({workflow_for<delivery>(deliver)},
+                                                                    {.indexes_tags = GetParam()})}},
+                       {.partitions = 2}};
 };
 
 TEST_P(workflow_tags, select_together_with_the_other_filters) {
   start("c", {{"ada", "oslo"}});
-  cluster_.advance(6s);
+  cluster.advance(6s);
   start("a", {{"ada"}});
   start("b%", {{"oslo", "ada", "ada"}});
   start("d", {{"adam"}});
-  cluster_.advance(1s);
+  cluster.advance(1s);
   EXPECT_THAT(ids({.tags = {"ada"}}), ElementsAre("a", "b%", "c"));
   EXPECT_THAT(ids({.tags = {"ada"}}, "b%25"), ElementsAre("c"));
   EXPECT_THAT(ids({.tags = {"ada"}}, "b"), ElementsAre("b%", "c"));
@@ -59,7 +59,7 @@ TEST_P(workflow_tags, select_together_with_the_other_filters) {
   EXPECT_THAT(
       ids({.kind = "delivery", .states = {workflow_state::waiting}, .newer_than = 4s, .tags = {"oslo"}}),
       ElementsAre("b%"));
-  const auto verified = cluster_.await_with_retries(
+  const auto verified = cluster.await_with_retries(
       [](const services& names) { return verify_keys(names, "bulwark.workflows"); });
   EXPECT_THAT(verified.problems, IsEmpty());
   EXPECT_EQ(verified.index_entries, GetParam() ? 7 : 0);
@@ -71,7 +71,7 @@ TEST_P(workflow_tags, are_limited) {
   tags.emplace_back("9");
   start("many", {tags});
   start("long", {{std::string(201, 'x')}});
-  cluster_.advance(12s);
+  cluster.advance(12s);
   const auto all = page({}).workflows;
   ASSERT_EQ(all.size(), 3);
   EXPECT_THAT(all[0].record.problem, HasSubstr("expected 1 to 200"));
