@@ -112,8 +112,8 @@ class random_client {
     for (auto& [edited_key, message] : edits)
       if (edited_key != edits.front().first && message.value) message.value->email.clear();
     if (edits.size() > 1)
-      std::ranges::stable_partition(
-          edits, [first = edits.front().first](const auto& step) { return step.first == first; });
+      std::stable_partition(edits.begin(), edits.end(),
+                            [first = edits.front().first](const auto& step) { return step.first == first; });
 
     const auto name = std::to_string(++requests_);
     std::optional<texts> answer;
