@@ -47,7 +47,6 @@ class import_reader {
     return std::nullopt;
   }
 
-  [[nodiscard]] std::uint64_t line_number() const { return line_number_; }
   [[nodiscard]] failure bad_line(const std::string& problem) const {
     return {exit_code::unhealthy, file_ + ", line " + std::to_string(line_number_) + ": " + problem};
   }

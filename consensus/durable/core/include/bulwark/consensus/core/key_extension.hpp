@@ -99,11 +99,11 @@ struct key_extension {
   std::vector<std::string> claims{};   ///< The key wants these entries of unique indexes.
   std::uint64_t claiming_attempt = 0;  ///< This identifies the transaction that has made the claims, or is 0.
 
-  /// Returns whether the key's host has work to do even if no message arrives.
   void drop_claims() {
     claims.clear();
     claiming_attempt = 0;
   }
+  /// Returns whether the key's host has work to do even if no message arrives.
   [[nodiscard]] bool is_unfinished() const { return !prepared.empty() || !outbox.empty() || !claims.empty(); }
   [[nodiscard]] std::size_t size() const noexcept;
   friend bool operator==(const key_extension&, const key_extension&) = default;
