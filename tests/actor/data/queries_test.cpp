@@ -97,6 +97,24 @@ TEST_P(queries, a_deploy_adds_and_removes_an_index_while_keys_change) {
   EXPECT_EQ(count(cluster, of_ada), 278U);
 }
 
+TEST_P(queries, they_show_a_transaction_as_soon_as_it_is_acknowledged) {
+  test_cluster cluster{3, order_application(), layout()};
+  cluster.slow_disk(3, 30ms);
+  cluster.set_network({.delay = 2ms});
+  const auto node = cluster.node(1);
+  for (int number = 0; number < 12; ++number) {
+    const auto customer = std::to_string(number);
+    const edit created{.value = order{customer}};
+    const auto search = [&](const texts&) {
+      return find_keys(node.services(), "order", query{}.where(&order::customer, customer));
+    };
+    const auto page = node.await(
+        send_together(node.services(), customer, {{customer + 'a', created}, {customer + 'b', created}})
+            .then(search));
+    EXPECT_THAT(keys_of(page), ElementsAre(customer + 'a', customer + 'b'));
+  }
+}
+
 TEST(query_errors, they_name_the_index_to_declare_or_the_mistake) {
   test_cluster cluster{1, order_application()};
   EXPECT_THAT(refusal_of(cluster, of_ada.where(&order::state, stage::paid).order_by(&order::weight)),
