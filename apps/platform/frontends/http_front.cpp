@@ -60,10 +60,10 @@ application_part http_front(std::vector<http_offer> offers, front_options option
   const auto make_protocol = [offers = std::move(offers), shared_options](const services& names) {
     const auto site = make_site(routes_of(offers, names, *shared_options), names, *shared_options);
     const auto answer_simulated = [site, shared_options](const http_request& request) -> later<http_answer> {
-      const auto limit = site->body_limit(request.method, request.target);
+      const auto [limit, is_streamed] = site->rules_for_body(request.method, request.target);
       if (site->has_route_limits && request.body.size() > limit) return fronts::body_too_large(limit);
       auto sent = request;
-      if (site->streams_body(request.method, request.target)) sent.body.clear();
+      if (is_streamed) sent.body.clear();
       return fronts::guarded_answer<http_answer>([&] { return site->routes.answer(sent); }, *shared_options)
           .reads_only()
           .then([body = request.body](http_answer answer) {

@@ -68,8 +68,7 @@ class routing_connection final : public net::http_connection {
     }
     if (header.method() == net::http::verb::head) header.erase(net::http::field::range);  // RFC 9110, 14.2
     for (const auto& field : header) headers_.emplace_back(field.name_string(), field.value());
-    body_limit_ = site_->body_limit(header.method_string(), header.target());
-    streams_body_ = site_->streams_body(header.method_string(), header.target());
+    body_ = site_->rules_for_body(header.method_string(), header.target());
     const auto* route = wants_event_source(header) ? site_->routes.find("GET", header.target()) : nullptr;
     is_event_source_ = route && route->media_type == "text/event-stream";
     upgrade_.reset();
@@ -77,8 +76,8 @@ class routing_connection final : public net::http_connection {
     return true;
   }
 
-  [[nodiscard]] std::size_t body_bytes_max() const override { return body_limit_; }
-  [[nodiscard]] bool streams_body() const override { return streams_body_; }
+  [[nodiscard]] std::size_t body_bytes_max() const override { return body_.bytes_max; }
+  [[nodiscard]] bool streams_body() const override { return body_.is_streamed; }
 
   /// A request that is too large for the limit may still run alone.
   [[nodiscard]] std::size_t bytes_to_handle(std::string_view body) const override {
@@ -197,7 +196,7 @@ class routing_connection final : public net::http_connection {
   [[nodiscard]] http_answer refusal_for(boost::system::error_code error) const {
     if (error == boost::asio::error::timed_out)
       return http_routes::refusal(408, "the request did not arrive in time");
-    if (error == net::http::error::body_limit) return body_too_large(body_limit_);
+    if (error == net::http::error::body_limit) return body_too_large(body_.bytes_max);
     if (error == net::http::error::header_limit)
       return http_routes::refusal(431, too_large("the header", header_bytes_max));
     if (error == net::http::error::buffer_overflow)
@@ -232,8 +231,8 @@ class routing_connection final : public net::http_connection {
   fronts::server& frontend_;
   flood_filter::client sender_;
   const std::shared_ptr<const http_site> site_;
-  std::size_t body_limit_ = 0;
-  bool is_event_source_ = false, streams_body_ = false, wants_keep_alive_ = false;
+  http_site::body_rules body_;
+  bool is_event_source_ = false, wants_keep_alive_ = false;
   std::shared_ptr<const body_sink> upload_;
   /// The headers are saved before the body is read, because Beast adds trailer fields to them.
   http_headers headers_;
@@ -246,14 +245,10 @@ class routing_connection final : public net::http_connection {
 
 }  // namespace
 
-std::size_t http_site::body_limit(std::string_view method, std::string_view target) const {
+http_site::body_rules http_site::rules_for_body(std::string_view method, std::string_view target) const {
   const auto* route = has_route_limits ? routes.find(method, target) : nullptr;
-  return route && route->body_bytes_max != 0 ? route->body_bytes_max : default_body_limit;
-}
-
-bool http_site::streams_body(std::string_view method, std::string_view target) const {
-  const auto* route = has_route_limits ? routes.find(method, target) : nullptr;
-  return route && route->streams_body;
+  if (!route) return {default_body_limit};
+  return {route->body_bytes_max != 0 ? route->body_bytes_max : default_body_limit, route->streams_body};
 }
 
 http_answer body_too_large(std::size_t limit) {

@@ -8,9 +8,13 @@ namespace bulwark::fronts {
 
 /// Holds what all connections of an HTTP frontend share.
 struct http_site {
-  /// Returns the limit for the body of a request.
-  [[nodiscard]] std::size_t body_limit(std::string_view method, std::string_view target) const;
-  [[nodiscard]] bool streams_body(std::string_view method, std::string_view target) const;
+  struct body_rules {
+    std::size_t bytes_max = 0;
+    bool is_streamed = false;
+  };
+
+  /// Returns how the body of a request is read.
+  [[nodiscard]] body_rules rules_for_body(std::string_view method, std::string_view target) const;
 
   http_routes routes;
   cors_policy cors;

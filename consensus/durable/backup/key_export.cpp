@@ -5,6 +5,7 @@
 #include "backup/first_rows.hpp"
 #include "backup/merged_backup.hpp"
 #include "core/rows/reserved_rows.hpp"
+#include "core/table/first_schema.hpp"
 #include "keyed/arbiter_messages.hpp"
 #include "keyed/hosted_table.hpp"
 
@@ -32,13 +33,6 @@ const keys::hosted_table* find_exported_table(const partitions::loaded_group& ro
                                               const std::string& service) {
   const auto found = root.tables().find(keys::state_name(service));
   return found == root.tables().end() ? nullptr : keys::table_in(*found->second);
-}
-
-/// Gives a state the schema with which it was stored.
-void learn_schema_of(const keys::records& kept, packed& state) {
-  const auto& defaults = kept.defaults.states;
-  if (state.schema == 0 && !defaults.empty() && defaults.front().form == state.form)
-    state.schema = defaults.front().schema;
 }
 
 /// Returns the keys that store only the version of their default. The table limits their size.
@@ -81,13 +75,14 @@ bool export_keys(const backup_reader& read, const rows::row_location& scratch, c
   // Once the default has changed, a key at an earlier one has a state that an import must know.
   const auto& defaults = table->kept.defaults.states;
   const bool has_earlier_defaults = defaults.size() > 1;
+  const keys::first_schema first{defaults};
   const auto visit_record = [&](const std::string& key, const keys::kept_key& stored) {
     const auto& prepared = stored.extension().prepared;
     const bool is_changed = !prepared.empty() && has_committed(prepared.front().attempt);
     auto state = is_changed ? prepared.front().state : stored.state;
     const auto version = is_changed ? prepared.front().default_version : stored.default_version;
     if (state.form.empty() && version != 0 && has_earlier_defaults) state = defaults.at(version - 1);
-    learn_schema_of(table->kept, state);
+    state.schema = first.schema_of(state);
     if (!state.form.empty()) visit(key, state);
   };
   const keys::disk_reader reader{table->placement.disk.id, *view, floors, 0};

@@ -6,6 +6,7 @@
 
 #include "bulwark/actors/core/stable_hash.hpp"
 #include "bulwark/actors/known_schemas.hpp"
+#include "core/table/first_schema.hpp"
 
 namespace bulwark::consensus::keys {
 
@@ -71,10 +72,7 @@ const packed& state_versions::effective_state(const kept_key& stored) const {
 }
 
 form_ptr state_versions::schema_of_state(const packed& state) const {
-  // A state that was stored before schemas were recorded has the schema of the first release that recorded
-  // one.
-  if (state.schema == 0 && !defaults_.empty() && defaults_.front().form == state.form)
-    return schema_of(defaults_.front());
+  if (state.schema == 0) return schema_of({state.form, {}, first_schema{defaults_}.schema_of(state)});
   return schema_of(state);
 }
 

@@ -12,6 +12,7 @@
 #include "core/rows/reserved_rows.hpp"
 #include "key_admin_messages.hpp"
 #include "keyed/data_verifier.hpp"
+#include "keyed/index_declarer.hpp"
 #include "parts/admin_service.hpp"
 #include "parts/stored_value_json.hpp"
 
@@ -118,8 +119,7 @@ later<std::string> check_unique_entry(const service_table& found, const imported
                                       std::uint32_t waits = 0) {
   const auto explain = [=](const consensus::key_data::found_entries& owners) -> later<std::string> {
     if (owners.unbuilt != 0)
-      return consensus::keys::wait_for_build("the unique index on " + field_list(index), owners.unbuilt,
-                                             waits)
+      return consensus::keys::wait_for_build(consensus::keys::describe_index(index), owners.unbuilt, waits)
           .then([=] { return check_unique_entry(found, imported, entry, index, waits + 1); });
     for (const auto& owner : owners.entries)
       if (owner.key != imported.key.bytes)

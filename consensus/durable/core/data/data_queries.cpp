@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "catalog_rules.hpp"
+#include "core/table/first_schema.hpp"
 #include "data_rows.hpp"
 
 namespace bulwark::consensus::keys {
@@ -110,15 +111,13 @@ table_query<key_data::found_entries> prepare(const records& kept, const key_data
     return [unbuilt, problem = index ? index->problem : ""](const table_reader&) {
       return key_data::found_entries{.unbuilt = unbuilt, .problem = problem};
     };
-  const auto& defaults = kept.defaults.states;
-  return [query, unbuilt, schemas = kept.schemas, first_form = defaults.empty() ? "" : defaults.front().form,
-          first_schema = defaults.empty() ? 0 : defaults.front().schema](const table_reader& rows) {
+  return [query, unbuilt, schemas = kept.schemas,
+          first = first_schema{kept.defaults.states}](const table_reader& rows) {
     auto found = entry_search{rows, query}.run();
     found.unbuilt = unbuilt;
     std::uint64_t last_schema = 0;
     for (auto& entry : found.entries) {
-      // A state that was stored before schemas were recorded has the first schema that was.
-      if (entry.value.schema == 0 && entry.value.form == first_form) entry.value.schema = first_schema;
+      entry.value.schema = first.schema_of(entry.value);
       if (std::exchange(last_schema, entry.value.schema) != entry.value.schema)
         schemas.collect(entry.value, found.schemas);
     }

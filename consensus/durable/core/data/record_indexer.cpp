@@ -73,12 +73,15 @@ record_indexer::listing record_indexer::list(const packed& state) const {
 
 std::vector<std::string> record_indexer::unique_entries(const packed& state) const {
   if (!has_unique_indexes()) return {};
-  auto entries = list(state).entries;
-  std::erase_if(entries, [this](const std::string& entry) {
+  return unique_entries(list(state));
+}
+
+std::vector<std::string> record_indexer::unique_entries(listing listed) const {
+  std::erase_if(listed.entries, [this](const std::string& entry) {
     const auto& index = *find(index_of_entry(entry));
     return !index.is_unique || has_empty_value(index, entry);
   });
-  return entries;
+  return std::move(listed.entries);
 }
 
 std::vector<index_entry> record_indexer::entries_of(const kept_key& stored) const {

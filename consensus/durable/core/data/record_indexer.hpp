@@ -31,6 +31,7 @@ class record_indexer {
   [[nodiscard]] listing list(const packed& state) const;
   /// Returns the sorted entries of a state that no other key may have.
   [[nodiscard]] std::vector<std::string> unique_entries(const packed& state) const;
+  [[nodiscard]] std::vector<std::string> unique_entries(listing listed) const;
   /// Includes the record's claims, and what its prepared change would add and remove.
   [[nodiscard]] std::vector<index_entry> entries_of(const kept_key& stored) const;
 

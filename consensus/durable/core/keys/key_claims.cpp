@@ -32,15 +32,14 @@ host_error taken_error(const index_definition& index) {
 }  // namespace
 
 std::vector<std::string> key_claims::new_entries(const record_indexer& indexer,
-                                                 const key_activation& activation, const packed& state) {
-  if (!indexer.has_unique_indexes() || state == activation.stored().state) return {};
-  auto entries = indexer.unique_entries(state);
-  erase_listed(entries, indexer.unique_entries(activation.stored().state));
+                                                 const key_activation& activation,
+                                                 std::vector<std::string> entries) {
+  if (entries.empty()) return entries;
+  const auto stored = indexer.list(activation.stored().state);
+  erase_listed(entries, stored.entries);
   // A key from before the index that exceeds its limits keeps it incomplete, and must be able to mend that.
-  if (!entries.empty())
-    for (const auto& problem : indexer.list(activation.stored().state).problems)
-      std::erase_if(entries,
-                    [&](const std::string& entry) { return index_of_entry(entry) == problem.index; });
+  for (const auto& problem : stored.problems)
+    std::erase_if(entries, [&](const std::string& entry) { return index_of_entry(entry) == problem.index; });
   if (activation.claim.state_) erase_listed(entries, activation.claim.state_->granted);
   return entries;
 }
@@ -58,18 +57,19 @@ check_result key_claims::check_own_indexes(key_activation& activation, const pac
   const auto is_unknown = [this](const index_definition& index) {
     return index.is_unique && !context_.indexer.find(index.id);
   };
-  if (std::ranges::none_of(context_.settings.indexes, is_unknown) ||
-      new_entries(record_indexer{context_.settings.indexes}, activation, state).empty())
-    return {};
+  if (std::ranges::none_of(context_.settings.indexes, is_unknown)) return {};
+  const record_indexer own{context_.settings.indexes};
+  if (new_entries(own, activation, own.unique_entries(state)).empty()) return {};
   if (!context_.table.is_version_9) return {.error = context_.unsupported_data_error()};
   wakeups_.wake_by(activation, context_.now() + claim_retry_max);
   return {.is_waiting = true};
 }
 
-check_result key_claims::check(key_activation& activation, const packed& state) {
+check_result key_claims::check(key_activation& activation, const packed& state,
+                               std::vector<std::string> unique_entries) {
   forget_lost_grants(activation);
   if (auto own = check_own_indexes(activation, state); own.is_waiting || own.error) return own;
-  auto wanted = new_entries(context_.indexer, activation, state);
+  auto wanted = new_entries(context_.indexer, activation, std::move(unique_entries));
   if (wanted.empty()) return {};
   if (!activation.claim.state_) activation.claim.state_ = std::make_unique<claim_slot::state>();
   auto& claim = *activation.claim.state_;

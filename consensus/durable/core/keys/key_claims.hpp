@@ -42,7 +42,10 @@ class key_claims {
       : context_{context}, saves_{saves}, wakeups_{wakeups} {}
 
   /// Takes the next step towards the values of the state that the key's turn has produced.
-  [[nodiscard]] check_result check(key_activation& activation, const packed& state);
+  /// `unique_entries` are those of that state in the table's indexes. They may be left out if it is
+  /// unchanged.
+  [[nodiscard]] check_result check(key_activation& activation, const packed& state,
+                                   std::vector<std::string> unique_entries);
   /// Takes the result of host_effects::find_owners().
   void on_owners_found(key_activation& activation, std::uint64_t question,
                        const std::optional<key_data::found_entries>& found);
@@ -52,7 +55,7 @@ class key_claims {
  private:
   [[nodiscard]] static std::vector<std::string> new_entries(const record_indexer& indexer,
                                                             const key_activation& activation,
-                                                            const packed& state);
+                                                            std::vector<std::string> entries);
   [[nodiscard]] check_result check_own_indexes(key_activation& activation, const packed& state);
   static void forget_lost_grants(key_activation& activation);
   void store_claims(key_activation& activation, std::vector<std::string> claims);

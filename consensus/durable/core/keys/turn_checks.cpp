@@ -34,9 +34,9 @@ bool turn_checks::has_turn(key_activation& activation) {
 }
 
 /// A key that was beyond a limit before its index was declared may stay there. It only delays the index.
-std::string turn_checks::check_index_limits(const key_activation& activation, const packed& state) const {
-  if (state == activation.stored().state) return {};
-  for (const auto& problem : context_.indexer.list(state).problems)
+std::string turn_checks::check_index_limits(const key_activation& activation,
+                                            const std::vector<index_problem>& problems) const {
+  for (const auto& problem : problems)
     if (std::ranges::count(context_.indexer.list(activation.stored().state).problems, problem.index,
                            &index_problem::index) == 0)
       return problem.text;
@@ -48,11 +48,16 @@ check_result turn_checks::advance(key_activation& activation) {
   const auto& result = state.turn.result;
   if (!result.edits.empty() && !context_.table.is_version_9)
     return {.error = context_.unsupported_data_error()};
-  if (const auto problem = check_index_limits(activation, result.state); !problem.empty())
+  const auto& indexer = context_.indexer;
+  auto listed =
+      result.state == activation.stored().state ? record_indexer::listing{} : indexer.list(result.state);
+  if (const auto problem = check_index_limits(activation, listed.problems); !problem.empty())
     return {.error = unsaved_state_error(problem)};
 
   const bool has_sizes = read_sizes(activation);
-  auto outcome = has_sizes ? claims_.check(activation, result.state) : check_result{.is_waiting = true};
+  auto outcome = has_sizes
+                     ? claims_.check(activation, result.state, indexer.unique_entries(std::move(listed)))
+                     : check_result{.is_waiting = true};
   if (!outcome.is_waiting) return outcome;
   if (context_.now() < state.deadline) {
     wakeups_.wake_by(activation, state.deadline);

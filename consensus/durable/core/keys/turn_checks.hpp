@@ -53,7 +53,8 @@ class turn_checks {
  private:
   /// Returns whether all sizes are known.
   [[nodiscard]] bool read_sizes(key_activation& activation);
-  [[nodiscard]] std::string check_index_limits(const key_activation& activation, const packed& state) const;
+  [[nodiscard]] std::string check_index_limits(const key_activation& activation,
+                                               const std::vector<index_problem>& problems) const;
 
   const host_context& context_;
   save_queue& saves_;
